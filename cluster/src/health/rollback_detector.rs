@@ -10,6 +10,7 @@ use std::fmt;
 use std::time::Duration;
 
 use folkmoot_consensus::{LastEntry, Mark, Promise};
+use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::KnownOfYou;
 use folkmoot_wire::{NodeId, ShardId, limits};
 
@@ -84,9 +85,11 @@ pub struct RollbackDetector {
     /// The nodes that know this start.
     settled: BTreeSet<NodeId>,
     older: Option<(Older, Duration)>,
-    /// Another node has sent the current placement since.
-    placed: bool,
+    /// The nodes that have sent their placement since.
+    placed_by: BTreeSet<NodeId>,
     remembered: BTreeSet<ShardId>,
+    /// The first shard that did not exist yet when this node lost its promises.
+    horizon: Option<ShardId>,
 }
 
 impl RollbackDetector {
@@ -101,8 +104,9 @@ impl RollbackDetector {
             answers: BTreeMap::new(),
             settled: BTreeSet::new(),
             older: None,
-            placed: false,
+            placed_by: BTreeSet::new(),
             remembered: BTreeSet::new(),
+            horizon: None,
         }
     }
 
@@ -134,7 +138,8 @@ impl RollbackDetector {
         if new {
             self.older = Some((why, now));
             self.remembered.clear();
-            self.placed = false;
+            self.placed_by.clear();
+            self.horizon = None;
         }
         new
     }
@@ -142,12 +147,61 @@ impl RollbackDetector {
     /// Whether this node must ask another node for the placement.
     #[must_use]
     pub fn lacks_place(&self) -> bool {
-        self.older.is_some() && !self.placed
+        self.older.is_some() && self.placed_by.is_empty()
     }
 
     /// Notes that another node has sent the placement.
-    pub fn placed(&mut self) {
-        self.placed = true;
+    pub fn placed(&mut self, by: NodeId) {
+        self.placed_by.insert(by);
+    }
+
+    /// Whether the folder is an old one, and this node cannot tell yet which shards are younger
+    /// than its loss.
+    #[must_use]
+    pub fn lacks_horizon(&self) -> bool {
+        self.older.is_some() && self.horizon.is_none()
+    }
+
+    /// Whether all these voters have sent their placement. A lost promise matters only if another
+    /// replica received it, and the node of this replica knows the shard. A shard that is in none
+    /// of their placements is therefore younger than the loss.
+    #[must_use]
+    pub fn is_placed_by(&self, mut voters: impl Iterator<Item = NodeId>) -> bool {
+        !self.lacks_place() && voters.all(|node| node == self.me || self.placed_by.contains(&node))
+    }
+
+    /// Notes that this shard and all later ones are younger than the loss.
+    pub fn set_horizon(&mut self, first: ShardId) {
+        self.horizon = Some(first);
+    }
+
+    /// Whether this node may have lost promises for the shard, and has not received them again.
+    #[must_use]
+    pub fn doubts(&self, shard: ShardId) -> bool {
+        self.older.is_some() && !self.is_remembered(shard)
+    }
+
+    fn is_remembered(&self, shard: ShardId) -> bool {
+        self.remembered.contains(&shard) || self.horizon.is_some_and(|first| shard >= first)
+    }
+
+    /// Whether another node has answered that it may have lost promises for the shard too.
+    #[must_use]
+    pub fn is_unsure(&self, node: NodeId, shard: ShardId) -> bool {
+        let answer = self.answers.get(&node);
+        let told = answer.and_then(|answer| answer.told.get(&shard));
+        told.is_some_and(|told| told.unsure)
+    }
+
+    /// The replicas of a shard whose promises this node needs. If this node is only about to vote,
+    /// it needs none from another restored node that is about to vote too: the two would wait for
+    /// each other for ever. If that node has become a voter, the old voters name it.
+    #[must_use]
+    pub fn sources(&self, shard: &Shard) -> Vec<NodeId> {
+        let is_new = |node: NodeId| !shard.voters.contains(&node);
+        let is_needless = |node| is_new(self.me) && is_new(node) && self.is_unsure(node, shard.id);
+        let replicas = shard.replicas.iter().copied();
+        replicas.filter(|node| !is_needless(*node)).collect()
     }
 
     /// The nodes whose answers this node needs before it trusts its list of voters: an old
@@ -161,10 +215,10 @@ impl RollbackDetector {
         others: &[NodeId],
         now: Duration,
     ) -> Vec<NodeId> {
-        if self.older.is_some() && !self.remembered.contains(&shard) {
-            return match self.placed {
-                true => Vec::new(),
-                false => others.to_vec(),
+        if self.doubts(shard) {
+            return match self.lacks_place() {
+                true => others.to_vec(),
+                false => Vec::new(),
             };
         }
         if now >= self.begun + limits::ASK_ALL_FOR {
@@ -253,7 +307,7 @@ impl RollbackDetector {
     /// majority together with this node. Empty: the replica may start.
     #[must_use]
     pub fn waits_for(&self, shard: ShardId, voters: &[NodeId], now: Duration) -> Vec<NodeId> {
-        if self.remembered.contains(&shard) {
+        if self.is_remembered(shard) {
             return Vec::new();
         }
         let others: Vec<NodeId> = voters.iter().copied().filter(|n| *n != self.me).collect();

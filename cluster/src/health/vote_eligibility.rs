@@ -86,6 +86,10 @@ impl VoteEligibility {
         let older = node_number(&*parts.store, keys::node::OLDER)?;
         if older > 0 {
             detector.doubt(Older::Before, Duration::ZERO);
+            let horizon = node_number(&*parts.store, &keys::node::horizon(older))?;
+            if let Ok(first @ 1..) = u32::try_from(horizon) {
+                detector.set_horizon(ShardId(first));
+            }
         }
         let state = State {
             detector,
@@ -159,6 +163,33 @@ impl VoteEligibility {
             self.confirm(node).await;
             self.clear(&self.mine()).await?;
         }
+        self.find_horizon()
+    }
+
+    /// Stores from which shard on an old folder no longer matters, once all replicas have their
+    /// promises back. Otherwise two nodes that were both restored at some time would wait for each
+    /// other on every new shard.
+    fn find_horizon(&self) -> Result<(), StartError> {
+        let mut state = self.state.lock();
+        let placement = self.parts.view.placement();
+        let mine = || {
+            placement
+                .all_shards()
+                .filter(|shard| self.has_to_ask(shard))
+        };
+        let is_due = state.detector.lacks_horizon()
+            && mine().all(|shard| state.cleared.contains(&shard.id))
+            && (state.detector).is_placed_by(mine().flat_map(|shard| shard.voters.clone()));
+        if !is_due {
+            return Ok(());
+        }
+        let first = placement.state().next_shard;
+        let mut batch = Batch::new();
+        let value = Bytes::copy_from_slice(&u64::from(first).to_be_bytes());
+        batch.put(Table::Node, keys::node::horizon(state.older), value);
+        self.parts.store.write(batch)?;
+        self.parts.store.sync()?;
+        state.detector.set_horizon(ShardId(first));
         Ok(())
     }
 
@@ -290,7 +321,6 @@ impl VoteEligibility {
 
     async fn clear_one(&self, shard: &Shard) -> Result<bool, StartError> {
         let id = shard.id;
-        let replicas: Vec<NodeId> = shard.replicas.iter().copied().collect();
         let (promises, older) = {
             let mut state = self.state.lock();
             let state = &mut *state;
@@ -314,7 +344,7 @@ impl VoteEligibility {
                 state.waiting.insert(id, waits);
                 return Ok(false);
             }
-            match state.detector.recall(id, &replicas) {
+            match state.detector.recall(id, &state.detector.sources(shard)) {
                 Ok(promises) => (promises, state.older),
                 Err(missing) => {
                     state.waiting.insert(id, missing);
@@ -378,7 +408,7 @@ impl VoteEligibility {
         let state = &mut *self.state.lock();
         // A new shard need not wait for the next round if all its voters have answered.
         let waits = self.waits(&state.detector, shard);
-        let asks = state.detector.older().is_some() || !waits.is_empty();
+        let asks = state.detector.doubts(shard.id) || !waits.is_empty();
         if !state.cleared.contains(&shard.id) && asks {
             return false;
         }
@@ -414,12 +444,16 @@ impl VoteEligibility {
 
     /// Copies the placement from another node, because an old folder contains an old one.
     pub(crate) async fn confirm(&self, from: NodeId) {
-        if !self.state.lock().detector.lacks_place() {
+        let is_needed = {
+            let detector = &self.state.lock().detector;
+            detector.lacks_place() || detector.lacks_horizon()
+        };
+        if !is_needed {
             return;
         }
         let asked = self.parts.meta.ask(&self.parts.peers, from, Duration::ZERO);
         if asked.await.is_some() {
-            self.state.lock().detector.placed();
+            self.state.lock().detector.placed(from);
         }
     }
 }
@@ -509,6 +543,16 @@ impl VoteEligibility {
             ));
         }
         troubles.extend(lacking);
+        let restored = waiting.iter().flat_map(|(shard, nodes)| {
+            nodes
+                .iter()
+                .filter(|node| detector.is_unsure(**node, *shard))
+        });
+        for node in restored.collect::<BTreeSet<_>>() {
+            troubles.push(format!(
+                "node {node} has an old data folder too. If both keep waiting, stop one of them and run `folkmoot node repair --accept-loss` there"
+            ));
+        }
         for (shard, nodes) in waiting {
             let nodes: Vec<String> = nodes.iter().map(ToString::to_string).collect();
             troubles.push(format!(

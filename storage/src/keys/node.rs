@@ -13,6 +13,7 @@ const REPLICA: &[u8] = b"replica/";
 const START: &[u8] = b"start/";
 const MARK: &[u8] = b"mark/";
 const REMEMBERED: &[u8] = b"remembered/";
+const HORIZON: &[u8] = b"horizon/";
 const LEASE: &[u8] = b"lease/";
 const ERASED: &[u8] = b"erased/";
 const PURGE: &[u8] = b"purge/";
@@ -157,6 +158,13 @@ pub fn parse_mark(key: &[u8]) -> Result<(ShardId, NodeId), StoreError> {
 #[must_use]
 pub fn remembered(shard: ShardId) -> Bytes {
     Bytes::from([REMEMBERED, &shard.0.to_be_bytes()].concat())
+}
+
+/// The first shard that is younger than the loss which the value `older` of [`OLDER`] marks: u64.
+/// This node cannot have forgotten anything about this shard and later ones.
+#[must_use]
+pub fn horizon(older: u64) -> Bytes {
+    Bytes::from([HORIZON, &older.to_be_bytes()].concat())
 }
 
 /// The keys of this node's copies of all groups in slots `first..=last` of `region`.

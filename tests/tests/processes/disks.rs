@@ -226,6 +226,37 @@ fn a_restored_live_copy_is_detected_by_the_entries_that_it_lacks() {
     put_back(true);
 }
 
+/// Neither node can have lost a promise for a shard that did not exist when it was restored.
+#[test]
+fn a_split_ends_after_two_nodes_were_restored_one_after_the_other() {
+    let mut talk = Talk::begin();
+    for at in [2, 1] {
+        let node = &mut talk.cluster.nodes[at];
+        let old = beside(&node.data, "old");
+        assert!(node.stop().success());
+        copy(&node.data, &old);
+        node.again();
+        until("it is ready", || node.at.ready().then_some(()));
+        assert!(node.stop().success());
+        fs::remove_dir_all(&node.data).expect("removed");
+        fs::rename(&old, &node.data).expect("moved");
+        node.again();
+        until("it has caught up", || {
+            (node.log().contains("the data folder is older") && node.at.ready()).then_some(())
+        });
+    }
+    let split = talk.cluster.nodes[0].json(&["shard", "split", "1"]);
+    for node in &talk.cluster.nodes {
+        until("a leader of the new shard", || {
+            let shards = node.json(&["shard", "ls"]);
+            let mut shards = shards.as_array()?.iter();
+            let new = shards.find(|shard| shard["shard"] == split["new_shard"])?;
+            (new["term"] != 0 && new["leader"] != 0 && node.at.ready()).then_some(())
+        });
+    }
+    talk.say("after the split", 3);
+}
+
 #[test]
 fn of_two_processes_on_one_copied_folder_the_earlier_stops() {
     let mut talk = Talk::begin();

@@ -1,6 +1,7 @@
 use std::time::Duration;
 
 use folkmoot_consensus::Mark;
+use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{self, KnownOfYou};
 use folkmoot_wire::{NodeId, ShardId, limits};
 
@@ -185,7 +186,7 @@ fn a_single_voter_waits_for_other_nodes_and_an_old_folder_for_the_placement() {
     detector.doubt(Older::Before, ZERO);
     let late = limits::ASK_ALL_FOR * 100;
     assert_eq!(detector.waits_for_others(SHARD, &others, late), others);
-    detector.placed();
+    detector.placed(TWO);
     assert!(detector.waits_for_others(SHARD, &others, late).is_empty());
 }
 
@@ -211,4 +212,53 @@ fn a_second_restore_also_loses_the_remembered_promises() {
     assert!(detector.doubt(Older::Start { by: TWO }, late));
     assert_eq!(detector.waits_for_others(SHARD, &others, late * 9), others);
     assert!(!detector.waits_for(SHARD, &VOTERS, late * 9).is_empty());
+}
+
+#[test]
+fn shards_that_are_younger_than_the_loss_need_no_promises() {
+    let mut detector = detector();
+    detector.doubt(Older::Before, ZERO);
+    detector.placed(TWO);
+    assert!(!detector.is_placed_by(VOTERS.into_iter()));
+    detector.placed(THREE);
+    assert!(detector.is_placed_by(VOTERS.into_iter()));
+    let younger = ShardId(SHARD.0 + 1);
+    detector.set_horizon(younger);
+
+    assert!(detector.waits_for(younger, &VOTERS, ZERO).is_empty());
+    assert!(detector.doubts(SHARD) && detector.doubts(ShardId::META));
+
+    // The next restore loses what the node has promised since.
+    detector.doubt(Older::Start { by: TWO }, ZERO);
+    assert!(detector.doubts(younger) && detector.lacks_horizon());
+}
+
+#[test]
+fn two_restored_nodes_that_join_a_shard_do_not_wait_for_each_other() {
+    let shard = |voters: &[u32]| {
+        Shard::from(&proto::ShardRecord {
+            id: SHARD.0,
+            voters: voters.to_vec(),
+            next: vec![1, 2, 3],
+            ..proto::ShardRecord::default()
+        })
+    };
+    let mut detector = detector();
+    detector.doubt(Older::Before, ZERO);
+    let late = limits::ASK_ANEW_AFTER;
+    let mut unsure = promised(0, (0, 0), &VOTERS);
+    unsure.promises[0].unsure = true;
+    detector.answered(TWO, late, &unsure, nothing);
+    detector.answered(THREE, late, &promised(9, (4, 40), &[THREE]), nothing);
+    let recall = |detector: &RollbackDetector, voters: &[u32]| {
+        let promises = detector.recall(SHARD, &detector.sources(&shard(voters)));
+        promises.map(|promises| promises.len())
+    };
+    assert_eq!(recall(&detector, &[3]), Ok(1));
+    assert_eq!(recall(&detector, &[2, 3]), Err(vec![TWO]));
+    assert_eq!(recall(&detector, &[1, 3]), Err(vec![TWO]));
+
+    // The change went further than the placement says: both may have voted.
+    detector.answered(THREE, late, &promised(9, (4, 40), &VOTERS), nothing);
+    assert_eq!(recall(&detector, &[3]), Err(vec![TWO]));
 }
