@@ -22,9 +22,11 @@ const MODULES: [(&str, &str); 2] = [
     ("folkmoot_node::cluster", "folkmoot_cluster"),
 ];
 
-/// Parses a filter such as `folkmoot_node=debug,info`.
+/// Parses a filter such as `folkmoot_node=debug,info`. openraft writes a warning for each message
+/// to a dead node, which hides the one line that names the node: it is off unless the filter
+/// names it.
 pub(super) fn parse(text: &str) -> Result<EnvFilter, ParseError> {
-    EnvFilter::try_new(expand(text))
+    EnvFilter::try_new(format!("openraft=off,{}", expand(text)))
 }
 
 /// Adds directives for the crates that were split off. If two directives name the same
@@ -69,6 +71,21 @@ mod tests {
             assert!(tracing::enabled!(target: "folkmoot_demo", Level::DEBUG));
             assert!(!tracing::enabled!(target: "folkmoot_gossip", Level::INFO));
         });
+    }
+
+    #[test]
+    fn openraft_logs_only_if_the_filter_names_it() {
+        for (text, logs) in [("debug", false), ("info,openraft=warn", true)] {
+            let filter = parse(text).expect("a valid filter");
+            let subscriber = tracing_subscriber::fmt().with_env_filter(filter).finish();
+            tracing::subscriber::with_default(subscriber, || {
+                assert_eq!(
+                    tracing::enabled!(target: "openraft::core", Level::WARN),
+                    logs
+                );
+                assert!(tracing::enabled!(target: "folkmoot_cluster", Level::INFO));
+            });
+        }
     }
 
     #[test]

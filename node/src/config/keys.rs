@@ -202,8 +202,8 @@ pub const KEYS: &[Key] = &[
     ),
     key(
         "log",
-        "info,openraft=warn",
-        "log filter, such as `debug` or `folkmoot_node=debug,info`",
+        "info",
+        "log filter, such as `debug` or `folkmoot_node=debug,info`; `openraft` logs only if the filter names it",
     ),
     key("log_format", "text", "`text` or `json`"),
     key("swim", "wan", "gossip timing: `wan` or `lan`"),
