@@ -24,7 +24,7 @@ WORKDIR /var/lib/folkmoot
 ENV FOLKMOOT_DATA=/var/lib/folkmoot/data FOLKMOOT_LISTEN=0.0.0.0:7443 FOLKMOOT_GOSSIP=0.0.0.0:7444
 VOLUME /var/lib/folkmoot
 EXPOSE 7443/udp 7443/tcp 7444/udp
-HEALTHCHECK --start-period=30s CMD ["folkmoot", "status"]
+HEALTHCHECK --start-period=30s CMD ["folkmoot", "status", "--ready"]
 ENTRYPOINT ["folkmoot"]
 # A new container without `FOLKMOOT_JOIN` and `FOLKMOOT_ADVERTISE` becomes a development cluster.
 CMD ["start", "--development", "anywhere"]

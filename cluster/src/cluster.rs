@@ -1,7 +1,9 @@
 //! Creates, starts and stops the parts of a node that work with the other nodes.
 //! Production and the simulator run the same code.
 
+mod health;
 mod status;
+mod stop;
 
 use std::pin::pin;
 use std::sync::{Arc, OnceLock, Weak};
@@ -11,7 +13,7 @@ use folkmoot_backend::ledger::{Accounts, Ledger};
 use folkmoot_backend::{Backend, Frontend};
 use folkmoot_consensus::RaftOptions;
 use folkmoot_gossip::{Gossip, GossipConfig, Member};
-use folkmoot_storage::{Store, StoreError};
+use folkmoot_storage::Store;
 use folkmoot_wire::proto::{MetaCommand, NodeStatus};
 use folkmoot_wire::{Fault, NodeId};
 use parking_lot::Mutex;
@@ -29,6 +31,7 @@ use crate::follow::followers::Followers;
 use crate::health::clock_sync::{ClockSync, ClockWatcher};
 use crate::health::lease_renewal::LeaseRenewal;
 use crate::health::log_scrubber::{LogScrubber, repair_heads};
+use crate::health::outage_log;
 use crate::health::text_purge::TextPurge;
 use crate::health::vote_eligibility::{VoteEligibility, VoteEligibilityParts};
 use crate::join::Joining;
@@ -307,6 +310,7 @@ impl Cluster {
             vote_eligibility: Arc::clone(&vote_eligibility),
             frontend: OnceLock::new(),
             events,
+            stopping: CancellationToken::new(),
         });
         let placement_driver = Arc::new(PlacementDriver {
             me: parts.me,
@@ -525,6 +529,9 @@ impl Cluster {
         self.tasks
             .spawn(meta.run(Arc::clone(&self.peers), self.stop.clone()));
         if let Some(gossip) = &self.gossip {
+            let outages = outage_log::run(self.me, Arc::clone(&self.view));
+            let outages = self.stop.clone().run_until_cancelled_owned(outages);
+            self.tasks.spawn(outages);
             let (view, members, stop) = (Arc::clone(&self.view), gossip.watch(), self.stop.clone());
             self.tasks.spawn(async move {
                 let _ = stop
@@ -559,43 +566,6 @@ impl Cluster {
             Some(mut failures) => failures.recv().await.unwrap_or_default(),
             None => std::future::pending().await,
         }
-    }
-
-    /// Sends the cursors that wait, leaves gossip, hands leadership over and ends all
-    /// tasks. `goodbye`: tells the other nodes.
-    pub async fn leave(&self, goodbye: bool) {
-        self.cursors.finish(&self.router, &self.view).await;
-        if let Some(gossip) = &self.gossip {
-            if goodbye {
-                let _ = gossip.leave().await;
-            }
-            gossip.stop().await;
-        }
-        self.reconciler.end().await;
-        self.stop.cancel();
-    }
-
-    /// Closes the connections to other nodes, and the store. Call [`Cluster::leave`]
-    /// first.
-    ///
-    /// # Errors
-    /// When the store does not close.
-    pub async fn close(&self) -> Result<(), StoreError> {
-        self.peers.close().await;
-        self.tasks.close();
-        self.tasks.wait().await;
-        self.store.sync()?;
-        self.store.close()
-    }
-
-    /// Ends all tasks at once, without a write or a goodbye. The simulator kills a
-    /// node in this way, because its nodes share one process.
-    pub async fn halt(&self) {
-        self.stop.cancel();
-        if let Some(gossip) = &self.gossip {
-            gossip.stop().await;
-        }
-        self.reconciler.end().await;
     }
 }
 

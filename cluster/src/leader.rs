@@ -9,5 +9,6 @@ pub mod placement_driver;
 pub(crate) mod rehome;
 pub mod rehome_request;
 pub mod split;
+pub(crate) mod succession;
 pub(crate) mod tombstone_gc;
 pub(crate) mod voter_change;

@@ -129,6 +129,16 @@ impl ClusterView {
         self.members.read().now.contains_key(&node) && self.alive(node)
     }
 
+    /// What gossip reports of a node; `None`: it does not know the node.
+    #[must_use]
+    pub fn state_of(&self, node: NodeId) -> Option<MemberState> {
+        self.members
+            .read()
+            .now
+            .get(&node)
+            .map(|member| member.state)
+    }
+
     /// The QUIC addresses of a node, the most probable one first: as gossip reports it, or as the
     /// meta shard recorded it; then those of the name that the node advertises.
     #[must_use]

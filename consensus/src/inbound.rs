@@ -1,8 +1,8 @@
 //! Answers the messages of other replicas.
 
 use std::io;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use folkmoot_wire::{NodeId, ShardId, proto, without};
@@ -30,6 +30,7 @@ pub(crate) struct Inbound {
     link: Arc<dyn RaftLink>,
     pub(crate) log: ShardLog,
     heard: Heard,
+    first_commit: OnceLock<Mark>,
     snapshot_first: bool,
 }
 
@@ -63,6 +64,7 @@ impl Inbound {
             link,
             log,
             heard,
+            first_commit: OnceLock::new(),
             snapshot_first,
         }
     }
@@ -70,6 +72,16 @@ impl Inbound {
     /// Number of rejected appends of earlier terms.
     pub(crate) fn stale(&self) -> u64 {
         self.stale.load(Ordering::Relaxed)
+    }
+
+    /// When this replica last accepted a message of its leader.
+    pub(crate) fn heard(&self) -> Option<Instant> {
+        *self.heard.borrow()
+    }
+
+    /// The term of the first leader that reached this replica, and how far it had committed.
+    pub(crate) fn first_commit(&self) -> Option<Mark> {
+        self.first_commit.get().copied()
     }
 
     pub(crate) async fn handle(
@@ -132,6 +144,10 @@ impl Inbound {
                     return Ok((kind, encode(&answer.map_err(io::Error::other)?)?));
                 });
                 let arrived = Instant::now();
+                let commit = request.leader_commit.map(|commit| Mark {
+                    term: request.vote.leader_id.term,
+                    index: commit.index,
+                });
                 let answer = raft.append_entries(request).await;
                 let answer = answer.map_err(io::Error::other)?;
                 if let AppendEntriesResponse::HigherVote(vote) = &answer {
@@ -141,6 +157,9 @@ impl Inbound {
                         "rejected messages from a former leader: it was partitioned or paused, and will become a follower"
                     );
                 } else {
+                    if let Some(commit) = commit {
+                        self.first_commit.get_or_init(|| commit);
+                    }
                     self.heard.send_replace(Some(arrived));
                 }
                 encode(&answer)

@@ -12,6 +12,7 @@ mod check;
 mod codec;
 mod commit_piggyback;
 mod durable;
+mod health;
 mod inbound;
 mod log;
 mod log_cache;

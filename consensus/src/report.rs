@@ -32,7 +32,7 @@ pub(crate) fn status_of(shard: ShardId, raft: &Raft<Types, Applier>, lease: Dura
 
 /// A leader that no quorum answered for `lease` has probably been replaced without
 /// knowing it.
-fn leads(metrics: &RaftMetrics<Types>, voters: usize, lease: Duration) -> bool {
+pub(crate) fn leads(metrics: &RaftMetrics<Types>, voters: usize, lease: Duration) -> bool {
     metrics.running_state.is_ok()
         && metrics.state.is_leader()
         && (voters <= 1

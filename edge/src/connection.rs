@@ -36,7 +36,8 @@ use writer::write;
 const GRACE: Duration = Duration::from_secs(2);
 /// How long a session that ends waits until the remaining frames are written.
 const FLUSH: Duration = Duration::from_secs(5);
-/// Clients that have to move to other edges arrive there spread over this time.
+/// Clients that have to move to other edges arrive there spread over a millisecond for each
+/// session, and over this time at most.
 const MOVE_SPREAD: Duration = Duration::from_secs(2);
 /// Longest time between two looks at the clock for an expired token. A single timer would end
 /// too late, because timers stop while the machine sleeps.
@@ -181,7 +182,7 @@ async fn run(
             code => End::Broken(code),
         },
         () = core.draining.cancelled() => {
-            End::Close(session.retry_within(MOVE_SPREAD, Code::Draining))
+            End::Close(session.retry_within(move_spread(&core), Code::Draining))
         }
         () = core.sent_away() => End::Close(session.retry_within(MOVE_SPREAD, Code::ClockDrift)),
         () = token_expires => End::Close(Code::TokenExpired.into()),
@@ -189,6 +190,12 @@ async fn run(
     };
     Box::pin(session.finish(&connection, end, writer)).await;
     sessions.fetch_sub(1, Ordering::Relaxed);
+}
+
+/// The time over which the clients of a stopping edge move. Few clients need not wait.
+fn move_spread(core: &Core) -> Duration {
+    let sessions = core.session_count().max(1);
+    Duration::from_millis(sessions as u64).min(MOVE_SPREAD)
 }
 
 /// Waits until the time `ends_ms`, in milliseconds since 1970.

@@ -131,6 +131,11 @@ impl Core {
         u64::from_be_bytes(bytes)
     }
 
+    /// The number of admitted sessions.
+    pub(crate) fn session_count(&self) -> usize {
+        self.sessions.load(Ordering::Acquire)
+    }
+
     /// Admits another session, or returns the reason for the refusal.
     pub(crate) fn admit(&self) -> Result<SessionPermit, Code> {
         let permit = SessionPermit(Arc::clone(&self.sessions));

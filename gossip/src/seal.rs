@@ -66,6 +66,18 @@ pub enum Refused {
 }
 
 impl Refused {
+    /// All reasons.
+    pub const ALL: [Self; 8] = [
+        Self::Short,
+        Self::Long,
+        Self::Version,
+        Self::Cluster,
+        Self::Key,
+        Self::Forged,
+        Self::Malformed,
+        Self::OwnId,
+    ];
+
     /// A short, stable name for metrics.
     #[must_use]
     pub fn name(self) -> &'static str {

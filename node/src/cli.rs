@@ -13,6 +13,7 @@ mod regions;
 mod shards;
 mod signals;
 mod start;
+mod status;
 mod table;
 mod views;
 
@@ -29,6 +30,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use crate::config::KEYS;
+use crate::node::Removed;
 use crate::processor;
 use output::{ReaderGone, note, print_without_waiting};
 use signals::StopSignals;
@@ -39,6 +41,9 @@ const AT_ADMIN: &str = "127.0.0.1:7445";
 const CONNECT_WAIT: Duration = Duration::from_secs(2);
 /// How long the end of a command waits for threads that still work.
 const RUNTIME_END: Duration = Duration::from_secs(2);
+
+/// The exit code of a node that an operator removed. The systemd unit does not restart it.
+const EXIT_REMOVED: u8 = 3;
 
 /// Runs the command of this process.
 #[must_use]
@@ -72,9 +77,13 @@ pub fn main() -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         // The reader wanted no more, as `head` does.
         Err(error) if error.is::<ReaderGone>() => ExitCode::SUCCESS,
+        Err(error) if error.is::<status::Unhealthy>() => ExitCode::FAILURE,
         Err(error) => {
             print_without_waiting(std::io::stderr(), &format!("folkmoot: {error:#}"));
-            ExitCode::FAILURE
+            match error.is::<Removed>() {
+                true => ExitCode::from(EXIT_REMOVED),
+                false => ExitCode::FAILURE,
+            }
         }
     }
 }
@@ -112,7 +121,7 @@ fn command() -> Command {
         .subcommand(configured(Command::new("init").about(
             "Create a new cluster with its first region and this node; run this once",
         )))
-        .subcommand(Command::new("status").about("Show the state of the node"))
+        .subcommand(status::command())
         .subcommand(offline::commands(leave::commands(listing(
             "node",
             "The nodes of the cluster",
@@ -243,7 +252,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
     }
     let api = admin_client(matches).await?;
     match matches.subcommand() {
-        Some(("status", _)) => views::status(&api).await,
+        Some(("status", args)) => status::run(&api, args).await,
         Some(("node", args)) => match offline::run(api.json, args) {
             Some(done) => done,
             None => leave::run(&api, args).await,

@@ -11,6 +11,7 @@ pub mod boot;
 pub mod cli;
 pub mod config;
 pub mod edge_directory;
+pub mod health;
 pub mod http;
 mod machine_load;
 pub mod metrics;

@@ -1,10 +1,14 @@
 //! The names, descriptions and sources of all metrics.
 
+mod health;
+
 use folkmoot_consensus::SnapshotStats;
+use folkmoot_gossip::Refused;
 use folkmoot_wire::ShardId;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
 use metrics_exporter_prometheus::PrometheusBuilder;
 
+use crate::boot::Running;
 use crate::node::Node;
 use folkmoot_edge::EdgeStats;
 
@@ -55,10 +59,11 @@ const STORE_BYTES: &str = "folkmoot_store_bytes";
 
 /// The current metrics of a node, as Prometheus text.
 #[must_use]
-pub fn render(node: &Node) -> String {
+pub fn render(running: &Running) -> String {
     scrape(|| {
         describe();
-        observe(node);
+        observe(&running.node);
+        health::observe(running);
     })
 }
 
@@ -280,19 +285,20 @@ fn observe_feed(node: &Node, shard: ShardId, label: String) {
     if let Some(feed) = node.cluster.feeds.get(shard) {
         counter!(PUSHES_LOST, "shard" => label.clone()).absolute(feed.status().borrow().lost);
     }
-    if let Some(follower) = node.cluster.followers.get(shard) {
-        let status = follower.status();
-        counter!(COPIES_DIVERGED, "shard" => label.clone()).absolute(status.diverged);
-        counter!(FOLLOW_STREAMS, "shard" => label.clone()).absolute(status.streams);
-        counter!(ROWS_GONE, "shard" => label.clone(), "kind" => "deleted").absolute(status.gone);
-        let rows = status.rows;
-        counter!(ROW_SESSIONS, "shard" => label.clone()).absolute(rows.sessions);
-        counter!(ROW_BYTES, "shard" => label.clone()).absolute(rows.bytes);
-        let found =
-            |kind: &'static str| counter!(ROW_FOUND, "shard" => label.clone(), "kind" => kind);
-        found("brought").absolute(rows.rows);
-        found("wrong").absolute(rows.wrong);
-    }
+    // Without a follower the counters are 0: an alert cannot see a series begin.
+    let follower = node.cluster.followers.get(shard);
+    let status = follower
+        .map(|follower| follower.status())
+        .unwrap_or_default();
+    counter!(COPIES_DIVERGED, "shard" => label.clone()).absolute(status.diverged);
+    counter!(FOLLOW_STREAMS, "shard" => label.clone()).absolute(status.streams);
+    counter!(ROWS_GONE, "shard" => label.clone(), "kind" => "deleted").absolute(status.gone);
+    let rows = status.rows;
+    counter!(ROW_SESSIONS, "shard" => label.clone()).absolute(rows.sessions);
+    counter!(ROW_BYTES, "shard" => label.clone()).absolute(rows.bytes);
+    let found = |kind: &'static str| counter!(ROW_FOUND, "shard" => label.clone(), "kind" => kind);
+    found("brought").absolute(rows.rows);
+    found("wrong").absolute(rows.wrong);
 }
 
 fn observe_edge(stats: &EdgeStats) {
@@ -356,8 +362,9 @@ fn observe_gossip(node: &Node) {
         let stats = gossip.stats();
         counter!(GOSSIP_PACKETS, "direction" => "in").absolute(stats.packets_in);
         counter!(GOSSIP_PACKETS, "direction" => "out").absolute(stats.packets_out);
-        for (reason, count) in &stats.refused {
-            counter!(GOSSIP_REFUSED, "reason" => reason.name()).absolute(*count);
+        for reason in Refused::ALL {
+            let count = stats.refused.get(&reason).copied().unwrap_or(0);
+            counter!(GOSSIP_REFUSED, "reason" => reason.name()).absolute(count);
         }
     }
 }

@@ -34,6 +34,13 @@ pub struct NodeParts {
     pub push: Option<PushOptions>,
 }
 
+/// An operator has removed this node from the cluster.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "an operator removed this node from the cluster: to use the machine again, join it as a new node with an empty data folder"
+)]
+pub struct Removed;
+
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
@@ -45,6 +52,7 @@ pub struct Node {
     _clean_media: Option<AbortOnDropHandle<()>>,
     _push: Option<AbortOnDropHandle<()>>,
     listeners: Vec<Arc<dyn Listener>>,
+    removed: CancellationToken,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
@@ -91,6 +99,7 @@ impl Node {
             _clean_media: media.as_ref().map(|(media, _)| media.keep_clean()),
             media,
             listeners: parts.listeners,
+            removed: CancellationToken::new(),
             stop: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
@@ -100,7 +109,7 @@ impl Node {
             node.spawn(accept);
         }
         let (cluster, edge) = (Arc::clone(&node.cluster), Arc::clone(&node.edge));
-        node.spawn(drain_when_removed(me, cluster, edge));
+        node.spawn(drain_when_removed(me, cluster, edge, node.removed.clone()));
         Ok(node)
     }
 
@@ -109,20 +118,19 @@ impl Node {
         self.tasks.spawn(stop.run_until_cancelled_owned(work));
     }
 
-    /// Why this node should receive no new clients; `None`: it is ready.
+    /// Why this node should receive no new clients. Empty: it is ready.
     #[must_use]
-    pub fn unready(&self) -> Option<Vec<String>> {
-        let cluster = &self.cluster;
-        let shards = cluster.status().shards.into_iter();
-        let mut reasons: Vec<String> = shards
-            .filter(|shard| shard.voter && shard.leader == 0)
-            .map(|shard| format!("shard {} has no leader", shard.shard))
-            .collect();
-        let clock = cluster.clock_sync.trouble(&cluster.stamps);
-        reasons.extend(clock.map(|trouble| trouble.to_string()));
-        reasons.extend(cluster.vote_eligibility.troubles());
-        let is_empty = cluster.view.placement().state().nodes.is_empty();
-        (is_empty || !reasons.is_empty()).then_some(reasons)
+    pub fn unready(&self) -> Vec<String> {
+        match self.removed.is_cancelled() {
+            true => vec![Removed.to_string()],
+            false => self.cluster.unready(),
+        }
+    }
+
+    /// Waits until an operator has removed this node from the cluster.
+    pub async fn removed(&self) -> Removed {
+        self.removed.cancelled().await;
+        Removed
     }
 
     /// Waits for a failure after which this node must stop, such as a broken disk.
@@ -131,7 +139,8 @@ impl Node {
     }
 
     /// Stops the node: drains the edge, leaves the cluster, closes the store. `goodbye`:
-    /// tells the other nodes.
+    /// tells the other nodes. Call [`Cluster::hand_over`] first, so that no group waits for the
+    /// clients to leave.
     ///
     /// # Errors
     /// When the store does not close.
@@ -166,8 +175,14 @@ async fn accept(listener: Arc<dyn Listener>, edge: Arc<Edge>, server: Arc<RpcSer
     }
 }
 
-async fn drain_when_removed(me: NodeId, cluster: Arc<Cluster>, edge: Arc<Edge>) {
+async fn drain_when_removed(
+    me: NodeId,
+    cluster: Arc<Cluster>,
+    edge: Arc<Edge>,
+    removed: CancellationToken,
+) {
     cluster.view.wait_until_removed(me).await;
-    tracing::warn!("an operator removed this node from the cluster: stop this process");
+    tracing::warn!("{Removed}");
+    removed.cancel();
     edge.drain().await;
 }

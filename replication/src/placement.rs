@@ -1,6 +1,7 @@
 //! Finds the shard of a group, user or slot, and the voters of a shard, in the
 //! state of the meta shard.
 
+pub mod outage;
 pub mod plan;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,6 +73,12 @@ impl Shard {
     #[must_use]
     pub fn has_slot_of(&self, group: &GroupId) -> bool {
         has_slot(self.slots, group)
+    }
+
+    /// How many voters must agree.
+    #[must_use]
+    pub fn majority(&self) -> usize {
+        self.voters.len() / 2 + 1
     }
 
     /// Whether the shard was split, or was created by a split.

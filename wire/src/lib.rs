@@ -5,6 +5,7 @@
 //! and never panic.
 
 mod convert;
+pub mod duration;
 pub mod entry;
 pub mod error;
 pub mod frame;

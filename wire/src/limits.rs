@@ -504,6 +504,8 @@ pub const VOTERS_MAX: usize = 7;
 pub const MOVES_AT_ONCE: usize = 4;
 /// Maximum duration of one step of a change of voters. Then the step is repeated.
 pub const MOVE_STEP: Duration = Duration::from_secs(60);
+/// How long a stopping node tries to hand its shards to other voters. Then it stops anyway.
+pub const HAND_OVER: Duration = Duration::from_secs(3);
 /// Time between two checks of the placement.
 pub const PLACEMENT_EVERY: Duration = Duration::from_secs(2);
 /// Time for which a node must be reachable before it becomes the leader of a shard.

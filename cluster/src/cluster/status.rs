@@ -3,10 +3,11 @@
 use std::sync::{Arc, OnceLock, Weak};
 
 use folkmoot_backend::Frontend;
-use folkmoot_consensus::Sequencer;
+use folkmoot_consensus::{RaftShard, Sequencer};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{NodeStatus, ShardStatus};
 use folkmoot_wire::{NodeId, version};
+use tokio_util::sync::CancellationToken;
 
 use crate::deps::StatusSource;
 use crate::follow::followers::Followers;
@@ -32,6 +33,19 @@ pub(super) struct StatusReporter {
     /// Set when the cluster starts.
     pub(super) frontend: OnceLock<Weak<dyn Frontend>>,
     pub(super) events: Arc<EventProgress>,
+    /// Cancelled when a clean stop begins.
+    pub(super) stopping: CancellationToken,
+}
+
+/// The leader of a shard, if it can commit as far as this replica can tell. Of three voters, a
+/// follower and the leader that it hears are a majority. With more voters, gossip must report
+/// enough of the others.
+pub(super) fn working_leader(view: &ClusterView, me: NodeId, raft: &RaftShard) -> Option<NodeId> {
+    let leader = raft.confirmed_leader()?;
+    let voters = raft.status().voters;
+    let is_alive = |node: &&NodeId| [me, leader].contains(*node) || view.alive(**node);
+    let has_majority = voters.iter().filter(is_alive).count() > voters.len() / 2;
+    (leader == me || has_majority).then_some(leader)
 }
 
 impl StatusSource for StatusReporter {
@@ -53,7 +67,8 @@ impl StatusSource for StatusReporter {
                 .clock_sync
                 .trouble(&self.stamps)
                 .is_some_and(Trouble::bars_from_leading)
-                || !self.vote_eligibility.troubles().is_empty(),
+                || !self.vote_eligibility.troubles().is_empty()
+                || self.stopping.is_cancelled(),
             apply_version: version::APPLY,
             consumers: self.events.status(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -77,12 +92,16 @@ impl StatusReporter {
         if let Some(voter) = self.voters.get(shard.id) {
             let raft = voter.raft.status();
             status.voter = true;
-            status.leader = raft.leader.map_or(0, |node| node.0);
+            let leader = working_leader(&self.view, self.me, &voter.raft);
+            status.leader = leader.map_or(0, |node| node.0);
             status.term = raft.term;
             status.last_log = raft.last_log;
             status.last_applied = raft.last_applied;
         } else {
-            status.leader = self.view.leader(shard.id).map_or(0, |node| node.0);
+            let leader = self.view.leader(shard.id);
+            let leader =
+                leader.filter(|node| shard.voters.contains(node) && self.view.alive(*node));
+            status.leader = leader.map_or(0, |node| node.0);
         }
         status
     }

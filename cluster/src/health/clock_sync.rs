@@ -12,6 +12,7 @@ use folkmoot_backend::Frontend;
 use folkmoot_consensus::{RaftShard, Sequencer};
 use folkmoot_crdt::hlc::{Hlc, RESERVE_MS};
 use folkmoot_crdt::steady::{Belief, SLEW_MS, SteadyClock};
+use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{ReadClock, node_reply, node_request};
 use folkmoot_wire::{NodeId, ShardId, limits};
 use futures_util::future::join_all;
@@ -25,6 +26,9 @@ use crate::ports::{Clock, Random, Stamps};
 use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
+
+/// People notice when the times of their messages are this far ahead, in milliseconds.
+const NOTICEABLE_MS: u64 = 5_000;
 
 /// This node's time, and the last samples of other nodes' clocks.
 ///
@@ -132,6 +136,23 @@ impl ClockSync {
         }
         let system_off = self.system_off().filter(|off| is_far(*off));
         system_off.map(Trouble::System)
+    }
+
+    /// Says for how long this node's time stays ahead, if the system clock was set back and no
+    /// peers can correct it. The node works meanwhile.
+    #[must_use]
+    pub fn warning(&self) -> Option<String> {
+        let ahead_ms = self.wall_ms().saturating_sub(self.system.wall_ms());
+        let is_alone = self.others.load(Ordering::Relaxed) < 2;
+        (is_alone && ahead_ms > NOTICEABLE_MS).then(|| {
+            let ahead = Duration::from_millis(ahead_ms);
+            // The node's time runs at half speed.
+            format!(
+                "the system clock was set back: new messages get times that are {} ahead, because timestamps never go back. This ends in {}",
+                rounded(ahead),
+                rounded(ahead * 2)
+            )
+        })
     }
 
     /// Corrects the node's time by the samples. Time that is far off is set to the system
@@ -286,6 +307,9 @@ impl ClockWatcher {
         }
         self.check(&mut before).await;
         self.stamps.begin();
+        if let Some(warning) = self.clocks.warning() {
+            tracing::warn!("{warning}");
+        }
         loop {
             let round = async {
                 self.ask_some().await;

@@ -9,7 +9,7 @@ use folkmoot_replication::placement::{Placement, Shard, Slots};
 use folkmoot_replication::rows::digest_key;
 use folkmoot_storage::{Batch, StoreError, Table, keys};
 use folkmoot_wire::proto::DirectoryRange;
-use folkmoot_wire::{NodeId, ShardId, safeguard};
+use folkmoot_wire::{ShardId, safeguard};
 
 use super::Reconciler;
 use crate::deps::{StartError, node_number};
@@ -19,6 +19,7 @@ use crate::leader::ledger_tasks::LedgerTasks;
 use crate::leader::outbox::Outbox;
 use crate::leader::rehome::Rehomer;
 use crate::leader::split::Splitter;
+use crate::leader::succession;
 use crate::leader::tombstone_gc::TombstoneGc;
 use crate::replica::change_feed::Applied;
 use crate::replica::local_replica::LocalReplica;
@@ -127,24 +128,10 @@ impl Reconciler {
         raft.lease() != self.raft_options(shard).election_max
     }
 
-    /// Hands leadership to another live voter. Otherwise the other voters would elect a new
-    /// leader only after their election timeout.
+    /// Hands leadership over before a replica restarts, unless the node stops and must not wait.
     pub(super) async fn hand_over(&self, shard: ShardId, raft: &RaftShard) {
-        let status = raft.status();
-        let other = |node: &&NodeId| **node != self.me && self.view.alive(**node);
-        let to = status.voters.iter().find(other);
-        let Some(to) = to.filter(|_| status.is_leader) else {
-            return;
-        };
-        let handed = tokio::select! {
-            biased;
-            // The node stops and must not wait.
-            () = self.ending.cancelled() => return,
-            handed = raft.transfer(*to) => handed,
-        };
-        if let Err(error) = handed {
-            tracing::info!(shard = shard.0, to = to.0, %error, "cannot hand leadership over: the other voters will elect a leader");
-        }
+        let handed = succession::hand_over(&self.view, shard, raft);
+        self.ending.run_until_cancelled(handed).await;
     }
 
     pub(super) fn write_durably(&self, batch: Batch) -> Result<(), StoreError> {

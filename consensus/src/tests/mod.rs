@@ -3,6 +3,7 @@
 mod chaos;
 mod faults;
 mod group;
+mod health;
 mod hub;
 mod install;
 mod ledger;

@@ -28,6 +28,12 @@ pub(super) async fn show(
     let nodes = placement.nodes().map(|(id, _)| id);
     let statuses = join_all(nodes.map(|id| status_on(node, id, shard.id))).await;
     let newest = statuses.iter().flatten().map(|one| one.followed).max();
+    // Without a leader, nobody knows what the nodes that do not answer have committed.
+    let has_leader = statuses
+        .iter()
+        .flatten()
+        .any(|one| one.voter && one.leader != 0);
+    let newest = newest.filter(|_| has_leader);
     let shown = placement
         .nodes()
         .zip(&statuses)
@@ -50,6 +56,9 @@ pub(super) async fn show(
 
 /// The status of a shard on one node.
 async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatus> {
+    if !node.cluster.view.alive(id) {
+        return None;
+    }
     let status = match id == node.cluster.peers.me() {
         true => node.cluster.status(),
         false => node.cluster.peers.status_of(id, Class::Bulk).await.ok()?,
@@ -61,6 +70,7 @@ async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatu
 fn part(node: NodeId, status: &ShardStatus) -> &'static str {
     match status.voter {
         true if status.leader == node.0 => "leads",
+        true if status.leader == 0 => "votes, without a leader",
         true => "votes",
         false => "follows",
     }

@@ -1,10 +1,12 @@
 //! Lists, drains and removes nodes.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_gossip::MemberState;
+use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{DrainNode, MetaCommand, NodeRecord, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
 use serde::Deserialize;
@@ -55,6 +57,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let node = &admin.running.node;
     let members = node.cluster.view.members();
     let placement = node.cluster.view.placement();
+    let now_ms = node.cluster.stamps.wall_ms();
     let nodes: Vec<Value> = placement
         .nodes()
         .map(|(id, record)| {
@@ -72,6 +75,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
                 "draining": record.draining,
                 "replicas": replicas(&admin, id),
                 "incarnation": member.map_or(0, |member| member.incarnation),
+                "started": member.map(|member| ago(now_ms.saturating_sub(member.incarnation))),
                 "joined_ms": record.joined_ms,
                 "sessions": load.map(|load| load.sessions),
                 "cpu_percent": load.map(|load| load.cpu_percent),
@@ -81,6 +85,10 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
         })
         .collect();
     Json(json!({ "nodes": nodes }))
+}
+
+fn ago(ms: u64) -> String {
+    format!("{} ago", rounded(Duration::from_millis(ms)))
 }
 
 /// Number of shards of which the node has a replica, including the meta shard.

@@ -4,9 +4,11 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Path, State};
+use folkmoot_cluster::Cluster;
 use folkmoot_replication::meta::FOUNDER;
-use folkmoot_replication::placement::Placement;
-use folkmoot_replication::placement::plan::{Survives, survives};
+use folkmoot_replication::placement::outage::Outage;
+use folkmoot_replication::placement::plan::{Survives, survives, survives_with_goal};
+use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId};
 use serde::Deserialize;
@@ -16,15 +18,26 @@ use super::nodes::run;
 use super::state::{Admin, Refusal};
 use crate::survival;
 
-/// The loss that all shards of a region survive, or `None` if the region has no shards yet.
-fn of_region(placement: &Placement, region: &RegionRecord) -> Option<Survives> {
-    let shards = placement.shards();
-    let here = shards.filter(|shard| u32::from(shard.region.0) == region.id);
-    here.map(|shard| survives(placement, shard)).min()
+fn shards_of<'a>(
+    placement: &'a Placement,
+    region: &RegionRecord,
+) -> impl Iterator<Item = &'a Shard> {
+    let id = region.id;
+    placement
+        .shards()
+        .filter(move |shard| u32::from(shard.region.0) == id)
+}
+
+/// The further loss that all shards of a region survive, or `None` if it has no shards yet.
+fn of_region(cluster: &Cluster, placement: &Placement, region: &RegionRecord) -> Option<Survives> {
+    let of_shard = |shard| survives(placement, shard, |node| cluster.reaches(node));
+    shards_of(placement, region).map(of_shard).min()
 }
 
 /// Describes the losses that the cluster does not survive now.
-pub(super) fn not_survived(placement: &Placement) -> Vec<String> {
+pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
+    let placement = &cluster.view.placement();
+    let outage = cluster.outage();
     let meta = placement.shard(ShardId::META).map(|meta| &meta.voters[..]);
     let meta = match meta {
         Some([alone]) if placement.nodes().count() > 1 => Some(format!(
@@ -38,7 +51,11 @@ pub(super) fn not_survived(placement: &Placement) -> Vec<String> {
     let over = placement.state().regions.len() > 1;
     let regions = placement.state().regions.iter().filter_map(|region| {
         let name = &region.name;
-        match of_region(placement, region) {
+        if stopped_shards(&outage, placement, region) > 0 {
+            // This loss has happened, and the problems say so.
+            return None;
+        }
+        match of_region(cluster, placement, region) {
             None => Some(format!("region {name}: its shards have no voters yet")),
             Some(Survives::Nothing) => Some(format!(
                 "region {name}: the loss of a node stops its shards until the node is back"
@@ -52,29 +69,36 @@ pub(super) fn not_survived(placement: &Placement) -> Vec<String> {
     meta.into_iter().chain(ca).chain(regions).collect()
 }
 
-fn view(placement: &Placement, region: &RegionRecord) -> Value {
-    let here = placement.nodes().filter(|(_, n)| n.region == region.name);
+fn stopped_shards(outage: &Outage, placement: &Placement, region: &RegionRecord) -> usize {
+    let is_stopped = |shard: &&Shard| outage.stopped_shards().contains(&shard.id);
+    shards_of(placement, region).filter(is_stopped).count()
+}
+
+fn view(cluster: &Cluster, placement: &Placement, outage: &Outage, region: &RegionRecord) -> Value {
+    let here = || placement.nodes().filter(|(_, n)| n.region == region.name);
     json!({
         "region": region.name,
         "id": region.id,
-        "nodes": here.count(),
+        "state": match stopped_shards(outage, placement, region) {
+            0 => "working",
+            _ => "no majority",
+        },
+        "nodes": here().count(),
+        "nodes_alive": here().filter(|(id, _)| cluster.reaches(*id)).count(),
         "shards": region.shards,
         "survival_goal": survival::name_of(region.goal()),
         "voters": region.voters,
-        "survives": match of_region(placement, region) {
-            Some(Survives::Region) => "region",
-            Some(Survives::Node) => "node",
-            Some(Survives::Nothing) | None => "nothing",
-        },
+        "survives": of_region(cluster, placement, region).unwrap_or(Survives::Nothing).name(),
         "made": region.made,
     })
 }
 
 pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
-    let placement = admin.running.node.cluster.view.placement();
+    let cluster = &admin.running.node.cluster;
+    let (placement, outage) = (cluster.view.placement(), cluster.outage());
     let regions = placement.state().regions.iter();
-    let regions: Vec<Value> = regions.map(|region| view(&placement, region)).collect();
-    Json(json!({ "regions": regions }))
+    let regions = regions.map(|region| view(cluster, &placement, &outage, region));
+    Json(json!({ "regions": regions.collect::<Vec<_>>() }))
 }
 
 #[derive(Deserialize)]
@@ -83,6 +107,9 @@ pub(super) struct GoalRequest {
     /// 0: depending on the number of nodes.
     #[serde(default)]
     voters: u32,
+    /// Refuses a goal with which the shards would survive less than with the present one.
+    #[serde(default)]
+    keep_survival: bool,
 }
 
 /// Sets the survival goal of a region. The cluster then moves the voters of one shard after the
@@ -96,20 +123,47 @@ pub(super) async fn set_goal(
         let detail = format!("survival_goal: must be {}", survival::EXPECTED);
         Fault::new(Code::Invalid, detail)
     })?;
+    let cluster = &admin.running.node.cluster;
+    let placement = cluster.view.placement();
+    let mut regions = placement.state().regions.iter();
+    let present = regions.find(|region| region.name == name);
+    let wanted = present.map(|region| RegionRecord {
+        goal: goal.into(),
+        voters: request.voters,
+        ..region.clone()
+    });
+    if let Some((present, wanted)) = present.zip(wanted.as_ref())
+        && request.keep_survival
+    {
+        check_survival(&placement, present, wanted)?;
+    }
     let set = SetGoal {
         region: name.clone(),
         goal: goal.into(),
         voters: request.voters,
     };
     run(&admin, Op::SetGoal(set)).await?;
-    let placement = admin.running.node.cluster.view.placement();
-    let mut regions = placement.state().regions.iter();
-    let region = regions.find(|region| region.name == name);
-    Ok(Json(region.map_or(Value::Null, |region| {
-        let mut shown = view(&placement, region);
-        // The change may not have reached this node yet.
-        shown["survival_goal"] = survival::name_of(goal).into();
-        shown["voters"] = request.voters.into();
+    Ok(Json(wanted.map_or(Value::Null, |region| {
+        let mut shown = view(cluster, &placement, &cluster.outage(), &region);
+        shown["will_survive"] = survives_with_goal(&placement, &region).name().into();
         shown
     })))
+}
+
+fn check_survival(
+    placement: &Placement,
+    present: &RegionRecord,
+    wanted: &RegionRecord,
+) -> Result<(), Fault> {
+    let [before, after] = [present, wanted].map(|region| survives_with_goal(placement, region));
+    if after >= before {
+        return Ok(());
+    }
+    let detail = format!(
+        "with this goal the shards of region {} survive less: `{}` instead of `{}`. Add --yes to set it anyway",
+        present.name,
+        after.name(),
+        before.name()
+    );
+    Err(Fault::new(Code::Invalid, detail))
 }

@@ -14,7 +14,7 @@ use super::state::{Admin, Refusal};
 pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
-    let status = node.cluster.status();
+    let (status, outage) = (node.cluster.status(), node.cluster.outage());
     let shards: Vec<Value> = placement
         .shards()
         .map(|shard| {
@@ -30,6 +30,12 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
             json!({
                 "shard": shard.id.0,
                 "region": placement.region_name(shard.region).unwrap_or_default(),
+                "state": match here {
+                    Some(here) if here.voter && here.leader != 0 => "working",
+                    _ if outage.stopped_shards().contains(&shard.id) => "no majority",
+                    Some(here) if here.voter => "no leader",
+                    _ => "working",
+                },
                 "slots": slots(shard.slots),
                 "split": split(shard),
                 "unborn": shard.unborn,

@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use super::regions;
 use super::state::{Admin, Refusal};
 use crate::boot::CLUSTER_KEY;
+use crate::health::Health;
 use folkmoot_cluster::join::JoinToken;
 use folkmoot_cluster::ports::{Clock, SystemClock, SystemRandom};
 use folkmoot_edge::{Grant, SigningKey, issue};
@@ -23,17 +24,22 @@ use folkmoot_ops::Kind;
 const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;
 
 pub(super) async fn ready(State(admin): State<Arc<Admin>>) -> impl IntoResponse {
-    if let Some(why) = admin.running.store_failure() {
-        return (StatusCode::SERVICE_UNAVAILABLE, why);
-    }
-    match admin.running.node.unready() {
-        None => (StatusCode::OK, "ready".to_owned()),
-        Some(reasons) => (StatusCode::SERVICE_UNAVAILABLE, reasons.join("\n")),
-    }
+    let health = Health::of(&admin.running);
+    let (status, mut lines) = match health.is_ready() {
+        true => (StatusCode::OK, vec!["ready".to_owned()]),
+        false => (StatusCode::SERVICE_UNAVAILABLE, health.unready),
+    };
+    lines.extend(
+        health
+            .warnings
+            .iter()
+            .map(|text| format!("warning: {text}")),
+    );
+    (status, lines.join("\n"))
 }
 
 pub(super) async fn metrics(State(admin): State<Arc<Admin>>) -> String {
-    crate::metrics::render(&admin.running.node)
+    crate::metrics::render(&admin.running)
 }
 
 pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<Value> {
@@ -46,7 +52,12 @@ pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<Value> {
         .filter(|s| s.leader == status.node)
         .count();
     let voted = status.shards.iter().filter(|s| s.voter).count();
+    let health = Health::of(running);
     Json(json!({
+        "healthy": health.is_healthy(),
+        "ready": health.is_ready(),
+        "problems": health.problems(),
+        "warnings": health.warnings,
         "cluster": running.identity.cluster,
         "kind": running.identity.kind,
         "node": status.node,
@@ -72,7 +83,7 @@ pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<Value> {
         "meta_voters": placement
             .shard(ShardId::META)
             .map(|meta| meta.voters.iter().map(|node| node.0).collect::<Vec<_>>()),
-        "not_survived": regions::not_survived(&placement),
+        "not_survived": regions::not_survived(&running.node.cluster),
     }))
 }
 

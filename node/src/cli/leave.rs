@@ -65,7 +65,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             wait(api, &drained).await?;
             let path = format!("/v1/nodes/{}/remove", drained["node"]);
             let answer = api.post(&path, &json!({})).await?;
-            tell(api, &answer, "is removed from the cluster: stop it")
+            tell(api, &answer, "is removed from the cluster")
         }
         _ => bail!("unknown command"),
     }

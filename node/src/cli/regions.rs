@@ -1,7 +1,7 @@
 //! `region ls` and `region goal`.
 
 use anyhow::bail;
-use clap::{Arg, ArgMatches, Command};
+use clap::{Arg, ArgAction, ArgMatches, Command};
 use serde_json::json;
 
 use super::output::{json_lines, out};
@@ -11,7 +11,9 @@ use folkmoot_ops::AdminClient;
 
 const REGIONS: &[Column] = &[
     ("region", "region"),
+    ("state", "state"),
     ("nodes", "nodes"),
+    ("alive", "nodes_alive"),
     ("shards", "shards"),
     ("survival goal", "survival_goal"),
     ("survives", "survives"),
@@ -42,6 +44,12 @@ pub(super) fn commands(region: Command) -> Command {
                     .long("voters")
                     .value_parser(["1", "3"])
                     .help("Voters of each shard in the region; default: 3 once the region has three nodes"),
+            )
+            .arg(
+                Arg::new("yes")
+                    .long("yes")
+                    .action(ArgAction::SetTrue)
+                    .help("Set the goal even if the shards then survive less; --json implies this"),
             ),
     )
 }
@@ -60,7 +68,9 @@ async fn set_goal(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         Some(voters) => voters.parse()?,
         None => 0,
     };
-    let body = json!({ "survival_goal": goal, "voters": voters });
+    // Programs read `will_survive` in the answer.
+    let keep_survival = !args.get_flag("yes") && !api.json;
+    let body = json!({ "survival_goal": goal, "voters": voters, "keep_survival": keep_survival });
     let answer = api
         .post(&format!("/v1/regions/{region}/goal"), &body)
         .await?;
@@ -68,7 +78,9 @@ async fn set_goal(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         return json_lines(&answer);
     }
     out!(
-        "region {region} has the survival goal {goal}; now its shards survive: {}",
-        answer["survives"].as_str().unwrap_or("not known here yet")
+        "region {region} has the survival goal {goal}; once their voters have moved, its shards survive: {}",
+        answer["will_survive"]
+            .as_str()
+            .unwrap_or("not known here yet")
     )
 }

@@ -14,6 +14,7 @@ use folkmoot_ops::AdminClient;
 const SHARDS: &[Column] = &[
     ("shard", "shard"),
     ("region", "region"),
+    ("state", "state"),
     ("slots", "slots"),
     ("split", "split"),
     ("voters", "voters"),

@@ -139,6 +139,9 @@ pub(super) async fn start(args: &ArgMatches, signals: Option<StopSignals>) -> an
         outcome = until_end(&running, &mut signals) => outcome,
         () = running.keep_certificate(config) => Ok(()),
     };
+    if outcome.is_ok() {
+        running.node.cluster.hand_over().await;
+    }
     drop(file);
     servers.stop().await;
     admin_task.abort();
@@ -148,7 +151,7 @@ pub(super) async fn start(args: &ArgMatches, signals: Option<StopSignals>) -> an
     Ok(closed?)
 }
 
-/// Waits for a signal, or for a failure that stops the node.
+/// Waits for a signal, for the removal of the node, or for a failure that stops it.
 async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow::Result<()> {
     tokio::select! {
         biased;
@@ -156,6 +159,7 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
             tracing::error!(reason, "stopping: this node can no longer store what it acknowledges");
             anyhow::bail!("the node stopped: {reason}")
         }
+        removed = running.node.removed() => return Err(removed.into()),
         () = signals.received() => {}
     }
     tracing::info!("stopping");

@@ -45,14 +45,15 @@ fn cell(key: &str, value: &Value) -> Cell {
     let text = text(value);
     let cell = Cell::new(&text);
     match (key, text.as_str()) {
-        ("state", "alive") => cell.fg(Color::Green),
+        ("state", "alive" | "working") => cell.fg(Color::Green),
         ("state", "suspect" | "draining" | "unknown") => cell.fg(Color::Yellow),
-        ("state", "dead" | "left") => cell.fg(Color::Red),
+        ("state", "dead" | "left" | "no majority" | "no leader") => cell.fg(Color::Red),
         _ => cell,
     }
 }
 
-fn text(value: &Value) -> String {
+/// A value on one line, harmless for a terminal.
+pub(super) fn text(value: &Value) -> String {
     match value {
         Value::String(text) => printable(text),
         Value::Array(items) => items.iter().map(self::text).collect::<Vec<_>>().join(", "),

@@ -8,31 +8,6 @@ use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use folkmoot_ops::AdminClient;
 
-const STATUS: &[Column] = &[
-    ("cluster", "cluster"),
-    ("kind", "kind"),
-    ("node", "node"),
-    ("name", "name"),
-    ("region", "region"),
-    ("version", "version"),
-    ("listens on", "listen"),
-    ("local HTTP", "local_http"),
-    ("certificate", "certificate"),
-    ("nodes", "nodes"),
-    ("regions", "regions"),
-    ("shards", "shards"),
-    ("shards that this node votes on", "shards_voted"),
-    ("shards that this node leads", "shards_led"),
-    ("sessions", "sessions"),
-    ("clock off by (ms)", "clock_off_ms"),
-    ("leader changes", "leader_changes"),
-    ("messages waiting for their home", "tentative"),
-    ("reached through a third region", "reached_through"),
-    ("waits to vote", "waits_to_vote"),
-    ("voters of the meta shard", "meta_voters"),
-    ("not survived", "not_survived"),
-];
-
 const NODES: &[Column] = &[
     ("node", "node"),
     ("name", "name"),
@@ -45,7 +20,7 @@ const NODES: &[Column] = &[
     ("processor (%)", "cpu_percent"),
     ("free disk (%)", "disk_free_percent"),
     ("version", "version"),
-    ("start", "incarnation"),
+    ("started", "started"),
 ];
 
 pub(super) async fn list(
@@ -60,14 +35,6 @@ pub(super) async fn list(
     }
     let rows = answer[key].as_array().context("the response has no list")?;
     table::print(columns, rows)
-}
-
-pub(super) async fn status(api: &AdminClient) -> anyhow::Result<()> {
-    let answer = api.get("/v1/status").await?;
-    if api.json {
-        return json_lines(&answer);
-    }
-    table::print_one(STATUS, &answer)
 }
 
 pub(super) async fn nodes(api: &AdminClient) -> anyhow::Result<()> {

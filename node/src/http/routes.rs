@@ -65,9 +65,9 @@ fn websocket(
 
 /// For load balancers and container engines. Only the admin API gives the reasons.
 async fn readiness(State(node): State<Arc<Node>>) -> impl IntoResponse {
-    match node.unready() {
-        None => (StatusCode::OK, "ready"),
-        Some(_) => (StatusCode::SERVICE_UNAVAILABLE, "not ready"),
+    match node.unready().is_empty() {
+        true => (StatusCode::OK, "ready"),
+        false => (StatusCode::SERVICE_UNAVAILABLE, "not ready"),
     }
 }
 

@@ -23,7 +23,7 @@ use choose_voters::Loads;
 use goals::VoterRegions;
 
 pub use goals::initial_voters;
-pub use survival::{Survives, lost_without, survives};
+pub use survival::{Survives, lost_without, survives, survives_with_goal};
 
 /// The health of a node, as this node sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -99,17 +99,6 @@ impl View<'_> {
         up > voters.len() / 2
     }
 
-    /// The number of nodes in the region, and the number of regions with nodes.
-    /// Dead nodes count, because a loss must not change the goal. Draining
-    /// nodes do not count.
-    fn strength(&self, region: &str) -> (usize, usize) {
-        let nodes = self.placement.nodes().filter(|(_, node)| !node.draining);
-        let of: Vec<&str> = nodes.map(|(_, node)| node.region.as_str()).collect();
-        let regions: BTreeSet<&str> = of.iter().copied().collect();
-        let here = of.iter().filter(|of| **of == region).count();
-        (here, regions.len())
-    }
-
     /// The nodes for which `holds` is true, by region.
     fn nodes_that(&self, holds: impl Fn(NodeId) -> bool) -> BTreeMap<&str, BTreeSet<NodeId>> {
         let mut nodes: BTreeMap<&str, BTreeSet<NodeId>> = BTreeMap::new();
@@ -125,6 +114,17 @@ impl View<'_> {
         let is_behind = |node| self.behind.contains(&node);
         self.nodes_that(|node| self.serves(node) && self.is_up(node) && !is_behind(node))
     }
+}
+
+/// The number of nodes in the region, and the number of regions with nodes.
+/// Dead nodes count, because a loss must not change the goal. Draining
+/// nodes do not count.
+fn strength(placement: &Placement, region: &str) -> (usize, usize) {
+    let nodes = placement.nodes().filter(|(_, node)| !node.draining);
+    let of: Vec<&str> = nodes.map(|(_, node)| node.region.as_str()).collect();
+    let regions: BTreeSet<&str> = of.iter().copied().collect();
+    let here = of.iter().filter(|of| **of == region).count();
+    (here, regions.len())
 }
 
 /// The number of voters in each region.
@@ -209,7 +209,7 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     let home = |region: &&RegionRecord| region.id == u32::from(shard.region.0);
     let record = state.regions.iter().find(home)?;
     let here = record.name.as_str();
-    let (home, regions) = view.strength(here);
+    let (home, regions) = strength(view.placement, here);
     match goals::voter_regions(record, home, regions) {
         VoterRegions::Home(voters) => Some(vec![(here, voters)]),
         VoterRegions::Regions if view.across => goals::over_regions(view, shard, here),

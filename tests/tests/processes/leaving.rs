@@ -159,7 +159,10 @@ fn a_node_gets_its_share_drains_and_leaves() {
     placed(&cluster.nodes[0], "the drain to go on", none_of(2));
     let left = cluster.nodes[0].json(&["node", "decommission", "2"]);
     assert_eq!(left["left"], true);
-    // The other nodes ignore it now.
+    // It ends with the code that systemd does not restart, also after a reboot.
+    assert_eq!(cluster.nodes[1].ended().code(), Some(3));
+    let said = cluster.nodes[1].refuses();
+    assert!(said.contains("an operator removed this node"), "{said}");
     say("one has left", 1);
     let nodes = cluster.nodes[0].json(&["node", "ls"]);
     assert_eq!(nodes.as_array().expect("a list").len(), 1);

@@ -15,6 +15,7 @@ mod far;
 mod friends;
 mod full_disk;
 mod gone_region;
+mod health;
 mod hooks;
 mod hooks_brokers;
 mod http_server;

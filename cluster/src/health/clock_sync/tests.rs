@@ -228,3 +228,20 @@ async fn a_clock_that_was_set_back_differs_from_reserved_stamps() {
     set_back.hear(&[0, 0]);
     assert_eq!(set_back.clocks.settle(), Some(-60_000));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_lone_node_says_how_long_its_time_stays_ahead() {
+    const HOUR_MS: i64 = 3_600_000;
+    let node = node(8 * HOUR_MS, Hlc::ZERO);
+    assert_eq!(node.clocks.warning(), None);
+
+    node.system.off_ms.store(0, Ordering::Relaxed);
+    let warning = node.clocks.warning().expect("a warning");
+    assert!(
+        warning.contains("8 h ahead") && warning.ends_with("in 16 h"),
+        "{warning}"
+    );
+
+    advance(Duration::from_secs(16 * 3_600)).await;
+    assert_eq!(node.clocks.warning(), None);
+}

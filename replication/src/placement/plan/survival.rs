@@ -7,7 +7,7 @@ use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::RegionRecord;
 
 use super::goals::{VoterRegions, voter_regions};
-use super::{Placement, Shard, View};
+use super::{Placement, Shard, View, strength};
 use crate::meta::FOUNDER;
 
 /// The largest loss after which a shard still works without intervention.
@@ -21,20 +21,47 @@ pub enum Survives {
     Region,
 }
 
-/// The loss that a shard survives, by the regions of its voters.
+impl Survives {
+    /// The word for operators.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Nothing => "nothing",
+            Self::Node => "node",
+            Self::Region => "region",
+        }
+    }
+}
+
+/// The further loss that a shard survives, by the regions of its living voters.
 #[must_use]
-pub fn survives(placement: &Placement, shard: &Shard) -> Survives {
+pub fn survives(
+    placement: &Placement,
+    shard: &Shard,
+    is_alive: impl Fn(NodeId) -> bool,
+) -> Survives {
     let mut of_region: BTreeMap<Option<&str>, usize> = BTreeMap::new();
-    for node in &shard.voters {
+    for node in shard.voters.iter().filter(|node| is_alive(**node)) {
         let region = placement.region_of_node(*node);
         *of_region.entry(region).or_default() += 1;
     }
     let most = of_region.values().copied().max().unwrap_or_default();
-    let quorum = shard.voters.len() / 2 + 1;
-    match shard.voters.len() {
-        0..3 => Survives::Nothing,
-        voters if voters - most >= quorum => Survives::Region,
+    let living: usize = of_region.values().sum();
+    match living.saturating_sub(shard.majority()) {
+        0 => Survives::Nothing,
+        spare if spare >= most => Survives::Region,
         _ => Survives::Node,
+    }
+}
+
+/// The loss that the shards of a region survive once their voters match the goal in `region`.
+#[must_use]
+pub fn survives_with_goal(placement: &Placement, region: &RegionRecord) -> Survives {
+    let (home, regions) = strength(placement, &region.name);
+    match voter_regions(region, home, regions) {
+        VoterRegions::Regions => Survives::Region,
+        VoterRegions::Home(voters) if voters.min(home) >= 3 => Survives::Node,
+        VoterRegions::Home(_) => Survives::Nothing,
     }
 }
 
@@ -70,7 +97,7 @@ fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<Strin
     candidates.retain(|_, nodes| !nodes.is_empty());
     let home = candidates.get(name.as_str()).map_or(0, BTreeSet::len);
     let regions = candidates.len();
-    let (had, over) = view.strength(name);
+    let (had, over) = strength(view.placement, name);
     let (before, after) = (
         voter_regions(region, had, over),
         voter_regions(region, home, regions),

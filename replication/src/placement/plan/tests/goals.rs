@@ -91,7 +91,7 @@ fn lost_without_reports_what_would_be_lost() {
 fn survived(world: &World) -> Survives {
     let placement = Placement::new(Arc::new(world.state.clone()));
     let shards = placement.shards();
-    let each = shards.map(|shard| survives(&placement, shard));
+    let each = shards.map(|shard| survives(&placement, shard, |_| true));
     each.min().unwrap()
 }
 

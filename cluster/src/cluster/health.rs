@@ -1,0 +1,71 @@
+//! Whether this node can serve clients, and what is wrong with the cluster.
+
+use std::collections::BTreeSet;
+
+use folkmoot_replication::placement::outage::{Outage, shard_list};
+use folkmoot_wire::NodeId;
+
+use super::Cluster;
+use super::status::working_leader;
+
+impl Cluster {
+    /// Whether this node is `node`, or gossip reports it as alive.
+    #[must_use]
+    pub fn reaches(&self, node: NodeId) -> bool {
+        node == self.me || self.view.is_seen(node)
+    }
+
+    /// The nodes, regions and majorities that this node does not reach.
+    #[must_use]
+    pub fn outage(&self) -> Outage {
+        Outage::of(&self.view.placement(), |node| self.reaches(node))
+    }
+
+    /// Why this node should receive no new clients. Empty: it is ready. A shard on which it does
+    /// not vote is no reason while others work: the loss of one region must not take the other
+    /// regions out of service.
+    #[must_use]
+    pub fn unready(&self) -> Vec<String> {
+        let placement = self.view.placement();
+        let mut reasons = Vec::new();
+        if placement.state().nodes.is_empty() {
+            reasons.push("this node does not know its cluster yet".to_owned());
+        }
+        if self.status.stopping.is_cancelled() {
+            reasons.push("this node is stopping".to_owned());
+        }
+        let (mut leaderless, mut behind) = (BTreeSet::new(), BTreeSet::new());
+        let mut votes = false;
+        for replica in self.voters.all() {
+            // A replica that only copies the shard serves nobody yet.
+            let shard = placement.shard(replica.id);
+            if !shard.is_some_and(|shard| shard.voters.contains(&self.me)) {
+                continue;
+            }
+            votes = true;
+            if working_leader(&self.view, self.me, &replica.raft).is_none() {
+                leaderless.insert(replica.id);
+            } else if replica.raft.backlog() > 0 {
+                behind.insert(replica.id);
+            }
+        }
+        if !votes {
+            let all: BTreeSet<_> = placement.shards().map(|shard| shard.id).collect();
+            if all.is_subset(self.outage().stopped_shards()) {
+                leaderless = all;
+            }
+        }
+        if !leaderless.is_empty() {
+            let shards = shard_list(&leaderless);
+            reasons.push(format!("no leader with a majority for {shards}"));
+        }
+        if !behind.is_empty() {
+            let shards = shard_list(&behind);
+            reasons.push(format!("this node is still catching up with {shards}"));
+        }
+        let clock = self.clock_sync.trouble(&self.stamps);
+        reasons.extend(clock.map(|trouble| trouble.to_string()));
+        reasons.extend(self.vote_eligibility.troubles());
+        reasons
+    }
+}

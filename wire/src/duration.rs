@@ -1,0 +1,24 @@
+//! Durations in messages for people.
+
+use std::time::Duration;
+
+/// A duration in its largest unit that gives at least two, such as "90 s", "3 min" or "16 h".
+#[must_use]
+pub fn rounded(duration: Duration) -> String {
+    let seconds = duration.as_secs();
+    let units = [(86_400, "days"), (3_600, "h"), (60, "min")];
+    let fitting = units.into_iter().find(|(length, _)| seconds >= 2 * length);
+    let (length, unit) = fitting.unwrap_or((1, "s"));
+    format!("{} {unit}", seconds.saturating_add(length / 2) / length)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_duration_has_the_unit_that_people_would_choose() {
+        let texts = [0, 90, 170, 28_790, 900_000].map(|s| rounded(Duration::from_secs(s)));
+        assert_eq!(texts, ["0 s", "90 s", "3 min", "8 h", "10 days"]);
+    }
+}
