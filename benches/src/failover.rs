@@ -1,4 +1,4 @@
-//! `folkmoot-bench failover`: how long a group pauses when its leader is killed under
+//! `folkmoot-bench failover`: how long a group pauses when its leader is killed or stopped under
 //! load, and whether messages are lost or duplicated; beside JetStream.
 
 mod kills;
@@ -25,12 +25,22 @@ enum Which {
     Jetstream,
 }
 
+/// How often the leader of a system ends, in each way.
+#[derive(Debug, Clone, Copy)]
+struct Rounds {
+    kills: usize,
+    stops: usize,
+}
+
 /// Flags of `folkmoot-bench failover`.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// How often Folkmoot's leader is killed
     #[arg(long, default_value_t = 200)]
     kills: usize,
+    /// How often Folkmoot's leader is stopped cleanly
+    #[arg(long, default_value_t = 100)]
+    stops: usize,
     /// How often a peer's leader is killed: fewer, because its pauses are long
     #[arg(long, default_value_t = 20)]
     peer_kills: usize,
@@ -60,16 +70,18 @@ impl Options {
         Ok(())
     }
 
-    fn peers(&self) -> anyhow::Result<Vec<(Box<dyn Peer>, usize)>> {
-        let mut peers: Vec<(Box<dyn Peer>, usize)> = Vec::new();
+    fn peers(&self) -> anyhow::Result<Vec<(Box<dyn Peer>, Rounds)>> {
+        let mut peers: Vec<(Box<dyn Peer>, Rounds)> = Vec::new();
         let wanted = |which| self.only.is_empty() || self.only.contains(&which);
-        if wanted(Which::Folkmoot) && self.kills > 0 {
+        if wanted(Which::Folkmoot) && self.kills + self.stops > 0 {
             let peer = Folkmoot::new(self.common.folkmoot.clone())?;
-            peers.push((Box::new(peer), self.kills));
+            let (kills, stops) = (self.kills, self.stops);
+            peers.push((Box::new(peer), Rounds { kills, stops }));
         }
         if wanted(Which::Jetstream) && self.peer_kills > 0 {
             let peer = JetStream::new(self.nats.nats_server.clone());
-            peers.push((Box::new(peer), self.peer_kills));
+            let kills = self.peer_kills;
+            peers.push((Box::new(peer), Rounds { kills, stops: 0 }));
         }
         Ok(peers)
     }
@@ -92,9 +104,10 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
 async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     let mut peers = options.peers()?;
     let folder = run::folder(options.common.data.as_deref())?;
-    let progress = Progress::show(peers.iter().map(|(_, kills)| kills).sum());
+    let steps = peers.iter().map(|(_, rounds)| rounds.kills + rounds.stops);
+    let progress = Progress::show(steps.sum());
     let mut rows = Vec::new();
-    for (peer, kills) in &mut peers {
+    for (peer, rounds) in &mut peers {
         let version = peer.prepare().await?;
         let setup = Setup {
             replicas: 3,
@@ -105,7 +118,7 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
         };
         progress.says(&format!("{} starts", peer.name()));
         let every = Duration::from_secs(1) / options.rate;
-        let outcome = one(&**peer, &setup, *kills, every, &progress).await;
+        let outcome = one(&**peer, &setup, *rounds, every, &progress).await;
         let outcome = outcome.with_context(|| peer.name())?;
         rows.push(Row::new(&**peer, version, &outcome));
     }
@@ -118,7 +131,7 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
 async fn one(
     peer: &dyn Peer,
     setup: &Setup,
-    kills: usize,
+    Rounds { kills, stops }: Rounds,
     every: Duration,
     progress: &Progress,
 ) -> anyhow::Result<kills::Outcome> {
@@ -133,9 +146,15 @@ async fn one(
         let pause = kills::kill(&mut *servers, &load).await;
         pauses.push(pause.with_context(|| format!("kill {kill}"))?);
     }
+    let mut gaps = Vec::new();
+    for stop in 1..=stops {
+        progress.step(&format!("{}: clean stop {stop} of {stops}", peer.name()));
+        let longest = kills::stop(&mut *servers, &load).await;
+        gaps.push(longest.with_context(|| format!("clean stop {stop}"))?);
+    }
     let acknowledged = load.stop().await.context("stopping the load")?;
     let stored = servers.stored().await.context("reading the log")?;
     servers.must_run()?;
     servers.stop().await?;
-    Ok(kills::Outcome::new(pauses, &acknowledged, &stored))
+    Ok(kills::Outcome::new(pauses, gaps, &acknowledged, &stored))
 }

@@ -103,6 +103,11 @@ impl Server {
 
     /// Asks the process to stop, and kills it if it does not.
     pub(crate) async fn stop(mut self) -> anyhow::Result<()> {
+        self.terminate().await
+    }
+
+    /// The same for a server that starts again in this place.
+    pub(crate) async fn terminate(&mut self) -> anyhow::Result<()> {
         let pid = self.process.id().and_then(|id| i32::try_from(id).ok());
         if let Some(pid) = pid.and_then(Pid::from_raw) {
             // An error means that it has already ended.

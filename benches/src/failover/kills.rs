@@ -1,4 +1,4 @@
-//! Kills the leader again and again, and checks the messages at the end.
+//! Kills or stops the leader again and again, and checks the messages at the end.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::Context;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::load::Load;
+use super::load::{Gaps, Load};
 use crate::peer::{Replicated, Tag};
 
 /// Pause between the recovery of a server and the next kill.
@@ -48,6 +48,23 @@ pub(super) async fn kill(servers: &mut dyn Replicated, load: &Load) -> anyhow::R
     Ok(Pause { first, all, whole })
 }
 
+/// Stops the leader cleanly under load, and restarts it, as a rolling upgrade does. The group goes
+/// on for a while after the signal, so the pause is the longest gap until the server is back.
+pub(super) async fn stop(servers: &mut dyn Replicated, load: &Load) -> anyhow::Result<Gaps> {
+    load.check()?;
+    let leader = servers.leader().await?;
+    load.take_gaps();
+    servers.terminate(leader).await?;
+    servers.again(leader).await?;
+    let after = load.next_tag();
+    until(load, Instant::now(), || load.all_since(after))
+        .await
+        .context("a publisher did not recover")?;
+    let gaps = load.take_gaps();
+    sleep(CALM).await;
+    Ok(gaps)
+}
+
 async fn until(
     load: &Load,
     since: Instant,
@@ -67,10 +84,11 @@ async fn until(
         .with_context(|| format!("no recovery within {} s", ENDLESS.as_secs()))?
 }
 
-/// All kills of one system.
+/// All kills and clean stops of one system.
 #[derive(Debug)]
 pub(super) struct Outcome {
     pub(super) pauses: Vec<Pause>,
+    pub(super) stops: Vec<Gaps>,
     pub(super) acknowledged: usize,
     /// Acknowledged messages that are missing.
     pub(super) lost: usize,
@@ -79,7 +97,12 @@ pub(super) struct Outcome {
 }
 
 impl Outcome {
-    pub(super) fn new(pauses: Vec<Pause>, acknowledged: &[Tag], stored: &[Tag]) -> Self {
+    pub(super) fn new(
+        pauses: Vec<Pause>,
+        stops: Vec<Gaps>,
+        acknowledged: &[Tag],
+        stored: &[Tag],
+    ) -> Self {
         let mut times: BTreeMap<Tag, usize> = BTreeMap::new();
         for tag in stored {
             *times.entry(*tag).or_default() += 1;
@@ -87,6 +110,7 @@ impl Outcome {
         let lost = |tag: &&Tag| !times.contains_key(tag);
         Self {
             pauses,
+            stops,
             acknowledged: acknowledged.len(),
             lost: acknowledged.iter().filter(lost).count(),
             doubled: times.values().filter(|times| **times > 1).count(),

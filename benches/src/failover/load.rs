@@ -1,6 +1,7 @@
 //! An open loop that continues whatever happens to the servers: every publisher sends
 //! each message when it is due, acknowledged or not.
 
+use std::mem::replace;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -33,12 +34,28 @@ struct Book {
     first: Option<(Tag, Instant)>,
     mark: Tag,
     failed: Option<String>,
+    /// The time of the last acknowledgement, and of the last one of each publisher.
+    last: Instant,
+    last_of: Vec<Instant>,
+    gaps: Gaps,
+}
+
+/// The longest times between two acknowledgements.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Gaps {
+    /// Of all publishers together: the group committed nothing.
+    pub(super) group: Duration,
+    /// Of one publisher, which may have had to move to another server.
+    pub(super) publisher: Duration,
 }
 
 impl Book {
     fn took(&mut self, publisher: usize, tags: &[Tag]) {
         let now = Instant::now();
         for tag in tags {
+            let (gaps, last_own) = (&mut self.gaps, &mut self.last_of[publisher]);
+            gaps.group = gaps.group.max(now - replace(&mut self.last, now));
+            gaps.publisher = gaps.publisher.max(now - replace(last_own, now));
             self.acknowledged.push(*tag);
             if self.latest[publisher].is_none_or(|(newest, _)| *tag > newest) {
                 self.latest[publisher] = Some((*tag, now));
@@ -60,6 +77,9 @@ impl Load {
             first: None,
             mark: Tag::MAX,
             failed: None,
+            last: Instant::now(),
+            last_of: vec![Instant::now(); publishers.len()],
+            gaps: Gaps::default(),
         }));
         let (stop, stopped) = watch::channel(false);
         let mut queues = Vec::new();
@@ -117,6 +137,11 @@ impl Load {
             (newest >= tag).then_some(at)
         });
         newest.collect::<Option<Vec<_>>>()?.into_iter().max()
+    }
+
+    /// The longest gaps that have ended since the last call.
+    pub(super) fn take_gaps(&self) -> Gaps {
+        std::mem::take(&mut self.book.lock().gaps)
     }
 
     /// Ends when all sent messages are acknowledged; returns these.

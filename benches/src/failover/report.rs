@@ -5,12 +5,15 @@ use std::time::Duration;
 use serde::Serialize;
 
 use super::kills::{Outcome, Pause};
+use super::load::Gaps;
 use crate::load::payload::PAYLOAD;
 use crate::machine::Machine;
 use crate::peer::Peer;
 
 /// Target for Folkmoot's pause, in milliseconds at the 99th percentile.
 const WANTED: f64 = 1_000.0;
+/// The same for a clean stop.
+const WANTED_AT_STOP: f64 = 300.0;
 
 /// The whole report.
 #[derive(Debug, Serialize)]
@@ -41,6 +44,32 @@ pub(super) struct Row {
     /// Whether the 99th percentile of the first commit reaches the target; `None`:
     /// there is no target.
     pub(super) met: Option<bool>,
+    /// `None`: not measured.
+    pub(super) clean_stops: Option<CleanStops>,
+}
+
+/// The longest pauses from SIGTERM until the server has caught up again.
+#[derive(Debug, Serialize)]
+pub(super) struct CleanStops {
+    pub(super) stops: usize,
+    /// Without any commit.
+    pub(super) group_pause_ms: Times,
+    /// Without a commit of some publisher.
+    pub(super) publisher_pause_ms: Times,
+    /// Whether the 99th percentile of the group's pause reaches the target.
+    pub(super) met: bool,
+}
+
+impl CleanStops {
+    fn of(stops: &[Gaps]) -> Option<Self> {
+        let group = Times::of(stops.iter().map(|gaps| gaps.group));
+        (!stops.is_empty()).then(|| Self {
+            stops: stops.len(),
+            met: group.p99 < WANTED_AT_STOP,
+            group_pause_ms: group,
+            publisher_pause_ms: Times::of(stops.iter().map(|gaps| gaps.publisher)),
+        })
+    }
 }
 
 /// A distribution, in milliseconds.
@@ -76,12 +105,14 @@ impl Row {
     pub(super) fn new(peer: &dyn Peer, version: String, outcome: &Outcome) -> Self {
         let times = |part: fn(&Pause) -> Duration| Times::of(outcome.pauses.iter().map(part));
         let first = times(|pause| pause.first);
+        let has_target = peer.name() == "folkmoot" && !outcome.pauses.is_empty();
         Self {
             peer: peer.name(),
             version,
             durability: peer.durability(3),
             kills: outcome.pauses.len(),
-            met: (peer.name() == "folkmoot").then_some(first.p99 < WANTED),
+            met: has_target.then_some(first.p99 < WANTED),
+            clean_stops: CleanStops::of(&outcome.stops),
             first_commit_ms: first,
             all_publishers_ms: times(|pause| pause.all),
             caught_up_ms: times(|pause| pause.whole),

@@ -13,7 +13,7 @@ pub(super) fn print(report: &Report) {
         machine.cpu, machine.cores, machine.kernel
     );
     println!(
-        "{} messages of {} bytes per second from {} publishers on all servers; SIGKILL to the leader, then a restart\n",
+        "{} messages of {} bytes per second from {} publishers on all servers; a signal to the leader, then a restart\n",
         report.rate, report.payload_bytes, report.publishers
     );
     println!("{}\n", table(report));
@@ -35,8 +35,9 @@ fn table(report: &Report) -> Table {
         .set_header(
             [
                 "peer",
-                "kills",
-                "in ms, from the kill to",
+                "signal",
+                "times",
+                "in ms",
                 "min",
                 "p50",
                 "p90",
@@ -49,52 +50,82 @@ fn table(report: &Report) -> Table {
             .map(|name| Cell::new(name).add_attribute(Attribute::Bold)),
         );
     for row in &report.rows {
-        let lines = [
-            ("the first new commit", &row.first_commit_ms),
-            ("a new commit of every publisher", &row.all_publishers_ms),
-            ("(restart to caught up)", &row.caught_up_ms),
-        ];
-        for (at, (what, times)) in lines.into_iter().enumerate() {
-            table.add_row(line(row, at == 0, what, times));
+        let mut lines = Vec::new();
+        if row.kills > 0 {
+            let signal = Some(("SIGKILL", row.kills));
+            lines.extend([
+                line(
+                    signal,
+                    "to the first new commit",
+                    &row.first_commit_ms,
+                    row.met,
+                ),
+                line(
+                    None,
+                    "to a new commit of every publisher",
+                    &row.all_publishers_ms,
+                    None,
+                ),
+                line(None, "(restart to caught up)", &row.caught_up_ms, None),
+            ]);
+        }
+        if let Some(clean) = &row.clean_stops {
+            let (signal, met) = (Some(("SIGTERM", clean.stops)), Some(clean.met));
+            lines.extend([
+                line(
+                    signal,
+                    "longest pause of the group",
+                    &clean.group_pause_ms,
+                    met,
+                ),
+                line(
+                    None,
+                    "longest pause of a publisher",
+                    &clean.publisher_pause_ms,
+                    None,
+                ),
+            ]);
+        }
+        for (at, mut cells) in lines.into_iter().enumerate() {
+            cells.insert(0, Cell::new(if at == 0 { row.peer } else { "" }));
+            if at == 0 {
+                cells.extend(message_counts(row));
+            }
+            table.add_row(cells);
         }
     }
     table
 }
 
-fn line(row: &Row, is_first: bool, what: &str, times: &Times) -> Vec<Cell> {
+fn line(signal: Option<(&str, usize)>, what: &str, times: &Times, met: Option<bool>) -> Vec<Cell> {
     let number = |value: f64| Cell::new(format!("{value:.0}")).set_alignment(CellAlignment::Right);
-    let Times {
-        min,
-        p50,
-        p90,
-        p99,
-        max,
-    } = *times;
-    let met = match (is_first, row.met) {
-        (true, Some(true)) => Color::Green,
-        (true, Some(false)) => Color::Red,
-        _ => Color::Reset,
+    let met = match met {
+        Some(true) => Color::Green,
+        Some(false) => Color::Red,
+        None => Color::Reset,
     };
-    let mut cells = if is_first {
-        vec![Cell::new(row.peer), count(row.kills, Color::Reset)]
-    } else {
-        vec![Cell::new(""), Cell::new("")]
+    let mut cells = match signal {
+        Some((name, times)) => vec![Cell::new(name), count(times, Color::Reset)],
+        None => vec![Cell::new(""), Cell::new("")],
     };
-    cells.push(Cell::new(what));
     cells.extend([
-        number(min),
-        number(p50),
-        number(p90),
-        number(p99).fg(met),
-        number(max),
+        Cell::new(what),
+        number(times.min),
+        number(times.p50),
+        number(times.p90),
+        number(times.p99).fg(met),
+        number(times.max),
     ]);
-    if is_first {
-        let bad = |n: usize| if n == 0 { Color::Green } else { Color::Red };
-        cells.push(count(row.acknowledged, Color::Reset));
-        cells.push(count(row.lost, bad(row.lost)));
-        cells.push(count(row.doubled, bad(row.doubled)));
-    }
     cells
+}
+
+fn message_counts(row: &Row) -> [Cell; 3] {
+    let bad = |n: usize| if n == 0 { Color::Green } else { Color::Red };
+    [
+        count(row.acknowledged, Color::Reset),
+        count(row.lost, bad(row.lost)),
+        count(row.doubled, bad(row.doubled)),
+    ]
 }
 
 fn count(value: usize, color: Color) -> Cell {

@@ -283,6 +283,10 @@ impl Replicated for Running {
         self.servers[at].kill().await
     }
 
+    async fn terminate(&mut self, at: usize) -> anyhow::Result<()> {
+        self.servers[at].terminate().await
+    }
+
     async fn again(&mut self, at: usize) -> anyhow::Result<()> {
         self.servers[at] = server(&self.program, at, &self.setup)?;
         let (addr, replicas) = (self.clients[at], self.clients.len());

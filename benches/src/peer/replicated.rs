@@ -19,6 +19,9 @@ pub(crate) trait Replicated: Servers {
     /// Kills a server with SIGKILL, and waits until the process has ended.
     async fn kill(&mut self, at: usize) -> anyhow::Result<()>;
 
+    /// Stops a server with SIGTERM, and waits until the process has ended.
+    async fn terminate(&mut self, at: usize) -> anyhow::Result<()>;
+
     /// Restarts the server, and waits until all servers have all data.
     async fn again(&mut self, at: usize) -> anyhow::Result<()>;
 

@@ -134,7 +134,12 @@ impl Cluster {
         self.servers[at].kill().await
     }
 
-    /// Restarts a killed node. Waits until its copy of the group has everything that
+    /// Stops a node cleanly, and waits until the process has ended.
+    pub(super) async fn terminate(&mut self, at: usize) -> anyhow::Result<()> {
+        self.servers[at].terminate().await
+    }
+
+    /// Restarts a node. Waits until its copy of the group has everything that
     /// the others had at the start.
     pub(super) async fn again(&mut self, at: usize, group: GroupId) -> anyhow::Result<()> {
         let mut args = vec!["start".to_owned()];

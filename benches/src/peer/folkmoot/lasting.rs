@@ -29,6 +29,10 @@ impl Replicated for Running {
         self.cluster.kill(at).await
     }
 
+    async fn terminate(&mut self, at: usize) -> anyhow::Result<()> {
+        self.cluster.terminate(at).await
+    }
+
     async fn again(&mut self, at: usize) -> anyhow::Result<()> {
         self.cluster.again(at, self.groups[0]).await
     }
