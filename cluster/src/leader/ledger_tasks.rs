@@ -12,7 +12,7 @@ use folkmoot_storage::Store;
 use folkmoot_wire::proto::{
     Command, DueDone, PacketState, Payment, PaymentStep, SettlePacket, StoredDue, command,
 };
-use folkmoot_wire::{Code, Fault, GroupId};
+use folkmoot_wire::{Code, Fault, GroupId, retry};
 use futures_util::future::join_all;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
@@ -99,14 +99,19 @@ impl LedgerTasks {
         let again_ms = match self.work_on(&due.task).await {
             Ok(()) => 0,
             Err(fault) => {
-                let pause = AGAIN_MS.0 << due.task.attempts.min(20);
+                let backoff_ms = AGAIN_MS.0 << due.task.attempts.min(20);
+                let pause = retry::pause(
+                    Duration::from_millis(backoff_ms.min(AGAIN_MS.1)),
+                    Duration::from_millis(fault.retry_after_ms),
+                    self.router.random.number(),
+                );
                 tracing::warn!(
                     code = fault.code.name(),
                     why = fault.detail,
                     attempts = due.task.attempts,
                     "a payment for a red packet failed: trying again"
                 );
-                self.stamps.wall_ms() + pause.min(AGAIN_MS.1)
+                self.stamps.wall_ms() + pause.as_millis() as u64
             }
         };
         let done = DueDone {

@@ -43,7 +43,7 @@ pub struct Router {
     peers: Arc<RpcClient>,
     voters: Arc<LocalReplicas>,
     view: Arc<ClusterView>,
-    random: Arc<dyn Random>,
+    pub(crate) random: Arc<dyn Random>,
     /// When each shard last answered a proposal of this node.
     answered: Mutex<BTreeMap<ShardId, Instant>>,
 }

@@ -14,6 +14,8 @@ use serde_json::json;
 
 /// How long the ledger may take for an answer.
 pub const ANSWER_WAIT: Duration = Duration::from_secs(10);
+/// The longest pause that the ledger can ask for: users wait for their money.
+const RETRY_MAX: Duration = Duration::from_mins(10);
 
 /// Why the settings of the ledger are invalid.
 #[derive(Debug, thiserror::Error)]
@@ -68,6 +70,7 @@ impl Ledger for WebhookLedger {
                 format!("the ledger did not answer: {why}"),
             )
         })?;
+        let wait = answer.retry_after().unwrap_or_default().min(RETRY_MAX);
         match answer.status() {
             status if status.is_success() => Ok(()),
             StatusCode::PAYMENT_REQUIRED => Err(Fault::new(
@@ -77,7 +80,8 @@ impl Ledger for WebhookLedger {
             status => Err(Fault::new(
                 Code::Unavailable,
                 format!("the ledger answered with the status {status}"),
-            )),
+            )
+            .retry_after(wait.as_millis() as u64)),
         }
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_replication::events::{Position, Start};
 use folkmoot_storage::Place;
-use folkmoot_wire::{GroupId, RegionId, without};
+use folkmoot_wire::{GroupId, RegionId, retry, without};
 use tokio::time::Instant;
 
 use crate::replica::change_feed::NewEntries;
@@ -25,10 +25,10 @@ const PAUSE_MAX: Duration = Duration::from_mins(1);
 /// necessary.
 const MARKS: usize = 64;
 
-/// The pause after this many failures in a row.
-fn pause(failures: u32) -> Duration {
-    let pause = Duration::from_secs(1 << failures.saturating_sub(1).min(16));
-    pause.min(PAUSE_MAX)
+/// The pause after this many failures in a row. `asked`: what the consumer has asked for.
+fn pause(failures: u32, asked: Duration, random: u64) -> Duration {
+    let backoff = Duration::from_secs(1 << failures.saturating_sub(1).min(16));
+    retry::pause(backoff.min(PAUSE_MAX), asked, random)
 }
 
 /// The waiting entries of a group.
@@ -241,7 +241,14 @@ impl Backlog {
     }
 
     /// A delivery failed after the entries before `next`.
-    pub(super) fn failed(&mut self, group: GroupId, next: u64, now: Instant, wait: Duration) {
+    pub(super) fn failed(
+        &mut self,
+        group: GroupId,
+        next: u64,
+        now: Instant,
+        wait: Duration,
+        random: u64,
+    ) {
         self.delivering -= 1;
         if !self.advance(group, next) {
             return;
@@ -250,12 +257,12 @@ impl Backlog {
             return;
         };
         waiting.failures += 1;
-        let again = now + pause(waiting.failures).max(wait);
+        let again = now + pause(waiting.failures, wait, random);
         self.paused.insert((again, group));
         self.failed.insert(group);
         if self.is_down() {
             self.attempts += 1;
-            self.probe = Some(now + pause(self.attempts).max(wait));
+            self.probe = Some(now + pause(self.attempts, wait, random));
         }
     }
 

@@ -119,7 +119,8 @@ impl Stream {
         };
         tracing::debug!(shard = self.of.voter.id.0, consumer = self.id, %group, next, %fault, "a consumer did not take an event: trying again");
         let wait = Duration::from_millis(fault.retry_after_ms);
-        backlog.failed(group, next, Instant::now(), wait);
+        let random = self.of.router.random.number();
+        backlog.failed(group, next, Instant::now(), wait, random);
         let mut text = fault.to_string();
         text.truncate(text.floor_char_boundary(ERROR_MAX));
         text

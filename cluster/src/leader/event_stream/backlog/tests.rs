@@ -103,7 +103,7 @@ fn a_failing_group_delays_no_other_and_a_dead_consumer_gets_few_calls() {
     let failed = |backlog: &mut Backlog, n: u8, now| {
         let (next, _) = backlog.next(now).expect("a group");
         assert_eq!(next, group(n));
-        backlog.failed(group(n), 1, now, Duration::ZERO);
+        backlog.failed(group(n), 1, now, Duration::ZERO, 0);
     };
     failed(&mut backlog, 1, now);
     assert_eq!(backlog.next(now), Some((group(2), (1, 1))));
@@ -120,7 +120,7 @@ fn a_failing_group_delays_no_other_and_a_dead_consumer_gets_few_calls() {
         now = backlog.wakes_at().expect("tries again");
         let (group, _) = backlog.next(now).expect("one group tries");
         assert_eq!(backlog.next(now), None);
-        backlog.failed(group, 1, now, Duration::ZERO);
+        backlog.failed(group, 1, now, Duration::ZERO, 0);
     }
     now = backlog.wakes_at().expect("tries again");
     let (back, _) = backlog.next(now).expect("one group tries");
@@ -139,4 +139,19 @@ fn a_new_consumer_gets_a_position_although_nothing_happens() {
     backlog.add(&news(11, &[]));
     assert_eq!(backlog.next_kept(), Some(at(11)));
     assert_eq!(backlog.next_kept(), None);
+}
+
+#[test]
+fn groups_that_fail_together_repeat_apart_and_not_before_the_consumer_wants() {
+    let (mut backlog, now) = (caught_up(), Instant::now());
+    let asked = Duration::from_secs(30);
+    backlog.add(&news(11, &[(1, 1), (2, 1)]));
+    for random in [700, 100] {
+        let (group, _) = backlog.next(now).expect("a group");
+        backlog.failed(group, 1, now, asked, random);
+    }
+    let first = backlog.wakes_at().expect("tries again");
+    assert!(first >= now + asked);
+    assert_eq!(backlog.next(first), Some((group(2), (1, 1))));
+    assert_eq!(backlog.next(first), None);
 }
