@@ -1,5 +1,6 @@
 //! Answers one query: a pure function of the packet and the known edges.
 
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use folkmoot_steering::{Directory, Host, Network, Steering};
@@ -8,7 +9,7 @@ use folkmoot_wire::version::ALPN_CLIENT;
 use hickory_proto::op::{Edns, Message, MessageType, OpCode, Query, ResponseCode};
 use hickory_proto::rr::rdata::opt::{ClientSubnet, EdnsCode, EdnsOption};
 use hickory_proto::rr::rdata::svcb::{Alpn, IpHint, SVCB, SvcParamKey, SvcParamValue};
-use hickory_proto::rr::rdata::{A, AAAA, HTTPS, NS, SOA};
+use hickory_proto::rr::rdata::{A, AAAA, CNAME, HTTPS, NS, SOA};
 use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType};
 use hickory_proto::serialize::binary::{BinEncodable, BinEncoder};
 
@@ -27,6 +28,8 @@ const ZONE_TTL: u32 = 300;
 const EDGES_MAX: usize = 4;
 /// Name servers of the zone.
 const SERVERS_MAX: usize = 4;
+/// The label below a name at which a certificate authority looks for a proof (RFC 8555, 8.4).
+const ACME_LABEL: &[u8] = b"_acme-challenge";
 
 /// How a query arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,7 +40,11 @@ pub enum Transport {
 
 /// The name that clients use for the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Zone(Name);
+pub struct Zone {
+    name: Name,
+    /// Where the operator publishes the proofs for certificates.
+    acme_alias: Option<Name>,
+}
 
 /// The text is not the name of a zone.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -48,14 +55,34 @@ impl std::str::FromStr for Zone {
     type Err = ZoneError;
 
     fn from_str(text: &str) -> Result<Self, ZoneError> {
-        let wrong = || ZoneError(text.to_owned());
-        let mut name = Name::from_ascii(text).map_err(|_| wrong())?;
-        name.set_fqdn(true);
-        let has_domain = name.num_labels() > 1 && !name.is_wildcard();
-        has_domain
-            .then(|| Self(name.to_lowercase()))
-            .ok_or_else(wrong)
+        Ok(Self {
+            name: domain_name(text)?,
+            acme_alias: None,
+        })
     }
+}
+
+impl Zone {
+    /// Leads certificate authorities to `alias`, for the zone and for the names of its nodes.
+    ///
+    /// # Errors
+    /// When the text is no domain name, or one in this zone, which has no TXT records.
+    pub fn with_acme_alias(mut self, alias: &str) -> Result<Self, ZoneError> {
+        let name = domain_name(alias)?;
+        if self.name.zone_of(&name) {
+            return Err(ZoneError(alias.to_owned()));
+        }
+        self.acme_alias = Some(name);
+        Ok(self)
+    }
+}
+
+fn domain_name(text: &str) -> Result<Name, ZoneError> {
+    let wrong = || ZoneError(text.to_owned());
+    let mut name = Name::from_ascii(text).map_err(|_| wrong())?;
+    name.set_fqdn(true);
+    let has_domain = name.num_labels() > 1 && !name.is_wildcard();
+    has_domain.then(|| name.to_lowercase()).ok_or_else(wrong)
 }
 
 /// The answer to a packet; `None`: the packet is not a query. `seed` spreads clients over equally
@@ -78,7 +105,8 @@ pub fn answer(
     reply.metadata.recursion_desired = query.metadata.recursion_desired;
     reply.add_queries(query.queries.iter().take(1).cloned());
     let mut responder = Responder {
-        zone: &zone.0,
+        zone: &zone.name,
+        acme_alias: zone.acme_alias.as_ref(),
         steering,
         client: from,
         seed,
@@ -107,8 +135,19 @@ pub fn use_tcp(packet: &[u8]) -> Option<Vec<u8>> {
     }
     let mut reply = Message::response(query.metadata.id, query.metadata.op_code);
     reply.metadata.truncation = true;
+    reply.metadata.recursion_desired = query.metadata.recursion_desired;
+    // Without it, a resolver concludes that this server does not know EDNS (RFC 6891, 7).
+    if query.edns.is_some() {
+        reply.set_edns(own_edns());
+    }
     reply.add_queries(query.queries.into_iter().take(1));
     encode(&reply, UDP_MAX_WITHOUT_EDNS)
+}
+
+fn own_edns() -> Edns {
+    let mut edns = Edns::new();
+    edns.set_max_payload(UDP_MAX);
+    edns
 }
 
 fn encode(reply: &Message, most: u16) -> Option<Vec<u8>> {
@@ -135,6 +174,7 @@ fn unreadable(packet: &[u8]) -> Option<Vec<u8>> {
 /// Fills the answer to one query.
 struct Responder<'a> {
     zone: &'a Name,
+    acme_alias: Option<&'a Name>,
     steering: &'a Steering,
     /// The address of the client, or that of its resolver.
     client: IpAddr,
@@ -171,8 +211,7 @@ impl Responder<'_> {
 
     /// Takes the client's network from the query, if its resolver names it (RFC 7871).
     fn edns(&mut self, edns: &Edns) -> Result<(), ResponseCode> {
-        let mut own = Edns::new();
-        own.set_max_payload(UDP_MAX);
+        let mut own = own_edns();
         let subnet = match edns.option(EdnsCode::Subnet) {
             Some(EdnsOption::Subnet(subnet)) => Some(*subnet),
             _ => None,
@@ -205,12 +244,24 @@ impl Responder<'_> {
     fn records(&mut self, question: &Query) -> ResponseCode {
         let name = question.name().clone();
         let directory = self.steering.directory();
-        if name.num_labels() > self.zone.num_labels() {
+        // The addresses are a complete answer to ANY (RFC 8482).
+        let kinds = match question.query_type() {
+            RecordType::ANY => vec![RecordType::A, RecordType::AAAA],
+            kind => vec![kind],
+        };
+        if let Some(alias) = self.acme_alias_of(&name, &directory) {
+            let alias = RData::CNAME(CNAME(alias));
+            self.reply
+                .add_answer(Record::from_rdata(name, ZONE_TTL, alias));
+            return ResponseCode::NoError;
+        }
+        if name != *self.zone {
             let Some(host) = node(&directory, self.zone, &name) else {
                 return ResponseCode::NXDomain;
             };
-            let records = addresses(&name, host, question.query_type());
-            self.reply.add_answers(records);
+            for kind in kinds {
+                self.reply.add_answers(addresses(&name, [host], kind));
+            }
             return ResponseCode::NoError;
         }
         match question.query_type() {
@@ -220,23 +271,35 @@ impl Responder<'_> {
             }
             RecordType::NS => self.name_servers(&directory),
             RecordType::HTTPS => self.services(&name),
-            // One kind of record is a complete answer to ANY (RFC 8482).
-            RecordType::ANY => self.edges(&name, RecordType::A),
-            kind => self.edges(&name, kind),
+            _ => {
+                for kind in kinds {
+                    self.edges(&name, kind);
+                }
+            }
         }
         ResponseCode::NoError
     }
 
-    /// The addresses of the best edges. Resolvers change their order: edges that are further away
-    /// do not belong here.
+    /// Where a name leads, if it is that of the proof for the zone or for one of its nodes.
+    fn acme_alias_of(&self, name: &Name, directory: &Directory) -> Option<Name> {
+        let alias = self.acme_alias?;
+        if !name.iter().next()?.eq_ignore_ascii_case(ACME_LABEL) {
+            return None;
+        }
+        let proved = name.base_name();
+        let exists = proved == *self.zone || node(directory, self.zone, &proved).is_some();
+        exists.then(|| alias.clone())
+    }
+
+    /// The addresses of the best edges among those that have one of this kind. Resolvers change
+    /// their order: edges that are further away do not belong here.
     fn edges(&mut self, name: &Name, kind: RecordType) {
+        let has_kind = |host: &Host| host.addresses.iter().any(|ip| kind_of(ip) == kind);
         let chosen = self
             .steering
-            .choose(self.client, None, EDGES_MAX, self.seed);
+            .choose_among(has_kind, self.client, EDGES_MAX, self.seed);
         let best = chosen.iter().filter(|(.., choice)| choice.is_best);
-        let records: Vec<Record> = best
-            .flat_map(|(_, host, _)| addresses(name, host, kind))
-            .collect();
+        let records = addresses(name, best.map(|(_, host, _)| host), kind);
         self.reply.add_answers(records);
     }
 
@@ -262,7 +325,7 @@ impl Responder<'_> {
             let record = Record::from_rdata(self.zone.clone(), ZONE_TTL, record);
             self.reply.add_answer(record);
             for kind in [RecordType::A, RecordType::AAAA] {
-                self.reply.add_additionals(addresses(&server, host, kind));
+                self.reply.add_additionals(addresses(&server, [host], kind));
             }
         }
     }
@@ -318,17 +381,28 @@ fn servers<'a>(directory: &'a Directory, zone: &Name) -> impl Iterator<Item = (N
     named.take(SERVERS_MAX).collect::<Vec<_>>().into_iter()
 }
 
-/// The addresses of an edge as records of one kind.
-fn addresses(name: &Name, host: &Host, kind: RecordType) -> Vec<Record> {
-    let data = host
-        .addresses
-        .iter()
-        .filter_map(|address| match (address, kind) {
-            (IpAddr::V4(v4), RecordType::A) => Some(RData::A(A(*v4))),
-            (IpAddr::V6(v6), RecordType::AAAA) => Some(RData::AAAA(AAAA(*v6))),
-            _ => None,
-        });
-    data.map(|data| Record::from_rdata(name.clone(), EDGES_TTL, data))
+fn kind_of(address: &IpAddr) -> RecordType {
+    match address {
+        IpAddr::V4(_) => RecordType::A,
+        IpAddr::V6(_) => RecordType::AAAA,
+    }
+}
+
+/// The addresses of edges as records of one kind. Edges can share an address, but an answer has no
+/// record twice (RFC 2181, 5).
+fn addresses<'a>(
+    name: &Name,
+    hosts: impl IntoIterator<Item = &'a Host>,
+    kind: RecordType,
+) -> Vec<Record> {
+    let mut seen = BTreeSet::new();
+    let all = hosts.into_iter().flat_map(|host| &host.addresses);
+    all.filter(|address| kind_of(address) == kind && seen.insert(**address))
+        .map(|address| match *address {
+            IpAddr::V4(v4) => RData::A(A(v4)),
+            IpAddr::V6(v6) => RData::AAAA(AAAA(v6)),
+        })
+        .map(|data| Record::from_rdata(name.clone(), EDGES_TTL, data))
         .collect()
 }
 

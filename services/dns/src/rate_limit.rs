@@ -7,8 +7,9 @@ use std::net::IpAddr;
 
 use folkmoot_steering::Network;
 
-/// Answers per second to one network.
-const ANSWERS: u16 = 200;
+/// Answers per second to one network. A large public resolver asks for thousands of networks of
+/// clients from one network of its own.
+const ANSWERS: u16 = 2_000;
 /// Networks share counters if there are more of them than this.
 const COUNTERS: usize = 1 << 16;
 
@@ -68,7 +69,7 @@ mod tests {
         let mut limiter = RateLimiter::default();
         let mut count = |address: &str, second, wanted| {
             let address = address.parse().unwrap();
-            let verdicts = (0..1_000).map(|_| limiter.query(address, second));
+            let verdicts = (0..ANSWERS + 800).map(|_| limiter.query(address, second));
             verdicts.filter(|verdict| *verdict == wanted).count()
         };
         assert_eq!(count("198.51.100.7", 1, Verdict::Answer), ANSWERS.into());

@@ -51,13 +51,17 @@ fn question(name: &str, kind: RecordType) -> Message {
 }
 
 fn ask_from(from: &str, query: &Message) -> Message {
+    ask_in(&zone(), &steering(), from, query)
+}
+
+fn ask_in(zone: &Zone, steering: &Steering, from: &str, query: &Message) -> Message {
     let packet = query.to_vec().unwrap();
     let reply = answer(
         &packet,
         from.parse().unwrap(),
         Transport::Udp,
-        &zone(),
-        &steering(),
+        zone,
+        steering,
         7,
     );
     let reply = reply.unwrap();
@@ -97,8 +101,10 @@ fn each_network_gets_its_nearest_edges() {
     assert_eq!(of(IN_SYDNEY, RecordType::A), ["192.0.2.3"]);
     assert_eq!(
         of(IN_FRANKFURT, RecordType::ANY),
-        ["192.0.2.1", "192.0.2.2"]
+        ["192.0.2.1", "192.0.2.2", "2001:db8::1", "2001:db8::2"]
     );
+    let of_node = ask("n3.chat.example.org.", RecordType::ANY);
+    assert_eq!(texts(&of_node.answers), ["192.0.2.3", "2001:db8::3"]);
 }
 
 #[test]
@@ -189,6 +195,12 @@ fn the_zone_has_servers_and_an_authority() {
         (
             "n9.chat.example.org.",
             RecordType::A,
+            ResponseCode::NXDomain,
+        ),
+        ("*.chat.example.org.", RecordType::A, ResponseCode::NXDomain),
+        (
+            "_acme-challenge.chat.example.org.",
+            RecordType::TXT,
             ResponseCode::NXDomain,
         ),
         (
@@ -320,4 +332,71 @@ fn only_domain_names_are_a_zone() {
     ] {
         assert!(wrong.parse::<Zone>().is_err(), "{wrong}");
     }
+}
+
+/// What a client in Frankfurt gets if both nodes there have only this address.
+fn with_frankfurt_at(address: &str, kind: RecordType) -> Vec<String> {
+    let steering = steering();
+    let mut directory = (*steering.directory()).clone();
+    for host in &mut directory.hosts[..2] {
+        host.addresses = vec![address.parse().unwrap()];
+    }
+    steering.update(directory);
+    let query = question("chat.example.org.", kind);
+    texts(&ask_in(&zone(), &steering, IN_FRANKFURT, &query).answers)
+}
+
+#[test]
+fn a_client_gets_the_nearest_edges_that_have_its_kind_of_address() {
+    assert_eq!(
+        with_frankfurt_at("2001:db8::1", RecordType::A),
+        ["192.0.2.3"]
+    );
+    assert_eq!(
+        with_frankfurt_at("192.0.2.1", RecordType::AAAA),
+        ["2001:db8::3"]
+    );
+}
+
+#[test]
+fn nodes_on_one_address_give_one_record() {
+    assert_eq!(with_frankfurt_at("192.0.2.1", RecordType::A), ["192.0.2.1"]);
+}
+
+#[test]
+fn certificate_authorities_are_led_to_the_alias() {
+    assert!(zone().with_acme_alias("proof.chat.example.org").is_err());
+    let zone = zone()
+        .with_acme_alias("_acme-challenge.example.org")
+        .unwrap();
+    let ask = |name: &str| {
+        let query = question(name, RecordType::TXT);
+        ask_in(&zone, &steering(), IN_FRANKFURT, &query)
+    };
+    for name in [
+        "_acme-challenge.chat.example.org.",
+        "_ACME-challenge.N2.chat.example.org.",
+    ] {
+        let answers = ask(name).answers;
+        assert_eq!(texts(&answers), ["_acme-challenge.example.org."], "{name}");
+        assert_eq!(answers[0].record_type(), RecordType::CNAME);
+    }
+    for name in [
+        "_acme-challenge.n9.chat.example.org.",
+        "_other.chat.example.org.",
+    ] {
+        assert_eq!(ask(name).metadata.response_code, ResponseCode::NXDomain);
+    }
+}
+
+#[test]
+fn the_answer_to_use_tcp_has_edns_if_the_query_has() {
+    let has_edns = |query: &Message| {
+        let reply = use_tcp(&query.to_vec().unwrap()).unwrap();
+        Message::from_vec(&reply).unwrap().edns.is_some()
+    };
+    let mut query = question("chat.example.org.", RecordType::A);
+    assert!(!has_edns(&query));
+    query.set_edns(Edns::new());
+    assert!(has_edns(&query));
 }
