@@ -3,19 +3,20 @@
 //!
 //! - [`Reach::Public`]: private, loopback, link-local and other special addresses are refused,
 //!   unless the operator allows their networks. Use it for addresses that the operator did not
-//!   choose alone.
-//! - [`Caller::signed`]: a call by the rules of Standard Webhooks.
+//!   choose alone. The node's own sockets are always refused.
+//! - [`Caller::signed`]: a CloudEvent, signed by the rules of Standard Webhooks.
 
 mod networks;
 mod signature;
 
+use std::collections::BTreeMap;
 use std::error::Error;
 use std::fmt::Write;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
-use reqwest::header::{HeaderMap, RETRY_AFTER};
+use reqwest::header::{CONTENT_TYPE, DATE, HeaderMap, RETRY_AFTER};
 use reqwest::redirect::Policy;
 use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, Url};
 
@@ -25,6 +26,8 @@ pub use signature::{InvalidSecret, SigningKey};
 
 /// The longest part of an answer that is read, in bytes.
 pub const ANSWER_MAX: usize = 64 * 1024;
+/// The content type of a CloudEvent in JSON. Libraries recognise events by it.
+pub const CLOUD_EVENT: &str = "application/cloudevents+json";
 
 /// The addresses that a caller may reach.
 #[derive(Debug, Clone)]
@@ -37,7 +40,7 @@ pub enum Reach {
 }
 
 /// Why a call has no answer. The text contains no address, which can have a password.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug, Clone, thiserror::Error)]
 pub enum CallError {
     #[error("the address must begin with https:// or http://")]
     Url,
@@ -45,6 +48,8 @@ pub enum CallError {
         "{0} is not a public address. If this is intended, add its network to `outgoing_networks`"
     )]
     Refused(String),
+    #[error("{0} is this node itself, which never calls its own ports")]
+    OwnSocket(String),
     #[error("{0}")]
     Http(String),
 }
@@ -52,6 +57,12 @@ pub enum CallError {
 /// The answer to a call. Its body is read only on demand.
 #[derive(Debug)]
 pub struct Answer(Response);
+
+impl From<Response> for Answer {
+    fn from(response: Response) -> Self {
+        Self(response)
+    }
+}
 
 impl Answer {
     #[must_use]
@@ -77,18 +88,34 @@ impl Answer {
         body.into()
     }
 
-    /// How long to wait before the next call, if the answer says so in seconds.
+    /// How long to wait before the next call, if the answer says so.
     #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {
-        let seconds = self.headers().get(RETRY_AFTER)?.to_str().ok()?.trim();
-        seconds.parse().ok().map(Duration::from_secs)
+        retry_after(self.headers(), SystemTime::now())
     }
+}
+
+/// Reads `Retry-After`: seconds, or a date (RFC 9110, 10.2.3).
+fn retry_after(headers: &HeaderMap, now: SystemTime) -> Option<Duration> {
+    let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
+    if let Ok(seconds) = text.parse() {
+        return Some(Duration::from_secs(seconds));
+    }
+    let until = httpdate::parse_http_date(text).ok()?;
+    // The clock of the other side wrote the date, and may differ from ours.
+    let sent = headers.get(DATE).and_then(|date| date.to_str().ok());
+    let sent = sent.and_then(|date| httpdate::parse_http_date(date).ok());
+    let wait = until.duration_since(sent.unwrap_or(now));
+    Some(wait.unwrap_or_default())
 }
 
 /// Calls addresses.
 #[derive(Debug, Clone)]
 pub struct Caller {
     http: Client,
+    /// A resolver does not learn the port of a call. So each port of this node has a client whose
+    /// resolver knows it, and leaves out the addresses of this node.
+    for_own_ports: BTreeMap<u16, Client>,
     reach: Reach,
 }
 
@@ -98,19 +125,27 @@ impl Caller {
     /// # Errors
     /// When TLS cannot be set up.
     pub fn new(reach: Reach, wait: Duration) -> Result<Self, reqwest::Error> {
-        let http = Client::builder()
-            .timeout(wait)
+        let client = |port: u16| {
             // Only the configured address gets the calls.
-            .redirect(Policy::none());
-        let http = match &reach {
-            Reach::Anywhere => http,
-            Reach::Public(allowed) => {
-                let resolver = networks::Resolver(allowed.clone());
-                http.no_proxy().dns_resolver(Arc::new(resolver))
+            let http = Client::builder().timeout(wait).redirect(Policy::none());
+            match &reach {
+                Reach::Anywhere => http.build(),
+                Reach::Public(allowed) => {
+                    let allowed = allowed.clone();
+                    let resolver = networks::Resolver { allowed, port };
+                    http.no_proxy().dns_resolver(Arc::new(resolver)).build()
+                }
             }
         };
+        let mut for_own_ports = BTreeMap::new();
+        if let Reach::Public(allowed) = &reach {
+            for port in allowed.own_ports() {
+                for_own_ports.insert(port, client(port)?);
+            }
+        }
         Ok(Self {
-            http: http.build()?,
+            http: client(0)?,
+            for_own_ports,
             reach,
         })
     }
@@ -132,7 +167,7 @@ impl Caller {
         match &self.reach {
             Reach::Anywhere => Ok(()),
             // The resolver never sees IP addresses.
-            Reach::Public(allowed) => allowed.check_host(host),
+            Reach::Public(allowed) => allowed.check_host(host, port_of(url)),
         }
     }
 
@@ -148,10 +183,12 @@ impl Caller {
     pub async fn send(&self, request: RequestBuilder) -> Result<Answer, CallError> {
         let request = request.build().map_err(http)?;
         self.check_url(request.url())?;
-        self.http.execute(request).await.map(Answer).map_err(http)
+        let client = self.for_own_ports.get(&port_of(request.url()));
+        let answer = client.unwrap_or(&self.http).execute(request).await;
+        answer.map(Answer).map_err(http)
     }
 
-    /// Posts a body of JSON with a signature. A repetition has the same `id`.
+    /// Posts a CloudEvent in JSON with a signature. A repetition has the same `id`.
     ///
     /// # Errors
     /// As [`Caller::send`].
@@ -166,7 +203,7 @@ impl Caller {
         let seconds = seconds.map_or(0, |since| since.as_secs());
         let request = self
             .request(Method::POST, url.clone())
-            .header("content-type", "application/json")
+            .header(CONTENT_TYPE, CLOUD_EVENT)
             .header("webhook-id", id)
             .header("webhook-timestamp", seconds)
             .header("webhook-signature", key.sign(id, seconds, &body))
@@ -175,14 +212,18 @@ impl Caller {
     }
 }
 
+fn port_of(url: &Url) -> u16 {
+    url.port_or_known_default().unwrap_or_default()
+}
+
 /// Describes an error with its causes.
 fn http(error: reqwest::Error) -> CallError {
     let error = error.without_url();
     let mut text = error.to_string();
     let mut cause = error.source();
     while let Some(one) = cause {
-        if let Some(refused) = one.downcast_ref::<networks::NotPublic>() {
-            return CallError::Refused(refused.0.clone());
+        if let Some(refused) = one.downcast_ref::<CallError>() {
+            return refused.clone();
         }
         // Writing to a text cannot fail.
         let _ = write!(text, ": {one}");

@@ -1,6 +1,8 @@
 //! Decides which IP addresses a call may reach.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::collections::BTreeSet;
+use std::io::ErrorKind;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::str::FromStr;
 
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
@@ -12,9 +14,13 @@ use crate::CallError;
 #[error("must be networks separated by commas, such as `10.0.0.0/8,fd00::/8`, not `{0}`")]
 pub struct InvalidNetwork(String);
 
-/// Networks that calls may reach although their addresses are not public.
+/// Networks that calls may reach although their addresses are not public, and the sockets of this
+/// node, which they never reach.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Networks(Vec<(IpAddr, u32)>);
+pub struct Networks {
+    allowed: Vec<(IpAddr, u32)>,
+    own: Vec<SocketAddr>,
+}
 
 impl FromStr for Networks {
     type Err = InvalidNetwork;
@@ -36,27 +42,60 @@ impl FromStr for Networks {
                 false => Err(invalid()),
             }
         });
-        networks.collect::<Result<_, _>>().map(Self)
+        Ok(Self {
+            allowed: networks.collect::<Result<_, _>>()?,
+            own: Vec::new(),
+        })
     }
 }
 
 impl Networks {
-    /// Whether a call may reach this address.
+    /// Excludes the sockets on which this node listens. A call to one of them would come from
+    /// inside, past the firewall that protects the admin API.
     #[must_use]
-    pub fn allow(&self, ip: IpAddr) -> bool {
-        let ip = ip.to_canonical();
-        is_public(ip) || self.0.iter().any(|network| contains(*network, ip))
+    pub fn without(mut self, own: impl IntoIterator<Item = SocketAddr>) -> Self {
+        self.own.extend(own);
+        self
     }
 
-    /// Checks the host of a URL, if it is an IP address.
+    pub(crate) fn own_ports(&self) -> BTreeSet<u16> {
+        self.own.iter().map(SocketAddr::port).collect()
+    }
+
+    fn allow(&self, ip: IpAddr) -> bool {
+        let ip = ip.to_canonical();
+        is_public(ip) || self.allowed.iter().any(|network| contains(*network, ip))
+    }
+
+    fn is_own(&self, target: SocketAddr) -> bool {
+        let ip = target.ip().to_canonical();
+        let is_reached = |own: IpAddr| {
+            // The system takes an unspecified target for this machine.
+            own == ip || ip.is_unspecified() || (own.is_unspecified() && is_this_machine(ip))
+        };
+        let mut own = self.own.iter();
+        own.any(|own| own.port() == target.port() && is_reached(own.ip().to_canonical()))
+    }
+
+    /// Checks one of the addresses of `host`.
+    fn check(&self, host: &str, target: SocketAddr) -> Result<(), CallError> {
+        if self.is_own(target) {
+            return Err(CallError::OwnSocket(host.to_owned()));
+        }
+        match self.allow(target.ip()) {
+            true => Ok(()),
+            false => Err(CallError::Refused(host.to_owned())),
+        }
+    }
+
+    /// Checks the host and the port of a URL, if the host is an IP address.
     ///
     /// # Errors
     /// When a call may not reach it.
-    pub fn check_host(&self, host: &str) -> Result<(), CallError> {
-        let ip = host.trim_start_matches('[').trim_end_matches(']').parse();
-        match ip {
-            Ok(ip) if !self.allow(ip) => Err(CallError::Refused(host.to_owned())),
-            _ => Ok(()),
+    pub fn check_host(&self, host: &str, port: u16) -> Result<(), CallError> {
+        match host.trim_start_matches('[').trim_end_matches(']').parse() {
+            Ok(ip) => self.check(host, SocketAddr::new(ip, port)),
+            Err(_) => Ok(()),
         }
     }
 
@@ -67,10 +106,19 @@ impl Networks {
     pub async fn check_address(&self, address: &str) -> Result<(), CallError> {
         let found = tokio::net::lookup_host(address).await;
         let mut found = found.map_err(|error| CallError::Http(error.to_string()))?;
-        match found.all(|addr| self.allow(addr.ip())) {
-            true => Ok(()),
-            false => Err(CallError::Refused(address.to_owned())),
-        }
+        found.try_for_each(|target| self.check(address, target))
+    }
+}
+
+/// Whether this machine has the address. Asks the system, and sends no packet.
+fn is_this_machine(ip: IpAddr) -> bool {
+    match UdpSocket::bind((ip, 0)) {
+        // A system may let programs bind foreign addresses, but has no route from them.
+        Ok(socket) => socket
+            .local_addr()
+            .and_then(|own| socket.connect(own))
+            .is_ok(),
+        Err(error) => error.kind() != ErrorKind::AddrNotAvailable,
     }
 }
 
@@ -130,25 +178,28 @@ fn is_public_v6(ip: Ipv6Addr) -> bool {
     }
 }
 
-/// A name leads only to addresses that are not public.
-#[derive(Debug, thiserror::Error)]
-#[error("{0} has no public address")]
-pub(crate) struct NotPublic(pub(crate) String);
-
 /// Resolves names, without the addresses that a call may not reach.
-pub(crate) struct Resolver(pub(crate) Networks);
+pub(crate) struct Resolver {
+    pub(crate) allowed: Networks,
+    /// The port of all calls; 0: any port on which this node does not listen.
+    pub(crate) port: u16,
+}
 
 impl Resolve for Resolver {
     fn resolve(&self, name: Name) -> Resolving {
-        let allowed = self.0.clone();
+        let (allowed, port) = (self.allowed.clone(), self.port);
         Box::pin(async move {
-            let found = tokio::net::lookup_host((name.as_str(), 0)).await?;
-            let reachable = found.filter(|addr| allowed.allow(addr.ip()));
-            let reachable: Vec<SocketAddr> = reachable.collect();
-            if reachable.is_empty() {
-                return Err(NotPublic(name.as_str().to_owned()).into());
+            let (mut reachable, mut refusal) = (Vec::new(), None);
+            for target in tokio::net::lookup_host((name.as_str(), port)).await? {
+                match allowed.check(name.as_str(), target) {
+                    Ok(()) => reachable.push(target),
+                    Err(error) => refusal = Some(error),
+                }
             }
-            Ok(Box::new(reachable.into_iter()) as Addrs)
+            match refusal {
+                Some(refusal) if reachable.is_empty() => Err(refusal.into()),
+                _ => Ok(Box::new(reachable.into_iter()) as Addrs),
+            }
         })
     }
 }

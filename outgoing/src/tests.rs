@@ -32,8 +32,11 @@ async fn serve() -> u16 {
         let wait = [(header::RETRY_AFTER, "7")];
         (StatusCode::TOO_MANY_REQUESTS, wait).into_response()
     };
+    let content_type =
+        |headers: HeaderMap| async move { headers[CONTENT_TYPE].to_str().unwrap().to_owned() };
     let routes = Router::new()
         .route("/fine", any(|| async { "fine" }))
+        .route("/type", any(content_type))
         .route("/endless", get(endless))
         .route("/elsewhere", get(elsewhere))
         .route("/busy", get(busy))
@@ -92,5 +95,60 @@ async fn addresses_that_are_not_public_need_a_permission() {
             matches!(public.check(wrong), Err(CallError::Url)),
             "{wrong}"
         );
+    }
+}
+
+#[tokio::test]
+async fn neither_a_name_nor_an_address_leads_to_this_node() {
+    let (own, other) = (serve().await, serve().await);
+    let networks: Networks = "127.0.0.0/8".parse().unwrap();
+    let networks = networks.without([([127, 0, 0, 1], own).into()]);
+    let caller = Caller::new(Reach::Public(networks.clone()), WAIT).unwrap();
+    for host in ["127.0.0.1", "localhost", "2130706433"] {
+        let refused = get_from(&caller, &format!("http://{host}:{own}/fine")).await;
+        assert!(
+            matches!(
+                refused,
+                Err(CallError::OwnSocket(_) | CallError::Refused(_))
+            ),
+            "{host}: {refused:?}"
+        );
+        let answer = get_from(&caller, &format!("http://{host}:{other}/fine")).await;
+        assert_eq!(answer.unwrap().status(), StatusCode::OK, "{host}");
+    }
+    let broker = networks.check_address(&format!("127.0.0.1:{own}")).await;
+    assert!(matches!(broker, Err(CallError::OwnSocket(_))));
+}
+
+#[tokio::test]
+async fn a_signed_call_says_that_it_is_a_cloud_event() {
+    let url = format!("http://127.0.0.1:{}/type", serve().await);
+    let caller = Caller::new(Reach::Anywhere, WAIT).unwrap();
+    let key = SigningKey::parse(&SigningKey::secret(&[7; 32])).unwrap();
+    let url = caller.check(&url).unwrap();
+    let answer = caller.signed(&url, &key, "id", "{}".into()).await.unwrap();
+    assert_eq!(&answer.body().await[..], b"application/cloudevents+json");
+}
+
+#[test]
+fn a_pause_has_seconds_or_a_date() {
+    let now = httpdate::parse_http_date("Sun, 06 Nov 1994 08:49:00 GMT").unwrap();
+    let behind = Some("Sun, 06 Nov 1994 08:48:00 GMT");
+    for (text, sent, seconds) in [
+        ("120", None, Some(120)),
+        ("Sun, 06 Nov 1994 08:49:37 GMT", None, Some(37)),
+        ("Sunday, 06-Nov-94 08:49:37 GMT", None, Some(37)),
+        ("Sun Nov  6 08:49:37 1994", None, Some(37)),
+        ("Sun, 06 Nov 1994 08:49:37 GMT", behind, Some(97)),
+        ("Sun, 06 Nov 1994 08:00:00 GMT", None, Some(0)),
+        ("soon", None, None),
+    ] {
+        let mut headers = HeaderMap::new();
+        headers.insert(RETRY_AFTER, text.parse().unwrap());
+        if let Some(sent) = sent {
+            headers.insert(DATE, sent.parse().unwrap());
+        }
+        let expected = seconds.map(Duration::from_secs);
+        assert_eq!(retry_after(&headers, now), expected, "{text}");
     }
 }

@@ -103,7 +103,7 @@ fn view(hook: &Hook, shards: Vec<&ConsumerStatus>, now: u64) -> Value {
     })
 }
 
-/// The URL without its secrets: the password and the parameters.
+/// The URL without its secrets: the password or token, and the parameters.
 fn shown(url: &str) -> String {
     let Ok(mut url) = url.parse::<Url>() else {
         return String::new();
@@ -111,6 +111,8 @@ fn shown(url: &str) -> String {
     if url.password().is_some() {
         // Fails only for URLs that cannot have a password.
         let _ = url.set_password(Some("..."));
+    } else if !url.username().is_empty() {
+        let _ = url.set_username("...");
     }
     if url.query().is_some() {
         url.set_query(Some("..."));
@@ -126,6 +128,7 @@ mod tests {
     fn a_list_of_hooks_contains_no_secret() {
         for (url, expected) in [
             ("https://a.example/b", "https://a.example/b"),
+            ("nats://token@a.example/b", "nats://...@a.example/b"),
             (
                 "https://ann:pass@a.example/b?token=c",
                 "https://ann:...@a.example/b?...",

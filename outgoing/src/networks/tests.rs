@@ -82,3 +82,25 @@ fn named_networks_are_allowed_too() {
         assert!(wrong.parse::<Networks>().is_err(), "{wrong}");
     }
 }
+
+#[test]
+fn no_network_opens_the_sockets_of_this_node() {
+    let own = ["127.0.0.1:7001", "0.0.0.0:7002", "198.51.100.1:7003"];
+    let all: Networks = "0.0.0.0/0,::/0".parse().unwrap();
+    let networks = all.without(own.map(|own| own.parse().unwrap()));
+    for (host, port, is_own) in [
+        ("127.0.0.1", 7001, true),
+        ("[::ffff:127.0.0.1]", 7001, true),
+        ("0.0.0.0", 7001, true),
+        ("127.0.0.1", 7002, true),
+        ("198.51.100.1", 7003, true),
+        ("127.0.0.2", 7001, false),
+        ("198.51.100.2", 7002, false),
+        ("127.0.0.1", 7003, false),
+        ("127.0.0.1", 7004, false),
+    ] {
+        let checked = networks.check_host(host, port);
+        let is_refused = matches!(checked, Err(CallError::OwnSocket(_)));
+        assert_eq!(is_refused, is_own, "{host}:{port}");
+    }
+}

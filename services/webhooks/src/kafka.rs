@@ -3,14 +3,16 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use async_trait::async_trait;
 use chrono::DateTime;
 use folkmoot_backend::events::{Consumer, Event, NotTaken};
+use folkmoot_outgoing::CLOUD_EVENT;
 use folkmoot_wire::proto::EntryHeader;
-use folkmoot_wire::{Fault, GroupId};
+use folkmoot_wire::{Code, Fault, GroupId};
 use rskafka::BackoffConfig;
+use rskafka::client::error::{Error, ProtocolError};
 use rskafka::client::partition::{Compression, PartitionClient, UnknownTopicHandling};
 use rskafka::client::{Client, ClientBuilder, Credentials, SaslConfig};
 use rskafka::record::Record;
@@ -20,13 +22,21 @@ use tokio::sync::Mutex;
 
 use crate::Wanted;
 use crate::event_json::{cloud_event, lost_event};
-use crate::server::{Server, in_time, unavailable};
+use crate::server::{Login, Server, in_time, unavailable};
 
 /// The port of a Kafka broker.
 pub(crate) const PORT: u16 = 9092;
 /// How long the client tries again by itself. Afterwards it tells the last error, and the event
 /// stream tries again.
 const TRIES: Duration = Duration::from_secs(5);
+/// How long the list of partitions counts. A new partition changes where the events of a group
+/// belong, and all nodes must soon agree about that.
+const PARTITIONS_LIFE: Duration = Duration::from_secs(10);
+/// The fields that an event loses if it is too large for the topic.
+const LARGE_FIELDS: [&str; 5] = ["text", "files", "mentions", "topic", "announcement"];
+
+/// An event, after its id.
+type Outgoing = (String, Value);
 
 /// A topic.
 pub(crate) struct Kafka {
@@ -39,7 +49,8 @@ pub(crate) struct Kafka {
 struct Topic {
     name: String,
     client: Client,
-    partitions: Vec<i32>,
+    /// The partitions, and when a broker listed them.
+    partitions: Mutex<Option<(Instant, Vec<i32>)>>,
     writers: Mutex<BTreeMap<i32, Arc<PartitionClient>>>,
 }
 
@@ -73,29 +84,22 @@ impl Kafka {
         if server.is_encrypted {
             builder = builder.tls_config(Arc::new(tls()));
         }
-        if let Some((user, password)) = server.login.clone() {
+        if let Some(Login::Password(user, password)) = server.login.clone() {
             let credentials = Credentials::new(user, password);
             builder = builder.sasl_config(SaslConfig::Plain(credentials));
         }
-        let client = builder.build().await.map_err(unavailable)?;
-        let topics = client.list_topics().await.map_err(unavailable)?;
-        let name = &server.name;
-        let topic = topics.into_iter().find(|topic| topic.name == *name);
-        let partitions = topic.map(|topic| topic.partitions.into_iter().collect::<Vec<_>>());
-        let partitions = partitions.filter(|partitions| !partitions.is_empty());
         Ok(Topic {
-            name: name.clone(),
-            client,
-            partitions: partitions
-                .ok_or_else(|| unavailable(format!("there is no topic {name}: create it")))?,
+            name: server.name.clone(),
+            client: builder.build().await.map_err(unavailable)?,
+            partitions: Mutex::default(),
             writers: Mutex::default(),
         })
     }
 
-    async fn write(&self, group: &GroupId, events: Vec<(String, Value)>) -> Result<(), Fault> {
+    async fn write(&self, group: &GroupId, events: Vec<Outgoing>) -> Result<(), Fault> {
         let topic = in_time(self.topic()).await?;
         let written = in_time(topic.write(group, events)).await;
-        if written.is_err() {
+        if matches!(&written, Err(fault) if fault.code != Code::TooLarge) {
             // The next attempt asks again where the brokers are.
             let mut current = self.topic.lock().await;
             current.take_if(|current| Arc::ptr_eq(current, &topic));
@@ -104,21 +108,90 @@ impl Kafka {
     }
 }
 
+/// Writes events in order, in smaller batches as long as `write` answers `too_large`. An event that
+/// is too large alone goes without its content, because it would stop its group for ever.
+async fn write_in_batches<Written: Future<Output = Result<(), Fault>>>(
+    mut events: Vec<Outgoing>,
+    write: impl Fn(Vec<Outgoing>) -> Written,
+) -> Result<(), NotTaken> {
+    let (mut taken, mut batch) = (0, events.len());
+    while taken < events.len() {
+        batch = batch.min(events.len() - taken);
+        match write(events[taken..taken + batch].to_vec()).await {
+            Ok(()) => taken += batch,
+            Err(why) if why.code != Code::TooLarge => return Err(NotTaken { taken, why }),
+            Err(_) if batch > 1 => batch /= 2,
+            Err(why) => {
+                let (id, event) = &mut events[taken];
+                if !remove_content(event) {
+                    return Err(NotTaken { taken, why });
+                }
+                tracing::warn!(event = %id, "an event is too large for the topic and goes without its content: raise `max.message.bytes`");
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Removes the large fields of an event, and marks it. Returns whether it had any.
+fn remove_content(event: &mut Value) -> bool {
+    let Some(data) = event.get_mut("data").and_then(Value::as_object_mut) else {
+        return false;
+    };
+    let before = data.len();
+    data.retain(|field, _| !LARGE_FIELDS.contains(&field.as_str()));
+    let had_content = data.len() < before;
+    if had_content {
+        data.insert("too_large".to_owned(), true.into());
+    }
+    had_content
+}
+
 impl Topic {
-    async fn write(&self, group: &GroupId, events: Vec<(String, Value)>) -> Result<(), Fault> {
+    /// The broker stores all events or none.
+    async fn write(&self, group: &GroupId, events: Vec<Outgoing>) -> Result<(), Fault> {
         let key = group.to_string().into_bytes();
         let timestamp = DateTime::from(SystemTime::now());
-        let record = |(id, event): (String, Value)| Record {
+        let record = |(id, event): Outgoing| Record {
             key: Some(key.clone()),
             value: Some(event.to_string().into_bytes()),
-            headers: BTreeMap::from([("id".to_owned(), id.into_bytes())]),
+            headers: BTreeMap::from([
+                ("id".to_owned(), id.into_bytes()),
+                ("content-type".to_owned(), CLOUD_EVENT.into()),
+            ]),
             timestamp,
         };
         let records = events.into_iter().map(record).collect();
-        let writer = self.writer(partition(&key, &self.partitions)).await?;
-        // The broker stores all records or none.
-        let written = writer.produce(records, Compression::Zstd).await;
-        written.map(drop).map_err(unavailable)
+        let writer = self.writer(self.partition_of(&key).await?).await?;
+        // Not every broker knows Zstandard. With `compression.type`, a topic compresses by itself.
+        match writer.produce(records, Compression::NoCompression).await {
+            Ok(_) => Ok(()),
+            Err(Error::ServerError {
+                protocol_error: ProtocolError::MessageTooLarge | ProtocolError::RecordListTooLarge,
+                ..
+            }) => Err(Fault::new(
+                Code::TooLarge,
+                "the topic takes no event of this size: raise `max.message.bytes`",
+            )),
+            Err(error) => Err(unavailable(error)),
+        }
+    }
+
+    async fn partition_of(&self, key: &[u8]) -> Result<i32, Fault> {
+        let mut known = self.partitions.lock().await;
+        if let Some((listed, partitions)) = &*known
+            && listed.elapsed() < PARTITIONS_LIFE
+        {
+            return Ok(partition(key, partitions));
+        }
+        let name = &self.name;
+        let topics = self.client.list_topics().await.map_err(unavailable)?;
+        let topic = topics
+            .into_iter()
+            .find(|topic| topic.name == *name && !topic.partitions.is_empty())
+            .ok_or_else(|| unavailable(format!("there is no topic {name}: create it")))?;
+        let (_, partitions) = known.insert((Instant::now(), Vec::from_iter(topic.partitions)));
+        Ok(partition(key, partitions))
     }
 
     async fn writer(&self, partition: i32) -> Result<Arc<PartitionClient>, Fault> {
@@ -187,9 +260,9 @@ impl Consumer for Kafka {
         let Some(first) = events.first() else {
             return Ok(());
         };
-        let record = |event: &Event| (event.id(), cloud_event(event));
-        let records = events.iter().map(record).collect();
-        Ok(self.write(&first.group, records).await?)
+        let outgoing = |event: &Event| (event.id(), cloud_event(event));
+        let events = events.iter().map(outgoing).collect();
+        write_in_batches(events, |batch| self.write(&first.group, batch)).await
     }
 
     async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {

@@ -1,5 +1,5 @@
-//! Publishes events in NATS JetStream. The id of a message is that of the event, so that the server
-//! drops repetitions.
+//! Publishes events in NATS JetStream. The server drops a message whose id it has seen in the
+//! stream, whatever the subject. So the id names the hook as well as the event.
 
 use async_nats::connection::State;
 use async_nats::jetstream::context::PublishErrorKind;
@@ -8,6 +8,7 @@ use async_nats::jetstream::{self, Context};
 use async_nats::{Client, ConnectOptions};
 use async_trait::async_trait;
 use folkmoot_backend::events::{Consumer, Event, NotTaken};
+use folkmoot_outgoing::CLOUD_EVENT;
 use folkmoot_wire::proto::EntryHeader;
 use folkmoot_wire::{Fault, GroupId};
 use serde_json::Value;
@@ -15,7 +16,7 @@ use tokio::sync::Mutex;
 
 use crate::Wanted;
 use crate::event_json::{cloud_event, lost_event};
-use crate::server::{Server, in_time, unavailable};
+use crate::server::{Login, Server, in_time, unavailable};
 
 /// The port of a NATS server.
 pub(crate) const PORT: u16 = 4222;
@@ -48,12 +49,14 @@ impl Nats {
         *connection = None;
         let server = &self.server;
         server.check().await?;
-        let mut options = ConnectOptions::new()
+        let options = ConnectOptions::new()
             .name("folkmoot")
             .require_tls(server.is_encrypted);
-        if let Some((user, password)) = server.login.clone() {
-            options = options.user_and_password(user, password);
-        }
+        let options = match server.login.clone() {
+            Some(Login::Password(user, password)) => options.user_and_password(user, password),
+            Some(Login::Token(token)) => options.token(token),
+            None => options,
+        };
         let client = options.connect(&server.address).await;
         let client = client.map_err(unavailable)?;
         let context = jetstream::new(client.clone());
@@ -64,7 +67,8 @@ impl Nats {
     async fn publish(&self, group: &GroupId, id: &str, event: &Value) -> Result<(), Fault> {
         let context = in_time(self.context()).await?;
         let message = PublishMessage::build()
-            .message_id(id)
+            .message_id(format!("{id}-hook-{}", self.wanted.hook))
+            .header("Content-Type", CLOUD_EVENT)
             .header(GROUP, group.to_string())
             .payload(event.to_string().into());
         let published = async {
@@ -112,3 +116,6 @@ impl Consumer for Nats {
         self.publish(group, &id, &event).await
     }
 }
+
+#[cfg(test)]
+mod tests;

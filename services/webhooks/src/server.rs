@@ -12,14 +12,22 @@ use tokio::time::timeout;
 /// How long a server may take to accept a connection, and to store events.
 const ANSWER_WAIT: Duration = Duration::from_secs(10);
 
+/// What stands before the host.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Login {
+    /// `USER:PASSWORD@`
+    Password(String, String),
+    /// `TOKEN@`, which only NATS knows.
+    Token(String),
+}
+
 /// A server, and the subject or topic that gets the events.
 #[derive(Debug)]
 pub(crate) struct Server {
     /// Host and port.
     pub(crate) address: String,
     pub(crate) is_encrypted: bool,
-    /// User and password.
-    pub(crate) login: Option<(String, String)>,
+    pub(crate) login: Option<Login>,
     /// The subject or topic.
     pub(crate) name: String,
     networks: Networks,
@@ -40,13 +48,20 @@ impl Server {
                 &"the address must be nats://HOST/SUBJECT or kafka://HOST/TOPIC. The name can have letters, digits, `.`, `_` and `-`",
             ));
         }
-        networks.check_host(host).map_err(|why| invalid(&why))?;
+        let port = url.port().unwrap_or(default_port);
+        networks
+            .check_host(host, port)
+            .map_err(|why| invalid(&why))?;
         let decode = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
-        let login = url.password();
+        let login = match (url.username(), url.password()) {
+            ("", None) => None,
+            (token, None) => Some(Login::Token(decode(token))),
+            (user, Some(password)) => Some(Login::Password(decode(user), decode(password))),
+        };
         Ok(Self {
-            address: format!("{host}:{}", url.port().unwrap_or(default_port)),
+            address: format!("{host}:{port}"),
             is_encrypted: url.scheme().ends_with("+tls"),
-            login: login.map(|password| (decode(url.username()), decode(password))),
+            login,
             name: name.to_owned(),
             networks: networks.clone(),
         })

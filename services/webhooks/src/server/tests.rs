@@ -15,7 +15,10 @@ fn a_url_names_the_server_and_the_subject() {
     let other = parse("kafka+tls://ann:p%40ss@[2606:4700::1]:9/chat").unwrap();
     assert_eq!(other.address, "[2606:4700::1]:9");
     assert!(other.is_encrypted);
-    assert_eq!(other.login, Some(("ann".to_owned(), "p@ss".to_owned())));
+    let password = Login::Password("ann".into(), "p@ss".into());
+    assert_eq!(other.login, Some(password));
+    let with_token = parse("nats://s3%2Fcret@a.example/chat").unwrap();
+    assert_eq!(with_token.login, Some(Login::Token("s3/cret".into())));
 }
 
 #[test]
