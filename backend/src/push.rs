@@ -6,6 +6,8 @@ use async_trait::async_trait;
 use folkmoot_wire::proto::{AbsentNews, PushOffer, PushTarget};
 use folkmoot_wire::{Fault, UserId};
 
+pub use folkmoot_replication::apply::PUSH_TOKEN_REALM;
+
 /// Whether a user has a session at any node. Only the leader of the user's home knows it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Connected {
@@ -35,6 +37,13 @@ pub trait PushService: Debug + Send + Sync + 'static {
     /// `invalid` if this cluster cannot send them there.
     fn check(&self, target: &PushTarget) -> Result<(), Fault>;
 
+    /// Makes the user the owner of the target's token, and removes it from the devices of its
+    /// former owner. Returns false while the cluster has nodes that know no owners.
+    ///
+    /// # Errors
+    /// When the directory or the home of the former owner cannot be reached.
+    async fn claim(&self, user: UserId, target: &PushTarget) -> Result<bool, Fault>;
+
     /// Takes news for users whose home this node leads. Does not wait.
     fn absent(&self, news: AbsentNews);
 }
@@ -50,6 +59,18 @@ pub trait PushBackend: Send + Sync + 'static {
     /// # Errors
     /// `unavailable` when no leader can be reached.
     async fn tell_absent(&self, news: AbsentNews) -> Result<(), Fault>;
+
+    /// Makes the user the owner of a token, unless another user than `former` owns it. Returns the
+    /// owner afterwards.
+    ///
+    /// # Errors
+    /// When the directory cannot be reached; `unknown_request` during an upgrade.
+    async fn claim_token(
+        &self,
+        token_hash: &str,
+        user: UserId,
+        former: Option<UserId>,
+    ) -> Result<UserId, Fault>;
 
     /// Stores a setting of the cluster.
     ///

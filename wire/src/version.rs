@@ -66,6 +66,10 @@ pub const APPLY_OWN: u32 = 13;
 pub const APPLY_EVENTS: u32 = 14;
 /// From this apply version on, devices of users can receive push notifications.
 pub const APPLY_PUSH: u32 = 14;
+/// From this apply version on, a token for push notifications has one owner.
+pub const APPLY_PUSH_OWNERS: u32 = 15;
+/// From this apply version on, the end of all sessions of a user also removes the user's devices.
+pub const APPLY_SIGN_OUT_ENDS_PUSH: u32 = 15;
 /// From this apply version on, application servers act through the HTTP API.
 pub const APPLY_APPLICATIONS: u32 = 14;
 /// From this apply version on, webhooks post into groups, and bots serve them.

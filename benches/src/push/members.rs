@@ -154,6 +154,7 @@ async fn register(backend: &dyn Backend, user: UserId, browser: &WebPush) -> any
         device: 1,
         target: Some(target),
         ended: false,
+        claimed: true,
     };
     repeat(backend, user.self_group(), command::Op::ChangePush(change)).await
 }

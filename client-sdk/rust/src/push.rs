@@ -78,8 +78,8 @@ impl Client {
     }
 
     /// Registers this device: while the user has no session anywhere, it gets
-    /// push notifications about new messages. Call it whenever the token of the
-    /// device may have changed.
+    /// push notifications about new messages. Call it at each start of the app, and
+    /// when the token changes. A former user of the token loses it.
     ///
     /// # Errors
     /// `invalid` if the cluster is not set up for this kind of device.

@@ -4,9 +4,10 @@
 use std::sync::{Arc, OnceLock, Weak};
 
 use async_trait::async_trait;
-use folkmoot_backend::push::{Connected, PushBackend, PushService};
+use folkmoot_backend::push::{Connected, PUSH_TOKEN_REALM, PushBackend, PushService};
 use folkmoot_wire::proto::{
-    AbsentNews, Done, MetaCommand, SetSetting, Setting, meta_command, node_reply, node_request,
+    AbsentNews, ClaimPushToken, Command, Done, MetaCommand, SetSetting, Setting, command,
+    meta_command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId, limits};
 
@@ -18,6 +19,7 @@ use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;
 use crate::replica::proposal_batcher::NotDone;
 use crate::view::ClusterView;
+use crate::write::outcome::judged;
 use crate::write::router::Router;
 
 /// Connects the push service of this node with the other nodes.
@@ -90,6 +92,32 @@ impl PushBackend for AbsentUsers {
         let tell = |node| self.tell(node, news);
         ask_leader(&self.voters, &self.view, shard, tell).await?;
         Ok(())
+    }
+
+    async fn claim_token(
+        &self,
+        token_hash: &str,
+        user: UserId,
+        former: Option<UserId>,
+    ) -> Result<UserId, Fault> {
+        let placement = self.view.placement();
+        let shard = placement.directory_shard(PUSH_TOKEN_REALM, token_hash);
+        let shard = shard.ok_or(Code::Unavailable)?;
+        let claim = Command {
+            op: Some(command::Op::ClaimPushToken(ClaimPushToken {
+                token_hash: token_hash.to_owned(),
+                user: user.to_bytes(),
+                former: former.map(|former| former.to_bytes()).unwrap_or_default(),
+            })),
+            ..Command::default()
+        };
+        let answer = self.router.propose(shard, vec![claim]).await?.pop();
+        let answer = answer.map(judged).transpose()?;
+        match answer.and_then(|answer| answer.result) {
+            Some(outcome::Result::Resolved(owner)) => UserId::from_slice(&owner.user)
+                .map_err(|error| Fault::new(Code::Internal, error.to_string())),
+            _ => Err(Code::Internal.into()),
+        }
     }
 
     async fn set_setting(&self, key: &str, value: String) -> Result<(), Fault> {

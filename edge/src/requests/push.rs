@@ -21,16 +21,19 @@ pub(super) async fn get(session: &Session) -> Result<server_frame::Body, Fault> 
 }
 
 pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_frame::Body, Fault> {
+    let mut claimed = false;
     if let Some(target) = &request.target {
         let service = service(session)?;
         service.check(target)?;
         // The first device turns the notifications on in the whole cluster.
         service.offer().await?;
+        claimed = service.claim(session.user, target).await?;
     }
     let change = command::Op::ChangePush(ChangePush {
         device: session.device.0,
         target: request.target,
         ended: false,
+        claimed,
     });
     let own = session.user.self_group();
     match session

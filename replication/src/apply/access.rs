@@ -23,6 +23,9 @@ impl ShardApply {
             // The self group is created a moment after its user.
             _ => return refuse(Code::NotFound, ""),
         }
+        if set.end_sessions {
+            self.end_push(step, group)?;
+        }
         let before = self.person(&group)?.unwrap_or_default();
         let now = self.now(step, &group)?;
         let after = PersonValue {

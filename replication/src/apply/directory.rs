@@ -1,18 +1,24 @@
 //! The user directory, which maps `(realm, subject)` to a user id. One shard
 //! keeps each directory slot. The first request for a user proposes the id, and
 //! all later requests get the same id.
+//!
+//! In a realm of its own, the directory also maps tokens for push notifications to their owners.
 
 use bytes::Bytes;
 use folkmoot_storage::{Table, keys, value};
 use folkmoot_wire::proto::{
-    CreateSelf, Outcome, ResolveUser, Resolved, StoredUser, outbox_delivery, outcome,
+    ClaimPushToken, CreateSelf, Outcome, ResolveUser, Resolved, StoredUser, outbox_delivery,
+    outcome,
 };
-use folkmoot_wire::{Code, UserId, limits};
+use folkmoot_wire::{Code, UserId, limits, version};
 
 use super::{Answer, ShardApply, refuse};
 
 /// Maximum length of the realm and of the subject, in bytes.
 const NAME_MAX: usize = 512;
+/// The realm whose subjects are the hashes of tokens for push notifications. No issuer has a name
+/// with this control character.
+pub const PUSH_TOKEN_REALM: &str = "\0push tokens";
 
 /// The slot of a user in the directory, and the key within the slot.
 #[must_use]
@@ -61,6 +67,31 @@ impl ShardApply {
             }),
         );
         resolved(candidate.to_bytes(), true)
+    }
+
+    /// Answers with the owner of the token afterwards. It changes only if the claim names the
+    /// former owner, so that nobody takes a token and leaves it in the devices of another user.
+    pub(super) fn claim_push_token(&mut self, claim: ClaimPushToken) -> Answer {
+        if self.applied.apply_version < version::APPLY_PUSH_OWNERS {
+            let detail = "not all nodes know the owners of push tokens yet";
+            return refuse(Code::UnknownRequest, detail);
+        }
+        let user = match UserId::from_slice(&claim.user) {
+            Ok(user) => user.to_bytes(),
+            Err(error) => return refuse(Code::Invalid, error.to_string()),
+        };
+        let (slot, hash) = directory_place(PUSH_TOKEN_REALM, &claim.token_hash);
+        let key = keys::users::key(slot, &hash);
+        if let Some(bytes) = self.view.get(Table::Users, &key)? {
+            let owner: StoredUser = value::decode_value(bytes)?;
+            if owner.user != claim.former {
+                return resolved(owner.user, false);
+            }
+        }
+        let record = StoredUser { user };
+        self.view
+            .put(Table::Users, key, value::encode_value(&record));
+        resolved(record.user, false)
     }
 }
 

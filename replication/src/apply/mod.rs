@@ -64,7 +64,7 @@ use dedup_watermark::DedupWatermark;
 use homes::Homes;
 use view::View;
 
-pub use directory::directory_place;
+pub use directory::{PUSH_TOKEN_REALM, directory_place};
 pub use dues::{Due, dues};
 pub use events::Owed;
 pub use home_records::{HomeRecord, away, away_groups, home_record, home_records, moved_groups};
@@ -267,6 +267,7 @@ impl ShardApply {
         };
         match op {
             command::Op::ResolveUser(resolve) => self.resolve_user(&resolve),
+            command::Op::ClaimPushToken(claim) => self.claim_push_token(claim),
             command::Op::OutboxAck(ack) => self.outbox_ack(ack.up_to),
             command::Op::SplitOff(split) => self.split_off(step, &split),
             command::Op::BeginOutbox(begin) => self.begin_outbox(begin.up_to),

@@ -15,7 +15,7 @@ impl ShardApply {
         &mut self,
         step: &Step,
         group: GroupId,
-        change: ChangePush,
+        mut change: ChangePush,
     ) -> Answer {
         if self.applied.apply_version < version::APPLY_PUSH {
             let detail = "not all nodes support push notifications yet";
@@ -36,8 +36,27 @@ impl ShardApply {
         if self.group_value(&group)?.is_none() {
             return refuse(Code::NotFound, "");
         }
+        change.claimed &= self.applied.apply_version >= version::APPLY_PUSH_OWNERS;
+        self.update_devices(step, group, |before| changed(before, change))?;
+        done()
+    }
+
+    /// Removes all devices of the user of this self group, because the user's sessions have ended.
+    pub(super) fn end_push(&mut self, step: &Step, group: GroupId) -> Result<(), ApplyError> {
+        if self.applied.apply_version < version::APPLY_SIGN_OUT_ENDS_PUSH {
+            return Ok(());
+        }
+        self.update_devices(step, group, |_| Vec::new())
+    }
+
+    fn update_devices(
+        &mut self,
+        step: &Step,
+        group: GroupId,
+        update: impl FnOnce(&[PushDevice]) -> Vec<PushDevice>,
+    ) -> Result<(), ApplyError> {
         let before = self.push(&group)?;
-        let devices = changed(&before.devices, change);
+        let devices = update(&before.devices);
         if devices != before.devices {
             // The clock of a new home may be behind that of the former one.
             let after = Hlc::from_u64(before.changed).next();
@@ -47,7 +66,7 @@ impl ShardApply {
             };
             self.put_value(group, RowKey::Push, row::Value::Push(value))?;
         }
-        done()
+        Ok(())
     }
 
     fn push(&mut self, group: &GroupId) -> Result<PushValue, ApplyError> {
@@ -76,7 +95,8 @@ fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
         devices.retain(|one| !has_target(one));
         return devices;
     }
-    if devices.iter().any(has_target) {
+    if let Some(known) = devices.iter_mut().find(|known| has_target(known)) {
+        known.claimed = change.claimed;
         return devices;
     }
     // A browser that has forgotten its device would get each notification twice.
@@ -85,8 +105,11 @@ fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
         service == Some(&target.service)
     };
     devices.retain(|one| one.device != device && !is_same(one));
-    let target = Some(target);
-    devices.push(PushDevice { device, target });
+    devices.push(PushDevice {
+        device,
+        target: Some(target),
+        claimed: change.claimed,
+    });
     if devices.len() > limits::PUSH_DEVICES {
         devices.remove(0);
     }

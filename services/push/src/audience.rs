@@ -1,6 +1,6 @@
 //! Decides which members learn of a message.
 
-use folkmoot_wire::proto::{GroupValue, MemberSelf, MemberValue, NotifyAbout};
+use folkmoot_wire::proto::{GroupValue, MemberSelf, MemberValue, NewMessage, NotifyAbout};
 use folkmoot_wire::{UserId, limits};
 
 use crate::gathered::Message;
@@ -26,7 +26,7 @@ pub(crate) fn wanted(
     let visible_from = member.authority.as_ref().map_or(0, |a| a.visible_from);
     let own = member.self_.clone().unwrap_or_default();
     let needs_mention = match own.notify() {
-        NotifyAbout::All => false,
+        NotifyAbout::All => needs_mention(group),
         NotifyAbout::Mentions => true,
         NotifyAbout::Nothing => return Vec::new(),
         NotifyAbout::Default => is_large(group),
@@ -49,6 +49,20 @@ fn wants(own: &MemberSelf, needs_mention: bool, user: &UserId, message: &Message
         return true;
     }
     !own.muted && (message.mentions_all || !needs_mention)
+}
+
+/// What a user has chosen in private. Only the user's home knows it, so it has the last word.
+pub(crate) struct OwnChoices {
+    /// The user has muted the conversation for some time.
+    pub mutes_for_now: bool,
+    pub blocks_sender: bool,
+}
+
+impl OwnChoices {
+    pub fn allow(&self, user: &UserId, message: &NewMessage) -> bool {
+        let is_named = message.mentions.contains(&user.to_bytes());
+        !self.blocks_sender && (is_named || !self.mutes_for_now)
+    }
 }
 
 #[cfg(test)]

@@ -2,9 +2,11 @@
 //!
 //! The home of a group waits some seconds after a new message. Then it tells the homes of those
 //! members who have not read it. The home of a user keeps what the user has not seen, and sends one
-//! notification for all of it to each device, as long as the user has no session anywhere.
+//! notification for all of it to each device, when the user has no session anywhere, or reads
+//! nothing in it for some minutes.
 
 mod audience;
+mod devices;
 mod gathered;
 mod members;
 mod notification;
@@ -134,6 +136,12 @@ impl Push {
         }
     }
 
+    fn random(&self) -> u64 {
+        let mut bytes = [0; 8];
+        self.backend.random(&mut bytes);
+        u64::from_be_bytes(bytes)
+    }
+
     fn next_group(&self) -> Option<(GroupId, Vec<Message>)> {
         self.gathered.lock().take(Instant::now())
     }
@@ -199,6 +207,10 @@ impl PushService for Push {
 
     fn check(&self, target: &PushTarget) -> Result<(), Fault> {
         self.services.check(target)
+    }
+
+    async fn claim(&self, user: UserId, target: &PushTarget) -> Result<bool, Fault> {
+        self.take_token(user, target).await
     }
 
     fn absent(&self, news: AbsentNews) {

@@ -11,7 +11,7 @@ use folkmoot_wire::proto::{
     NewMessage, Row, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits};
+use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits, retry};
 use prost::Message as _;
 use tokio::task::yield_now;
 use tokio::time::sleep;
@@ -24,7 +24,7 @@ use crate::gathered::Message;
 const TEXT_MAX: usize = 300;
 /// Users for whom news are collected before they are sent.
 const USERS: usize = 10_000;
-/// Pauses before news are sent again to a home that is unreachable.
+/// Longest pauses before news are sent again to a home that is unreachable.
 const AGAIN: [Duration; 4] = [
     Duration::from_secs(2),
     Duration::from_secs(6),
@@ -58,7 +58,9 @@ impl Push {
         if needs_mention(&value) {
             messages.retain(Message::mentions_somebody);
         }
-        let contents = self.contents(group, &mut messages).await?;
+        let seqs = messages.iter().map(|message| message.seq).collect();
+        let contents = self.contents(group, seqs).await?;
+        messages.retain(|message| contents.contains_key(&message.seq));
         let Some(newest) = messages.last().map(|message| message.seq) else {
             return Ok(());
         };
@@ -67,7 +69,7 @@ impl Push {
             group,
             value,
             messages,
-            contents,
+            contents: contents.into_values().collect(),
             users: BTreeMap::new(),
             count: 0,
         };
@@ -79,18 +81,18 @@ impl Push {
         Ok(())
     }
 
-    /// The current texts. Removes the messages that were recalled.
-    async fn contents(
+    /// The current texts by seq, without the messages that were recalled.
+    pub(crate) async fn contents(
         &self,
         group: GroupId,
-        messages: &mut Vec<Message>,
-    ) -> Result<Vec<NewMessage>, Fault> {
-        if messages.is_empty() {
-            return Ok(Vec::new());
+        seqs: Vec<u64>,
+    ) -> Result<BTreeMap<u64, NewMessage>, Fault> {
+        if seqs.is_empty() {
+            return Ok(BTreeMap::new());
         }
         let wanted = GetMessages {
             group: group.to_bytes(),
-            seqs: messages.iter().map(|message| message.seq).collect(),
+            seqs,
             ..GetMessages::default()
         };
         let found = self.backend.messages(group, wanted, 0).await?;
@@ -109,8 +111,7 @@ impl Push {
             };
             contents.insert(header.seq, content(&header, body));
         }
-        messages.retain(|message| contents.contains_key(&message.seq));
-        Ok(contents.into_values().collect())
+        Ok(contents)
     }
 
     /// Finds all members who have not read the newest message.
@@ -218,7 +219,7 @@ impl Push {
                 tracing::info!(shard = news.shard, users, %fault, "users get no push notification: their home is unreachable");
                 return;
             };
-            sleep(*pause).await;
+            sleep(retry::pause(*pause, Duration::ZERO, self.random())).await;
         }
     }
 }

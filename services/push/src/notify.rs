@@ -1,25 +1,22 @@
-//! Notifies the devices of a user who is not connected.
+//! Notifies the devices of a user who is not connected, or does not look at any session.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use folkmoot_backend::member_of;
 use folkmoot_backend::push::Connected;
-use folkmoot_wire::proto::{
-    ChangePush, ContactValue, NewMessage, OwnValue, PushDevice, PushTarget, command, row,
-};
+use folkmoot_wire::proto::{ContactValue, OwnValue, PushDevice, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, UserId};
+use folkmoot_wire::{Fault, GroupId, UserId, retry};
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
 use crate::Push;
+use crate::audience::OwnChoices;
 use crate::notification::describe;
 use crate::services::Sent;
 use crate::unseen::{Conversation, Failure, KEEP, Unseen};
 
-/// How long after the newest message a connected user may still disconnect without having read it.
-/// A phone that has lost its network counts as connected for more than a minute.
-const MAY_LEAVE: Duration = Duration::from_mins(2);
 /// How often to check whether the user is still connected.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
 /// News that arrived within this time come from the home of the group, which knows that the user
@@ -31,7 +28,7 @@ const PAUSE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_hour
 const GIVE_UP: Duration = Duration::from_hours(24);
 
 impl Push {
-    /// Notifies a user, unless they are connected or have read everything. Puts back what counts
+    /// Notifies a user, unless they use a session or have read everything. Puts back what counts
     /// for later notifications.
     pub(crate) async fn look_after(&self, user: UserId, mut unseen: Unseen) {
         let now = Instant::now();
@@ -39,17 +36,15 @@ impl Push {
         if now >= latest + KEEP {
             return;
         }
-        match self.cluster.connected(&user) {
+        let is_connected = match self.cluster.connected(&user) {
             Connected::Elsewhere => return,
-            Connected::No => {}
-            Connected::Yes | Connected::Unknown => {
-                if now < latest + MAY_LEAVE {
-                    self.inbox.lock().put(user, unseen, now + LOOK_AGAIN);
-                }
-                return;
-            }
+            Connected::No => false,
+            Connected::Yes | Connected::Unknown => true,
+        };
+        if is_connected && unseen.waits_for_session(now) {
+            return self.inbox.lock().put(user, unseen, now + LOOK_AGAIN);
         }
-        match self.notify(user, &mut unseen).await {
+        match self.notify(user, &mut unseen, is_connected).await {
             Ok(Some(again)) => self.inbox.lock().put(user, unseen, again),
             Ok(None) => {}
             Err(fault) => {
@@ -60,52 +55,69 @@ impl Push {
     }
 
     /// Returns when to look after the user again. `None`: there is nothing to tell.
-    async fn notify(&self, user: UserId, unseen: &mut Unseen) -> Result<Option<Instant>, Fault> {
+    async fn notify(
+        &self,
+        user: UserId,
+        unseen: &mut Unseen,
+        is_connected: bool,
+    ) -> Result<Option<Instant>, Fault> {
         let devices = self.devices(user).await?;
         if devices.is_empty() {
             return Ok(None);
         }
-        self.forget_read(user, unseen).await;
+        let has_read = self.forget_read(user, unseen).await;
+        if is_connected && has_read && !unseen.conversations.is_empty() {
+            // Somebody looks at the session.
+            unseen.held_since = None;
+            return Ok(Some(Instant::now()));
+        }
+        if unseen.held_since.is_some() || !unseen.failures.is_empty() {
+            self.refresh(user, unseen).await;
+        }
         let shown = self.wanted(user, &unseen.conversations).await?;
         if shown.is_empty() {
             return Ok(None);
         }
-        let needs = |one: &&PushDevice| {
-            let devices = unseen.devices.as_ref();
-            devices.is_none_or(|devices| devices.contains(&one.device))
-        };
+        let has_news = shown.values().any(Conversation::has_news);
+        let needs = |device: &&PushDevice| has_news || unseen.failures.contains_key(&device.device);
         let now = Instant::now();
-        let sent = join_all(devices.iter().filter(needs).map(async |one| {
-            let failure = unseen.failures.get(&one.device);
+        let sent = join_all(devices.iter().filter(needs).map(async |device| {
+            let before = unseen.failures.get(&device.device).copied();
             // The service has asked for this pause.
-            if let Some(failure) = failure.filter(|failure| failure.again > now) {
-                return (one.device, Some(*failure));
+            if before.is_some_and(|failure| failure.again > now) {
+                return Some((device.device, before?));
             }
-            let sent = self.send_to(user, one, &shown).await;
-            (one.device, failed(sent, failure.copied(), now))
+            let sent = self.send_to(user, device, &shown).await;
+            Some((device.device, failed(sent, before, now, self.random())?))
         }));
-        let mut waits = BTreeMap::new();
-        for (device, failure) in sent.await {
-            waits.extend(failure.map(|failure| (device, failure)));
-        }
-        let again = waits.values().map(|failure| failure.again).min();
-        unseen.devices = Some(waits.keys().copied().collect::<BTreeSet<_>>());
-        unseen.failures = waits;
+        let failures: BTreeMap<u64, Failure> = sent.await.into_iter().flatten().collect();
+        let again = failures.values().map(|failure| failure.again).min();
+        unseen.notified(failures);
         let forgets = unseen.latest().unwrap_or(now) + KEEP;
         Ok(Some(again.unwrap_or(forgets).min(forgets)))
     }
 
-    async fn devices(&self, user: UserId) -> Result<Vec<PushDevice>, Fault> {
-        let row = self.backend.row(user.self_group(), RowKey::Push).await?;
-        Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Push(value)) => value.devices,
-            _ => Vec::new(),
-        })
+    /// Follows what happened while the notification waited: recalls, edits, and the end of the
+    /// user's membership. If a home is unreachable, its messages stay as they are.
+    async fn refresh(&self, user: UserId, unseen: &mut Unseen) {
+        let all = unseen.conversations.iter_mut();
+        join_all(all.map(async |(group, conversation)| {
+            let member = self.backend.row(*group, RowKey::Member(user)).await;
+            if member.is_ok_and(|row| member_of(row).is_err()) {
+                return conversation.messages.clear();
+            }
+            let seqs = conversation.messages.keys().copied().collect();
+            if let Ok(current) = self.contents(*group, seqs).await {
+                conversation.set_messages(current);
+            }
+        }))
+        .await;
+        unseen.forget_empty();
     }
 
-    /// Forgets messages that the user has read since they arrived. If a home is unreachable, they
-    /// stay.
-    async fn forget_read(&self, user: UserId, unseen: &mut Unseen) {
+    /// Forgets messages that the user has read since they arrived, and returns whether there were
+    /// any. If a home is unreachable, they stay.
+    async fn forget_read(&self, user: UserId, unseen: &mut Unseen) -> bool {
         let old = |one: &Conversation| one.at.is_none_or(|at| at.elapsed() > FRESH);
         let all = unseen.conversations.iter();
         let groups: Vec<GroupId> = all
@@ -113,23 +125,23 @@ impl Push {
             .map(|(group, _)| *group)
             .collect();
         if groups.is_empty() {
-            return;
+            return false;
         }
+        let mut has_read = false;
         let states = self.backend.read_states(user, &groups).await;
         for (group, state) in groups.iter().zip(states) {
             let cursor = state.and_then(|state| state.cursor);
             let read = cursor.map_or(0, |cursor| cursor.seq);
             if let Some(conversation) = unseen.conversations.get_mut(group) {
+                has_read |= conversation.messages.keys().any(|seq| *seq <= read);
                 conversation.messages.retain(|seq, _| *seq > read);
             }
         }
-        unseen
-            .conversations
-            .retain(|_, one| !one.messages.is_empty());
+        unseen.forget_empty();
+        has_read
     }
 
-    /// The messages of which the user wants to learn: none from blocked users, and only those that
-    /// mention the user from a conversation that is muted for some time.
+    /// The messages of which the user wants to learn, by the choices that only the user's home has.
     async fn wanted(
         &self,
         user: UserId,
@@ -144,15 +156,6 @@ impl Push {
                 Some(row::Value::Own(value)) => value,
                 _ => OwnValue::default(),
             };
-            let is_muted = kept.muted_until_ms > now_ms;
-            let mentions = |one: &NewMessage| {
-                one.mentions
-                    .iter()
-                    .any(|who| who[..] == user.as_bytes()[..])
-            };
-            conversation
-                .messages
-                .retain(|_, one| !is_muted || mentions(one));
             let senders = conversation.messages.values().map(|one| one.sender.clone());
             for sender in senders.collect::<BTreeSet<_>>() {
                 if let Ok(id) = UserId::from_slice(&sender)
@@ -166,9 +169,13 @@ impl Push {
                     blocked.insert(sender, contact.blocked);
                 }
             }
-            conversation
-                .messages
-                .retain(|_, one| blocked.get(&one.sender) != Some(&true));
+            conversation.messages.retain(|_, message| {
+                let choices = OwnChoices {
+                    mutes_for_now: kept.muted_until_ms > now_ms,
+                    blocks_sender: blocked.get(&message.sender) == Some(&true),
+                };
+                choices.allow(&user, message)
+            });
         }
         wanted.retain(|_, one| !one.messages.is_empty());
         Ok(wanted)
@@ -193,33 +200,20 @@ impl Push {
             .send(&target, &notification, key, (&id, now_ms))
             .await;
         if matches!(sent, Sent::Ended) {
-            self.forget_device(user, device.device, target).await;
+            self.forget_device(user, device).await;
         }
         sent
-    }
-
-    /// Removes a device that its push service no longer knows.
-    async fn forget_device(&self, user: UserId, device: u64, target: PushTarget) {
-        let change = command::Op::ChangePush(ChangePush {
-            device,
-            target: Some(target),
-            ended: true,
-        });
-        // The next notification tries again.
-        if let Err(fault) = self.backend.propose(user.self_group(), change).await {
-            tracing::debug!(%fault, "cannot remove a device without push notifications now");
-        }
     }
 }
 
 /// When to try again; `None`: the device needs no further attempt.
-fn failed(sent: Sent, before: Option<Failure>, now: Instant) -> Option<Failure> {
+fn failed(sent: Sent, before: Option<Failure>, now: Instant, random: u64) -> Option<Failure> {
     let Sent::Later(wait) = sent else {
         return None;
     };
     let (first, count) = before.map_or((now, 0), |failure| (failure.first, failure.count));
-    let pause = (PAUSE.0 * 2u32.saturating_pow(count.min(16))).min(PAUSE.1);
-    let again = now + wait.unwrap_or_default().max(pause).min(GIVE_UP);
+    let backoff = (PAUSE.0 * 2u32.saturating_pow(count.min(16))).min(PAUSE.1);
+    let again = now + retry::pause(backoff, wait.unwrap_or_default(), random).min(GIVE_UP);
     (again < first + GIVE_UP).then_some(Failure {
         first,
         count: count + 1,

@@ -13,6 +13,7 @@ use folkmoot_outgoing::{Answer, CallError, Caller, Networks, Reach};
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{PushOffer, PushTarget, WebPush};
 use folkmoot_wire::{Code, Fault};
+use serde_json::Value;
 
 use apns::Apns;
 use fcm::Fcm;
@@ -117,7 +118,7 @@ impl Services {
                 }
                 match self.web.check(&web.endpoint) {
                     Ok(_) => Ok(()),
-                    Err(error) => invalid(error.to_string()),
+                    Err(error) => invalid(refusal(&error)),
                 }
             }
             Some(Service::Apns(token)) if self.apns.is_some() => {
@@ -167,8 +168,9 @@ impl Services {
         key: &ClusterKey,
         now_ms: u64,
     ) -> Sent {
-        let Ok(url) = self.web.check(&web.endpoint) else {
-            return Sent::Ended;
+        let url = match self.web.check(&web.endpoint) {
+            Ok(url) => url,
+            Err(error) => return unanswered("Web Push", &error),
         };
         let service = url.origin().ascii_serialization();
         let authorization = key.authorization(&service, &self.contact, now_ms / 1_000);
@@ -190,30 +192,78 @@ impl Services {
     }
 }
 
-/// Reads the answer of a service that uses the usual status codes.
-fn ended(service: &str, answer: Result<Answer, CallError>) -> Sent {
-    let answer = match answer {
-        Ok(answer) => answer,
-        Err(error) => {
-            tracing::info!(service, %error, "a push service did not answer: trying again later");
-            return Sent::Later(None);
+/// Why this node does not call the push service of a browser.
+fn refusal(error: &CallError) -> String {
+    match error {
+        CallError::Refused(host) => {
+            format!(
+                "{host} is not a public address. If this is intended, add its network to `push_networks`"
+            )
         }
-    };
-    judged(service, answer.status(), answer.retry_after())
+        error => error.to_string(),
+    }
 }
 
-/// `wait`: what the answer says about the next attempt.
-fn judged(service: &str, status: StatusCode, wait: Option<Duration>) -> Sent {
-    match status {
-        status if status.is_success() => Sent::Done,
-        StatusCode::NOT_FOUND | StatusCode::GONE => Sent::Ended,
-        status if status == StatusCode::TOO_MANY_REQUESTS || status.is_server_error() => {
-            tracing::info!(service, %status, ?wait, "a push service is busy: trying again later");
-            Sent::Later(wait)
+/// Reads the answer of a service that says with 404 or 410 that a device is gone.
+fn ended(service: &str, answer: Result<Answer, CallError>) -> Sent {
+    match answer {
+        Ok(answer) if matches!(answer.status(), StatusCode::NOT_FOUND | StatusCode::GONE) => {
+            Sent::Ended
         }
-        status => {
-            tracing::warn!(service, %status, "a push service refused a notification");
-            Sent::Done
+        Ok(answer) => judged(service, answer.status(), answer.retry_after(), None),
+        Err(error) => unanswered(service, &error),
+    }
+}
+
+fn unanswered(service: &str, error: &CallError) -> Sent {
+    if let CallError::Http(error) = error {
+        tracing::info!(
+            service,
+            error,
+            "a push service did not answer: trying again later"
+        );
+        return Sent::Later(None);
+    }
+    // The device stays, because the operator may still allow its network.
+    let why = refusal(error);
+    tracing::warn!(service, why, "a device gets no notification");
+    Sent::Done
+}
+
+/// The parts of an answer whose body explains a refusal.
+struct Explained {
+    status: StatusCode,
+    /// What the answer says about the next attempt.
+    wait: Option<Duration>,
+    /// Null if it is no JSON.
+    body: Value,
+}
+
+impl Explained {
+    async fn read(answer: Answer) -> Self {
+        Self {
+            status: answer.status(),
+            wait: answer.retry_after(),
+            body: serde_json::from_slice(&answer.body().await).unwrap_or_default(),
         }
     }
 }
+
+/// Judges an answer that does not end the device. `wait`: what it says about the next attempt.
+fn judged(service: &str, status: StatusCode, wait: Option<Duration>, reason: Option<&str>) -> Sent {
+    let is_for_now = matches!(
+        status,
+        StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS
+    );
+    if is_for_now || status.is_server_error() {
+        tracing::info!(service, %status, ?wait, "a push service is busy: trying again later");
+        return Sent::Later(wait);
+    }
+    if !status.is_success() {
+        tracing::warn!(service, %status, reason, "a push service refused a notification: check the settings for this service");
+    }
+    Sent::Done
+}
+
+#[cfg(test)]
+mod tests;

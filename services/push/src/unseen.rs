@@ -11,6 +11,9 @@ use tokio::time::Instant;
 
 /// How long the first news for a user waits for that from other groups.
 const GATHER: Duration = Duration::from_secs(1);
+/// How long a session holds a notification back while its user reads none of the messages. Then
+/// nobody seems to look at it.
+const UNATTENDED: Duration = Duration::from_mins(3);
 /// How long the messages count for later notifications.
 pub(crate) const KEEP: Duration = Duration::from_hours(24);
 /// Users whose messages are in memory. A further one replaces the one whose next step is the
@@ -30,9 +33,33 @@ pub(crate) struct Conversation {
     pub messages: BTreeMap<u64, NewMessage>,
     /// When the newest message arrived here.
     pub at: Option<Instant>,
+    /// A notification has covered the messages up to this seq.
+    pub notified: u64,
 }
 
 impl Conversation {
+    /// The seq of the newest message; 0: there is none.
+    pub fn newest(&self) -> u64 {
+        self.messages.last_key_value().map_or(0, |(seq, _)| *seq)
+    }
+
+    /// Whether no notification has covered the newest message yet.
+    pub fn has_news(&self) -> bool {
+        self.newest() > self.notified
+    }
+
+    /// Replaces the messages with their current form.
+    pub fn set_messages(&mut self, messages: BTreeMap<u64, NewMessage>) {
+        self.messages = messages;
+        self.drop_old_texts();
+    }
+
+    fn drop_old_texts(&mut self) {
+        for (_, old) in self.messages.iter_mut().rev().skip(1) {
+            old.text = String::new();
+        }
+    }
+
     fn add(&mut self, newer: Self) {
         for (seq, message) in newer.messages {
             self.messages.entry(seq).or_insert(message);
@@ -40,11 +67,10 @@ impl Conversation {
         while self.messages.len() > MESSAGES {
             self.messages.pop_first();
         }
-        for (_, old) in self.messages.iter_mut().rev().skip(1) {
-            old.text = String::new();
-        }
+        self.drop_old_texts();
         self.name = newer.name;
         self.at = self.at.max(newer.at);
+        self.notified = self.notified.max(newer.notified);
     }
 }
 
@@ -60,15 +86,36 @@ pub(crate) struct Failure {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Unseen {
     pub conversations: BTreeMap<GroupId, Conversation>,
-    /// The devices that still need the notification. `None`: all.
-    pub devices: Option<BTreeSet<u64>>,
+    /// The devices that still need the last notification.
     pub failures: BTreeMap<u64, Failure>,
+    /// Since when a session of the user holds the next notification back.
+    pub held_since: Option<Instant>,
 }
 
 impl Unseen {
     /// When the newest message arrived here.
     pub fn latest(&self) -> Option<Instant> {
         self.conversations.values().filter_map(|one| one.at).max()
+    }
+
+    /// Forgets the conversations without messages.
+    pub fn forget_empty(&mut self) {
+        let conversations = &mut self.conversations;
+        conversations.retain(|_, conversation| !conversation.messages.is_empty());
+    }
+
+    /// Notes that the user has a session. Returns whether the notification still waits for it.
+    pub fn waits_for_session(&mut self, now: Instant) -> bool {
+        now < *self.held_since.get_or_insert(now) + UNATTENDED
+    }
+
+    /// Notes that all devices have got a notification, except those with these failures.
+    pub fn notified(&mut self, failures: BTreeMap<u64, Failure>) {
+        for conversation in self.conversations.values_mut() {
+            conversation.notified = conversation.notified.max(conversation.newest());
+        }
+        self.failures = failures;
+        self.held_since = None;
     }
 
     fn add(&mut self, newer: Self) {
@@ -85,10 +132,7 @@ impl Unseen {
             };
             self.conversations.remove(&oldest);
         }
-        self.devices = match (self.devices.take(), newer.devices) {
-            (Some(some), Some(more)) => Some(some.into_iter().chain(more).collect()),
-            _ => None,
-        };
+        self.held_since = self.held_since.or(newer.held_since);
         self.failures.extend(newer.failures);
     }
 }
@@ -108,6 +152,7 @@ impl Inbox {
             name: news.name.clone(),
             messages: messages.map(|one| (one.seq, one.clone())).collect(),
             at: Some(now),
+            notified: 0,
         };
         let mut unseen = Unseen::default();
         let conversations = &mut unseen.conversations;

@@ -200,7 +200,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     changed: seq,
                     devices: vec![PushDevice {
                         device: other,
-                        target: None,
+                        ..PushDevice::default()
                     }],
                 }),
                 RowKey::Bots => Value::Bots(BotsValue {

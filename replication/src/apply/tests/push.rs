@@ -3,10 +3,11 @@
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{
-    ChangePush, CreateSelf, OutboxDelivery, PushTarget, PushValue, command, row,
+    ChangePush, ClaimPushToken, CreateSelf, OutboxDelivery, PushTarget, PushValue, SetAccess,
+    command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, limits, version};
+use folkmoot_wire::{Code, UserId, limits, version};
 
 use crate::testing::{Got, Home, check_laws, got, user};
 
@@ -37,6 +38,7 @@ fn change(home: &mut Home, device: u64, target: Option<PushTarget>, ended: bool)
         device,
         target,
         ended,
+        claimed: true,
     };
     let own = user(1).self_group();
     got(&home.quiet(Some(own), command::Op::ChangePush(change)))
@@ -97,4 +99,69 @@ fn older_replicas_refuse_it() {
     home.raise(version::APPLY_PUSH - 1);
     let refused = change(&mut home, 1, target("a"), false);
     assert_eq!(refused, Got::No(Code::UnknownRequest));
+}
+
+#[test]
+fn the_end_of_all_sessions_removes_the_devices() {
+    let mut home = home();
+    let set_access = |home: &mut Home, end_sessions: bool| {
+        let set = command::Op::SetAccess(SetAccess {
+            disabled: Some(!end_sessions),
+            end_sessions,
+        });
+        assert_eq!(got(&home.quiet(Some(user(1).self_group()), set)), Got::Done);
+    };
+    change(&mut home, 1, target("a"), false);
+    change(&mut home, 2, target("b"), false);
+    set_access(&mut home, true);
+    assert_eq!(devices(&home), [1, 2], "as on older replicas");
+    home.raise(version::APPLY_SIGN_OUT_ENDS_PUSH);
+    set_access(&mut home, false);
+    assert_eq!(devices(&home), [1, 2], "a disabled user may come back");
+    set_access(&mut home, true);
+    assert_eq!(devices(&home), []);
+    change(&mut home, 1, target("a"), false);
+    assert_eq!(devices(&home), [1], "after a new sign-in");
+    check_laws(&*home.store);
+}
+
+fn claim(token_hash: &str, user: UserId, former: Option<UserId>) -> command::Op {
+    command::Op::ClaimPushToken(ClaimPushToken {
+        token_hash: token_hash.into(),
+        user: user.to_bytes(),
+        former: former.map(|former| former.to_bytes()).unwrap_or_default(),
+    })
+}
+
+#[test]
+fn a_token_changes_its_owner_only_if_the_claim_names_the_former_one() {
+    let mut home = home();
+    let early = home.quiet(None, claim("a", user(1), None));
+    assert_eq!(got(&early), Got::No(Code::UnknownRequest));
+    home.raise(version::APPLY_PUSH_OWNERS);
+    for (token, claimant, former, owner) in [
+        ("a", 1, None, 1),
+        ("a", 1, None, 1),
+        ("b", 2, None, 2),
+        ("a", 2, None, 1),
+        ("a", 2, Some(3), 1),
+        ("a", 2, Some(1), 2),
+        ("a", 3, Some(1), 2),
+    ] {
+        let answer = home.quiet(None, claim(token, user(claimant), former.map(user)));
+        let Some(outcome::Result::Resolved(resolved)) = answer.result else {
+            panic!("{answer:?}");
+        };
+        assert_eq!(resolved.user, user(owner).to_bytes());
+    }
+}
+
+#[test]
+fn a_device_is_claimed_when_it_registers_after_the_upgrade() {
+    let mut home = home();
+    change(&mut home, 1, target("a"), false);
+    assert!(!value(&home).devices[0].claimed, "as on older replicas");
+    home.raise(version::APPLY_PUSH_OWNERS);
+    change(&mut home, 1, target("a"), false);
+    assert!(value(&home).devices[0].claimed);
 }

@@ -1,5 +1,6 @@
 use folkmoot_wire::proto::MemberAuthority;
 use folkmoot_wire::{RegionId, Slot, limits};
+use serde_json::Value;
 
 use super::*;
 
@@ -22,14 +23,6 @@ fn messages() -> Vec<Message> {
     ]
 }
 
-fn wanted_by(members: u32, who: u8, muted: bool, visible_from: u64) -> Vec<usize> {
-    let own = MemberSelf {
-        muted,
-        ..MemberSelf::default()
-    };
-    wanted_with(members, who, own, visible_from)
-}
-
 fn wanted_with(members: u32, who: u8, own: MemberSelf, visible_from: u64) -> Vec<usize> {
     let group = GroupValue {
         member_count: members,
@@ -46,39 +39,83 @@ fn wanted_with(members: u32, who: u8, own: MemberSelf, visible_from: u64) -> Vec
 }
 
 #[test]
-fn all_members_of_small_groups_learn_of_everything() {
-    let small = limits::SMALL_GROUP;
-    assert_eq!(wanted_by(small, 1, false, 0), [0; 0], "the sender");
-    assert_eq!(wanted_by(small, 2, false, 0), [0, 1, 2]);
-    assert_eq!(wanted_by(small, 3, false, 0), [0, 1, 2]);
-    assert_eq!(wanted_by(small, 3, false, 7), [2], "a new member");
+fn a_new_member_learns_nothing_of_earlier_messages() {
+    assert_eq!(wanted_with(3, 3, MemberSelf::default(), 0), [0, 1, 2]);
+    assert_eq!(wanted_with(3, 3, MemberSelf::default(), 7), [2]);
 }
 
 #[test]
-fn in_larger_groups_only_mentions_notify() {
-    let large = limits::SMALL_GROUP + 1;
-    assert_eq!(wanted_by(large, 2, false, 0), [1, 2]);
-    assert_eq!(wanted_by(large, 3, false, 0), [2]);
+fn in_the_largest_groups_a_mention_notifies_no_other_member() {
+    let own = MemberSelf {
+        notify: NotifyAbout::All as i32,
+        ..MemberSelf::default()
+    };
+    assert_eq!(wanted_with(limits::LARGE_GROUP + 1, 3, own, 0), [2]);
 }
 
-#[test]
-fn a_muted_group_still_notifies_about_mentions_by_name() {
-    assert_eq!(wanted_by(2, 2, true, 0), [1]);
-    assert_eq!(wanted_by(2, 3, true, 0), [0; 0]);
-}
-
-#[test]
-fn members_decide_about_a_group() {
-    let (small, large) = (2, limits::SMALL_GROUP + 1);
-    let with = |members, who, notify: NotifyAbout| {
-        let own = MemberSelf {
+/// Whether a case notifies, after the home of the group and that of the user have decided.
+fn notifies(case: &Value, usual: &Value, mutes_for_now: bool) -> bool {
+    let field = |name: &str| case.get(name).unwrap_or(&usual[name]);
+    let text = |name: &str| field(name).as_str().expect("a text");
+    let is_muted = field("muted").as_bool().expect("true or false");
+    let notify = match text("notify") {
+        "default" => NotifyAbout::Default,
+        "all" => NotifyAbout::All,
+        "mentions" => NotifyAbout::Mentions,
+        "nothing" => NotifyAbout::Nothing,
+        other => panic!("notify: {other}"),
+    };
+    let (sender, blocks_sender) = match text("sender") {
+        "user" => (user(2), false),
+        "member" => (user(1), false),
+        "blocked" => (user(1), true),
+        other => panic!("sender: {other}"),
+    };
+    let (mentions, mentions_all) = match text("mentions") {
+        "nobody" => (Vec::new(), false),
+        "user" => (vec![user(2)], false),
+        "all" => (Vec::new(), true),
+        other => panic!("mentions: {other}"),
+    };
+    let group = GroupValue {
+        member_count: field("members").as_u64().expect("a number") as u32,
+        ..GroupValue::default()
+    };
+    let member = MemberValue {
+        authority: None,
+        self_: Some(MemberSelf {
+            muted: is_muted && !mutes_for_now,
             notify: notify as i32,
             ..MemberSelf::default()
-        };
-        wanted_with(members, who, own, 0)
+        }),
     };
-    assert_eq!(with(large, 3, NotifyAbout::All), [0, 1, 2]);
-    assert_eq!(with(small, 3, NotifyAbout::Mentions), [2]);
-    assert_eq!(with(small, 2, NotifyAbout::Mentions), [1, 2]);
-    assert_eq!(with(small, 2, NotifyAbout::Nothing), [0; 0]);
+    let content = NewMessage {
+        mentions: mentions.iter().map(|user| user.to_bytes()).collect(),
+        ..NewMessage::default()
+    };
+    let message = Message {
+        seq: 1,
+        sender: Some(sender),
+        mentions,
+        mentions_all,
+    };
+    let choices = OwnChoices {
+        mutes_for_now: is_muted && mutes_for_now,
+        blocks_sender,
+    };
+    wanted(&group, &user(2), &member, &[message]) == [0] && choices.allow(&user(2), &content)
+}
+
+#[test]
+fn the_server_notifies_as_the_web_client_does() {
+    let vectors = include_str!("../../../../client-sdk/web/test/notify_vectors.json");
+    let vectors: Value = serde_json::from_str(vectors).expect("JSON");
+    let cases = vectors["cases"].as_array().expect("a list");
+    assert!(!cases.is_empty());
+    for case in cases {
+        for mutes_for_now in [false, true] {
+            let notifies = notifies(case, &vectors["usual"], mutes_for_now);
+            assert_eq!(case["notifies"], notifies, "{}", case["name"]);
+        }
+    }
 }

@@ -20,6 +20,7 @@ fn conversation(name: &str, count: u64, at: Instant) -> Conversation {
         name: name.into(),
         messages: (1..=count).map(|seq| (seq, message(seq))).collect(),
         at: Some(at),
+        notified: 0,
     }
 }
 

@@ -4,22 +4,24 @@ use super::*;
 fn the_pauses_grow_and_end_after_a_day() {
     let start = Instant::now();
     let (mut now, mut failure, mut attempts) = (start, None, 0);
-    while let Some(next) = failed(Sent::Later(None), failure, now) {
+    while let Some(next) = failed(Sent::Later(None), failure, now, u64::MAX) {
         assert!(next.again > now && next.again <= now + PAUSE.1);
         (now, failure, attempts) = (next.again, Some(next), attempts + 1);
     }
     assert!(now <= start + GIVE_UP && now > start + GIVE_UP - PAUSE.1 * 2);
-    assert!((30..40).contains(&attempts), "{attempts}");
+    assert!((30..60).contains(&attempts), "{attempts}");
 }
 
 #[test]
 fn a_service_decides_about_the_pause() {
     let now = Instant::now();
     let wait = Duration::from_mins(10);
-    let failure = failed(Sent::Later(Some(wait)), None, now).expect("later");
+    let failure = failed(Sent::Later(Some(wait)), None, now, 0).expect("later");
     assert_eq!(failure.again, now + wait);
-    let never = Sent::Later(Some(GIVE_UP * 2));
-    assert_eq!(failed(never, None, now), None);
-    assert_eq!(failed(Sent::Done, Some(failure), now), None);
-    assert_eq!(failed(Sent::Ended, None, now), None);
+    let other = failed(Sent::Later(Some(wait)), None, now, 7).expect("later");
+    assert!(other.again > failure.again, "not all devices at once");
+    let never = Sent::Later(Some(Duration::MAX));
+    assert_eq!(failed(never, None, now, 7), None);
+    assert_eq!(failed(Sent::Done, Some(failure), now, 7), None);
+    assert_eq!(failed(Sent::Ended, None, now, 7), None);
 }

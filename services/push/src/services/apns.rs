@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
-use folkmoot_outgoing::reqwest::header::{AUTHORIZATION, RETRY_AFTER};
-use folkmoot_outgoing::reqwest::{Client, Error, Response, StatusCode, Url};
+use folkmoot_outgoing::reqwest::header::AUTHORIZATION;
+use folkmoot_outgoing::reqwest::redirect::Policy;
+use folkmoot_outgoing::reqwest::{Client, Error, StatusCode, Url};
 use parking_lot::Mutex;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::{DEADLINE, KEEP, Sent, SettingsError, TOPIC, judged};
+use super::{DEADLINE, Explained, KEEP, Sent, SettingsError, TOPIC, judged};
 use crate::notification::Notification;
 use crate::token::{key_of, signed};
 
@@ -17,8 +18,9 @@ const NAME: &str = "APNs";
 /// A token has the time of the last half hour: APNs refuses tokens that are older than an hour, and
 /// a new one within 20 minutes.
 const TOKEN_STEP: u64 = 30 * 60;
-/// APNs wants one connection that stays open. This is how often it gets a sign of life.
-const KEEP_ALIVE: Duration = Duration::from_mins(5);
+/// APNs wants one connection that stays open. After this time of silence it gets a ping, and it
+/// ends if the answer takes longer than the second time.
+const PING: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(5));
 
 /// The settings for Apple devices.
 #[derive(Clone)]
@@ -58,7 +60,9 @@ impl Apns {
             http: Client::builder()
                 .timeout(DEADLINE)
                 .pool_idle_timeout(None)
-                .http2_keep_alive_interval(KEEP_ALIVE)
+                .redirect(Policy::none())
+                .http2_keep_alive_interval(PING.0)
+                .http2_keep_alive_timeout(PING.1)
                 .http2_keep_alive_while_idle(true)
                 .build()?,
             token: Mutex::default(),
@@ -114,23 +118,22 @@ impl Apns {
                 return Sent::Later(None);
             }
         };
-        if answer.status() != StatusCode::BAD_REQUEST {
-            return judged(NAME, answer.status(), wait(&answer));
-        }
-        let body = answer.text().await.unwrap_or_default();
-        let body: Value = serde_json::from_str(&body).unwrap_or_default();
-        match body["reason"].as_str() {
-            Some("BadDeviceToken") => Sent::Ended,
-            reason => {
-                tracing::warn!(reason, "APNs refused a notification");
-                Sent::Done
-            }
-        }
+        outcome(&Explained::read(answer.into()).await)
     }
 }
 
-/// How long APNs wants to wait for the next attempt, if it says so.
-fn wait(answer: &Response) -> Option<Duration> {
-    let seconds = answer.headers().get(RETRY_AFTER)?.to_str().ok()?;
-    seconds.parse().ok().map(Duration::from_secs)
+pub(super) fn outcome(answer: &Explained) -> Sent {
+    match (answer.status, answer.body["reason"].as_str()) {
+        (StatusCode::GONE, _)
+        | (StatusCode::BAD_REQUEST, Some("BadDeviceToken" | "DeviceTokenNotForTopic")) => {
+            Sent::Ended
+        }
+        // The next attempt has a new connection, or a new token.
+        (_, Some("IdleTimeout" | "ExpiredProviderToken")) => {
+            let reason = answer.body["reason"].as_str();
+            tracing::info!(reason, "APNs refused a notification: trying again later");
+            Sent::Later(answer.wait)
+        }
+        (status, reason) => judged(NAME, status, answer.wait, reason),
+    }
 }

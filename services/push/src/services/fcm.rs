@@ -5,14 +5,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_outgoing::reqwest::header::{AUTHORIZATION, CONTENT_TYPE};
 use folkmoot_outgoing::reqwest::{Method, StatusCode, Url};
-use folkmoot_outgoing::{Answer, Caller, Reach};
+use folkmoot_outgoing::{Caller, Reach};
 use ring::rand::SystemRandom;
 use ring::signature::{RSA_PKCS1_SHA256, RsaKeyPair};
 use serde::Deserialize;
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
-use super::{DEADLINE, KEEP, Sent, SettingsError, TOPIC, ended};
+use super::{DEADLINE, Explained, KEEP, Sent, SettingsError, TOPIC, judged, unanswered};
 use crate::notification::Notification;
 use crate::token::{key_of, signed};
 
@@ -107,9 +107,13 @@ impl Fcm {
             .request(Method::POST, self.sign_in.clone())
             .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
             .body(format!("grant_type={GRANT}&assertion={assertion}"));
-        let (status, body) = match self.caller.send(request).await {
-            Ok(answer) => (Some(answer.status()), answer.body().await),
-            Err(_) => (None, Bytes::new()),
+        let (status, wait, body) = match self.caller.send(request).await {
+            Ok(answer) => (
+                Some(answer.status()),
+                answer.retry_after(),
+                answer.body().await,
+            ),
+            Err(_) => (None, None, Bytes::new()),
         };
         let is_fine = status.is_some_and(|status| status.is_success());
         let new = serde_json::from_slice::<Token>(&body).ok();
@@ -118,7 +122,7 @@ impl Fcm {
                 ?status,
                 "the service account in `fcm_account` gets no token: trying again later"
             );
-            return Err(Sent::Later(None));
+            return Err(Sent::Later(wait));
         };
         let until = now + new.expires_in.saturating_sub(MARGIN);
         *token = Some((until, new.access_token.clone()));
@@ -151,17 +155,72 @@ impl Fcm {
             .header(AUTHORIZATION, format!("Bearer {token}"))
             .header(CONTENT_TYPE, "application/json")
             .body(message.to_string());
-        let answer = self.caller.send(request).await;
-        let status = answer.as_ref().map(Answer::status).ok();
-        if status == Some(StatusCode::UNAUTHORIZED) {
+        let answer = match self.caller.send(request).await {
+            Ok(answer) => Explained::read(answer).await,
+            Err(error) => return unanswered(NAME, &error),
+        };
+        if refuses_sign_in(&answer) {
             *self.token.lock().await = None;
-            return Sent::Later(None);
         }
-        match ended(NAME, answer) {
-            Sent::Later(None) if status == Some(StatusCode::TOO_MANY_REQUESTS) => {
-                Sent::Later(Some(TOO_MANY))
-            }
-            sent => sent,
+        outcome(&answer)
+    }
+}
+
+fn details(answer: &Explained) -> impl Iterator<Item = &Value> {
+    let details = answer.body["error"]["details"].as_array();
+    details.into_iter().flatten()
+}
+
+/// FCM's own reason. Without one, the answer comes from something in front of FCM.
+fn error_code(answer: &Explained) -> Option<&str> {
+    details(answer).find_map(|detail| detail["errorCode"].as_str())
+}
+
+/// Whether the token of the service account is the reason for the refusal.
+fn refuses_sign_in(answer: &Explained) -> bool {
+    let is_third_party = matches!(
+        error_code(answer),
+        Some("THIRD_PARTY_AUTH_ERROR" | "APNS_AUTH_ERROR")
+    );
+    answer.status == StatusCode::UNAUTHORIZED && !is_third_party
+}
+
+/// Whether an invalid argument is the token of the device, and no other part of the message.
+fn blames_device(answer: &Explained) -> bool {
+    let violations = details(answer).filter_map(|detail| detail["fieldViolations"].as_array());
+    let fields: Vec<&Value> = violations
+        .flatten()
+        .map(|violation| &violation["field"])
+        .collect();
+    if !fields.is_empty() {
+        return fields.iter().any(|field| **field == "message.token");
+    }
+    let text = answer.body["error"]["message"].as_str().unwrap_or_default();
+    // Apart from the token, only the size of a message can be wrong without a named field.
+    let is_invalid = error_code(answer) == Some("INVALID_ARGUMENT") && !text.contains("too big");
+    is_invalid || text.contains("registration token")
+}
+
+pub(super) fn outcome(answer: &Explained) -> Sent {
+    match (answer.status, error_code(answer)) {
+        (_, Some("UNREGISTERED")) => Sent::Ended,
+        (StatusCode::BAD_REQUEST, _) if blames_device(answer) => Sent::Ended,
+        _ if refuses_sign_in(answer) => {
+            tracing::warn!(
+                "FCM refused the token of `fcm_account`: trying again later with a new one"
+            );
+            Sent::Later(answer.wait)
         }
+        (StatusCode::UNAUTHORIZED, reason) => {
+            tracing::error!(
+                reason,
+                "FCM cannot reach a device: give the Firebase project a valid key for APNs or Web Push"
+            );
+            Sent::Done
+        }
+        (status @ StatusCode::TOO_MANY_REQUESTS, reason) => {
+            judged(NAME, status, answer.wait.or(Some(TOO_MANY)), reason)
+        }
+        (status, reason) => judged(NAME, status, answer.wait, reason),
     }
 }

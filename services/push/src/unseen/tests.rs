@@ -46,13 +46,14 @@ fn earlier_messages_count_later() {
     let (mut inbox, start) = (Inbox::default(), Instant::now());
     inbox.tell(user(1), group(1), &news([1]), start);
     let (_, mut unseen) = inbox.take(start + GATHER).expect("news");
-    unseen.devices = Some(BTreeSet::new());
+    unseen.notified(BTreeMap::new());
+    assert!(!unseen.conversations[&group(1)].has_news());
     // News arrive while the notification is sent.
     inbox.tell(user(1), group(1), &news([2]), start + GATHER);
     inbox.put(user(1), unseen, start + KEEP);
     let (_, unseen) = inbox.take(start + GATHER * 2).expect("news");
     assert_eq!(texts(&unseen, 1), ["", "text 2"]);
-    assert_eq!(unseen.devices, None, "all devices need it");
+    assert!(unseen.conversations[&group(1)].has_news());
     assert!(inbox.take(start + KEEP * 2).is_none());
 }
 
@@ -70,4 +71,18 @@ fn everything_has_a_limit() {
     inbox.tell(user(1), group(1), &news(1..=MESSAGES as u64 + 1), start);
     let (_, unseen) = inbox.take(start + GATHER).expect("news");
     assert_eq!(texts(&unseen, 1).len(), MESSAGES);
+}
+
+#[test]
+fn further_messages_do_not_prolong_the_wait_for_a_session() {
+    let (mut inbox, start) = (Inbox::default(), Instant::now());
+    let mut unseen = Unseen::default();
+    assert!(unseen.waits_for_session(start));
+    inbox.put(user(1), unseen, start);
+    inbox.tell(user(1), group(1), &news([2]), start + UNATTENDED / 2);
+    let (_, mut unseen) = inbox.take(start + UNATTENDED).expect("news");
+    assert!(unseen.waits_for_session(start + UNATTENDED - GATHER));
+    assert!(!unseen.waits_for_session(start + UNATTENDED));
+    unseen.notified(BTreeMap::new());
+    assert!(unseen.waits_for_session(start + UNATTENDED * 2), "anew");
 }

@@ -1,0 +1,128 @@
+//! The devices that a user's notifications may reach.
+//!
+//! A token belongs to the user who registered it last. The user directory names this owner, so that
+//! the next one can remove the token from the owner's devices.
+
+use std::time::Duration;
+
+use base64::Engine;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use folkmoot_backend::push::PUSH_TOKEN_REALM;
+use folkmoot_wire::proto::push_target::Service;
+use folkmoot_wire::proto::{ChangePush, PushDevice, PushTarget, Row, command, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, UserId, limits};
+use ring::digest::{SHA256, digest};
+use tokio::time::timeout;
+
+use crate::Push;
+
+/// Attempts to claim a token. The second one succeeds unless a third user claims it at that moment.
+const CLAIMS: usize = 3;
+/// How long a notification waits for the directory, which can be in a region that is down.
+const DIRECTORY_WAIT: Duration = Duration::from_secs(1);
+
+impl Push {
+    /// The devices to notify: none of a disabled user, and none that another user has taken over.
+    pub(crate) async fn devices(&self, user: UserId) -> Result<Vec<PushDevice>, Fault> {
+        let own = user.self_group();
+        let registered = devices_in(self.backend.row(own, RowKey::Push).await?);
+        if registered.is_empty() {
+            return Ok(registered);
+        }
+        let person = self.backend.row(own, RowKey::Person).await?;
+        if let Some(row::Value::Person(person)) = person.and_then(|row| row.value)
+            && person.disabled
+        {
+            return Ok(Vec::new());
+        }
+        let mut devices = Vec::new();
+        for device in registered {
+            match !device.claimed && self.has_other_owner(user, &device).await {
+                true => self.forget_device(user, &device).await,
+                false => devices.push(device),
+            }
+        }
+        Ok(devices)
+    }
+
+    /// The next owner of a token does not find a device that registered before the directory knew
+    /// owners. Such a device has to ask.
+    async fn has_other_owner(&self, user: UserId, device: &PushDevice) -> bool {
+        let Some(token_hash) = device.target.as_ref().and_then(token_hash) else {
+            return false;
+        };
+        let owner = self.backend.find_user(PUSH_TOKEN_REALM, &token_hash);
+        matches!(timeout(DIRECTORY_WAIT, owner).await, Ok(Ok(Some(owner))) if owner != user)
+    }
+
+    /// See [`folkmoot_backend::push::PushService::claim`]. The former owner stays in the directory
+    /// until its devices are clean, so that a repetition after a failure finds it again.
+    pub(crate) async fn take_token(
+        &self,
+        user: UserId,
+        target: &PushTarget,
+    ) -> Result<bool, Fault> {
+        let hash = token_hash(target).ok_or(Code::Invalid)?;
+        let mut former = None;
+        for _ in 0..CLAIMS {
+            let owner = match self.cluster.claim_token(&hash, user, former).await {
+                Ok(owner) if owner == user => return Ok(true),
+                Ok(owner) => owner,
+                Err(fault) if fault.code == Code::UnknownRequest => return Ok(false),
+                Err(fault) => return Err(fault),
+            };
+            let row = self.backend.row_at_home(owner.self_group(), RowKey::Push);
+            for device in devices_in(row.await?) {
+                if device.target.as_ref().and_then(token_hash).as_ref() == Some(&hash) {
+                    self.remove_device(owner, &device).await?;
+                }
+            }
+            former = Some(owner);
+        }
+        Err(Fault::from(Code::Busy).retry_after(limits::BUSY_RETRY_MS))
+    }
+
+    /// Tries to remove a device. After a failure, the next notification tries again.
+    pub(crate) async fn forget_device(&self, user: UserId, device: &PushDevice) {
+        if let Err(fault) = self.remove_device(user, device).await {
+            tracing::debug!(%fault, "cannot remove a device without push notifications now");
+        }
+    }
+
+    /// Removes a device, unless it has registered another target since.
+    async fn remove_device(&self, user: UserId, device: &PushDevice) -> Result<(), Fault> {
+        let change = command::Op::ChangePush(ChangePush {
+            device: device.device,
+            target: device.target.clone(),
+            ended: true,
+            claimed: false,
+        });
+        self.backend.propose(user.self_group(), change).await?;
+        Ok(())
+    }
+}
+
+fn devices_in(row: Option<Row>) -> Vec<PushDevice> {
+    match row.and_then(|row| row.value) {
+        Some(row::Value::Push(value)) => value.devices,
+        _ => Vec::new(),
+    }
+}
+
+/// Identifies where the notifications of a target arrive, whatever its settings and keys are.
+fn token_hash(target: &PushTarget) -> Option<String> {
+    let token = match target.service.as_ref()? {
+        Service::Web(web) => format!("web {}", web.endpoint),
+        Service::Apns(token) => format!("apns {}", token.to_ascii_lowercase()),
+        Service::Fcm(token) => format!("fcm {token}"),
+        Service::Other(other) => {
+            let service = &other.service;
+            format!("other {} {service} {}", service.len(), other.token)
+        }
+    };
+    Some(BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, token.as_bytes())))
+}
+
+#[cfg(test)]
+mod tests;

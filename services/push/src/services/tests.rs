@@ -1,0 +1,72 @@
+use serde_json::json;
+
+use super::*;
+
+const LATER: Sent = Sent::Later(None);
+
+fn answer(status: u16, body: Value) -> Explained {
+    Explained {
+        status: StatusCode::from_u16(status).expect("a status"),
+        wait: None,
+        body,
+    }
+}
+
+#[test]
+fn apns_ends_a_device_only_if_it_says_so() {
+    for (status, reason, expected) in [
+        (200, "", Sent::Done),
+        (410, "Unregistered", Sent::Ended),
+        (400, "BadDeviceToken", Sent::Ended),
+        (400, "DeviceTokenNotForTopic", Sent::Ended),
+        (400, "BadTopic", Sent::Done),
+        (404, "BadPath", Sent::Done),
+        (403, "InvalidProviderToken", Sent::Done),
+        (403, "ExpiredProviderToken", LATER),
+        (400, "IdleTimeout", LATER),
+        (429, "TooManyRequests", LATER),
+        (503, "Shutdown", LATER),
+    ] {
+        let sent = apns::outcome(&answer(status, json!({ "reason": reason })));
+        assert_eq!(sent, expected, "{status} {reason}");
+    }
+}
+
+#[test]
+fn fcm_ends_a_device_only_if_it_says_so() {
+    for (status, code, expected) in [
+        (404, Some("UNREGISTERED"), Sent::Ended),
+        (400, Some("INVALID_ARGUMENT"), Sent::Ended),
+        (404, None, Sent::Done),
+        (410, None, Sent::Done),
+        (400, None, Sent::Done),
+        (403, Some("SENDER_ID_MISMATCH"), Sent::Done),
+        (401, Some("THIRD_PARTY_AUTH_ERROR"), Sent::Done),
+        (401, None, LATER),
+        (408, None, LATER),
+        (503, Some("UNAVAILABLE"), LATER),
+        (
+            429,
+            Some("QUOTA_EXCEEDED"),
+            Sent::Later(Some(Duration::from_mins(1))),
+        ),
+    ] {
+        let body = json!({ "error": { "details": [{ "errorCode": code }] } });
+        let sent = fcm::outcome(&answer(status, body));
+        assert_eq!(sent, expected, "{status} {code:?}");
+    }
+}
+
+#[test]
+fn an_invalid_message_ends_no_device_of_fcm() {
+    let outcome = |text: &str, violations: Value| {
+        let details =
+            json!([{ "errorCode": "INVALID_ARGUMENT" }, { "fieldViolations": violations }]);
+        let body = json!({ "error": { "message": text, "details": details } });
+        fcm::outcome(&answer(400, body))
+    };
+    let of_field = |field: &str| outcome("", json!([{ "field": field }]));
+    assert_eq!(of_field("message.token"), Sent::Ended);
+    assert_eq!(of_field("message.android.ttl"), Sent::Done);
+    assert_eq!(outcome("Android message is too big", json!([])), Sent::Done);
+}
