@@ -7,6 +7,7 @@
 mod certificate;
 mod client_keys;
 mod joining;
+mod location_database;
 mod media;
 mod new_cluster;
 mod push;
@@ -29,7 +30,7 @@ use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
 use folkmoot_ops::{Folder, Identity, Kind};
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_replication::rows::digest_key;
-use folkmoot_steering::{Database, Steering};
+use folkmoot_steering::Steering;
 use folkmoot_storage::{
     CommitOptions, Indexed, RocksOptions, RocksStore, Table, ThreadCommit, keys,
 };
@@ -119,7 +120,8 @@ pub fn init(config: &Config, kind: Kind) -> anyhow::Result<Identity> {
 /// # Errors
 /// When the node cannot start. The error says what the operator can do.
 pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
-    let steering = Steering::new(location_database(config)?);
+    let steering = Arc::new(Steering::default());
+    let locations = location_database::keep(config, &steering)?;
     let folder = Folder::new(config.text("data"));
     let is_new = !folder.exists()?;
     let sockets = Sockets::bind(config, &SystemNames, is_new).await?;
@@ -143,7 +145,9 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
         }
         init(config, Kind::Development)?
     };
-    open(config, &folder, identity, sockets, Arc::new(steering)).await
+    let (mut running, http) = open(config, &folder, identity, sockets, steering).await?;
+    running._finding.extend(locations);
+    Ok((running, http))
 }
 
 /// Whether a new node may create a development cluster. On other addresses than loopback, an empty
@@ -236,7 +240,9 @@ async fn open(
     let (auth, client_keys) = client_keys::auth(config, jwt_secret.as_deref())?;
     let replace_after = config.number("replace_after")?;
     let media = media::parts(config, folder, &identity)?;
-    let commands = Arc::new(Commands::new(config.outgoing_networks()?)?);
+    let networks = config.networks("outgoing_networks")?;
+    let networks = networks.without(at.http_sockets());
+    let commands = Arc::new(Commands::new(networks.clone())?);
     let node = Node::start(NodeParts {
         cluster: Parts {
             me: NodeId(identity.node),
@@ -267,7 +273,7 @@ async fn open(
         },
         joining: joining_of(folder, &identity)?,
         media: Some(media),
-        push: Some(push::options(config, &host)?),
+        push: Some(push::options(config, &at)?),
         listeners: vec![quic],
         auth,
         edge: EdgeOptions {
@@ -286,7 +292,7 @@ async fn open(
     let hooks = Hooks::new(
         Arc::clone(&node.cluster.backend) as Arc<dyn Backend>,
         Arc::clone(&node.cluster.consumers),
-        config.outgoing_networks()?,
+        networks,
     )?;
     let hooks = Arc::new(hooks);
     let keeper = DirectoryKeeper {
@@ -334,16 +340,6 @@ fn ledger(config: &Config) -> anyhow::Result<Option<Arc<dyn Ledger>>> {
     let ledger = WebhookLedger::new(url, config.text("ledger_secret"), ANSWER_WAIT);
     let ledger = ledger.context("`ledger_url` and `ledger_secret`")?;
     Ok(Some(Arc::new(ledger)))
-}
-
-/// Reads the database that tells where clients are.
-fn location_database(config: &Config) -> anyhow::Result<Option<Database>> {
-    let Some(path) = config.optional("location_database") else {
-        return Ok(None);
-    };
-    let why = || format!("`location_database`: {path}");
-    let bytes = std::fs::read(path).with_context(why)?;
-    Ok(Some(Database::open(bytes).with_context(why)?))
 }
 
 impl Running {

@@ -187,7 +187,9 @@ impl Config {
         self.app()?;
         self.location()?;
         self.zone()?;
-        self.outgoing_networks()?;
+        self.networks("outgoing_networks")?;
+        self.networks("push_networks")?;
+        self.needs("dns_acme_alias", "dns_zone")?;
         self.needs("dns", "dns_zone")?;
         self.needs("dns_zone", "dns")?;
         self.needs("s3_bucket", "s3_key_id")?;
@@ -334,23 +336,32 @@ impl Config {
     /// # Errors
     /// When the value is not a domain name.
     pub fn zone(&self) -> Result<Option<Zone>, ConfigError> {
-        let parse = |text: &str| text.parse();
-        let zone = self.optional("dns_zone").map(parse).transpose();
-        zone.map_err(|_: ZoneError| {
+        let Some(zone) = self.optional("dns_zone") else {
+            return Ok(None);
+        };
+        let zone: Zone = zone.parse().map_err(|_: ZoneError| {
             self.invalid("dns_zone", "a domain name, for example chat.example.org")
+        })?;
+        let Some(alias) = self.optional("dns_acme_alias") else {
+            return Ok(Some(zone));
+        };
+        zone.with_acme_alias(alias).map(Some).map_err(|_| {
+            self.invalid(
+                "dns_acme_alias",
+                "a domain name outside `dns_zone`, for example acme.example.org",
+            )
         })
     }
 
-    /// The networks that calls to configured addresses may reach, besides public addresses.
+    /// The networks in this key, which calls may reach besides public addresses.
     ///
     /// # Errors
     /// When the value is not a list of networks.
-    pub fn outgoing_networks(&self) -> Result<Networks, ConfigError> {
-        let networks = self.text("outgoing_networks").parse();
-        networks.map_err(|_: InvalidNetwork| {
+    pub fn networks(&self, key: &'static str) -> Result<Networks, ConfigError> {
+        self.text(key).parse().map_err(|_: InvalidNetwork| {
             self.invalid(
-                "outgoing_networks",
-                "networks separated by commas, for example 10.0.0.0/8,127.0.0.1",
+                key,
+                "networks separated by commas, for example 10.1.0.0/16,10.2.0.7",
             )
         })
     }

@@ -3,7 +3,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
-use arc_swap::ArcSwap;
+use arc_swap::{ArcSwap, ArcSwapOption};
 use folkmoot_wire::{NodeId, RegionId};
 use parking_lot::Mutex;
 
@@ -70,17 +70,13 @@ impl Chosen {
 pub struct Steering {
     directory: ArcSwap<Directory>,
     round_trips: Mutex<RoundTrips>,
-    database: Option<Database>,
+    database: ArcSwapOption<Database>,
 }
 
 impl Steering {
-    /// Starts without edges. `database`: where networks are.
-    #[must_use]
-    pub fn new(database: Option<Database>) -> Self {
-        Self {
-            database,
-            ..Self::default()
-        }
+    /// Replaces the database that tells where networks are.
+    pub fn replace_database(&self, database: Database) {
+        self.database.store(Some(Arc::new(database)));
     }
 
     /// Replaces the known edges.
@@ -104,8 +100,40 @@ impl Steering {
         most: usize,
         seed: u64,
     ) -> Chosen {
-        let directory = self.directory();
-        let database = self.database.as_ref();
+        self.choose_in(self.directory(), client, connected, most, seed)
+    }
+
+    /// As [`Steering::choose`], among the edges whose hosts are `usable`.
+    #[must_use]
+    pub fn choose_among(
+        &self,
+        usable: impl Fn(&Host) -> bool,
+        client: IpAddr,
+        most: usize,
+        seed: u64,
+    ) -> Chosen {
+        let mut directory = self.directory();
+        if !directory.hosts.iter().all(&usable) {
+            let all = directory.edges.iter().zip(&directory.hosts);
+            let (edges, hosts) = all
+                .filter(|(_, host)| usable(host))
+                .map(|(edge, host)| (edge.clone(), host.clone()))
+                .unzip();
+            let here = directory.here;
+            directory = Arc::new(Directory { edges, hosts, here });
+        }
+        self.choose_in(directory, client, None, most, seed)
+    }
+
+    fn choose_in(
+        &self,
+        directory: Arc<Directory>,
+        client: IpAddr,
+        connected: Option<NodeId>,
+        most: usize,
+        seed: u64,
+    ) -> Chosen {
+        let database = self.database.load_full();
         let network = Network::of(client);
         let round_trips = self.round_trips.lock();
         let distances = Distances {

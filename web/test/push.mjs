@@ -51,7 +51,7 @@ async function pushService(t) {
 
 test("bob closes the app, and a notification leads him back to the conversation", { timeout: 300_000 }, async (t) => {
   const service = await pushService(t);
-  const eu = await AppServer.start({ region: "eu", flags: ["--sign-in-by-name", "loopback", "--outgoing-networks", "127.0.0.0/8"] });
+  const eu = await AppServer.start({ region: "eu", flags: ["--sign-in-by-name", "loopback", "--push-networks", "127.0.0.0/8"] });
   t.after(() => eu.stop());
   const ann = await User.start(t, Browser, `${eu.url}#name=ann`, 1280, 800);
   const WithPush = { withView: (...view) => Firefox.withView(...view, {

@@ -2,16 +2,17 @@
 
 use folkmoot_push::{ApnsOptions, FcmOptions, OtherOptions, PushOptions};
 
+use super::Addresses;
 use crate::config::{Config, ConfigError};
 
-/// `host`: where clients reach this node.
-pub(super) fn options(config: &Config, host: &str) -> Result<PushOptions, ConfigError> {
+pub(super) fn options(config: &Config, at: &Addresses) -> Result<PushOptions, ConfigError> {
+    let host = at.advertise.host();
     let contact = config.optional("push_contact").map(str::to_owned);
     let text = |key| config.text(key).to_owned();
     let has = |key| config.optional(key).is_some();
     Ok(PushOptions {
         contact: contact.unwrap_or_else(|| format!("https://{host}")),
-        networks: config.outgoing_networks()?,
+        networks: config.networks("push_networks")?.without(at.http_sockets()),
         apns: has("apns_key").then(|| ApnsOptions {
             url: text("apns_url"),
             key: text("apns_key"),

@@ -100,6 +100,12 @@ impl Advertised {
 }
 
 impl Addresses {
+    /// The sockets on which this node serves HTTP.
+    pub(super) fn http_sockets(&self) -> impl Iterator<Item = SocketAddr> {
+        let always = [self.listen, self.advertise.addr, self.admin];
+        always.into_iter().chain(self.local_http)
+    }
+
     /// Warns if other machines cannot reach this node.
     pub(super) fn warn(&self) {
         for (key, at) in [

@@ -91,6 +91,11 @@ pub const KEYS: &[Key] = &[
         "",
         "name that leads clients to their nearest node, such as `chat.example.org`",
     ),
+    key(
+        "dns_acme_alias",
+        "",
+        "name outside `dns_zone` that has the TXT records for certificates: `_acme-challenge` in the zone leads there",
+    ),
     path(
         "location_database",
         "",
@@ -268,7 +273,7 @@ pub const KEYS: &[Key] = &[
     key(
         "outgoing_networks",
         "",
-        "networks that hooks may reach although their addresses are not public, such as `10.0.0.0/8,127.0.0.1`",
+        "networks that hooks and bots may reach although their addresses are not public, such as `10.1.0.0/16,10.2.0.7`",
     ),
     key(
         "opening_balance",
@@ -289,6 +294,11 @@ pub const KEYS: &[Key] = &[
         "",
         "how operators of push services reach you: `mailto:` or `https:`; default: the host of \
          `advertise`",
+    ),
+    key(
+        "push_networks",
+        "",
+        "private networks with push services for browsers; every user can make nodes call addresses in them",
     ),
     secret(
         "apns_key",

@@ -179,3 +179,38 @@ fn other_files_are_refused() {
         assert!(matches!(error, DatabaseError::Damaged(_)), "{error}");
     }
 }
+
+#[test]
+fn a_new_database_changes_the_choice() {
+    use folkmoot_wire::{NodeId, RegionId};
+
+    use crate::{Directory, Edge, Host, Load, Steering};
+
+    let with_client_at = |latitude, longitude| {
+        let written = Writer {
+            kind: "Test-City",
+            places: vec![(198, latitude, longitude)],
+        };
+        Database::open(written.write()).unwrap()
+    };
+    let edge = |number: u8, location| Edge {
+        node: NodeId(number.into()),
+        region: RegionId(number.into()),
+        location: Some(place(location)),
+        load: Load::default(),
+    };
+    let steering = Steering::default();
+    steering.replace_database(with_client_at(50.11, 8.68));
+    steering.update(Directory {
+        edges: vec![edge(1, FRANKFURT), edge(2, SYDNEY)],
+        hosts: vec![Host::default(); 2],
+        here: None,
+    });
+    let nearest = || -> Vec<u32> {
+        let chosen = steering.choose("198.51.100.7".parse().unwrap(), None, 1, 7);
+        chosen.iter().map(|(edge, ..)| edge.node.0).collect()
+    };
+    assert_eq!(nearest(), [1]);
+    steering.replace_database(with_client_at(-33.87, 151.21));
+    assert_eq!(nearest(), [2]);
+}

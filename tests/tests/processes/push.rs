@@ -1,5 +1,6 @@
 //! Push notifications for users who are not connected.
 
+mod access;
 mod services;
 
 use std::sync::Arc;
@@ -101,7 +102,7 @@ fn the_home_of_an_absent_user_notifies_browsers() {
     let cluster = Cluster::start_at(&["eu", "us"], |place| {
         let contact = ["mailto:eu@example.org", "mailto:us@example.org"][place];
         let flags = [
-            "--outgoing-networks=127.0.0.0/8".to_owned(),
+            "--push-networks=127.0.0.0/8".to_owned(),
             format!("--push-contact={contact}"),
         ];
         (Running::anywhere(), flags.to_vec())
