@@ -199,3 +199,108 @@ for (const Kind of [Browser, Firefox]) {
     assert.equal(await browser.value("client.error.name"), "wrong_store");
   });
 }
+
+/** The texts of the unsent messages in the database itself. */
+const UNSENT = `new Promise((resolve) => {
+  const opening = indexedDB.open("folkmoot");
+  opening.onupgradeneeded = () => (opening.transaction.abort(), resolve(""));
+  opening.onsuccess = () => {
+    const reading = opening.result.transaction("outbox").objectStore("outbox").getAll();
+    opening.result.close();
+    reading.onsuccess = () => resolve(reading.result.sort((a, b) => a.order - b.order).map((row) => JSON.parse(new TextDecoder().decode(row.bytes)).text.slice(0, 9)).join());
+  };
+})`;
+
+async function keeps(browser, texts) {
+  for (let turn = 0; turn < 600 && (await browser.value(UNSENT)) !== texts; turn++) await new Promise((resolve) => setTimeout(resolve, 100));
+  assert.equal(await browser.value(UNSENT), texts);
+}
+
+test("a store keeps unsent messages when the browser deletes it, breaks its connection or has no space", { timeout: 180_000 }, async (t) => {
+  const way = await cable(t);
+  const { browser, room } = await visit(t, Browser, way.url);
+  await browser.until(`window.client?.state === "online"`, "the session");
+  way.open = false;
+  await browser.until(`client.state !== "online"`, "the end of the session");
+  await browser.value(`room.send("before"), room.setDraft("perhaps")`);
+  await keeps(browser, "before");
+  const origin = await browser.value("location.origin");
+  await browser.call("Storage.clearDataForOrigin", { origin, storageTypes: "indexeddb" });
+  await keeps(browser, "before");
+  assert.equal(await browser.value("store.device().then((device) => device === client.device)"), true);
+
+  // Safari sends no event.
+  await browser.value(`{
+    const { transaction } = IDBDatabase.prototype;
+    IDBDatabase.prototype.transaction = function (...all) {
+      IDBDatabase.prototype.transaction = transaction;
+      this.close();
+      return this.transaction(...all);
+    };
+    void room.send("broken");
+  }`);
+  await browser.until(`IDBDatabase.prototype.transaction.name === "transaction"`, "the broken connection");
+  await keeps(browser, "before,broken");
+
+  // There is no space even without entries, and later there is.
+  await browser.value(`{
+    window.put = IDBObjectStore.prototype.put;
+    IDBObjectStore.prototype.put = () => { throw new DOMException("no space", "QuotaExceededError"); };
+    void room.send("full");
+  }`);
+  await browser.until(`/no space/.test(store.problem)`, "the problem");
+  await browser.value("void (IDBObjectStore.prototype.put = put)");
+  await keeps(browser, "before,broken,full");
+  await browser.until("store.problem === undefined", "the end of the problem");
+
+  await reload(browser);
+  await browser.until(`window.room?.draft === "perhaps"`, "the draft");
+  way.open = true;
+  await until(room.view, () => room.view.messages.filter(({ kind }) => kind === "message").map(({ text }) => text).join() === "before,broken,full");
+
+  // The oldest entries make room.
+  await browser.until(`texts() === "before,broken,full"`, "the messages");
+  await keeps(browser, "");
+  const count = "store.page(room.id, undefined, 99).then((all) => all.length)";
+  const before = await browser.value(count);
+  await browser.value(`{
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (...all) {
+      if (all[1] !== "draft other") return put.apply(this, all);
+      IDBObjectStore.prototype.put = put;
+      throw new DOMException("no space", "QuotaExceededError");
+    };
+    store.keepDraft("other", "fits");
+  }`);
+  assert.equal(await browser.value(`store.drafts().then((drafts) => drafts.get("other"))`), "fits");
+  assert.equal(await browser.value(count), before - 1);
+
+  // The user signs out in another tab.
+  await browser.value(`new Promise((resolve) => (indexedDB.deleteDatabase("folkmoot").onsuccess = () => resolve())).then(() => store.keepDraft("other", "secret"))`);
+  assert.equal(await browser.value("indexedDB.databases().then((all) => all.length)"), 0);
+});
+
+test("a tab takes the lead from one that is frozen or silent, which then follows it", { timeout: 180_000 }, async (t) => {
+  const way = await cable(t);
+  const { browser, room } = await visit(t, Browser, way.url, "/tabs");
+  const says = async (tab, text) => {
+    await browser.value(`void ${tab}.contentWindow.room.send("${text}")`);
+    await browser.until(`${tab}.contentWindow.texts().endsWith("${text}")`, `${text} in ${tab}`);
+  };
+  const tell = (tab, event) => browser.value(`${tab}.contentDocument.dispatchEvent(new Event("${event}"))`);
+  await room.send("hello").done;
+  await browser.until(`[one, two].every((tab) => tab.contentWindow.texts?.() === "hello")`, "both tabs");
+  // Either tab can lead, so both freeze.
+  for (const [frozen, other] of [["one", "two"], ["two", "one"]]) {
+    await tell(frozen, "freeze");
+    await browser.until(`${other}.contentWindow.client.state === "online"`, "the other tab");
+    await says(other, `without ${frozen}`);
+    await tell(frozen, "resume");
+    await says(frozen, `${frozen} is back`);
+    assert.equal(way.connections, 1);
+  }
+  await browser.value(`void navigator.locks.request("folkmoot folkmoot", { steal: true }, () => new Promise(() => {})).catch(() => (window.stolen = true))`);
+  await browser.until("window.stolen", "a tab that takes the lead from the silent page");
+  await says("one", "after");
+  await says("two", "the silence");
+});

@@ -185,7 +185,11 @@ class HttpSocket extends ByteSocket {
   }
 
   async #fetch(path: string, options: RequestInit): Promise<Response> {
-    const response = await fetch(this.#url + path, { ...options, cache: "no-store" });
+    const response = await fetch(this.#url + path, { ...options, cache: "no-store" }).catch((error: unknown) => {
+      // Node says only "fetch failed", and has the reason in `cause`.
+      const { cause } = error as Error;
+      throw cause instanceof Error && cause.message !== "" ? cause : error;
+    });
     if (!response.ok) throw new Error(`${response.status} ${response.statusText}`.trim());
     return response;
   }

@@ -7,16 +7,17 @@ import { EdgeFinder, EdgeList, type ClusterName } from "./edges.ts";
 import { Contacts } from "./contacts.ts";
 import { Conversations } from "./conversations.ts";
 import { Emitter } from "./emitter.ts";
-import { Code, FolkmootError, LocalCode, asError, closedError, deadlineError, disconnected, protocolError } from "./errors.ts";
+import { Code, FolkmootError, LocalCode, asError, closedError, deadlineError, disconnected } from "./errors.ts";
 import {
-  CreateGroupSchema, GetBalanceSchema, GetUnreadSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema, UnreadSchema,
+  CreateGroupSchema, GetBalanceSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema,
   type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
+import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
 import { groupIdBytes, groupIdText, newClientMsgId, newDevice, userIdBytes, userIdText } from "./ids.ts";
 import {
-  BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, LIST_PAGES, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
+  BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
 } from "./limits.ts";
 import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
 import { Media, MediaKeys } from "./media.ts";
@@ -207,7 +208,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       group = new Group(bytes, {
         maxEntries, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner?.user,
         changed: () => this.#conversations?.touch(id), read: (cursor) => this.#conversations?.read(id, cursor),
-        set: (own) => this.#conversations?.set(id, own),
+        set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id),
       });
       this.#groups.set(id, group);
       if (this.#session !== undefined) void group.attach(this.#session);
@@ -215,6 +216,13 @@ export class Folkmoot extends Emitter<ClientEvents> {
       if (stopped !== undefined) group.shut(stopped);
     }
     return group;
+  }
+
+  /** The server has another history of a group. If an operator has restored a backup, the user's lists are older too. */
+  #replaced(group: string): void {
+    this.#conversations?.replaced(group);
+    this.#kept.readAgain();
+    this.people.contacts.readAgain();
   }
 
   /** Closes a group, which then receives no more entries. */
@@ -298,24 +306,24 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.closeGroup(id);
   }
 
-  /** Reads one page of this user's groups. The next page begins at `next` of the answer. */
+  /** Reads all groups of this user, once. `conversations` stays up to date. */
+  groups(): Promise<readonly ListedGroup[]> {
+    return readGroups(this);
+  }
+
+  /** Counts the unread messages in all groups of this user, without fetching them. */
+  unreadCounts(): Promise<UnreadCounts> {
+    return readUnreadCounts(this);
+  }
+
+  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
   listGroups(page: Uint8Array = new Uint8Array(), limit = 100): Promise<Groups> {
     return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
   }
 
-  /** Counts the unread messages in all groups of this user, without fetching them. `badge` formats a count. */
-  async unread(): Promise<Unread> {
-    const all = create(UnreadSchema);
-    let page: Uint8Array = new Uint8Array();
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const value = create(GetUnreadSchema, { page });
-      const answer = await this.request({ case: "getUnread", value }, "unread");
-      all.groups.push(...answer.groups);
-      all.unknown.push(...answer.unknown);
-      if (answer.next.length === 0) return all;
-      page = answer.next;
-    }
-    throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
+  unread(): Promise<Unread> {
+    return readUnread(this);
   }
 
   /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
@@ -405,6 +413,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
       const hooks = { push: (body: PushBody) => this.#push(body) };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
+        if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state as ClientState !== "closed") {
+          session.goodbye();
+          failure = disconnected("another tab leads now");
+          break;
+        }
         this.#Socket = Socket;
         this.#url = url;
         this.#own(session);
@@ -412,9 +425,9 @@ export class Folkmoot extends Emitter<ClientEvents> {
         session.goodbye();
         return undefined;
       } catch (error) {
-        failure = error;
         const { code } = asError(error);
-        if (code !== LocalCode.Disconnected && code !== Code.Deadline) break; // the node refuses this client
+        if (code !== LocalCode.Disconnected && code !== Code.Deadline) throw error; // the node refuses this client
+        failure ??= error; // the other carriers usually fail for the same reason, and say less about it
       }
     }
     throw failure;
@@ -509,6 +522,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         uses: (group) => this.#groups.has(group),
         connect: () => this.reconnectNow(),
       });
+      if (this.#state === "closed") return this.#tabs.close(); // it would keep the lead
     }
     await this.#adopt();
   }

@@ -60,6 +60,9 @@ interface Kept {
   readonly known: readonly Known[];
 }
 
+/** Before each `changed` of a server. */
+const DOUBTED = hlcText(0n);
+
 const RELATIONS: Readonly<Record<ContactState, Relation>> = {
   [ContactState.NONE]: "none", [ContactState.FRIEND]: "friend", [ContactState.ASKED]: "asked", [ContactState.ASKS]: "asks",
 };
@@ -98,6 +101,8 @@ export class Contacts extends Emitter<ContactsEvents> {
   #asking = false;
   /** Changes may have been missed. */
   #stale = true;
+  /** The server may have lost changes. */
+  #isDoubted = false;
 
   /** `Folkmoot` makes it. */
   constructor(store: BrowserStore | undefined, random: () => number) {
@@ -141,6 +146,14 @@ export class Contacts extends Emitter<ContactsEvents> {
   refresh(): void {
     this.#stale = true;
     if (this.#restored !== undefined) void this.#ask();
+  }
+
+  /** @internal Replaces the contacts with those that the server has, even with older ones. */
+  readAgain(): void {
+    this.#isDoubted = true;
+    // The store must not keep the lost ones for a later visit.
+    if (this.#store !== undefined) this.#use();
+    this.refresh();
   }
 
   /** @internal A session began. */
@@ -221,6 +234,11 @@ export class Contacts extends Emitter<ContactsEvents> {
   }
 
   async #askAll(session: Session): Promise<void> {
+    if (this.#isDoubted) {
+      this.#isDoubted = false;
+      this.#since = 0n;
+      for (const [user, known] of this.#known) this.#known.set(user, { ...known, changed: DOUBTED });
+    }
     let [page, latest]: [Uint8Array, bigint] = [new Uint8Array(), this.#since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
       const value = create(GetContactsSchema, { since: this.#since, page });
@@ -234,6 +252,9 @@ export class Contacts extends Emitter<ContactsEvents> {
       page = answer.next;
       if (page.length === 0) break;
     }
+    const lost = [...this.#known].filter(([, { changed }]) => changed === DOUBTED);
+    for (const [user] of lost) this.#known.delete(user);
+    if (lost.length > 0) this.#update([]);
     this.#since = latest;
     this.#keep();
   }

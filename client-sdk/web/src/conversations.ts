@@ -47,7 +47,7 @@ export interface LastLine {
 }
 
 export type ConversationsEvents = {
-  /** The list changed: it is a new array. */
+  /** The list changed, or is loaded now: it is a new array. */
   change: readonly Conversation[];
 };
 
@@ -107,6 +107,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #stale = new Set<string>();
   #allStale = true;
   #running = false;
+  #loaded = false;
 
   /** `Folkmoot` makes it. */
   constructor(session: () => Session | undefined, store: BrowserStore | undefined, own: Own) {
@@ -120,6 +121,19 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** The conversations: the pinned ones first, and then the one with the newest message. */
   get list(): readonly Conversation[] {
     return this.#list;
+  }
+
+  /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
+  get loaded(): boolean {
+    return this.#loaded;
+  }
+
+  /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
+  replaced(group: string): void {
+    this.#read.delete(group);
+    const known = this.#groups.get(group);
+    if (known !== undefined) this.#groups.set(group, { ...known, shown: { ...known.shown, last: undefined } });
+    this.touch(group);
   }
 
   /** @internal Asks for the whole list again, because changes may have been missed. */
@@ -161,7 +175,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   async #restore(): Promise<void> {
     const kept = await this.#store?.groups();
-    if (kept === undefined || this.#groups.size > 0) return;
+    if (kept === undefined || this.#loaded || this.#groups.size > 0) return;
+    this.#loaded = true;
     for (const known of JSON.parse(kept) as Known[]) this.#groups.set(known.shown.group, known);
     this.#show();
   }
@@ -208,7 +223,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
       this.#allStale = true;
       throw error;
     }
-    if (gone.size === 0) return;
+    if (gone.size === 0 && this.#loaded) return;
+    this.#loaded = true;
     for (const group of gone) this.#groups.delete(group);
     this.#show();
   }

@@ -1,6 +1,6 @@
 /** One group: its timeline, outgoing messages, read cursors and members. */
 import { create, toBinary } from "@bufbuild/protobuf";
-import { NO_EXTRAS, contentOf, type Attachment, type Extras } from "./attachments.ts";
+import { NO_EXTRAS, contentOf, type Extras } from "./attachments.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
 import { Emitter } from "./emitter.ts";
 import { readEntry, type Entry } from "./entry.ts";
@@ -15,96 +15,31 @@ import { clientMsgIdText, groupIdText, newClientMsgId, sameBytes, userIdBytes, u
 import {
   ATTACHMENTS_MAX, FIRST_PAGE, FORWARDED_OFTEN, FORWARDS, HIDE_AT_ONCE, POLL_OPTIONS_MAX, POLL_OPTIONS_MIN, RESPONSES_MAX, TENTATIVE_MAX,
 } from "./limits.ts";
-import { Media, type MediaKeys } from "./media.ts";
+import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { findMembers, findReactors, findReaders, readMembers, readReceipts } from "./members.ts";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.ts";
 import { readMessages, readThread, type ThreadPage, type ThreadQuery } from "./messages.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
+import type { GroupEvents, GroupHead, GroupOptions, Post } from "./group_types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
 import { Outbox, type Outgoing } from "./outbox.ts";
 import type { NewPacket } from "./packets.ts";
-import { pollAgain, type NewPoll } from "./polls.ts";
+import { pollAgain } from "./polls.ts";
 import { Reacting } from "./reacting.ts";
 import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
 import type { Own } from "./own.ts";
 import { clearedTo, hiddenUnread, isHidden, type Notice } from "./own_values.ts";
-import { PresenceWatch, type Presence } from "./presence.ts";
+import { PresenceWatch } from "./presence.ts";
 import type { Session } from "./session.ts";
 import { Settings, type OwnSettings } from "./settings.ts";
 import type { BrowserStore, KeptMessage } from "./store.ts";
 import { Sync } from "./sync.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
-
-/** The newest known entry of a group's log. */
-export interface GroupHead {
-  readonly seq: number;
-  /** Number of entries that count as unread messages. */
-  readonly count: number;
-  /** Number of messages that mention all members. */
-  readonly atAll: number;
-}
-
-export type GroupEvents = {
-  /** New entries at the end of the timeline: in order, and each only once. */
-  entries: readonly Entry[];
-  /** Older entries at the start of the timeline. */
-  older: readonly Entry[];
-  /** The timeline was cleared. The client reads it again. */
-  reset: undefined;
-  /** An outgoing message changed its state. */
-  outbox: readonly Outgoing[];
-  /** Messages of other users in this region while the group's home is unreachable. */
-  tentative: readonly Entry[];
-  /** The log has a new newest entry. */
-  head: GroupHead;
-  cursors: ReadonlyMap<string, Cursor>;
-  members: ReadonlyMap<string, Member>;
-  /** The watched users who are online. */
-  presence: ReadonlyMap<string, Presence>;
-  /** The settings changed, after the application had read them once. */
-  settings: GroupSettings;
-  /** The user has written something else on another device. */
-  draft: string;
-  /** There are other private notices. */
-  notices: readonly Notice[];
-  error: FolkmootError;
-};
-
-/** A new message. It needs a text, an attachment or a poll. */
-export interface Post {
-  readonly text?: string;
-  /** Files that this user has uploaded with `group.media`: at most 10. */
-  readonly attach?: readonly Attachment[];
-  readonly poll?: NewPoll;
-  /** User ids. */
-  readonly mentions?: readonly string[];
-  /** Seq of the message that this one answers. */
-  readonly replyTo?: number;
-  /** Seq of the first message of its thread. */
-  readonly thread?: number;
-}
-
-export interface GroupOptions {
-  /** Maximum number of entries in the timeline. */
-  maxEntries?: number | undefined;
-  random: () => number;
-  store?: BrowserStore | undefined;
-  own: Own;
-  media: MediaKeys;
-  /** Id of the user, if the store knows it. */
-  user: () => string | undefined;
-  /** Called when the list of conversations shows something else of this group. */
-  changed: () => void;
-  /** Called with the position up to which the user has read. */
-  read: (cursor: Cursor) => void;
-  /** Called with the user's settings of this group. */
-  set: (own: OwnSettings) => void;
-}
 
 /** Identifies a message before and after it is committed. */
 const attempt = (of: { sender: string; device: bigint; clientMsgId: Uint8Array }): string =>
@@ -150,6 +85,8 @@ export class Group extends Emitter<GroupEvents> {
   /** The server does not send the entries of this group in this session. */
   #outside = false;
   #knowsRead = false;
+  /** How often the server has replaced the history. */
+  #histories = 0;
 
   /** Use `Folkmoot.group` instead. */
   constructor(bytes: Uint8Array, options: GroupOptions) {
@@ -176,6 +113,10 @@ export class Group extends Emitter<GroupEvents> {
         this.#view?.restart();
         this.emit("reset", undefined);
       },
+      replaced: () => {
+        this.#forgetHistory();
+        options.replaced();
+      },
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => (await this.#store?.page(this.id, before, limit)) ?? [],
@@ -190,7 +131,10 @@ export class Group extends Emitter<GroupEvents> {
     this.#outbox = new Outbox({
       newId: () => (this.#session === undefined ? undefined : newClientMsgId(this.#session.stamp)),
       transmit: (item) => this.#transmit(item),
-      changed: () => this.emit("outbox", this.#outbox.items),
+      changed: () => {
+        this.#view?.showUnsent(this.#outbox.items);
+        this.emit("outbox", this.#outbox.items);
+      },
       keep: async (id, { text, action, mentions, replyTo, thread, attachments, forwarded, poll, clientMsgId, error }) => {
         const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
         await this.#store?.keepMessage({
@@ -213,6 +157,7 @@ export class Group extends Emitter<GroupEvents> {
       this.#view = new View();
       if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) this.#hide(this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
+      this.#view.showUnsent(this.#outbox.items);
       if (this.#store !== undefined) void this.#keepResponses(this.#store, this.#view);
       this.#askResponses();
     }
@@ -285,7 +230,8 @@ export class Group extends Emitter<GroupEvents> {
 
   /**
    * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
-   * the message that this one answers, and `thread` that of the first message of its thread.
+   * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
+   * or too many messages wait, the result has the state `failed`.
    */
   send(
     text: string, options: { action?: boolean; mentions?: readonly string[]; replyTo?: number; thread?: number } = {},
@@ -499,10 +445,12 @@ export class Group extends Emitter<GroupEvents> {
    */
   async markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
     if (seq === 0 || (this.#roster.cursors.get(this.me ?? "")?.seq ?? 0) >= seq) return;
+    const history = this.#histories;
     await this.#reading.upTo(seq);
     this.#changed();
     const [me, entry] = [this.me, this.entries.findLast((e) => e.seq <= seq)];
-    if (me === undefined || entry === undefined) return;
+    // The server may have replaced the history in the meantime.
+    if (me === undefined || entry === undefined || history !== this.#histories) return;
     if (this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.emit("cursors", this.cursors);
   }
 
@@ -576,6 +524,17 @@ export class Group extends Emitter<GroupEvents> {
     }
   }
 
+  /** Forgets all positions in the log: the server's log may be shorter, and each of them only grows. */
+  #forgetHistory(): void {
+    void this.#store?.forget(this.id);
+    this.#histories++;
+    this.#head = { seq: 0, count: 0, atAll: 0 };
+    this.#knowsRead = false;
+    this.#roster.clear();
+    this.#reading.discard();
+    this.#live.forgetVersion();
+  }
+
   /** The kept reactions need their messages first. */
   async #keepResponses(store: BrowserStore, view: View): Promise<void> {
     await this.restored;
@@ -597,14 +556,18 @@ export class Group extends Emitter<GroupEvents> {
     if (this.#store !== undefined) await this.restored;
     this.#session = session;
     this.#outside = false;
-    this.#reading.attach(session);
     this.#reacting.attach(session);
     this.#tentative.clear(); // the server sends them again
     this.#outbox.again();
     const answer = await this.#sync.attach(session, activated);
     if (this.#session !== session) return;
+    this.#reading.attach(session); // only now: the position may belong to another history
     this.#outside = answer === undefined;
-    if (answer === undefined) return;
+    if (answer !== undefined) await this.#readState(session, answer);
+  }
+
+  /** Reads what the log does not contain, after the server has activated the group. */
+  async #readState(session: Session, answer: Activated): Promise<void> {
     this.#lost = undefined;
     this.presence.attach(session);
     this.#askResponses();
@@ -633,8 +596,12 @@ export class Group extends Emitter<GroupEvents> {
   /** @internal Handles a message that the server sent for this group without a request. */
   push(body: { case: string; value: unknown }): void {
     switch (body.case) {
-      case "activated":
-        return this.#sync.activated(body.value as Activated);
+      case "activated": {
+        const answer = body.value as Activated;
+        this.#sync.activated(answer);
+        if (!answer.resumed && answer.error === undefined && this.#session !== undefined) void this.#readState(this.#session, answer);
+        return;
+      }
       case "deliver":
         return this.#sync.deliver(body.value as Deliver);
       case "gap":

@@ -166,6 +166,11 @@ export class LiveSettings {
     return known;
   }
 
+  /** Lets the next row of the group replace the known one, even if its version is earlier. */
+  forgetVersion(): void {
+    if (this.#value !== undefined) this.#value = { ...this.#value, seq: 0n, quiet: 0n };
+  }
+
   /** Takes a changed profile from the server. */
   profile(profile: GroupProfile): void {
     this.#pushed = profile;

@@ -10,7 +10,9 @@ export type { Contact, Contacts, ContactsEvents, GroupInvitation, Relation } fro
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.ts";
 export { genesis, type Entry, type EntryKind } from "./entry.ts";
 export { Code, FolkmootError, LocalCode } from "./errors.ts";
-export { Group, type GroupEvents, type GroupHead, type Post } from "./group.ts";
+export { Group } from "./group.ts";
+export type { GroupEvents, GroupHead, Post } from "./group_types.ts";
+export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.ts";
 export {
   clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, messageIdBytes, messageIdText, newDevice,
   userIdBytes, userIdText,

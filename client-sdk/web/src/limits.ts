@@ -32,7 +32,7 @@ export const OPEN_REQUESTS = 256;
 /** The client waits a random time before it reconnects: at most base × 2ⁿ, and never more than the cap. */
 export const BACKOFF_BASE_MS = 250;
 export const BACKOFF_CAP_MS = 10_000;
-/** Uncommitted messages of one group. Further calls of `send` throw. */
+/** Uncommitted messages of one group. Further messages fail with `queue_full`. */
 export const OUTBOX_MAX = 10_000;
 /** Entries of one history page. */
 export const PAGE = 200;
@@ -63,6 +63,14 @@ export const STORE_BYTES = 500_000_000;
 export const STORE_AGE_MS = 365 * 24 * 3_600_000;
 /** A store checks these limits once for this many entries. */
 export const STORE_CHECK_EVERY = 1_000;
+/** Shares of its entries that a store deletes, one after the other, while the browser has no space for a write. */
+export const STORE_SHARES: readonly number[] = [0.1, 0.2, 0.4, 0.7, 1];
+/** If this made no room, only unsent messages and drafts delete further entries for this time. */
+export const STORE_FULL_PAUSE_MS = 60_000;
+/** Time until a store repeats what has failed. */
+export const STORE_RETRY_MS = 5_000;
+/** A tab takes the lead if the leading tab does not answer within this time. */
+export const TAB_ANSWER_MS = 3_000;
 /** Entries that a search reads at once. */
 export const STORE_SCAN = 500;
 /** The client tries for this time to send a reaction. */

@@ -78,6 +78,8 @@ export class Outbox {
   #items: Item[] = [];
   /** Number of messages from an earlier visit, which come first. */
   #restored = 0;
+  /** Messages that failed because the outbox was full. `retry` adds them. */
+  readonly #overflow = new WeakSet<Outgoing>();
   #next = 1;
   #running = false;
   #closed: FolkmootError | undefined;
@@ -92,20 +94,24 @@ export class Outbox {
     return this.#items;
   }
 
-  /** Queues a message. Throws `queue_full` if too many messages are waiting. */
+  /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
   add(
     text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras: Extras = NO_EXTRAS,
   ): Outgoing {
-    if (this.#closed !== undefined) throw this.#closed;
-    if (this.#items.length >= OUTBOX_MAX) {
-      throw new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages are already waiting`, true);
-    }
     const item: Item = {
       key: this.#next++, text, action, mentions, replyTo, thread, ...extras, state: "sending", id: hex(randomBytes(8)),
       clientMsgId: undefined, seq: undefined, error: undefined, became: undefined, ...outcome(),
     };
+    if (this.#items.length >= OUTBOX_MAX) {
+      const full = new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages are already waiting`, true);
+      this.#fail(item, this.#closed ?? full, false);
+      this.#overflow.add(item);
+      return item;
+    }
     this.#items.push(item);
-    void this.#hooks.keep(item.id, item);
+    if (this.#closed === undefined) void this.#hooks.keep(item.id, item);
+    // After a refused token, the next visit shows the message as failed. The store of a closed client may be another user's.
+    else this.#fail(item, this.#closed, this.#closed.code !== LocalCode.Closed);
     this.#hooks.changed();
     this.kick();
     return item;
@@ -124,6 +130,7 @@ export class Outbox {
 
   /** Sends a failed message again. */
   retry(outgoing: Outgoing): void {
+    if (this.#items.length < OUTBOX_MAX && this.#overflow.delete(outgoing)) this.#items.push(outgoing as Item);
     const item = this.#items.find((i) => i.key === outgoing.key);
     if (item === undefined || item.state !== "failed" || this.#closed !== undefined) return;
     // The group's home remembers the ids that it refused, so this message needs a new id.
@@ -132,6 +139,7 @@ export class Outbox {
     item.state = "sending";
     item.error = item.became = undefined;
     Object.assign(item, outcome());
+    void this.#hooks.keep(item.id, item);
     this.#hooks.changed();
     this.kick();
   }
@@ -187,7 +195,7 @@ export class Outbox {
     this.#hooks.changed();
   }
 
-  /** Fails the remaining messages. Further calls of `add` throw `why`. */
+  /** Fails the remaining messages. Further ones fail with `why` too. */
   close(why: FolkmootError): void {
     this.#closed = why;
     clearTimeout(this.#ask);

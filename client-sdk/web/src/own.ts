@@ -30,6 +30,8 @@ export class Own {
   #asking = false;
   /** Changes may have been missed. */
   #stale = false;
+  /** The server may have lost changes. */
+  #isDoubted = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #saved: Promise<void> = Promise.resolve();
 
@@ -67,8 +69,18 @@ export class Own {
 
   /** Takes what the server has. */
   take({ groups }: OwnStates): void {
+    this.#take(groups.map(keptOf));
+  }
+
+  /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */
+  readAgain(): void {
+    this.#isDoubted = true;
+    void this.#ask();
+  }
+
+  #take(states: readonly [string, Kept][]): void {
     let isNew = false;
-    for (const [group, now] of groups.map(keptOf)) {
+    for (const [group, now] of states) {
       const before = this.get(group);
       if (!this.#values.take(group, now)) continue;
       isNew = true;
@@ -139,6 +151,11 @@ export class Own {
   }
 
   async #askAll(session: Session): Promise<void> {
+    if (this.#isDoubted) {
+      this.#isDoubted = false;
+      this.#since = hlcText(0n);
+      this.#values.doubt();
+    }
     const since = hlc(this.#since);
     let [page, latest]: [Uint8Array, bigint] = [new Uint8Array(), since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
@@ -148,6 +165,7 @@ export class Own {
       page = answer.next;
       if (page.length === 0) break;
     }
+    this.#take(this.#values.unconfirmed);
     this.#since = hlcText(latest);
     this.#keep();
   }

@@ -39,6 +39,8 @@ export interface Kept {
 }
 
 const NOTHING: Kept = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
+/** Before each `changed` of a server. */
+const DOUBTED = hlcText(0n);
 
 export function keptOf({ group, value }: OwnState): [string, Kept] {
   const hidden = (value?.hidden ?? []).map(({ from, more, before, counted }) => (
@@ -118,6 +120,16 @@ export class OwnValues {
     const text = this.draft(group);
     this.#unsaved.set(group, { text, sent: text });
     return text;
+  }
+
+  /** From now on, each state of the server replaces the known one, even an older state. */
+  doubt(): void {
+    for (const [group, kept] of this.groups) this.groups.set(group, { ...kept, changed: DOUBTED });
+  }
+
+  /** Empty states for the groups of which the server has sent none since `doubt`. */
+  get unconfirmed(): [string, Kept][] {
+    return [...this.groups].filter(([, { changed }]) => changed === DOUBTED).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
   }
 
   /** Takes a state of the server. Returns false if this client knows it, or a later one. */

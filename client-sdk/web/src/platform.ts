@@ -39,6 +39,15 @@ export function onReturn(check: () => void): () => void {
   return () => ended.abort();
 }
 
+/** Calls `freeze` before the browser freezes the page, and `resume` after it. Returns a function that stops this. */
+export function onFreeze(freeze: () => void, resume: () => void): () => void {
+  const page = (globalThis as { document?: Document }).document;
+  const ended = new AbortController();
+  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
+  page?.addEventListener?.("resume", resume, { signal: ended.signal });
+  return () => ended.abort();
+}
+
 interface Storage {
   getItem(key: string): string | null;
   setItem(key: string, value: string): void;
@@ -64,44 +73,23 @@ export function recall(key: string): string[] {
   }
 }
 
-function locks(): LockManager | undefined {
+/** @internal */
+export function locks(): LockManager | undefined {
   return (globalThis as { navigator?: { locks?: LockManager } }).navigator?.locks;
 }
 
 /** Holds a lock with this name until this page is closed or the returned function is called. */
 export function liveAs(name: string): () => void {
   let release = (): void => {};
-  void locks()?.request(name, () => new Promise<void>((resolve) => (release = resolve)));
-  return () => release();
+  const released = new Promise<void>((resolve) => (release = resolve));
+  locks()?.request(name, () => released).catch(() => {}); // the browser refuses locks
+  return release;
 }
 
 /** Returns the names of the locks that the pages of this site hold. */
 export async function livingTabs(): Promise<string[]> {
   const state = await locks()?.query();
   return (state?.held ?? []).map((lock) => lock.name ?? "");
-}
-
-/** Whether this page leads the others, and how it gives up its place. */
-export interface Place {
-  readonly leads: boolean;
-  leave(): void;
-}
-
-/** Leads if no other page with this name does. Otherwise calls `lead` when it is this page's turn. */
-export async function leadAs(name: string, lead: () => void): Promise<Place> {
-  const manager = locks();
-  if (manager === undefined) return { leads: true, leave: () => {} };
-  let leave = (): void => {};
-  const left = new Promise<void>((resolve) => (leave = resolve));
-  const waits = new AbortController();
-  const leads = await new Promise<boolean>((resolve) => {
-    void manager.request(name, { ifAvailable: true }, (lock) => {
-      resolve(lock !== null);
-      return lock === null ? undefined : left;
-    });
-  });
-  if (!leads) manager.request(name, { signal: waits.signal }, () => (lead(), left)).catch(() => {}); // it left before its turn
-  return { leads, leave: () => (waits.abort(), leave()) };
 }
 
 /** Lets the browser draw and answer the user before more work is done. */

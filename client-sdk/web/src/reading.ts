@@ -56,6 +56,11 @@ export class Reading {
     this.#session = undefined;
   }
 
+  /** Gives up the position that waits: in another history, its seq names another entry. */
+  discard(): void {
+    this.#settle();
+  }
+
   /** Fails the open request, and all further ones. */
   close(why: FolkmootError): void {
     this.#closed = why;

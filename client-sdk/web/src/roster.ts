@@ -63,6 +63,15 @@ export class Roster {
     return this.#count;
   }
 
+  /** Forgets everything, so that earlier versions count again. */
+  clear(): void {
+    this.cursors.clear();
+    this.members.clear();
+    this.#authority.clear();
+    this.#count = undefined;
+    this.#countPlace = NOWHERE;
+  }
+
   /** Takes the row of the group. */
   group(value: GroupValue | undefined): void {
     if (value === undefined) return;

@@ -11,6 +11,8 @@ import { hex, randomBytes, sameBytes } from "./ids.ts";
 import { STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN } from "./limits.ts";
 import { isHidden, type Kept } from "./own_values.ts";
 import { livingTabs, liveAs } from "./platform.ts";
+import { contains, searchForm } from "./search.ts";
+import { Database, Unusable, deleteShare, done, result, type Write } from "./store_database.ts";
 import { View, type Message } from "./view.ts";
 
 export interface StoreOptions {
@@ -63,35 +65,12 @@ interface MessageRow {
   bytes: Uint8Array;
 }
 
-const VERSION = 1;
 /** Start of the keys of drafts in the object store `state`. The group's id follows. */
 const DRAFT = "draft ";
 /** The same for reactions. */
 const RESPONSES = "responses ";
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
-
-const result = <T>(request: IDBRequest<T>): Promise<T> => new Promise((resolve, reject) => {
-  request.onsuccess = () => resolve(request.result);
-  request.onerror = () => reject(request.error);
-});
-const done = (transaction: IDBTransaction): Promise<void> => new Promise((resolve, reject) => {
-  transaction.oncomplete = () => resolve();
-  transaction.onabort = transaction.onerror = () => reject(transaction.error);
-});
-
-function openDatabase(name: string): Promise<IDBDatabase> {
-  const request = indexedDB.open(name, VERSION);
-  request.onupgradeneeded = () => {
-    const db = request.result;
-    db.createObjectStore("state");
-    db.createObjectStore("outbox", { keyPath: "id" });
-    const entries = db.createObjectStore("entries", { keyPath: ["group", "seq"] });
-    entries.createIndex("time", "time");
-    entries.createIndex("target", ["group", "target"]);
-  };
-  return result(request);
-}
 
 /** The same entry without its text. The chain still proves the others. */
 function erased(sealed: SealedEntry): SealedEntry {
@@ -104,99 +83,124 @@ function erased(sealed: SealedEntry): SealedEntry {
 const withBytes = (_: string, value: { bytes?: number[] } | null): unknown =>
   Array.isArray(value?.bytes) ? Uint8Array.from(value.bytes) : value;
 
-/** Some errors of browsers have a name and no message. */
-const failed = (error: unknown): string => `the browser's store failed: ${asError(error).message || (error as Error).name}`;
+/** Start of the names of writes to the outbox. The id of the message follows. */
+const UNSENT = "unsent ";
+
+const entriesOf = (group: string): IDBKeyRange => IDBKeyRange.bound([group, 0], [group, Infinity]);
+const value = <T>(db: IDBDatabase, key: string): Promise<T | undefined> => result(db.transaction("state").objectStore("state").get(key));
+
+/** Without a value, it deletes the key. */
+async function setValue(db: IDBDatabase, key: string, to: unknown): Promise<void> {
+  const transaction = db.transaction("state", "readwrite");
+  if (to === undefined) transaction.objectStore("state").delete(key);
+  else transaction.objectStore("state").put(to, key);
+  await done(transaction);
+}
 
 export class BrowserStore {
   readonly name: string;
   /** Identifies this tab. */
   readonly tab: string = hex(randomBytes(8));
   readonly #options: StoreOptions;
+  readonly #database: Database;
   #key: CryptoKey | undefined;
-  #db: IDBDatabase | undefined;
-  #opened: Promise<void> | undefined;
-  #problem: string | undefined;
-  /** Writes happen one after the other. */
-  #writes: Promise<unknown> = Promise.resolve();
+  /** The user of this page's client. */
+  #owner: Owner | undefined;
   #order = 0;
+  /** The places of this tab's unsent messages, by id. A new state of a message keeps its place. */
+  readonly #orders = new Map<string, number>();
   #kept = 0;
   #release: (() => void) | undefined;
 
   constructor(options: StoreOptions = {}) {
     this.#options = options;
     this.name = options.name ?? "folkmoot";
+    this.#database = new Database(this.name, (db) => this.#check(db), () => this.#release?.());
   }
 
-  /** Why the client works without this store, or lost a part of it. */
+  /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
   get problem(): string | undefined {
-    return this.#problem;
+    return this.#database.problem;
   }
 
   /** @internal Opens the database. */
   open(): Promise<void> {
-    return (this.#opened ??= this.#open().catch((error: unknown) => this.#lose(failed(error))));
+    return this.#database.read(async () => {}, undefined);
   }
 
-  async #open(): Promise<void> {
+  /** Checks that a new connection leads to a database with this key and of this user. */
+  async #check(db: IDBDatabase): Promise<void> {
     const { key } = this.#options;
-    const use = (raw: Uint8Array) => crypto.subtle.importKey("raw", raw as BufferSource, "AES-GCM", false, ["encrypt", "decrypt"]);
-    this.#key = key === undefined ? undefined : await use(key);
-    const db = await openDatabase(this.name);
-    // Another tab has a newer version, or the browser deletes the data.
-    db.onversionchange = db.onclose = () => this.#lose("the browser closed the store");
-    this.#db = db;
-    const check = (await this.#value("key")) as Uint8Array | undefined;
-    if (check === undefined) await this.#set("key", await this.#seal(KEY_CHECK));
+    try {
+      this.#key ??= key && await crypto.subtle.importKey("raw", key as BufferSource, "AES-GCM", false, ["encrypt", "decrypt"]);
+    } catch (error) {
+      throw new Unusable(`it cannot use the key: ${asError(error).message}`);
+    }
+    const check = await value<Uint8Array>(db, "key");
+    if (check === undefined) await setValue(db, "key", await this.#seal(KEY_CHECK));
     const opened = check === undefined ? KEY_CHECK : await this.#unseal(check).catch(() => undefined);
-    if (opened === undefined || !sameBytes(opened, KEY_CHECK)) throw new TypeError("it was sealed with another key, or without one");
-    const last = await result(db.transaction("outbox").objectStore("outbox").getAll()) as MessageRow[];
-    this.#order = Math.max(0, ...last.map((row) => row.order));
-    this.#release = liveAs(this.#lock(this.tab));
+    if (opened === undefined || !sameBytes(opened, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
+    await this.#checkOwner(db);
+    const unsent = await result<MessageRow[]>(db.transaction("outbox").objectStore("outbox").getAll());
+    this.#order = unsent.reduce((last, row) => Math.max(last, row.order), this.#order);
+    this.#release ??= liveAs(this.#lock(this.tab));
+  }
+
+  /** The client checks this too, but not if the database failed when it started. */
+  async #checkOwner(db: IDBDatabase): Promise<void> {
+    const [kept, owner] = [await value<Owner>(db, "owner"), this.#owner];
+    if (kept === undefined || owner === undefined) return;
+    if (kept.user !== owner.user || kept.cluster !== owner.cluster) throw new Unusable("it belongs to another user");
   }
 
   /** @internal */
   async device(): Promise<bigint | undefined> {
-    return this.#attempt(async () => (await this.#value("device")) as bigint | undefined, undefined);
+    const device = await this.#database.read((db) => value<bigint>(db, "device"), undefined);
+    if (device !== undefined) this.#database.holds(this.#deviceWrite(device));
+    return device;
   }
   /** @internal */
   rememberDevice(device: bigint): Promise<void> {
-    return this.#write(() => this.#set("device", device));
+    return this.#database.write(this.#deviceWrite(device));
   }
   /** @internal */
   async owner(): Promise<Owner | undefined> {
-    return this.#attempt(async () => (await this.#value("owner")) as Owner | undefined, undefined);
+    const owner = await this.#database.read((db) => value<Owner>(db, "owner"), undefined);
+    if (owner !== undefined) this.#database.holds(this.#ownerWrite((this.#owner = owner)));
+    return owner;
   }
   /** @internal */
   rememberOwner(owner: Owner): Promise<void> {
-    return this.#write(() => this.#set("owner", owner));
+    return this.#database.write(this.#ownerWrite((this.#owner = owner)));
   }
 
   /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. */
   keep(group: string, entries: readonly SealedEntry[]): Promise<void> {
-    return this.#write(async () => {
-      const rows = await Promise.all(entries.map((sealed) => this.#row(group, sealed)));
-      if (rows.length === 0) return;
-      const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
-      const isOther = await this.#isOtherHistory(group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
-      const transaction = this.#need().transaction("entries", "readwrite");
-      const table = transaction.objectStore("entries");
-      if (isOther) table.delete(IDBKeyRange.bound([group, 0], [group, Infinity]));
-      for (const row of rows) table.put(row);
-      const later = await result<EntryRow[]>(table.index("target").getAll(IDBKeyRange.bound([group, from], [group, to])));
-      await done(transaction);
-      const recalls = [...rows, ...later].filter((row) => row.recalls).map((row) => row.target ?? 0);
-      for (const target of new Set(recalls)) await this.#erase(group, target);
-      this.#kept += rows.length;
-      if (this.#kept >= STORE_CHECK_EVERY) await this.#deleteOldest();
-    });
+    return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
+  }
+
+  async #keep(db: IDBDatabase, group: string, entries: readonly SealedEntry[]): Promise<void> {
+    const rows = await Promise.all(entries.map((sealed) => this.#row(group, sealed)));
+    if (rows.length === 0) return;
+    const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
+    const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
+    const transaction = db.transaction("entries", "readwrite");
+    const table = transaction.objectStore("entries");
+    if (isOther) table.delete(entriesOf(group));
+    for (const row of rows) table.put(row);
+    const later = await result<EntryRow[]>(table.index("target").getAll(IDBKeyRange.bound([group, from], [group, to])));
+    await done(transaction);
+    const recalls = [...rows, ...later].filter((row) => row.recalls).map((row) => row.target ?? 0);
+    for (const target of new Set(recalls)) await this.#erase(db, group, target);
+    this.#kept += rows.length;
+    if (this.#kept >= STORE_CHECK_EVERY) await this.#deleteOldest(db);
   }
 
   /** @internal Returns the last entries before `before`, or the newest ones: in order, and none is missing. */
   page(group: string, before: number | undefined, limit: number): Promise<SealedEntry[]> {
-    return this.#attempt(async () => {
-      const table = this.#need().transaction("entries").objectStore("entries");
-      const all = IDBKeyRange.bound([group, 0], [group, Infinity]);
-      const newest = before === undefined ? (await result(table.openKeyCursor(all, "prev")))?.primaryKey : undefined;
+    return this.#database.read(async (db) => {
+      const table = db.transaction("entries").objectStore("entries");
+      const newest = before === undefined ? (await result(table.openKeyCursor(entriesOf(group), "prev")))?.primaryKey : undefined;
       const end = before ?? ((newest as [string, number] | undefined)?.[1] ?? 0) + 1;
       const rows = await result<EntryRow[]>(table.getAll(IDBKeyRange.bound([group, end - limit], [group, end], false, true)));
       const gap = rows.findLastIndex((row, at) => row.seq !== end - rows.length + at);
@@ -204,23 +208,25 @@ export class BrowserStore {
     }, []);
   }
 
-  /** @internal Deletes the entries of a group. */
+  /** @internal Deletes the entries of a group, and the reactions to them. */
   forget(group: string): Promise<void> {
-    return this.#write(async () => {
-      const transaction = this.#need().transaction("entries", "readwrite");
-      transaction.objectStore("entries").delete(IDBKeyRange.bound([group, 0], [group, Infinity]));
+    const run = async (db: IDBDatabase): Promise<void> => {
+      const transaction = db.transaction(["entries", "state"], "readwrite");
+      transaction.objectStore("entries").delete(entriesOf(group));
+      transaction.objectStore("state").delete(RESPONSES + group);
       await done(transaction);
-    });
+    };
+    return this.#database.write({ name: `entries ${group}`, deletes: true, run });
   }
 
   /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
   keepResponses(group: string, responses: Uint8Array): Promise<void> {
-    return this.#write(async () => this.#set(RESPONSES + group, await this.#seal(responses)));
+    return this.#database.write({ run: async (db) => setValue(db, RESPONSES + group, await this.#seal(responses)) });
   }
   /** @internal */
   responses(group: string): Promise<Uint8Array | undefined> {
-    return this.#attempt(async () => {
-      const kept = (await this.#value(RESPONSES + group)) as Uint8Array | undefined;
+    return this.#database.read(async (db) => {
+      const kept = await value<Uint8Array>(db, RESPONSES + group);
       return kept && this.#unseal(kept);
     }, undefined);
   }
@@ -253,54 +259,43 @@ export class BrowserStore {
   }
 
   /** @internal Keeps a draft that the server does not have. Undefined: it has it now. */
-  async keepDraft(group: string, text: string | undefined): Promise<void> {
-    await this.open();
-    await this.#write(async () => {
-      await this.#set(DRAFT + group, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
-    });
+  keepDraft(group: string, text: string | undefined): Promise<void> {
+    return this.#keepText(DRAFT + group, text);
   }
   /** @internal Returns these drafts by group. */
-  async drafts(): Promise<ReadonlyMap<string, string>> {
-    await this.open();
-    return this.#attempt(async () => {
-      const table = this.#need().transaction("state").objectStore("state");
+  drafts(): Promise<ReadonlyMap<string, string>> {
+    return this.#database.read(async (db) => {
+      const table = db.transaction("state").objectStore("state");
       const all = IDBKeyRange.bound(DRAFT, `${DRAFT}\uffff`);
       const [keys, values] = await Promise.all([result(table.getAllKeys(all)), result<Uint8Array[]>(table.getAll(all))]);
       const texts = await Promise.all(values.map(async (value) => new TextDecoder().decode(await this.#unseal(value))));
+      texts.forEach((text, at) => this.#database.holds(this.#textWrite(String(keys[at]), text)));
       return new Map(texts.map((text, at) => [String(keys[at]).slice(DRAFT.length), text]));
     }, new Map<string, string>());
   }
 
   /** @internal Keeps a message, or its new state. */
   keepMessage(message: KeptMessage): Promise<void> {
-    const order = ++this.#order;
-    return this.#write(async () => {
-      const { id, group, ...rest } = message;
-      const text = JSON.stringify(rest, (_, value: unknown) => (value instanceof Uint8Array ? { bytes: [...value] } : value));
-      const bytes = await this.#seal(new TextEncoder().encode(text));
-      const transaction = this.#need().transaction("outbox", "readwrite");
-      const table = transaction.objectStore("outbox");
-      const known = await result<MessageRow | undefined>(table.get(id));
-      table.put({ id, order: known?.order ?? order, tab: this.tab, group, bytes } satisfies MessageRow);
-      await done(transaction);
-    });
+    return this.#database.write(this.#messageWrite(message));
   }
 
   /** @internal */
   deleteMessage(id: string): Promise<void> {
-    return this.#write(async () => {
-      const transaction = this.#need().transaction("outbox", "readwrite");
+    this.#orders.delete(id);
+    const run = async (db: IDBDatabase): Promise<void> => {
+      const transaction = db.transaction("outbox", "readwrite");
       transaction.objectStore("outbox").delete(id);
       await done(transaction);
-    });
+    };
+    return this.#database.write({ name: UNSENT + id, deletes: true, run });
   }
 
   /** @internal Takes over the messages of tabs that were closed. Returns them in order. */
-  adopt(): Promise<KeptMessage[]> {
-    return this.#attempt(async () => {
-      await this.#writes;
+  async adopt(): Promise<KeptMessage[]> {
+    await this.#database.written;
+    const messages = await this.#database.read(async (db) => {
       const living = new Set(await livingTabs());
-      const transaction = this.#need().transaction("outbox", "readwrite");
+      const transaction = db.transaction("outbox", "readwrite");
       const table = transaction.objectStore("outbox");
       const rows = await result<MessageRow[]>(table.getAll());
       const orphans = rows.filter((row) => row.tab !== this.tab && !living.has(this.#lock(row.tab)));
@@ -313,27 +308,31 @@ export class BrowserStore {
         return { ...NO_EXTRAS, ...kept, id, group, clientMsgId };
       }));
     }, []);
+    for (const message of messages) this.#database.holds(this.#messageWrite(message));
+    return messages;
   }
 
-  /** Returns the newest messages with this text, in upper or lower case, in one group or in all. */
+  /**
+   * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
+   * ignores case and accents.
+   */
   async search(text: string, { group, limit = 50 }: { group?: string; limit?: number } = {}): Promise<(Message & { readonly group: string })[]> {
-    const wanted = text.trim().toLowerCase();
+    const wanted = searchForm(text).trim();
     const found = new Map<string, Message & { readonly group: string }>();
     if (wanted === "") return [];
-    const has = (entry: { text: string }): boolean => entry.text.toLowerCase().includes(wanted);
     const kept = await this.own();
     const own = new Map(kept === undefined ? [] : (JSON.parse(kept) as { groups: [string, Kept][] }).groups);
     const isDeleted = (of: string, seq: number): boolean => isHidden(own.get(of) ?? { hidden: [] }, seq);
-    return this.#attempt(async () => {
+    return this.#database.read(async (db) => {
       let before: IDBValidKey | undefined;
       for (;;) {
-        const rows = await this.#newest(before, STORE_SCAN);
+        const rows = await this.#newest(db, before, STORE_SCAN);
         for (const row of rows) {
           if ((group !== undefined && row.group !== group) || isDeleted(row.group, row.target ?? row.seq)) continue;
-          if (!has(readEntry(await this.#sealedEntry(row)))) continue;
-          const message = await this.#message(row.group, row.target ?? row.seq);
-          // The text may be that of an earlier version. Nobody edits a poll.
-          if (message !== undefined && (has(message) || message.poll !== undefined)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
+          if (!contains(readEntry(await this.#sealedEntry(row)), wanted)) continue;
+          const message = await this.#message(db, row.group, row.target ?? row.seq);
+          // The text may be that of an earlier version.
+          if (message !== undefined && contains(message, wanted)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
         }
         before = rows.at(-1)?.time;
         if (found.size >= limit || rows.length < STORE_SCAN) return [...found.values()].slice(0, limit);
@@ -343,12 +342,12 @@ export class BrowserStore {
 
   /** Closes the database, so that this page can delete it. */
   close(): void {
-    this.#lose("the application closed the store");
+    this.#database.end("the application closed the store");
   }
 
   /** The newest rows from before this time, and all others of the last one's time. */
-  async #newest(before: IDBValidKey | undefined, count: number): Promise<EntryRow[]> {
-    const index = this.#need().transaction("entries").objectStore("entries").index("time");
+  async #newest(db: IDBDatabase, before: IDBValidKey | undefined, count: number): Promise<EntryRow[]> {
+    const index = db.transaction("entries").objectStore("entries").index("time");
     const range = before === undefined ? null : IDBKeyRange.upperBound(before, true);
     const rows: EntryRow[] = [];
     return new Promise((resolve, reject) => {
@@ -365,15 +364,15 @@ export class BrowserStore {
   }
 
   /** Reads a message, and its edits and recalls. */
-  #versions(group: string, seq: number): Promise<[EntryRow | undefined, EntryRow[]]> {
-    const table = this.#need().transaction("entries").objectStore("entries");
+  #versions(db: IDBDatabase, group: string, seq: number): Promise<[EntryRow | undefined, EntryRow[]]> {
+    const table = db.transaction("entries").objectStore("entries");
     const changes = table.index("target").getAll(IDBKeyRange.only([group, seq]));
     return Promise.all([result<EntryRow | undefined>(table.get([group, seq])), result<EntryRow[]>(changes)]);
   }
 
   /** A message with its edits. */
-  async #message(group: string, seq: number): Promise<Message | undefined> {
-    const [row, changes] = await this.#versions(group, seq);
+  async #message(db: IDBDatabase, group: string, seq: number): Promise<Message | undefined> {
+    const [row, changes] = await this.#versions(db, group, seq);
     if (row === undefined) return undefined;
     const entries: Entry[] = [];
     for (const one of [row, ...changes]) entries.push(readEntry(await this.#sealedEntry(one)));
@@ -383,8 +382,8 @@ export class BrowserStore {
   }
 
   /** Whether the server has replaced the history that the store has: the new entries do not fit to it. */
-  async #isOtherHistory(group: string, from: number, to: number, entries: ReadonlyMap<number, SealedEntry | undefined>): Promise<boolean> {
-    const table = this.#need().transaction("entries").objectStore("entries");
+  async #isOtherHistory(db: IDBDatabase, group: string, from: number, to: number, entries: ReadonlyMap<number, SealedEntry | undefined>): Promise<boolean> {
+    const table = db.transaction("entries").objectStore("entries");
     const near = await result<EntryRow[]>(table.getAll(IDBKeyRange.bound([group, from - 1], [group, to + 1])));
     for (const row of near) {
       const kept = await this.#sealedEntry(row);
@@ -400,44 +399,32 @@ export class BrowserStore {
   }
 
   /** Deletes the texts of a message and of its edits. */
-  async #erase(group: string, seq: number): Promise<void> {
-    const [row, changes] = await this.#versions(group, seq);
+  async #erase(db: IDBDatabase, group: string, seq: number): Promise<void> {
+    const [row, changes] = await this.#versions(db, group, seq);
     const rows = [...(row === undefined ? [] : [row]), ...changes.filter((change) => !change.recalls)];
     const without = await Promise.all(rows.map(async (one) => {
       const sealed = erased(await this.#sealedEntry(one));
       return { ...one, bytes: await this.#seal(toBinary(SealedEntrySchema, sealed)) };
     }));
-    const transaction = this.#need().transaction("entries", "readwrite");
+    const transaction = db.transaction("entries", "readwrite");
     for (const one of without) transaction.objectStore("entries").put(one);
     await done(transaction);
   }
 
   /** Deletes what is too old, and the oldest tenth if there is too much. A wrong clock of the device deletes nothing. */
-  async #deleteOldest(): Promise<void> {
+  async #deleteOldest(db: IDBDatabase): Promise<void> {
     this.#kept = 0;
-    const newest = (await this.#newest(undefined, 1))[0]?.time ?? 0;
-    await this.#deleteBefore(newest - (this.#options.maxAge ?? STORE_AGE_MS));
-    const index = this.#need().transaction("entries").objectStore("entries").index("time");
+    const newest = (await this.#newest(db, undefined, 1))[0]?.time ?? 0;
+    await this.#deleteBefore(db, newest - (this.#options.maxAge ?? STORE_AGE_MS));
+    const index = db.transaction("entries").objectStore("entries").index("time");
     const [count, sample] = await Promise.all([result(index.count()), result<EntryRow[]>(index.getAll(null, STORE_SCAN))]);
     const bytes = sample.reduce((sum, row) => sum + row.bytes.length + 100, 0);
     if ((bytes / Math.max(1, sample.length)) * count <= (this.#options.maxBytes ?? STORE_BYTES)) return;
-    const times = this.#need().transaction("entries").objectStore("entries").index("time");
-    const tenth = await new Promise<number>((resolve, reject) => {
-      const request = times.openKeyCursor();
-      let moved = false;
-      request.onerror = () => reject(request.error);
-      request.onsuccess = () => {
-        const cursor = request.result;
-        if (moved || cursor === null) return resolve((cursor?.key as number | undefined) ?? 0);
-        moved = true;
-        cursor.advance(Math.max(1, Math.floor(count / 10)));
-      };
-    });
-    await this.#deleteBefore(tenth);
+    await deleteShare(db, 0.1);
   }
 
-  async #deleteBefore(time: number): Promise<void> {
-    const transaction = this.#need().transaction("entries", "readwrite");
+  async #deleteBefore(db: IDBDatabase, time: number): Promise<void> {
+    const transaction = db.transaction("entries", "readwrite");
     const request = transaction.objectStore("entries").index("time").openCursor(IDBKeyRange.upperBound(time, true));
     request.onsuccess = () => {
       request.result?.delete();
@@ -478,55 +465,48 @@ export class BrowserStore {
     return `folkmoot ${this.name} tab ${tab}`;
   }
 
-  #keepText(key: string, text: string): Promise<void> {
-    return this.#write(async () => this.#set(key, await this.#seal(new TextEncoder().encode(text))));
+  #deviceWrite(device: bigint): Write {
+    return { name: "device", isOnlyCopy: true, run: (db) => setValue(db, "device", device) };
   }
 
-  async #text(key: string): Promise<string | undefined> {
-    await this.open();
-    return this.#attempt(async () => {
-      const kept = (await this.#value(key)) as Uint8Array | undefined;
-      return kept && new TextDecoder().decode(await this.#unseal(kept));
+  #ownerWrite(owner: Owner): Write {
+    return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => setValue(db, "owner", owner)) };
+  }
+
+  #messageWrite({ id, group, ...rest }: KeptMessage): Write {
+    const order = this.#orders.get(id) ?? ++this.#order;
+    this.#orders.set(id, order);
+    const run = async (db: IDBDatabase): Promise<void> => {
+      const text = JSON.stringify(rest, (_, field: unknown) => (field instanceof Uint8Array ? { bytes: [...field] } : field));
+      const bytes = await this.#seal(new TextEncoder().encode(text));
+      const transaction = db.transaction("outbox", "readwrite");
+      const table = transaction.objectStore("outbox");
+      const known = await result<MessageRow | undefined>(table.get(id));
+      table.put({ id, order: known?.order ?? order, tab: this.tab, group, bytes } satisfies MessageRow);
+      await done(transaction);
+    };
+    return { name: UNSENT + id, isOnlyCopy: true, run };
+  }
+
+  /** Without a text, it deletes the key. */
+  #textWrite(key: string, text: string | undefined): Write {
+    const run = async (db: IDBDatabase): Promise<void> => {
+      await setValue(db, key, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
+    };
+    return { name: key, isOnlyCopy: key.startsWith(DRAFT), deletes: text === undefined, run };
+  }
+
+  #keepText(key: string, text: string | undefined): Promise<void> {
+    return this.#database.write(this.#textWrite(key, text));
+  }
+
+  #text(key: string): Promise<string | undefined> {
+    return this.#database.read(async (db) => {
+      const kept = await value<Uint8Array>(db, key);
+      if (kept === undefined) return undefined;
+      const text = new TextDecoder().decode(await this.#unseal(kept));
+      this.#database.holds(this.#textWrite(key, text));
+      return text;
     }, undefined);
-  }
-
-  #value(key: string): Promise<unknown> {
-    return result(this.#need().transaction("state").objectStore("state").get(key));
-  }
-
-  /** Without a value, it deletes the key. */
-  async #set(key: string, value: unknown): Promise<void> {
-    const transaction = this.#need().transaction("state", "readwrite");
-    if (value === undefined) transaction.objectStore("state").delete(key);
-    else transaction.objectStore("state").put(value, key);
-    await done(transaction);
-  }
-
-  #need(): IDBDatabase {
-    if (this.#db === undefined) throw new TypeError("it is closed");
-    return this.#db;
-  }
-
-  #write(work: () => Promise<void>): Promise<void> {
-    const written = this.#writes.then(() => this.#attempt(work, undefined));
-    this.#writes = written;
-    return written;
-  }
-
-  async #attempt<T>(work: () => Promise<T>, otherwise: T): Promise<T> {
-    try {
-      return await work();
-    } catch (error) {
-      // The first reason says most: without a database, everything fails.
-      this.#problem ??= failed(error);
-      return otherwise;
-    }
-  }
-
-  #lose(problem: string): void {
-    this.#problem ??= problem;
-    this.#db?.close();
-    this.#db = undefined;
-    this.#release?.();
   }
 }

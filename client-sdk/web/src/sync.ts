@@ -19,6 +19,8 @@ export interface SyncHooks {
   prepended(entries: readonly Entry[]): void;
   /** The timeline was cleared and is read again. */
   reset(): void;
+  /** The server's log does not contain the timeline, for example after a restored backup. `reset` follows. */
+  replaced(): void;
   /** The timeline has these entries now, as the server sent them. */
   keep(entries: readonly SealedEntry[]): void;
   /** Returns the entries before this seq from the local store. */
@@ -97,7 +99,12 @@ export class Sync {
   /** Takes the server's position in the log. The server also sends it when it has lost the position of this client. */
   activated(activated: Activated): void {
     if (activated.error !== undefined) return this.#hooks.error(FolkmootError.fromWire(activated.error));
-    if (!activated.resumed && this.timeline.resume !== undefined) this.#reset();
+    if (!activated.resumed && this.timeline.resume !== undefined) {
+      this.#target = this.#floor = 0;
+      this.#ahead = [];
+      this.#hooks.replaced();
+      this.#reset();
+    }
     this.#visibleFrom = Number(activated.visibleFrom);
     this.#see(activated.head);
     this.#want(Number(activated.liveFrom));

@@ -1,6 +1,6 @@
 /**
  * The tabs of one browser share one session. The tab that leads has it; the others reach the server through this tab,
- * over a channel with the interface of a WebSocket. When the leading tab is closed, another one connects.
+ * over a channel with the interface of a WebSocket. When the leading tab is closed or frozen, another one connects.
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { asError, disconnected } from "./errors.ts";
@@ -8,12 +8,15 @@ import {
   ClientFrameSchema, ErrorSchema, ServerFrameSchema, WelcomeSchema, type ClientFrame, type ServerFrame,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText } from "./ids.ts";
-import { leadAs } from "./platform.ts";
+import { Lead } from "./lead.ts";
+import { TAB_ANSWER_MS } from "./limits.ts";
 import type { PushBody, Session, Socket, SocketConstructor } from "./session.ts";
 
 /** A message between tabs. `frame` and `close` concern the connection of one tab. */
 type Note =
   | { readonly kind: "open" | "opened" | "close"; readonly tab: string }
+  /** The answer to `open` of a leading tab that has no session. */
+  | { readonly kind: "wait"; readonly tab: string }
   | { readonly kind: "frame"; readonly tab: string; readonly to: "leader" | "tab"; readonly data: Uint8Array }
   /** The leading tab has a session. */
   | { readonly kind: "online" }
@@ -37,17 +40,18 @@ export class Tabs {
   /** The groups of the other tabs. */
   readonly #others = new Map<string, Set<string>>();
   readonly #sockets = new Map<string, TabSocket>();
-  #leads = true;
-  #leave: () => void = () => {};
+  readonly #lead: Lead;
+  #isClosed = false;
 
   private constructor(name: string, hooks: TabsHooks) {
     this.#hooks = hooks;
     this.#channel = new BroadcastChannel(name);
     this.#channel.onmessage = (event: MessageEvent<Note>) => this.#hear(event.data);
-    const [channel, sockets] = [this.#channel, this.#sockets];
+    this.#lead = new Lead(name, (leads) => (leads ? this.#beginLeading() : this.#stopLeading()));
+    const [channel, sockets, lead] = [this.#channel, this.#sockets, this.#lead];
     this.Socket = class extends TabSocket {
       constructor() {
-        super(channel, sockets);
+        super(channel, sockets, () => lead.steal());
       }
     };
   }
@@ -55,18 +59,12 @@ export class Tabs {
   /** Joins the tabs with this name. */
   static async join(name: string, hooks: TabsHooks): Promise<Tabs> {
     const tabs = new Tabs(name, hooks);
-    const place = await leadAs(name, () => {
-      tabs.#leads = true;
-      tabs.#end("the leading tab was closed");
-      hooks.connect();
-    });
-    tabs.#leads = place.leads;
-    tabs.#leave = place.leave;
+    await tabs.#lead.join();
     return tabs;
   }
 
   get leads(): boolean {
-    return this.#leads;
+    return this.#lead.leads;
   }
 
   /** Returns whether another tab uses the group through this one. */
@@ -76,12 +74,12 @@ export class Tabs {
 
   /** The session of this tab began. */
   online(): void {
-    if (this.#leads) this.#tell({ kind: "online" });
+    if (this.leads) this.#tell({ kind: "online" });
   }
 
   /** The session of this tab ended. */
   offline(): void {
-    if (!this.#leads) return;
+    if (!this.leads) return;
     this.#others.clear();
     this.#tell({ kind: "offline" });
   }
@@ -94,11 +92,25 @@ export class Tabs {
   close(): void {
     this.#end("this client was closed");
     this.offline();
-    this.#leave();
+    this.#lead.leave();
+    this.#isClosed = true;
     this.#channel.close();
   }
 
+  #beginLeading(): void {
+    this.#end("this tab leads now");
+    // The client first has to notice that its connection has ended.
+    setTimeout(() => this.#hooks.connect());
+  }
+
+  #stopLeading(): void {
+    for (const tab of this.#others.keys()) this.#tell({ kind: "close", tab });
+    this.#others.clear();
+    this.#hooks.session()?.goodbye();
+  }
+
   #tell(note: Note): void {
+    if (this.#isClosed) return; // a request of another tab has ended late
     this.#channel.postMessage(note);
   }
 
@@ -112,10 +124,10 @@ export class Tabs {
       return this.#hooks.connect();
     }
     if (note.kind === "offline") return this.#end("the leading tab is not connected");
-    if (!this.#leads) return this.#sockets.get(note.tab)?.hear(note);
+    if (!this.leads) return this.#sockets.get(note.tab)?.hear(note);
     switch (note.kind) {
       case "open":
-        if (this.#hooks.session() === undefined) return;
+        if (this.#hooks.session() === undefined) return this.#tell({ kind: "wait", tab: note.tab });
         this.#others.set(note.tab, new Set());
         return this.#tell({ kind: "opened", tab: note.tab });
       case "close":
@@ -188,8 +200,11 @@ class TabSocket implements Socket {
   readonly #id = crypto.randomUUID();
   readonly #channel: BroadcastChannel;
   readonly #sockets: Map<string, TabSocket>;
+  readonly #silence: ReturnType<typeof setTimeout>;
 
-  constructor(channel: BroadcastChannel, sockets: Map<string, TabSocket>) {
+  /** Calls `unanswered` if the leading tab is silent: some browsers freeze pages without an event. */
+  constructor(channel: BroadcastChannel, sockets: Map<string, TabSocket>, unanswered: () => void) {
+    this.#silence = setTimeout(unanswered, TAB_ANSWER_MS);
     this.#channel = channel;
     this.#sockets = sockets;
     sockets.set(this.#id, this);
@@ -197,6 +212,7 @@ class TabSocket implements Socket {
   }
 
   hear(note: Note): void {
+    clearTimeout(this.#silence);
     if (note.kind === "opened") this.onopen?.(undefined as never);
     if (note.kind === "close") this.ended("the leading tab ended the connection");
     if (note.kind !== "frame" || note.to !== "tab") return;
@@ -204,6 +220,7 @@ class TabSocket implements Socket {
   }
 
   ended(why: string): void {
+    clearTimeout(this.#silence);
     if (this.#sockets.delete(this.#id)) this.onclose?.({ code: 1006, reason: disconnected(why).message } as never);
   }
 

@@ -1,8 +1,9 @@
 /** The messages of one group as users see them: with edits and recalls applied. This module does no I/O. */
 import { NO_EXTRAS, type Attachment } from "./attachments.ts";
 import { Emitter } from "./emitter.ts";
-import type { Entry } from "./entry.ts";
+import type { Entry, EntryKind } from "./entry.ts";
 import type { Responses as Answer } from "./gen/folkmoot/v1/client_pb.ts";
+import type { Outgoing } from "./outbox.ts";
 import { samePacket, type Packet } from "./packets.ts";
 import { pollOf, samePoll, type Poll } from "./polls.ts";
 import { NO_REACTIONS, Responses, sameReactions, type Asked, type Reaction } from "./responses.ts";
@@ -11,6 +12,8 @@ import { NO_REACTIONS, Responses, sameReactions, type Asked, type Reaction } fro
 export interface Message {
   /** Position in the log; identifies the message in its group. */
   readonly seq: number;
+  /** People write "message", "action" and "notice". The other kinds are events, such as "join". */
+  readonly kind: EntryKind;
   /** User id of the sender; empty for the system. */
   readonly sender: string;
   /** Nick of the sender when the message was sent. */
@@ -53,13 +56,15 @@ export type Change =
   | { readonly kind: "responses"; readonly seq: number }
   /** The user has deleted messages, on any device: the view no longer has them. */
   | { readonly kind: "hidden" }
+  /** There are other unsent messages, or one of them has another state. */
+  | { readonly kind: "unsent" }
   /** There are older messages at the start. */
   | { readonly kind: "older" }
   /** The view begins again with other messages. */
   | { readonly kind: "restarted" };
 
 export type ViewEvents = {
-  /** The view changed: `messages` is a new array. */
+  /** The view changed: `messages` or `unsent` is a new array. */
   change: readonly Change[];
 };
 
@@ -73,7 +78,7 @@ const shown = ({ text, fallback }: Entry): string => (fallback ? "" : text);
 
 function messageOf(entry: Entry): Message {
   return {
-    seq: entry.seq, sender: entry.sender, nick: entry.nick, time: entry.time, text: shown(entry),
+    seq: entry.seq, kind: entry.kind, sender: entry.sender, nick: entry.nick, time: entry.time, text: shown(entry),
     attachments: entry.attachments, forwarded: entry.forwarded, poll: entry.poll && pollOf(entry.poll), packet: entry.packet,
     edited: undefined, recalled: entry.erased,
     replyTo: set(entry.header.replyTo), thread: set(entry.header.thread),
@@ -104,6 +109,8 @@ export class View extends Emitter<ViewEvents> {
   #isHidden: ((seq: number) => boolean) | undefined;
   /** The messages that the user has not deleted, and all of them. */
   #shown: { readonly all: readonly Message[]; readonly messages: readonly Message[] } | undefined;
+  #unsent: readonly Outgoing[] = [];
+  #isUnsentNew = false;
 
   /** The messages, oldest first. Unchanged messages are the same objects as before. */
   get messages(): readonly Message[] {
@@ -111,6 +118,23 @@ export class View extends Emitter<ViewEvents> {
     if (isHidden === undefined) return all;
     if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden(seq)) };
     return this.#shown.messages;
+  }
+
+  /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+  get unsent(): readonly Outgoing[] {
+    return this.#unsent;
+  }
+
+  /** @internal Listeners learn it a moment later, when a message that has left the outbox is in `messages`. */
+  showUnsent(unsent: readonly Outgoing[]): void {
+    if (unsent.length === 0 && this.#unsent.length === 0) return;
+    this.#unsent = [...unsent];
+    if (this.#isUnsentNew) return;
+    this.#isUnsentNew = true;
+    queueMicrotask(() => {
+      this.#isUnsentNew = false;
+      this.emit("change", [{ kind: "unsent" }]);
+    });
   }
 
   /** @internal Leaves out the messages that the user has deleted. */

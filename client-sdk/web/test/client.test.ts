@@ -112,6 +112,33 @@ test("unread() reads all pages of groups", async () => {
   assert.deepEqual(await unread(), [[GROUP, "3"], [others[0]?.id, "99+"], [others[1]?.id, "99+"]]);
   others[0]?.read(ANN, 60);
   assert.deepEqual((await unread())[1], [others[0]?.id, "40"]);
+  assert.deepEqual((await client.unreadCounts()).groups[1], { group: others[0]?.id, unread: 40, mentions: 0, atAll: 0 });
+  assert.deepEqual(await client.groups(), [{ group: GROUP, name: GROUP, unread: 3, mentions: 0, atAll: 0 }]);
+  w.close();
+});
+
+test("an empty list of conversations says whether it is loaded", async () => {
+  const w = world();
+  w.log.members.clear();
+  const { conversations } = w.connect();
+  assert.equal(conversations.loaded, false);
+  await new Promise((resolve) => conversations.on("change", () => conversations.loaded && resolve(undefined)));
+  assert.deepEqual(conversations.list, []);
+  w.close();
+});
+
+test("the error of a connection is that of the first carrier", async (t) => {
+  const fetched = t.mock.method(globalThis, "fetch", () => Promise.reject(new TypeError("fetch failed")));
+  const w = world();
+  const WebSocket = class extends w.network.WebSocket {
+    constructor(url: string) {
+      if (url !== "") throw new Error("self-signed certificate");
+      super(url);
+    }
+  };
+  const client = w.connect({ WebSocket, carriers: ["websocket", "http"], random: () => 0.01 });
+  await new Promise((resolve) => client.on("error", () => fetched.mock.callCount() > 0 && resolve(undefined)));
+  assert.match(client.error?.message ?? "", /self-signed certificate/);
   w.close();
 });
 

@@ -148,8 +148,8 @@ test("when a fixed token expires, everything that waits fails with the reason", 
   assert.equal(waiting.state, "failed");
   group.retry(waiting);
   assert.equal(waiting.state, "failed", "there will be no session to send it again");
-  assert.throws(() => group.send("later"), isExpired);
-  assert.throws(() => client.group(lounge.id).send("later"), isExpired);
+  await assert.rejects(group.send("later").done, isExpired);
+  assert.ok(isExpired(client.group(lounge.id).send("later").error));
   await assert.rejects(group.markRead(1), isExpired);
   await assert.rejects(client.createGroup({ name: "none", nick: "bob" }), isExpired);
 });

@@ -55,7 +55,9 @@ test("the outbox is limited, and closing fails the remaining messages", async ()
   const group = client.group(GROUP);
   const first = group.send("0");
   for (let i = 1; i < OUTBOX_MAX; i++) group.send(`${i}`);
-  assert.throws(() => group.send("one too many"), (e: unknown) => e instanceof FolkmootError && e.name === "queue_full");
+  const tooMany = group.send("one too many");
+  assert.ok(tooMany.error instanceof FolkmootError);
+  assert.deepEqual([tooMany.state, tooMany.error.name, group.outgoing.length], ["failed", "queue_full", OUTBOX_MAX]);
   client.close();
   await assert.rejects(first.done, /closed/);
 });
@@ -102,4 +104,29 @@ test("the result of a message can arrive before the answer that it was accepted"
   });
   assert.equal(await outbox.add("soon", false, []).done, 7);
   outbox.close(closedError());
+});
+
+test("a message for a closed client fails, and keeps its text", async () => {
+  const w = world();
+  const client = w.connect();
+  const group = client.group(GROUP);
+  client.close();
+  const late = [group.send("late"), group.post({ text: "later" })];
+  assert.deepEqual(late.map(({ state, text, error }) => [state, text, error?.name]), [["failed", "late", "closed"], ["failed", "later", "closed"]]);
+  assert.deepEqual(group.outgoing, late);
+  await assert.rejects(late[0]!.done, /closed/);
+});
+
+test("each change of a view shows a message once: unsent, or in the log", async () => {
+  const w = world();
+  w.edge.delay = 5;
+  const group = w.connect().group(GROUP);
+  await until(() => group.tip?.seq === 2, "the head");
+  const { view } = group;
+  const shown = new Set<string>();
+  view.on("change", () => shown.add(`${view.unsent.length} unsent, ${view.messages.filter(({ kind }) => kind === "message").length} in the log`));
+  await group.send("hello").done;
+  await until(() => view.get(3) !== undefined, "the message");
+  assert.deepEqual([...shown], ["1 unsent, 0 in the log", "0 unsent, 1 in the log"]);
+  w.close();
 });

@@ -137,7 +137,13 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     try {
       const attach = await Promise.all(message.files.map((one) => one.done));
       if (!this.#waiting.includes(message)) return;
-      this.#open(message.group).post({ ...message.post, attach });
+      const group = this.#open(message.group);
+      const posted = group.post({ ...message.post, attach });
+      if (posted.error !== undefined) {
+        // The client has stopped. The message stays here, with its files.
+        group.discard(posted);
+        throw posted.error;
+      }
       this.discard(message);
     } catch (error) {
       // The user has left the group, and sees nothing of it any longer.
