@@ -353,6 +353,7 @@ impl ClientBuilder {
             responses: responses.clone(),
             contacts: contacts.clone(),
             own: own.clone(),
+            archive: archive.clone(),
         };
         let engine = Engine::new(options, device, saved, rng, shared);
         let known: Option<UserId> = engine.identity().map(|identity| identity.user);

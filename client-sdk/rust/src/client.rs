@@ -215,8 +215,9 @@ impl Client {
         ))
     }
 
-    /// The newest messages with this text that the user has seen, in upper or
-    /// lower case. This searches the local store, also without a connection.
+    /// The newest messages with this text that the user has seen. It also
+    /// looks into file names and polls, and ignores case and accents. This
+    /// searches the local store, also without a connection.
     pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
         self.search_in(text, None, limit).await
     }

@@ -284,6 +284,7 @@ impl Contacts {
             tokio::select! {
                 event = self.events.next() => match event? {
                     Event::Connected { .. } | Event::Missed(_) => self.is_stale = true,
+                    Event::HistoryReset { .. } => self.doubt(),
                     _ => {}
                 },
                 told = self.changed.recv() => match told {
@@ -305,6 +306,16 @@ impl Contacts {
         Some(())
     }
 
+    /// Lets the next answer replace all contacts, even with older ones: an
+    /// operator may have restored a backup.
+    fn doubt(&mut self) {
+        self.since = 0;
+        self.is_stale = true;
+        for contact in self.known.values_mut() {
+            contact.changed = 0;
+        }
+    }
+
     /// Asks the edge for what has changed.
     async fn ask(&mut self) -> Result<()> {
         // 0 means that nothing is known.
@@ -323,6 +334,9 @@ impl Contacts {
                 break;
             }
         }
+        // The answer did not confirm these after `doubt`.
+        self.known.retain(|_, contact| contact.changed > 0);
+        self.update(Vec::new());
         self.since = latest;
         self.is_stale = false;
         self.keep();

@@ -207,6 +207,12 @@ impl Conversations {
             Event::Bump { group, .. } | Event::AccessLost { group, .. } => {
                 self.stale.insert(group);
             }
+            Event::HistoryReset { group } => {
+                if let Some(summary) = self.groups.get_mut(&group) {
+                    summary.last = None;
+                }
+                self.stale.insert(group);
+            }
             Event::Connected { .. } | Event::Missed(_) => self.all_stale = true,
             _ => {}
         }

@@ -36,7 +36,7 @@ use crate::event::Event;
 use crate::feed::{Feed, Wakers};
 use crate::own::Own;
 use crate::receipt::Sent;
-use crate::store::{Identity, Record, Saved};
+use crate::store::{Archive, Identity, Record, Saved};
 use crate::unsent::Unsents;
 use calls::Calls;
 use follows::Follows;
@@ -111,6 +111,7 @@ pub(crate) struct Shared {
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
+    pub(crate) archive: Option<Arc<dyn Archive>>,
 }
 
 /// The purpose of an open request.
@@ -187,6 +188,7 @@ pub(crate) struct Engine {
     responses: broadcast::Sender<Responses>,
     contacts: broadcast::Sender<Contacts>,
     own: Arc<Own>,
+    archive: Option<Arc<dyn Archive>>,
     output: Output,
 }
 
@@ -207,6 +209,7 @@ impl Engine {
             responses,
             contacts,
             own,
+            archive,
         } = shared;
         let mut outbox = Outbox::new(options.outbox);
         for (local, message) in saved.outbox {
@@ -244,6 +247,7 @@ impl Engine {
             responses,
             contacts,
             own,
+            archive,
             output,
         }
     }

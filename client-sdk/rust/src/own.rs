@@ -198,6 +198,8 @@ pub(crate) struct Own {
     stage: watch::Sender<Stage>,
     /// Changes may have been missed.
     missed: Notify,
+    /// The home may have lost changes.
+    is_doubted: AtomicBool,
     is_used: AtomicBool,
     /// Applications can write drafts outside of it.
     runtime: Handle,
@@ -224,6 +226,7 @@ impl Own {
             save_at: watch::Sender::default(),
             stage: watch::Sender::new(Stage::New),
             missed: Notify::new(),
+            is_doubted: AtomicBool::new(false),
             is_used: AtomicBool::new(false),
             runtime: Handle::current(),
             archive,
@@ -276,6 +279,19 @@ impl Own {
     /// Asks the edge again, because changes may have been missed.
     pub(crate) fn missed(&self) {
         self.missed.notify_one();
+    }
+
+    /// Replaces everything with what the home has. Deleted seqs that it has lost would hide new
+    /// messages.
+    pub(crate) fn read_again(&self) {
+        self.is_doubted.store(true, Ordering::Release);
+        self.missed();
+        // Without the task, the store would keep the lost states for the next client.
+        if let Some(archive) = &self.archive
+            && !self.is_used.load(Ordering::Acquire)
+        {
+            archive.keep_own(OwnStates::default());
+        }
     }
 
     /// Takes states from an edge. Before anybody uses them, they are ignored: the first request
@@ -420,6 +436,9 @@ impl Task {
     }
 
     async fn ask(&self) -> Result<()> {
+        if self.own.is_doubted.swap(false, Ordering::AcqRel) {
+            self.own.lock().doubt();
+        }
         // 0 means that nothing is known.
         let since = self.own.lock().since();
         let (mut page, mut latest) = (Bytes::new(), since.max(1));
@@ -432,6 +451,8 @@ impl Task {
                 break;
             }
         }
+        let lost = self.own.lock().unconfirmed();
+        self.own.take(lost);
         let mut state = self.own.lock();
         state.knows(latest);
         if let Some(archive) = &self.own.archive {

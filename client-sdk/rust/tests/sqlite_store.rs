@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_client::proto::{Content, EntryHeader, Kind, Send};
+use folkmoot_client::proto::{Attachment, Content, EntryHeader, Kind, Responses, Send};
 use folkmoot_client::{
     Archive, ClientMsgId, DeviceId, Entry, FileStore, GroupId, LocalStore, Message, Point, Record,
     SqliteStore, StoreError,
@@ -201,6 +201,154 @@ async fn searches_find_current_texts() {
 }
 
 #[tokio::test]
+async fn searches_ignore_accents_as_in_the_typescript_sdk() {
+    let vectors = include_str!("../../web/test/search_vectors.json");
+    let vectors: Vec<serde_json::Value> = serde_json::from_str(vectors).expect("JSON");
+    let folder = Folder::new();
+    let sealed = SqliteStore::new(folder.0.path().join("sealed")).key([7; 32]);
+    for mut store in [folder.store(), sealed] {
+        let archive = open(&mut store).await;
+        for (number, vector) in (1..).zip(&vectors) {
+            let field = |name: &str| vector[name].as_str().expect("a text");
+            archive.keep(vec![entry(
+                group(number),
+                1,
+                Kind::Message,
+                0,
+                field("text"),
+            )]);
+            let found = archive.search(field("query"), Some(group(number)), 9).await;
+            assert_eq!(vector["found"], !found.is_empty(), "{vector}");
+        }
+    }
+}
+
+fn with_file(seq: u64, name: &str) -> Entry {
+    let content = Content {
+        text: "a file".into(),
+        fallback: true,
+        attachments: vec![Attachment {
+            name: name.into(),
+            ..Attachment::default()
+        }],
+        ..Content::default()
+    };
+    Entry {
+        body: content.encode_to_vec().into(),
+        ..said(seq, "")
+    }
+}
+
+#[tokio::test]
+async fn a_file_of_the_first_version_opens_whole_and_gets_a_new_index() {
+    let folder = Folder::new();
+    let mut store = folder.store();
+    let all = vec![
+        said(1, "the Café is open"),
+        with_file(2, "Menü.pdf"),
+        said(3, "first try"),
+        entry(group(1), 4, Kind::Edit, 3, "deuxième"),
+        entry(group(1), 5, Kind::Join, 0, "cafe owner"),
+    ];
+    open(&mut store).await.keep(all.clone());
+    store.append(records()).await.expect("written");
+    drop(store);
+    let old = rusqlite::Connection::open(folder.path()).expect("the file");
+    let first_version = "
+        INSERT INTO words (words) VALUES ('delete-all');
+        INSERT INTO words (rowid, text)
+            VALUES (1, 'the Café is open'), (2, 'a file'), (3, 'deuxième');
+        PRAGMA user_version = 1; PRAGMA auto_vacuum = NONE; VACUUM;";
+    old.execute_batch(first_version).expect("written");
+    drop(old);
+    let mut store = folder.store();
+    assert_eq!(store.load().await.expect("the same").outbox.len(), 1);
+    let archive = store.archive().expect("it has one");
+    assert_eq!(archive.problem(), None);
+    assert_eq!(archive.page(group(1), None, 9).await, all);
+    for (text, seqs) in [
+        ("cafe", &[1][..]),
+        ("menu.pdf", &[2]),
+        ("deuxieme", &[3]),
+        ("first", &[]),
+        ("a file", &[]),
+    ] {
+        let found = archive.search(text, None, 9).await;
+        assert_eq!(
+            found.iter().map(Message::seq).collect::<Vec<_>>(),
+            seqs,
+            "{text}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_replaced_history_is_forgotten() {
+    let folder = Folder::new();
+    let mut store = folder.store();
+    let archive = open(&mut store).await;
+    let other = entry(group(2), 1, Kind::Message, 0, "tea elsewhere");
+    archive.keep(vec![said(1, "lost tea"), other]);
+    let responses = Responses {
+        counted_to: 1,
+        ..Responses::default()
+    };
+    archive.keep_responses(group(1), responses);
+    archive.forget(group(1));
+    assert_eq!(archive.page(group(1), None, 9).await, []);
+    assert_eq!(archive.responses(group(1)).await, Responses::default());
+    assert_eq!(
+        texts(&archive.search("tea", None, 9).await),
+        ["tea elsewhere"]
+    );
+}
+
+#[tokio::test]
+async fn the_file_shrinks_when_entries_are_deleted() {
+    let folder = Folder::new();
+    let size = || std::fs::metadata(folder.path()).expect("the file").len();
+    let mut store = folder.store();
+    let long = "tea ".repeat(500);
+    let archive = open(&mut store).await;
+    archive.keep((1..=1_000).map(|n| said(n, &long)).collect());
+    drop((archive, store));
+    let full = size();
+    let mut store = folder.store().max_age(Duration::from_secs(10));
+    let archive = open(&mut store).await;
+    archive.keep((1_001..=2_000).map(|n| said(n, "new")).collect());
+    assert_eq!(archive.page(group(1), None, 99).await.len(), 11);
+    assert!(size() < full / 2, "{} of {full} bytes", size());
+}
+
+/// Runs itself again as the other process.
+#[tokio::test]
+async fn a_refused_client_leaves_the_lock_of_the_first_one() {
+    const PATH: &str = "FOLKMOOT_TEST_LOCKED_STORE";
+    let is_refused = async |path: PathBuf| {
+        let loaded = SqliteStore::new(path).load().await;
+        matches!(loaded, Err(StoreError::InUse { .. }))
+    };
+    if let Some(path) = std::env::var_os(PATH) {
+        assert!(is_refused(path.into()).await);
+        return;
+    }
+    let folder = Folder::new();
+    let mut first = folder.store();
+    first.load().await.expect("new");
+    assert!(is_refused(folder.path()).await);
+    let other = std::process::Command::new(std::env::current_exe().expect("this program"))
+        .args([
+            "--exact",
+            "a_refused_client_leaves_the_lock_of_the_first_one",
+        ])
+        .env(PATH, folder.path())
+        .output()
+        .expect("another process");
+    let printed = String::from_utf8_lossy(&other.stdout);
+    assert!(printed.contains("1 passed"), "{printed}");
+}
+
+#[tokio::test]
 async fn a_recall_deletes_all_versions_of_a_text() {
     let folder = Folder::new();
     let mut store = folder.store();
@@ -305,6 +453,11 @@ async fn a_store_of_the_older_kind_is_converted() {
     old.load().await.expect("new");
     old.append(records()).await.expect("written");
     let before = old.load().await.expect("the same");
+    let in_use = folder.store().load().await;
+    assert!(
+        matches!(in_use, Err(StoreError::InUse { .. })),
+        "{in_use:?}"
+    );
     drop(old);
     for _ in 0..2 {
         let saved = folder.store().load().await.expect("converted");

@@ -57,6 +57,32 @@ impl Owned {
         self.since = self.since.max(since);
     }
 
+    /// From now on, each state of the home replaces the known one, even an older
+    /// state.
+    pub(crate) fn doubt(&mut self) {
+        self.since = 0;
+        for value in self.groups.values_mut() {
+            value.changed = 0;
+        }
+    }
+
+    /// Empty states for the groups of which the home has sent none since
+    /// [`Owned::doubt`].
+    pub(crate) fn unconfirmed(&self) -> OwnStates {
+        let doubted = self.groups.iter().filter(|(_, value)| value.changed == 0);
+        let empty = doubted.map(|(group, _)| OwnState {
+            group: group.to_bytes(),
+            value: Some(OwnValue {
+                changed: 1,
+                ..OwnValue::default()
+            }),
+        });
+        OwnStates {
+            groups: empty.collect(),
+            ..OwnStates::default()
+        }
+    }
+
     pub(crate) fn get(&self, group: &GroupId) -> Option<&OwnValue> {
         self.groups.get(group)
     }

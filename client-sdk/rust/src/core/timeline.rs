@@ -202,14 +202,25 @@ impl Timeline {
         self.genesis = Some(genesis(cluster, &self.group));
         self.visible_from = answer.visible_from;
         let head = answer.head.clone().unwrap_or_default();
+        let is_replaced = self.resumed_with > 0 && !answer.resumed;
+        if is_replaced {
+            self.floor = Point {
+                seq: 0,
+                chain: None,
+            };
+        }
         self.note_head(&head);
         // Do not keep a higher known seq: it may come from another history or
         // from a faulty edge.
         self.known = head.seq.max(answer.live_from);
-        if self.resumed_with > 0 && !answer.resumed {
+        if is_replaced {
             self.position = None;
             self.start = Start::Beginning;
             output.notes.push(Note::Reset);
+        }
+        // A view may have brought its position while the request was under way.
+        if let Some(position) = self.position.filter(|at| at.seq != self.resumed_with) {
+            self.check_if_ahead(position);
         }
         if self.recent
             && self
@@ -263,12 +274,21 @@ impl Timeline {
     /// without credit.
     pub fn show_after(&mut self, point: Point) {
         self.rewind(None);
+        self.check_if_ahead(point);
         self.position = Some(point);
         self.base = self.position;
         self.known = self.known.max(point.seq);
         self.follows = true;
         self.recent = true;
         self.reorder_buffer.clear();
+    }
+
+    /// Activates the group again if the edge has not reported this position.
+    /// After a restored backup it may not exist, and no push would continue it.
+    fn check_if_ahead(&mut self, position: Point) {
+        if position.seq > self.known && position.chain.is_some() {
+            self.active = false;
+        }
     }
 
     /// Handles pushed entries.

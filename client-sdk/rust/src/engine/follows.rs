@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
-    Activate, Activated, Deactivate, Deliver, Head, History, LogSlice, Resume,
+    Activate, Activated, Contacts, Deactivate, Deliver, Head, History, LogSlice, Resume,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::sync::oneshot;
@@ -325,6 +325,12 @@ impl Engine {
                     if self.saved_points.insert(group, point).is_some() {
                         self.output.records.push(Record::Read { group, point });
                     }
+                    // After a restored backup, the user's lists are older too.
+                    if let Some(archive) = &self.archive {
+                        archive.forget(group);
+                        archive.keep_contacts(Contacts::default());
+                    }
+                    self.own.read_again();
                     self.emit(Event::HistoryReset { group });
                 }
                 Note::Gone { after, to } => self.emit(Event::HistoryGone { group, after, to }),

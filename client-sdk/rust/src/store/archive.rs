@@ -18,12 +18,16 @@ pub trait Archive: Send + Sync {
     /// archive deletes the text of that message.
     fn keep(&self, entries: Vec<Entry>);
 
+    /// Deletes the entries of a group and the reactions to them, because the
+    /// edge has another history. Returns at once. By default, deletes nothing.
+    fn forget(&self, _group: GroupId) {}
+
     /// The last entries before `before`, or the newest ones. They are in order,
     /// and none is missing between them or before `before`.
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry>;
 
-    /// The newest messages with this text, in upper or lower case, in one group
-    /// or in all.
+    /// The newest messages with this text, in one group or in all. Case and
+    /// accents do not matter.
     async fn search(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message>;
 
     /// Keeps the list of the user's groups. Returns at once. By default, keeps

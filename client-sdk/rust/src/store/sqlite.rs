@@ -4,6 +4,7 @@
 mod database;
 mod log;
 mod seal;
+mod search;
 
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Sender, channel};
@@ -234,13 +235,23 @@ impl Archive for Shelf {
         }));
     }
 
+    fn forget(&self, group: GroupId) {
+        self.post(Box::new(move |database| {
+            if let Some(database) = database
+                && let Err(error) = database.forget_history(&group)
+            {
+                warn!(%error, "the local store cannot delete a replaced history");
+            }
+        }));
+    }
+
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry> {
         self.read(move |database| database.page(group, before, limit))
             .await
     }
 
     async fn search(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {
-        let text = text.trim().to_owned();
+        let text = search::search_form(text).trim().to_owned();
         self.read(move |database| database.search(&text, group, limit))
             .await
     }

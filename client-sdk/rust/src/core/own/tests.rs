@@ -100,3 +100,29 @@ fn long_drafts_and_old_states_change_nothing() {
     };
     assert_eq!(phone.take(wrong), None);
 }
+
+#[test]
+fn after_a_restored_backup_the_states_of_the_home_count() {
+    let home = |changed, draft: &str| {
+        Home(OwnValue {
+            changed,
+            drafted: changed,
+            draft: draft.into(),
+            ..OwnValue::default()
+        })
+    };
+    for (restored, draft) in [(Some(home(5, "older")), "older"), (None, "")] {
+        let mut phone = Owned::default();
+        home(9, "lost").tell(&mut phone);
+        phone.knows(9);
+        phone.doubt();
+        assert_eq!(phone.since(), 0);
+        if let Some(restored) = restored {
+            restored.tell(&mut phone);
+        }
+        for empty in phone.unconfirmed().groups {
+            phone.take(empty);
+        }
+        assert_eq!(phone.draft(&group()), draft);
+    }
+}

@@ -285,3 +285,28 @@ fn a_view_skips_to_the_newest_entries_after_a_long_disconnect() {
     timeline.grant(1);
     assert_eq!(timeline.fetch().expect("every entry").after, 1_600);
 }
+
+/// After a restored backup, the local store has entries that the edge has lost.
+#[test]
+fn a_view_that_begins_after_the_head_asks_the_edge() {
+    let log = Log::new(9, 0);
+    let lost = Point {
+        seq: 9,
+        chain: Some(log.chain(9)[..].try_into().expect("32 bytes")),
+    };
+    let mut was_active = at(&log, 4, Start::Beginning);
+    was_active.show_after(lost);
+    let mut was_asking = Timeline::new(group(), Start::Beginning);
+    was_asking.resume();
+    was_asking.show_after(lost);
+    was_asking.activated(&log.activated(4, true), &CLUSTER);
+    for mut timeline in [was_active, was_asking] {
+        assert!(!timeline.is_active());
+        assert_eq!(timeline.resume().seq, 9);
+        let output = timeline.activated(&log.activated(4, false), &CLUSTER);
+        assert_eq!(output.notes, [Note::Reset]);
+        timeline.grant(9);
+        let fetch = timeline.fetch().expect("from the start");
+        assert_eq!(seqs(&timeline.fetched(&log.page(fetch, 4)).0), [1, 2, 3, 4]);
+    }
+}

@@ -1,15 +1,17 @@
 //! The file: its tables, and the state that the client must not lose.
 
 use std::fs::OpenOptions;
-use std::io::Read;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use folkmoot_wire::entry::chain_from;
 use folkmoot_wire::proto::{Contacts, GroupSummary, Groups, OwnStates, Responses, Send};
 use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, UserId};
 use prost::Message;
-use rusqlite::{Connection, ErrorCode, OptionalExtension, params};
+use rusqlite::{Connection, ErrorCode, MAIN_DB, OptionalExtension, params};
+use tracing::warn;
 
 use super::Settings;
 use super::seal::Seal;
@@ -20,7 +22,11 @@ use crate::store::{Identity, Record, Saved, SavedMessage, StoreError};
 /// Marks the file as a store of this client (`PRAGMA application_id`).
 const APPLICATION: i32 = 0x666d_6f74;
 /// The version of the tables (`PRAGMA user_version`).
-const VERSION: i32 = 1;
+const VERSION: i32 = 2;
+/// The version whose index has the texts as they were written, without file names.
+const OLD_INDEX: i32 = 1;
+/// The value of `PRAGMA auto_vacuum` with which a file can shrink.
+const INCREMENTAL: i32 = 2;
 /// The place of the list of groups, for its seal.
 const GROUPS: &[u8] = b"groups";
 /// The same for the contacts.
@@ -29,11 +35,9 @@ const CONTACTS: &[u8] = b"contacts";
 const OWN: &[u8] = b"own";
 /// The start of the names of drafts. The group's id follows.
 const DRAFT: &str = "draft ";
-/// The start of every SQLite file.
-const SQLITE_MAGIC: &[u8] = b"SQLite format 3\0";
 
 /// `entries` has the log, `words` the index for searches: its rows have the ids
-/// of entries, and their current texts.
+/// of entries, and what searches compare of them.
 const TABLES: &str = "
     CREATE TABLE state (name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;
     CREATE TABLE outbox (
@@ -57,6 +61,8 @@ pub(super) struct Database {
     pub(super) max_age: Duration,
     /// Entries since the last look at the limits.
     pub(super) kept: usize,
+    /// Whether the index could not be rebuilt, so that searches do without it.
+    pub(super) has_old_index: bool,
     path: PathBuf,
     saved: Saved,
     /// Whether an earlier write failed, so that the file lacks records.
@@ -80,8 +86,16 @@ impl Database {
     /// If another client uses the file, or it was sealed with another key.
     pub(super) fn open(settings: Settings) -> Result<(Self, Option<StoreError>), StoreError> {
         let path = settings.path.clone();
-        let old = old_store(&path);
-        match Self::open_file(&settings, &path) {
+        let mut opened = Self::open_file(&settings, &path);
+        // Only a file that SQLite rejects may be opened beside it: see `create_file`.
+        let old = match &opened {
+            Err(Refused::Damaged(_)) => old_store(&path)?,
+            _ => None,
+        };
+        if old.is_some() {
+            opened = Self::open_file(&settings, &path);
+        }
+        match opened {
             Ok(mut database) => {
                 if let Some(old) = old {
                     database.restore(old)?;
@@ -119,12 +133,12 @@ impl Database {
             }
             _ => Refused::Unusable(failed(path, "open it", &error)),
         };
-        let mut options = OpenOptions::new();
-        options.read(true).write(true).create(true).truncate(false);
-        if let Err(error) = private(&mut options).open(path) {
+        create_file(path).map_err(|error| Refused::Unusable(failed(path, "open it", &error)))?;
+        let db = Connection::open(path).map_err(refuse)?;
+        if db.is_readonly(MAIN_DB).map_err(refuse)? {
+            let error = std::io::Error::from(ErrorKind::PermissionDenied);
             return Err(Refused::Unusable(failed(path, "open it", &error)));
         }
-        let db = Connection::open(path).map_err(refuse)?;
         let lock = "PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT;";
         db.busy_timeout(Duration::ZERO).map_err(refuse)?;
         db.execute_batch(lock).map_err(refuse)?;
@@ -133,13 +147,12 @@ impl Database {
             version("application_id").map_err(refuse)?,
             version("user_version").map_err(refuse)?,
         );
-        if ![(0, 0), (APPLICATION, VERSION)].contains(&found) {
+        if ![(0, 0), (APPLICATION, OLD_INDEX), (APPLICATION, VERSION)].contains(&found) {
             return Err(Refused::Unusable(StoreError::Foreign {
                 path: path.display().to_string(),
             }));
         }
         let setup = "
-            PRAGMA auto_vacuum = INCREMENTAL;
             PRAGMA journal_mode = WAL;
             PRAGMA secure_delete = ON;";
         db.execute_batch(setup).map_err(refuse)?;
@@ -149,7 +162,37 @@ impl Database {
         let mut database = Self::new(db, settings);
         database.check_key()?;
         database.saved = database.read_state().map_err(refuse)?;
+        // Both need space on the disk. Without them the store still works, and the next client
+        // tries again.
+        if found.1 == OLD_INDEX
+            && let Err(error) = database.upgrade_index()
+        {
+            warn!(%error, "the local store cannot rebuild its index: searches are slower");
+            database.has_old_index = true;
+        }
+        if let Err(error) = database.allow_shrinking() {
+            warn!(%error, "the local store cannot rewrite its file: the file does not shrink");
+        }
         Ok(database)
+    }
+
+    fn upgrade_index(&self) -> rusqlite::Result<()> {
+        let upgrade = self.db.unchecked_transaction()?;
+        self.rebuild_index()?;
+        upgrade.pragma_update(None, "user_version", VERSION)?;
+        upgrade.commit()
+    }
+
+    /// Rewrites the file once. Taking the lock writes the first page of a new
+    /// file, and from then on `auto_vacuum` takes effect only with `VACUUM`.
+    fn allow_shrinking(&self) -> rusqlite::Result<()> {
+        let db = &self.db;
+        if db.pragma_query_value(None, "auto_vacuum", |row| row.get::<_, i32>(0))? == INCREMENTAL {
+            return Ok(());
+        }
+        db.execute_batch(
+            "PRAGMA auto_vacuum = INCREMENTAL; VACUUM; PRAGMA wal_checkpoint(TRUNCATE);",
+        )
     }
 
     fn in_memory(settings: &Settings) -> Result<Self, StoreError> {
@@ -166,6 +209,7 @@ impl Database {
             max_bytes: settings.max_bytes,
             max_age: settings.max_age,
             kept: 0,
+            has_old_index: false,
             path: settings.path.clone(),
             saved: Saved::default(),
             behind: false,
@@ -304,6 +348,13 @@ impl Database {
         if let Some(sealed) = self.seal.seal(name.as_bytes(), newest.encode_to_vec()) {
             let _ = self.set(&name, &sealed);
         }
+    }
+
+    pub(super) fn forget_responses(&self, group: &GroupId) -> rusqlite::Result<()> {
+        let sql = "DELETE FROM state WHERE name = ?1";
+        self.db
+            .execute(sql, [format!("responses {group}")])
+            .map(drop)
     }
 
     pub(super) fn responses(&self, group: GroupId) -> Responses {
@@ -448,19 +499,33 @@ fn create(db: &Connection) -> rusqlite::Result<()> {
     create.commit()
 }
 
-/// The state of a file that another kind of store wrote. Moves that file away.
-fn old_store(path: &Path) -> Option<Saved> {
-    let mut start = [0; SQLITE_MAGIC.len()];
-    std::fs::File::open(path)
-        .ok()?
-        .read_exact(&mut start)
-        .ok()?;
-    if start == SQLITE_MAGIC {
-        return None;
+/// Creates the file, which only its owner can read, unless it exists.
+///
+/// It never opens an existing file: on Unix, closing any descriptor of a file
+/// ends all locks of this process on it, also those of another client.
+fn create_file(path: &Path) -> std::io::Result<()> {
+    // Another client must not lock the new file before it is closed here.
+    static CREATING: Mutex<()> = Mutex::new(());
+    let _creating = CREATING.lock().unwrap_or_else(PoisonError::into_inner);
+    match private(OpenOptions::new().write(true).create_new(true)).open(path) {
+        Err(error) if error.kind() != ErrorKind::AlreadyExists => Err(error),
+        _ => Ok(()),
     }
-    let saved = FileStore::read(path).ok()?;
-    let moved = std::fs::rename(path, beside(path, ".old"));
-    moved.ok().map(|()| saved)
+}
+
+/// The state of a file that another kind of store wrote. Moves that file away.
+///
+/// # Errors
+/// If a client still uses that store.
+fn old_store(path: &Path) -> Result<Option<Saved>, StoreError> {
+    match FileStore::read(path) {
+        Ok(saved) => {
+            let moved = std::fs::rename(path, beside(path, ".old"));
+            Ok(moved.ok().map(|()| saved))
+        }
+        Err(error @ StoreError::InUse { .. }) => Err(error),
+        Err(_) => Ok(None),
+    }
 }
 
 /// Keeps a damaged file for somebody who wants to save something of it.

@@ -12,6 +12,7 @@ use prost::Message as _;
 use rusqlite::{OptionalExtension, Row, params};
 
 use super::database::Database;
+use super::search::searchable;
 use crate::core::messages::Message;
 use crate::entry::Entry;
 
@@ -160,11 +161,37 @@ impl Database {
             return Ok(());
         }
         self.unindex(group, seq)?;
-        let text = changes.last().unwrap_or(&entry).text();
+        self.index(&self.message(entry)?)
+    }
+
+    fn index(&self, message: &Message) -> rusqlite::Result<()> {
+        let text = searchable(message);
+        if text.is_empty() {
+            return Ok(());
+        }
         let insert = "INSERT INTO words (rowid, text)
             SELECT id, ?3 FROM entries WHERE group_id = ?1 AND seq = ?2";
-        let values = params![&group.as_bytes()[..], seq.cast_signed(), text];
+        let group = &message.entry.group.as_bytes()[..];
+        let values = params![group, message.seq().cast_signed(), text];
         self.db.prepare_cached(insert)?.execute(values).map(drop)
+    }
+
+    /// Builds the index anew from the entries. Call this in a transaction.
+    pub(super) fn rebuild_index(&self) -> rusqlite::Result<()> {
+        if self.seal.has_key() {
+            return Ok(());
+        }
+        self.db
+            .execute("INSERT INTO words (words) VALUES ('delete-all')", [])?;
+        let sql = "SELECT group_id, seq, entry FROM entries WHERE target = 0";
+        let mut select = self.db.prepare(sql)?;
+        let mut rows = select.query([])?;
+        while let Some(row) = rows.next()? {
+            if let Some(entry) = self.read(row)? {
+                self.index(&self.message(entry)?)?;
+            }
+        }
+        Ok(())
     }
 
     fn unindex(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
@@ -187,8 +214,17 @@ impl Database {
         self.db.prepare_cached(update)?.execute(values).map(drop)
     }
 
-    /// Deletes the entries of a group.
+    /// Deletes the entries of a group, and the reactions to them.
+    pub(super) fn forget_history(&self, group: &GroupId) -> rusqlite::Result<()> {
+        let delete = self.db.unchecked_transaction()?;
+        self.forget(group)?;
+        delete.commit()?;
+        self.shrink()
+    }
+
+    /// The same within a transaction.
     fn forget(&self, group: &GroupId) -> rusqlite::Result<()> {
+        self.forget_responses(group)?;
         let group = &group.as_bytes()[..];
         let words = "DELETE FROM words WHERE rowid IN (SELECT id FROM entries WHERE group_id = ?1)";
         self.db.execute(words, [group])?;
@@ -221,7 +257,7 @@ impl Database {
         Ok(page)
     }
 
-    /// The newest messages with this text.
+    /// The newest messages with this text, which is a `search_form`.
     pub(super) fn search(
         &self,
         text: &str,
@@ -231,7 +267,7 @@ impl Database {
         if text.is_empty() || limit == 0 {
             return Ok(Vec::new());
         }
-        if self.seal.has_key() || text.chars().count() < INDEXED_CHARS {
+        if self.seal.has_key() || self.has_old_index || text.chars().count() < INDEXED_CHARS {
             return self.scan(text, group, limit);
         }
         let sql = "SELECT group_id, seq, entry FROM words JOIN entries ON id = words.rowid
@@ -263,7 +299,6 @@ impl Database {
         group: Option<GroupId>,
         limit: usize,
     ) -> rusqlite::Result<Vec<Message>> {
-        let wanted = text.to_lowercase();
         let mut changed = self
             .db
             .prepare("SELECT DISTINCT group_id, target FROM entries WHERE target > 0")?;
@@ -284,8 +319,7 @@ impl Database {
                 true => self.message(entry)?,
                 false => Message::new(entry),
             };
-            let text = message.text.as_deref().unwrap_or_default();
-            if text.to_lowercase().contains(&wanted) {
+            if searchable(&message).contains(text) {
                 found.push(message);
                 if found.len() == limit {
                     break;
@@ -323,11 +357,23 @@ impl Database {
             self.db
                 .execute("INSERT INTO words (words) VALUES ('optimize')", [])?;
         }
-        // Gives the free pages back to the system.
-        self.db
-            .query_row("PRAGMA incremental_vacuum", [], |_| Ok(()))
-            .optional()
-            .map(drop)
+        self.shrink()
+    }
+
+    /// Gives the free pages back to the system.
+    fn shrink(&self) -> rusqlite::Result<()> {
+        // Each row frees one page, and `execute_batch` reads only the first row.
+        let mut vacuum = self.db.prepare("PRAGMA incremental_vacuum")?;
+        let mut pages = vacuum.query([])?;
+        let mut has_freed = false;
+        while pages.next()?.is_some() {
+            has_freed = true;
+        }
+        if has_freed {
+            // Only a checkpoint makes the file shorter.
+            self.db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
+        }
+        Ok(())
     }
 
     fn delete_before(&self, time: i64) -> rusqlite::Result<()> {
