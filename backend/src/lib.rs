@@ -369,6 +369,16 @@ pub trait Backend: Send + Sync + 'static {
     /// When no node that has the group can be reached.
     async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault>;
 
+    /// The head of the group with everything that was committed before the call. Unlike
+    /// [`Backend::home_head`], it proves that a later entry does not exist, and it costs a round
+    /// among the voters. The default suits a backend with a single copy.
+    ///
+    /// # Errors
+    /// When the home has no leader with a majority, or the group is moving.
+    async fn confirmed_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
+        self.home_head(group).await
+    }
+
     /// The head of each group, and how far the user has read in it, in the order of `groups`.
     /// `None`: no node that has the group can be reached.
     async fn read_states(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>>;

@@ -245,6 +245,15 @@ impl Backend for NodeBackend {
             .await
     }
 
+    async fn confirmed_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
+        self.copies
+            .at_home(&group, |shard| async move {
+                let leader = self.router.confirm_leader(&shard).await?;
+                self.copies.head_at_voter(leader, &shard, group).await
+            })
+            .await
+    }
+
     async fn read_states(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>> {
         self.read_states_of(user, groups).await
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Place;
-use folkmoot_wire::proto::{FetchHead, FetchRows, Head, Row, node_reply, node_request};
+use folkmoot_wire::proto::{FetchHead, FetchRows, Head, HomePhase, Row, node_reply, node_request};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
 use parking_lot::Mutex;
@@ -305,6 +305,45 @@ impl ReadRouter {
             // This node may be the only other voter.
             Err(_) if self.votes(shard.id) => self.local_head(shard, &group),
             Err(fault) => Err(fault),
+        }
+    }
+
+    /// The head of a group at this voter of its home, and at no other node.
+    ///
+    /// # Errors
+    /// When the voter does not answer, and while another shard may be the home already.
+    pub async fn head_at_voter(
+        &self,
+        voter: NodeId,
+        shard: &Shard,
+        group: GroupId,
+    ) -> Result<Option<Head>, Fault> {
+        let (head, home) = if voter == self.peers.me() {
+            if !self.votes(shard.id) {
+                return Err(Code::Unavailable.into());
+            }
+            let head = self.local_head(shard, &group)?;
+            (head, self.reads.home(shard, &group)?)
+        } else {
+            let request = node_request::Request::FetchHead(FetchHead {
+                group: group.to_bytes(),
+                shard: shard.id.0,
+                as_voter: true,
+            });
+            let peers = &self.peers;
+            let reply = peers.call_living(voter, Class::Bulk, request, limits::RPC_DEADLINE);
+            match self.check_moved(shard, &group, reply.await?)? {
+                node_reply::Reply::Head(there) => (there.head, there.home.unwrap_or_default()),
+                _ => return Err(Code::Internal.into()),
+            }
+        };
+        match home.phase() {
+            // A group that has never moved has no record of its home.
+            HomePhase::Unknown | HomePhase::Here | HomePhase::Leaving => Ok(head),
+            _ => Err(Fault::new(
+                Code::Unavailable,
+                "the group is moving to another home",
+            )),
         }
     }
 

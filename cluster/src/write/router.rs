@@ -114,6 +114,25 @@ impl Router {
         shard: &Shard,
         commands: Vec<Command>,
     ) -> Result<Vec<Outcome>, Fault> {
+        let (_, outcomes) = self.propose_at_leader(shard, commands).await?;
+        Ok(outcomes)
+    }
+
+    /// Returns a node that has applied everything that the shard committed before this call.
+    ///
+    /// # Errors
+    /// As [`Router::propose`].
+    pub async fn confirm_leader(&self, shard: &Shard) -> Result<NodeId, Fault> {
+        let (leader, _) = self.propose_at_leader(shard, Vec::new()).await?;
+        leader.ok_or_else(|| Code::Unavailable.into())
+    }
+
+    /// As [`Router::propose`]. Also returns the node that answered.
+    async fn propose_at_leader(
+        &self,
+        shard: &Shard,
+        commands: Vec<Command>,
+    ) -> Result<(Option<NodeId>, Vec<Outcome>), Fault> {
         let deadline = Instant::now() + limits::PROPOSE_DEADLINE;
         let mut pause = PAUSE.0;
         let mut attempt = 0;
@@ -147,7 +166,7 @@ impl Router {
                 Ok(outcomes) => {
                     self.view.set_leader(shard.id, target);
                     self.answered.lock().insert(shard.id, Instant::now());
-                    return Ok(outcomes);
+                    return Ok((target, outcomes));
                 }
                 Err(NotDone::NotLeader(hint)) => {
                     let leader = (hint.leader != 0).then_some(NodeId(hint.leader));

@@ -25,6 +25,8 @@ use crate::session::{PendingRequest, Session};
 const AT_ONCE: usize = 16;
 /// How long to wait for entries that the client has already received from another edge.
 const CATCH_UP: Duration = Duration::from_secs(2);
+/// After this part of that time, the edge also asks the home whether these entries exist.
+const ASK_HOME_AFTER: Duration = Duration::from_millis(250);
 /// How often to check for these entries.
 const CATCH_UP_CHECK: Duration = Duration::from_millis(50);
 /// Room to reserve for the reply to one group, in bytes. The reply itself is smaller.
@@ -212,23 +214,39 @@ async fn read_state(
 }
 
 /// Waits until this node has the entries that the client has, and the entry that made the user
-/// a member.
+/// a member. It does not wait for entries that the home has lost.
 async fn catch_up(
     session: &Session,
     group: GroupId,
     seq: u64,
 ) -> Result<(Head, MemberAuthority), Fault> {
     let deadline = Instant::now() + CATCH_UP;
-    let mut seq = seq;
+    let mut head = tokio::select! {
+        biased;
+        head = head_at(session, group, seq, deadline) => head?,
+        Some(end) = end_before(session, group, seq) => {
+            head_at(session, group, end, deadline).await?
+        }
+    };
     loop {
-        let head = head_at(session, group, seq, deadline).await?;
         let member = session.member(group).await?.authority.unwrap_or_default();
         if member.seq <= head.seq {
             return Ok((head, member));
         }
         // The row came from the home, which is ahead, or the user left and joined again.
-        seq = member.seq;
+        head = head_at(session, group, member.seq, deadline).await?;
     }
+}
+
+/// The last seq of the log, if the home confirms that it is before `seq`: an operator has
+/// restored a backup. A copy that only lags, even that of a voter, proves nothing.
+async fn end_before(session: &Session, group: GroupId, seq: u64) -> Option<u64> {
+    if seq == 0 {
+        return None;
+    }
+    sleep(ASK_HOME_AFTER).await;
+    let head = session.core.backend.confirmed_head(group).await.ok()??;
+    (head.seq < seq).then_some(head.seq)
 }
 
 /// Waits until the head is at least at `seq`.
@@ -266,6 +284,10 @@ async fn can_resume(
     without!(ResumeCheck => { return Ok(true); });
     if resume.seq == 0 {
         return Ok(true);
+    }
+    // `catch_up` has waited for this entry, unless the home has lost it.
+    if resume.seq > head.seq {
+        return Ok(false);
     }
     // A client that has seen nothing yet continues from the entry before the first visible one.
     if resume.seq + 1 < visible_from {

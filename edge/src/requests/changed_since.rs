@@ -5,7 +5,8 @@
 //! has received. A version is an index in the log of the shard. A group has changed if the
 //! version of its head is higher than the one for its shard. The token also holds the version
 //! of the user's self group, which changes together with the list of groups. If a token is
-//! invalid or belongs to another user, all groups count as changed.
+//! invalid, belongs to another user, or names a version of the list that a restored backup has
+//! undone, all groups count as changed.
 
 use std::collections::BTreeMap;
 
@@ -62,6 +63,13 @@ impl Token {
         })
     }
 
+    /// Forgets the shards whose highest version is lower `now`. After a restored backup, their
+    /// groups have changed although no version has grown.
+    pub(super) fn forget_undone(&mut self, now: &BTreeMap<ShardId, u64>) {
+        self.shards
+            .retain(|shard, seen| now.get(shard).is_none_or(|version| *version >= *seen));
+    }
+
     pub(super) fn has_changed(&self, shard: ShardId, version: u64) -> bool {
         self.shards.get(&shard).is_none_or(|seen| version > *seen)
     }
@@ -91,6 +99,18 @@ mod tests {
         assert!(token.has_changed(ShardId(3), 8));
         assert!(!token.has_changed(ShardId(3), 7));
         assert!(token.has_changed(ShardId(4), 0));
+    }
+
+    #[test]
+    fn all_groups_of_a_shard_with_a_lower_version_have_changed() {
+        let mut token = Token {
+            user: user(1),
+            list: 9,
+            shards: BTreeMap::from([(ShardId(1), 7), (ShardId(2), 7)]),
+        };
+        token.forget_undone(&BTreeMap::from([(ShardId(1), 6), (ShardId(2), 7)]));
+        assert!(token.has_changed(ShardId(1), 5));
+        assert!(!token.has_changed(ShardId(2), 5));
     }
 
     proptest! {

@@ -31,6 +31,11 @@ pub(super) async fn mark_read(
         head = latest.ok_or(Code::NotFound)?;
     }
     if request.seq > head.seq {
+        // The voter that answered may lag too, and clients do not repeat a refused cursor.
+        let latest = session.core.backend.confirmed_head(group).await?;
+        head = latest.ok_or(Code::NotFound)?;
+    }
+    if request.seq > head.seq {
         let detail = format!("seq {}: the last entry is {}", request.seq, head.seq);
         return Err(Fault::new(Code::CursorAhead, detail));
     }

@@ -234,7 +234,13 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         fanout.add_passive(&session.recipient, one.group, head, count);
     }
     remove_unlisted(session, list, groups.iter().map(|one| one.group)).await?;
-    let before = Token::decode(since, &session.user);
+    let mut before = Token::decode(since, &session.user);
+    if let Some(token) = &mut before {
+        token.forget_undone(&shards);
+        if token.list > list && is_undone(session, token.list).await {
+            before = None;
+        }
+    }
     let has_changed = |one: &ListedGroup| {
         let shard = session.shard_of(&one.group);
         match (&before, &one.standing.head, shard) {
@@ -269,6 +275,17 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         next,
         whole,
     })
+}
+
+/// Whether the home confirms that the user's list is older than this version: an operator has
+/// restored a backup.
+async fn is_undone(session: &Session, version: u64) -> bool {
+    let confirmed = session
+        .core
+        .backend
+        .confirmed_head(session.user.self_group());
+    let confirmed = timeout(limits::WELCOME_LIST / 2, confirmed).await;
+    matches!(confirmed, Ok(Ok(Some(head))) if head.version < version)
 }
 
 /// The version of the user's list of groups.

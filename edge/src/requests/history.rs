@@ -52,7 +52,7 @@ fn empty(head: Head) -> LogPage {
 /// The empty page for a range after the last entry at the home. `None`: the entries may exist,
 /// and the client should ask again.
 async fn past_the_end(session: &Session, group: GroupId, range: &LogRange) -> Option<LogPage> {
-    let head = session.core.backend.home_head(group).await.ok()??;
+    let head = session.core.backend.confirmed_head(group).await.ok()??;
     (head.seq < range.after).then(|| empty(head.for_others()))
 }
 

@@ -42,6 +42,7 @@ async fn a_long_list_counts_with_its_size_in_memory() {
     let mut ann = Client::connect(&world, "ann").await;
     let group = ann.create("tea", |_| {}).await;
     let start = Instant::now();
+    *world.homes_unreachable.lock() = Some(Code::Unavailable.into());
     let waits = ann.ask_to_activate(group, u64::MAX, Bytes::new()).await;
     let groups = vec![Resume::default(); 100_000];
     let long = ann.ask(Request::Activate(Activate { groups })).await;

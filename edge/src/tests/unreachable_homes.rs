@@ -60,10 +60,47 @@ async fn a_client_with_newer_entries_has_to_retry_later() {
     let world = World::new();
     let mut ann = Client::connect(&world, "ann").await;
     let group = ann.create("tea", |_| {}).await;
-    let activated = ann.activate(group, 9, Bytes::from(vec![0; 32])).await;
-    let fault = activated.error.unwrap();
-    assert_eq!(fault.code, Code::NotHere as u32);
-    assert!(fault.temporary);
+    let before = world.head(group).await.unwrap();
+    let mut bob = Client::connect(&world, "bob").await;
+    assert_eq!(bob.join(group, "bob").await, 2);
+    let chain = world.head(group).await.unwrap().unwrap().chain;
+    *world.head_here.lock() = before;
+    for home in [None, Some(Code::Unavailable.into())] {
+        *world.homes_unreachable.lock() = home;
+        let fault = ann.activate(group, 2, chain.clone()).await.error.unwrap();
+        assert_eq!(fault.code, Code::NotHere as u32);
+        assert!(fault.temporary);
+    }
+}
+
+/// An operator has restored a backup.
+#[tokio::test(start_paused = true)]
+async fn a_client_with_entries_that_the_home_has_lost_begins_anew() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let group = ann.create("tea", |_| {}).await;
+    for seq in [2, 9, u64::MAX] {
+        let activated = ann.activate(group, seq, Bytes::from(vec![0; 32])).await;
+        assert_eq!(activated.error, None);
+        assert_eq!((activated.resumed, activated.live_from), (false, 1));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_client_with_a_list_that_the_home_has_lost_gets_the_whole_list() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    ann.create("tea", |_| {}).await;
+    let (_, welcome) = Client::hello(&world, hello("ann")).await;
+    let mut token = welcome.changed.unwrap().changed_since.to_vec();
+    token[1 + UserId::LEN] = 1; // the highest byte of the list's version
+    for (home, whole) in [(None, true), (Some(Code::Unavailable.into()), false)] {
+        *world.homes_unreachable.lock() = home;
+        let mut back = hello("ann");
+        back.changed_since = token.clone().into();
+        let (_, welcome) = Client::hello(&world, back).await;
+        assert_eq!(welcome.changed.unwrap().whole, whole);
+    }
 }
 
 /// Many clients connect at once. The edge admits a few at a time, and the refused clients get

@@ -140,6 +140,11 @@ impl Backend for World {
         Ok(self.head_of(&group))
     }
 
+    async fn confirmed_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
+        let unreachable = self.homes_unreachable.lock().clone();
+        unreachable.map_or_else(|| Ok(self.head_of(&group)), Err)
+    }
+
     async fn read_states(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>> {
         let mut standings = Vec::new();
         for group in groups {
