@@ -214,7 +214,8 @@ fn add_region(state: &mut MetaState, region: Option<RegionRecord>) -> Result<u32
         ));
     }
     if state.regions.iter().any(|r| r.name == region.name) {
-        return Err(Fault::new(Code::AlreadyExists, region.name));
+        let detail = format!("there is a region with the name {}", region.name);
+        return Err(Fault::new(Code::AlreadyExists, detail));
     }
     if state.regions.len() >= REGIONS_MAX {
         return Err(Fault::new(

@@ -101,13 +101,35 @@ codes! {
     UnknownRegion = 605, "unknown_region", false, "the region does not exist";
 }
 
-/// An error code with details about this case.
+impl Code {
+    /// Whether many parts use this code. Its message describes only the usual case, such as an
+    /// unreachable home, and would name the wrong part before the details of another case.
+    fn is_general(self) -> bool {
+        matches!(
+            self,
+            Self::UnknownRequest
+                | Self::NotFound
+                | Self::Forbidden
+                | Self::Invalid
+                | Self::TooLarge
+                | Self::Conflict
+                | Self::AlreadyExists
+                | Self::TargetNotFound
+                | Self::Busy
+                | Self::Unavailable
+        )
+    }
+}
+
+/// An error code with details about this case. Its display is for people, who have no
+/// `client_msg_id`; [`Fault::message`] is for clients.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{}{}", .code.message(), if .detail.is_empty() { String::new() } else { format!(" ({})", .detail) })]
+#[error("{}", self.message().replace(" with the same client_msg_id", ""))]
 pub struct Fault {
     /// The code.
     pub code: Code,
-    /// Details, such as the field or the limit. May be empty.
+    /// Details, such as the field or the limit. May be empty. With a general code, such as
+    /// `invalid` or `unavailable`, they are the whole message.
     pub detail: String,
     /// When to retry, in milliseconds; 0 leaves this to the client.
     pub retry_after_ms: u64,
@@ -120,6 +142,16 @@ impl Fault {
             code,
             detail: detail.into(),
             retry_after_ms: 0,
+        }
+    }
+
+    /// What happened and what a client does about it.
+    #[must_use]
+    pub fn message(&self) -> String {
+        match self.detail.as_str() {
+            "" => self.code.message().to_owned(),
+            detail if self.code.is_general() => detail.to_owned(),
+            detail => format!("{} ({detail})", self.code.message()),
         }
     }
 
@@ -142,7 +174,7 @@ impl From<&Fault> for proto::Error {
         Self {
             code: fault.code as u32,
             name: fault.code.name().into(),
-            message: fault.to_string(),
+            message: fault.message(),
             temporary: fault.code.temporary(),
             retry_after_ms: fault.retry_after_ms,
         }

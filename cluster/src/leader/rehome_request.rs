@@ -57,7 +57,7 @@ impl RehomeRequests {
         let to = self.shard_in(&placement, &group, region)?;
         let (from, _) = self.home_state(group).await?;
         if from.region == to.region {
-            let detail = format!("the group is at home in {region}");
+            let detail = format!("the group is at home in {region} already");
             return Err(Fault::new(Code::AlreadyExists, detail));
         }
         if let Some(shard) = [&from, to].into_iter().find(|shard| shard.splitting) {

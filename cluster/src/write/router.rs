@@ -188,8 +188,10 @@ impl Router {
                 }
             };
             if Instant::now() + pause >= deadline {
-                return Err(Fault::new(Code::Unavailable, fault.to_string())
-                    .retry_after(limits::BUSY_RETRY_MS));
+                let detail = format!("cannot reach the leader of shard {}: {fault}", shard.id.0);
+                return Err(
+                    Fault::new(Code::Unavailable, detail).retry_after(limits::BUSY_RETRY_MS)
+                );
             }
             sleep(self.jitter(pause)).await;
             pause = (pause * 2).min(PAUSE.1);

@@ -150,8 +150,8 @@ fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
     if lost.is_empty() {
         return Ok(());
     }
-    let lost = lost.join("; ");
-    let detail = format!("node {node} is needed. Without it: {lost}");
+    let lost = lost.join("\n  ");
+    let detail = format!("node {node} is needed. Without it:\n  {lost}");
     Err(Fault::new(Code::Invalid, detail))
 }
 

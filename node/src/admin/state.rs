@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use folkmoot_wire::{Code, Fault, proto};
+use folkmoot_wire::{Code, Fault};
 use serde_json::json;
 
 use crate::boot::Running;
@@ -37,14 +37,14 @@ impl IntoResponse for Refusal {
             code if code.temporary() => StatusCode::SERVICE_UNAVAILABLE,
             _ => StatusCode::BAD_REQUEST,
         };
-        let error = proto::Error::from(&self.0);
+        let Self(fault) = self;
         let body = json!({
             "error": {
-                "code": error.code,
-                "name": error.name,
-                "message": error.message,
-                "temporary": error.temporary,
-                "retry_after_ms": error.retry_after_ms,
+                "code": fault.code as u32,
+                "name": fault.code.name(),
+                "message": fault.to_string(),
+                "temporary": fault.code.temporary(),
+                "retry_after_ms": fault.retry_after_ms,
             }
         });
         (status, axum::Json(body)).into_response()

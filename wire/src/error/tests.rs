@@ -53,6 +53,34 @@ fn names_match_the_variants() {
     }
 }
 
+#[test]
+fn the_details_of_a_general_code_stand_alone() {
+    let hook = Fault::new(Code::Unavailable, "it answered with 500");
+    assert_eq!(hook.to_string(), "it answered with 500");
+    assert_eq!(proto::Error::from(&hook).message, "it answered with 500");
+    let full = Fault::new(Code::GroupFull, "500 members").to_string();
+    assert_eq!(full, format!("{} (500 members)", Code::GroupFull.message()));
+}
+
+#[test]
+fn only_clients_are_told_to_retry_with_their_id() {
+    for code in [Code::Unavailable, Code::Deadline, Code::StorageFailed] {
+        let fault = Fault::from(code);
+        assert!(proto::Error::from(&fault).message.contains("client_msg_id"));
+        assert!(!fault.to_string().contains("client_msg_id"), "{fault}");
+    }
+}
+
+#[test]
+fn older_nodes_send_the_details_behind_the_message_of_the_code() {
+    let error = proto::Error {
+        code: Code::Invalid as u32,
+        message: format!("{} (name: too long)", Code::Invalid.message()),
+        ..proto::Error::default()
+    };
+    assert_eq!(Fault::from(&error).to_string(), "name: too long");
+}
+
 proptest! {
     #[test]
     fn errors_survive_a_round_trip(

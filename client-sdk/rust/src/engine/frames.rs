@@ -5,7 +5,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Contacts, ServerFrame};
-use folkmoot_wire::{Code, Fault, GroupId};
+use folkmoot_wire::{Code, Fault, GroupId, proto};
 use prost::Message;
 
 use super::{End, Engine, Open};
@@ -154,7 +154,13 @@ impl Engine {
             Body::Closing(closing) => {
                 self.output.edges = closing.edges;
                 let code = Code::from_u32(closing.code).unwrap_or(Code::Unavailable);
-                let fault = Fault::new(code, closing.reason).retry_after(closing.retry_after_ms);
+                // The reason may begin with the message of the code.
+                let fault = Fault::from(&proto::Error {
+                    code: code as u32,
+                    message: closing.reason,
+                    retry_after_ms: closing.retry_after_ms,
+                    ..proto::Error::default()
+                });
                 return Err(End::new(ClientError::Fault(fault)));
             }
             // An error without a request ends the session.
