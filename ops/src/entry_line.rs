@@ -27,6 +27,9 @@ pub struct EntryLine {
     pub sender: String,
     /// Nick of the sender when the entry was written.
     pub nick: String,
+    /// Name of the key with which an application wrote the entry; empty: none did.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub key: String,
     /// Id that the client chose for the message; empty: the system wrote the entry.
     pub client_msg_id: String,
     /// User id of the member whom the entry affects, such as a banned one; empty: nobody.
@@ -93,6 +96,7 @@ impl EntryLine {
             kind: kind_name(header.kind()).to_owned(),
             sender: user(&header.sender),
             nick: header.nick.clone(),
+            key: header.key_name.clone(),
             client_msg_id: ClientMsgId::from_slice(&header.client_msg_id)
                 .map(|id| id.to_string())
                 .unwrap_or_default(),

@@ -38,6 +38,26 @@ pub const APPEND_PACKET: i32 = 19;
 /// whose entry is of the kind `Profile`. Nodes that know only automerge changes refuse this kind.
 pub const APPEND_SETTINGS: i32 = 25;
 
+/// The nick of a message for which the caller of a webhook chose a name. Every client shows the
+/// nick, so the caller cannot pose as a member.
+#[must_use]
+pub fn webhook_nick(chosen: &str, webhook: &str) -> String {
+    match chosen.is_empty() || chosen == webhook {
+        true => webhook.to_owned(),
+        false => format!("{chosen} ({webhook})"),
+    }
+}
+
+/// The nick of an entry without what [`webhook_nick`] added.
+#[must_use]
+pub fn chosen_nick(header: &EntryHeader) -> &str {
+    if header.webhook_name.is_empty() {
+        return &header.nick;
+    }
+    let added = format!(" ({})", header.webhook_name);
+    header.nick.strip_suffix(&added).unwrap_or(&header.nick)
+}
+
 /// A value of the chain.
 pub type Chain = [u8; CHAIN_LEN];
 

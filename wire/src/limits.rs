@@ -48,6 +48,11 @@ pub const HOOK_KINDS_MAX: usize = 20;
 pub const HOOK_GROUPS_MAX: usize = 1_000;
 /// Maximum length of the URL of a hook, in bytes. Beyond it: `too_large`.
 pub const HOOK_URL_MAX: usize = 2_000;
+/// Number of bytes that a node reads of a request to a webhook. The message ends where they end.
+pub const WEBHOOK_READ_MAX: usize = 1024 * 1024;
+/// Maximum size of a request to a webhook, in bytes. Beyond it, the node posts the beginning and
+/// closes the connection.
+pub const WEBHOOK_REQUEST_MAX: usize = 64 * 1024 * 1024;
 /// Maximum number of webhooks that post into one group, and of bots that serve it. Beyond them:
 /// `too_large`.
 pub const GROUP_WEBHOOKS: usize = 20;

@@ -72,6 +72,14 @@ pub const APPLY_PUSH_OWNERS: u32 = 15;
 pub const APPLY_SIGN_OUT_ENDS_PUSH: u32 = 15;
 /// From this apply version on, application servers act through the HTTP API.
 pub const APPLY_APPLICATIONS: u32 = 14;
+/// From this apply version on, an entry names the key or the webhook that wrote it.
+pub const APPLY_NAMES_WRITERS: u32 = 15;
+/// From this apply version on, an application cannot use one id for commands of two senders.
+pub const APPLY_ONE_SENDER_PER_ID: u32 = 15;
+/// From this apply version on, the row of a user contains the user's id in the application.
+pub const APPLY_SUBS: u32 = 15;
+/// From this apply version on, webhooks end when their creator is no longer an admin.
+pub const APPLY_ENDS_WEBHOOKS: u32 = 15;
 /// From this apply version on, webhooks post into groups, and bots serve them.
 pub const APPLY_BOTS: u32 = 14;
 /// ALPN of native clients.

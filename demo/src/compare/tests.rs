@@ -26,6 +26,7 @@ fn line(seq: u64, kind: &str, sender: UserId, nick: &str, body: &str) -> EntryLi
         kind: kind.into(),
         sender: sender.to_string(),
         nick: nick.into(),
+        key: String::new(),
         client_msg_id: String::new(),
         subject: String::new(),
         target: 0,

@@ -144,7 +144,7 @@ impl Session {
         let session = Arc::clone(self);
         self.spawn(async move {
             groups::follow_own_list(&session).await;
-            people::learn_name(&session).await;
+            tokio::join!(biased; people::learn_name(&session), people::store_sub(&session));
         });
     }
 }

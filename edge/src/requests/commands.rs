@@ -79,6 +79,7 @@ impl Session {
             group: command.group,
             thread,
             user: self.user,
+            sub: self.subject.clone(),
             name: match nick.is_empty() {
                 true => self.recipient.name.lock().clone(),
                 false => nick,

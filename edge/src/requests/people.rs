@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use folkmoot_backend::Backend;
 use folkmoot_wire::proto::{
-    FindUser, GetPeople, People, Person, PersonValue, SetCard, SetPerson, command, row,
+    FindUser, GetPeople, People, Person, PersonValue, SetAccess, SetCard, SetPerson, command, row,
     server_frame,
 };
 use folkmoot_wire::row::RowKey;
@@ -22,6 +22,9 @@ use crate::session::Session;
 const AT_ONCE: usize = 32;
 /// Attempts to store the name of a new user, and the pause between them.
 const TRIES: (u32, Duration) = (5, Duration::from_secs(2));
+/// The pauses after attempts to store the `sub` of a user. The first ones are short, because the
+/// events of a new user wait for it.
+const SUB_PAUSES_MS: [u64; 7] = [50, 150, 400, 1_000, 2_000, 4_000, 8_000];
 
 pub(super) async fn person(
     backend: &dyn Backend,
@@ -158,6 +161,30 @@ impl Session {
         self.core.names.put(self.user, name.clone());
         *self.recipient.name.lock() = name;
         Ok(answer)
+    }
+}
+
+/// Stores the `sub` of the token in the row of the user, where events and the HTTP API find it. If
+/// this fails, the next session tries again.
+pub(crate) async fn store_sub(session: &Session) {
+    let backend = &*session.core.backend;
+    for pause_ms in SUB_PAUSES_MS {
+        match person(backend, session.user).await {
+            Ok(held) if held.as_ref().is_none_or(|held| held.sub.is_empty()) => {}
+            _ => return,
+        }
+        let op = command::Op::SetAccess(SetAccess {
+            sub: session.subject.clone(),
+            ..SetAccess::default()
+        });
+        let outcome = backend.propose(session.user.self_group(), op).await;
+        match outcome.and_then(done) {
+            // The self group is created a moment after its user, and a new cluster supports the
+            // command after some seconds.
+            Err(fault) if [Code::NotFound, Code::UnknownRequest].contains(&fault.code) => {}
+            _ => return,
+        }
+        sleep(Duration::from_millis(pause_ms)).await;
     }
 }
 

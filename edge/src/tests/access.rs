@@ -5,7 +5,8 @@ use std::sync::Arc;
 use folkmoot_backend::Backend;
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{SetAccess, command};
+use folkmoot_wire::proto::{SetAccess, command, row};
+use folkmoot_wire::row::RowKey;
 
 use super::client::{Client, hello};
 use super::fixtures::{EPOCH_MS, SECRET};
@@ -17,6 +18,7 @@ async fn set(world: &Arc<World>, ann: &Client, disabled: Option<bool>, end_sessi
     let set = command::Op::SetAccess(SetAccess {
         disabled,
         end_sessions,
+        ..SetAccess::default()
     });
     let own = ann.user.unwrap().self_group();
     world.propose(own, set).await.unwrap();
@@ -29,6 +31,17 @@ async fn end(client: &mut Client) -> Code {
             return Code::from_u32(closing.code).unwrap();
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_session_stores_the_sub_of_its_token() {
+    let world = World::new();
+    let ann = Client::connect(&world, "ann").await;
+    raise_apply_version(&world, &ann).await;
+    tokio::time::sleep(std::time::Duration::from_secs(5)).await;
+    let row = world.row(ann.user.unwrap().self_group(), RowKey::Person);
+    let value = row.await.unwrap().and_then(|row| row.value);
+    assert!(matches!(value, Some(row::Value::Person(person)) if person.sub == "ann"));
 }
 
 #[tokio::test(start_paused = true)]

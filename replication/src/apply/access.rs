@@ -28,20 +28,30 @@ impl ShardApply {
         }
         let before = self.person(&group)?.unwrap_or_default();
         let now = self.now(step, &group)?;
+        let stores_sub = self.applied.apply_version >= version::APPLY_SUBS && before.sub.is_empty();
         let after = PersonValue {
             disabled: set.disabled.unwrap_or(before.disabled),
             signed_out_ms: match set.end_sessions {
                 true => now.millis(),
                 false => before.signed_out_ms,
             },
+            sub: match stores_sub {
+                true => set.sub,
+                false => before.sub.clone(),
+            },
             ..before.clone()
         };
         if after == before {
             return done();
         }
+        // It must win over the current value, which an edge may have stamped ahead of the log.
+        let lowest = Hlc::from_u64(before.hlc).next();
         let person = PersonValue {
-            // It must win over the current value, which an edge may have stamped ahead of the log.
-            hlc: now.max(Hlc::from_u64(before.hlc).next()).as_u64(),
+            hlc: match set.disabled.is_some() || set.end_sessions {
+                true => now.max(lowest).as_u64(),
+                // The `sub` alone must not win over a new name that is on its way.
+                false => lowest.as_u64(),
+            },
             ..after
         };
         self.put_value(group, RowKey::Person, row::Value::Person(person))?;

@@ -1,9 +1,9 @@
 //! Commands of application servers. An application acts as one of its users, or by itself.
 
 use folkmoot_wire::proto::{ForApplication, Kind};
-use folkmoot_wire::{ClientMsgId, Code, GroupId};
+use folkmoot_wire::{ClientMsgId, Code, GroupId, version};
 
-use super::sequence::Source;
+use super::sequence::{Source, Writer};
 use super::{Answer, ShardApply, Step, refuse};
 
 impl ShardApply {
@@ -42,6 +42,14 @@ impl ShardApply {
                 Err(error) => return refuse(Code::Invalid, error.to_string()),
             },
         };
-        self.append(step, group, append, &Source::Application(earlier))
+        let writer = match self.applied.apply_version >= version::APPLY_NAMES_WRITERS {
+            true => Writer {
+                key_name: asked.key_name,
+                webhook_name: asked.webhook_name,
+            },
+            false => Writer::default(),
+        };
+        let source = Source::Application { earlier, writer };
+        self.append(step, group, append, &source)
     }
 }

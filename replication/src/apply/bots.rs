@@ -38,6 +38,27 @@ impl ShardApply {
         done()
     }
 
+    /// Ends the webhooks of a user who is no longer an admin. The user knows their URLs, and could
+    /// otherwise post after a ban.
+    pub(super) fn end_webhooks_by(
+        &mut self,
+        group: GroupId,
+        user: UserId,
+    ) -> Result<(), ApplyError> {
+        if self.applied.apply_version < version::APPLY_ENDS_WEBHOOKS {
+            return Ok(());
+        }
+        let mut value = self.bots(&group)?;
+        let before = value.webhooks.len();
+        let creator = user.to_bytes();
+        value.webhooks.retain(|webhook| webhook.by != creator);
+        if value.webhooks.len() == before {
+            return Ok(());
+        }
+        value.change += 1;
+        self.put_value(group, RowKey::Bots, row::Value::Bots(value))
+    }
+
     fn may_change_bots(&mut self, group: &GroupId, change: &ChangeBots) -> Checked<()> {
         let Some(value) = self.group_value(group)? else {
             return Ok(Err(Code::NotFound.into()));

@@ -35,8 +35,7 @@ impl ShardApply {
             let detail = "the timestamp in client_msg_id is in the future";
             return Ok(Some(refuse(Code::ClockDrift, detail)?));
         }
-        let log = self.view.last_hlc(&request.group)?;
-        if stamp + limits::DEDUP_WINDOW_MS < Hlc::from_u64(log).millis() {
+        if self.is_expired(request, &id)? {
             // A special answer would tell an outsider that the group exists.
             // Outsiders get the same decision as for a group without a log,
             // which never makes an entry.
@@ -60,8 +59,8 @@ impl ShardApply {
         let is_known = seen.content_hash.iter().any(|byte| *byte != 0);
         if is_known && seen.content_hash != content_hash(request) {
             let detail = match seen.seq {
-                0 => "the first command with this id made no entry".to_owned(),
-                seq => format!("the first command with this id made entry {seq}"),
+                0 => "this client_msg_id was already used for other content".to_owned(),
+                seq => format!("this client_msg_id was already used for entry {seq}"),
             };
             return Ok(Some(refuse(Code::Conflict, detail)?));
         }
@@ -82,6 +81,57 @@ impl ShardApply {
                 read_count: 0,
             })),
         })))
+    }
+
+    /// The same for a request with an idempotency key. An earlier attempt may have had the id
+    /// `earlier`, and may have acted as another user.
+    pub(super) fn deduplicate_for_application(
+        &mut self,
+        request: &mut Request,
+        earlier: ClientMsgId,
+    ) -> Result<Option<Verdict>, ApplyError> {
+        let current = request.client_msg_id;
+        for id in [Some(earlier), current] {
+            request.client_msg_id = id;
+            if let Some(answer) = self.deduplicate(request)? {
+                return Ok(Some(answer));
+            }
+        }
+        for id in [Some(earlier), current].into_iter().flatten() {
+            if self.was_used_by_other_sender(request, &id)? {
+                let detail = "this client_msg_id was already used for another sender";
+                return Ok(Some(refuse(Code::Conflict, detail)?));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether a command of the same device with this id succeeded. Call this only if the sender
+    /// of the request has no record of the id.
+    fn was_used_by_other_sender(
+        &mut self,
+        request: &Request,
+        id: &ClientMsgId,
+    ) -> Result<bool, ApplyError> {
+        if self.applied.apply_version < version::APPLY_ONE_SENDER_PER_ID
+            || self.is_expired(request, id)?
+        {
+            return Ok(false);
+        }
+        let (from, to) = keys::dedup::id_range(&request.group, id);
+        for (key, bytes) in self.view.range(Table::Dedup, &from, &to)? {
+            let seen: StoredDedup = value::decode_value(bytes)?;
+            if seen.code == 0 && keys::dedup::parse(&key)?.device.0 == request.append.device {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Whether the records of this id may have been deleted.
+    fn is_expired(&mut self, request: &Request, id: &ClientMsgId) -> Result<bool, ApplyError> {
+        let log = Hlc::from_u64(self.view.last_hlc(&request.group)?);
+        Ok(id.stamp().millis() + limits::DEDUP_WINDOW_MS < log.millis())
     }
 
     fn record(&mut self, request: &Request, id: &ClientMsgId) -> Result<Option<Bytes>, ApplyError> {

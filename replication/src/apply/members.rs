@@ -226,6 +226,7 @@ impl ShardApply {
             ..before.authority
         };
         self.put_member(group, user, authority, before.own.clone())?;
+        self.end_webhooks_by(group, user)?;
         if let Some(value) = self.group_value(&group)?
             && (before.is_member() || self.has_asked(&group, user)?)
         {
@@ -311,6 +312,9 @@ impl ShardApply {
             ..subject.authority
         };
         self.put_member(request.group, request.subject(), authority, subject.own)?;
+        if (role as i32) < Role::Admin as i32 {
+            self.end_webhooks_by(request.group, request.subject())?;
+        }
         if role == Role::Owner {
             self.hand_over(request, actor, header.seq)?;
         }

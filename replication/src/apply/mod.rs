@@ -356,14 +356,14 @@ impl ShardApply {
             // remember it.
             return refuse(Code::Invalid, format!("unknown kind {}", Kind::Slow as i32));
         }
-        if let sequence::Source::Application(Some(earlier)) = source {
-            let id = request.client_msg_id.replace(*earlier);
-            if let Some(answer) = self.deduplicate(&request)? {
-                return Ok(answer);
-            }
-            request.client_msg_id = id;
-        }
-        if let Some(answer) = self.deduplicate(&request)? {
+        let known = match source {
+            sequence::Source::Application {
+                earlier: Some(earlier),
+                ..
+            } => self.deduplicate_for_application(&mut request, *earlier)?,
+            _ => self.deduplicate(&request)?,
+        };
+        if let Some(answer) = known {
             return Ok(answer);
         }
         let verdict = self.judge(step, &request)?;

@@ -53,6 +53,7 @@ impl ShardApply {
             person.disabled = before.disabled;
             person.signed_out_ms = before.signed_out_ms;
         }
+        person.sub = before.sub;
         let written = Row {
             key: key.to_bytes(),
             value: Some(row::Value::Person(person)),

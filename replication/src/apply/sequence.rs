@@ -20,8 +20,19 @@ pub(super) use folkmoot_wire::proto::Append;
 pub(super) enum Source {
     /// The client of a user.
     User,
-    /// An application server. An earlier attempt may have had this `client_msg_id`.
-    Application(Option<ClientMsgId>),
+    /// An application server, a webhook or a bot.
+    Application {
+        /// The `client_msg_id` that an earlier attempt may have had.
+        earlier: Option<ClientMsgId>,
+        writer: Writer,
+    },
+}
+
+/// The key or the webhook that writes an entry. Both names are empty for a client.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Writer {
+    pub(super) key_name: String,
+    pub(super) webhook_name: String,
 }
 
 /// An append with a valid form.
@@ -31,6 +42,7 @@ pub(super) struct Request {
     pub(super) sender: UserId,
     /// An application acts, and not a user.
     pub(super) by_application: bool,
+    pub(super) writer: Writer,
     pub(super) subject: Option<UserId>,
     pub(super) kind: Kind,
     pub(super) client_msg_id: Option<ClientMsgId>,
@@ -97,6 +109,10 @@ impl Request {
             group,
             sender,
             by_application,
+            writer: match source {
+                Source::User => Writer::default(),
+                Source::Application { writer, .. } => writer.clone(),
+            },
             subject,
             kind,
             client_msg_id,
@@ -185,6 +201,11 @@ impl ShardApply {
             false => nick,
         };
         let mut header = unplaced(append, nick);
+        header.key_name.clone_from(&request.writer.key_name);
+        header.webhook_name.clone_from(&request.writer.webhook_name);
+        if !header.webhook_name.is_empty() {
+            header.nick = entry::webhook_nick(nick, &header.webhook_name);
+        }
         if self.applied.apply_version < version::APPLY_HOLDS {
             header.holds = 0;
         }

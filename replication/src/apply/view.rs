@@ -119,8 +119,7 @@ impl View {
         self.ops.delete_range(table, from, to);
     }
 
-    /// All pairs of a range, in order. The table must not have keys that begin
-    /// with a group.
+    /// All pairs of a range, in order.
     pub(super) fn range(
         &self,
         table: Table,
@@ -135,7 +134,8 @@ impl View {
                 break;
             };
             next = keys::successor(last);
-            all.extend(page);
+            let kept = page.into_iter();
+            all.extend(kept.filter(|(key, _)| !self.is_dropped(table, key)));
         }
         for ((of, key), value) in &self.staged {
             if *of != table || !(from..to).contains(&key) {

@@ -54,6 +54,12 @@ pub fn stamped_before(group: &GroupId, stamp: u64) -> (Bytes, Bytes) {
     (group.to_bytes(), Bytes::from(end))
 }
 
+/// The keys of a group's records with this id, of all senders.
+#[must_use]
+pub fn id_range(group: &GroupId, id: &ClientMsgId) -> (Bytes, Bytes) {
+    super::prefix_range(&[&group.as_bytes()[..], &id.as_bytes()[..]].concat())
+}
+
 /// The keys of all records of a group.
 #[must_use]
 pub fn group_range(group: &GroupId) -> (Bytes, Bytes) {

@@ -126,6 +126,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     friends_only: flags[2],
                     disabled: flags[0] && flags[1],
                     signed_out_ms: other,
+                    sub: other.to_string(),
                 }),
                 RowKey::Contact(_) => Value::Contact(ContactValue {
                     changed: seq,

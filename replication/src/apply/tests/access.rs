@@ -30,6 +30,7 @@ fn set(home: &mut Home, disabled: Option<bool>, end_sessions: bool) -> Got {
     let set = SetAccess {
         disabled,
         end_sessions,
+        ..SetAccess::default()
     };
     let own = user(1).self_group();
     got(&home.quiet(Some(own), command::Op::SetAccess(set)))
@@ -68,6 +69,33 @@ fn a_new_name_does_not_enable_a_disabled_user() {
     let enabled = person(&home);
     assert!(!enabled.disabled && enabled.hlc > after.hlc);
     assert_eq!(enabled.signed_out_ms, before.signed_out_ms);
+}
+
+#[test]
+fn the_first_sub_stays_and_does_not_win_over_a_name() {
+    for (apply_version, stored) in [(version::APPLY_SUBS, "ann"), (version::APPLY_SUBS - 1, "")] {
+        let (mut home, own) = (home(apply_version), Some(user(1).self_group()));
+        let with_sub = |sub: &str| {
+            command::Op::SetAccess(SetAccess {
+                sub: sub.into(),
+                ..SetAccess::default()
+            })
+        };
+        assert_eq!(got(&home.quiet(own, with_sub("ann"))), Got::Done);
+        let stamped_earlier = SetPerson {
+            person: Some(PersonValue {
+                hlc: Hlc::from_parts(1, 0).as_u64(),
+                name: "Ann".into(),
+                sub: "bob".into(),
+                ..PersonValue::default()
+            }),
+            by_token: false,
+        };
+        home.quiet(own, command::Op::SetPerson(stamped_earlier));
+        home.quiet(own, with_sub("cid"));
+        let person = person(&home);
+        assert_eq!((&*person.name, &*person.sub), ("Ann", stored));
+    }
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::log;
+use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::proto::{
     Append, CreateBody, EntryHeader, ForApplication, GroupKind, JoinBody, Kind, MuteBody, Role,
     RoleBody, command,
@@ -33,6 +34,8 @@ fn run(home: &mut Home, append: Append, earlier: Option<ClientMsgId>) -> Got {
     let asked = ForApplication {
         append: Some(append),
         earlier_id: earlier.map(|id| id.to_bytes()).unwrap_or_default(),
+        key_name: "shop".into(),
+        ..ForApplication::default()
     };
     got(&home.quiet(Some(group(1)), command::Op::ForApplication(asked)))
 }
@@ -116,6 +119,57 @@ fn a_repeated_request_makes_one_entry_also_with_the_id_of_the_next_day() {
         ..next_day
     };
     assert_eq!(run(&mut home, other, Some(first)), Got::No(Code::Conflict));
+}
+
+#[test]
+fn an_idempotency_key_acts_for_one_sender_only() {
+    let rule = version::APPLY_ONE_SENDER_PER_ID;
+    for (apply_version, again) in [(rule, Got::No(Code::Conflict)), (rule - 1, Got::Seq(3))] {
+        let mut home = home();
+        home.raise(apply_version);
+        create(&mut home, Some(user(1)));
+        let as_ann = home.fresh(user(1), Kind::Message);
+        let id = ClientMsgId::from_slice(&as_ann.client_msg_id).expect("an id");
+        let earlier = Some(ClientMsgId::new(id.stamp(), 7));
+        let as_shop = Append {
+            sender: Bytes::new(),
+            ..as_ann.clone()
+        };
+        assert_eq!(run(&mut home, as_ann.clone(), earlier), Got::Seq(2));
+        assert_eq!(run(&mut home, as_shop.clone(), earlier), again);
+        assert_eq!(run(&mut home, as_ann, earlier), Got::Again(2));
+        if apply_version == rule {
+            let next_day = Append {
+                client_msg_id: ClientMsgId::new(id.stamp().next(), 8).to_bytes(),
+                ..as_shop
+            };
+            assert_eq!(run(&mut home, next_day, Some(id)), again);
+        }
+    }
+}
+
+#[test]
+fn entries_name_their_key_or_their_webhook() {
+    let rule = version::APPLY_NAMES_WRITERS;
+    for (apply_version, key, nick) in [(rule, "shop", "boss (build)"), (rule - 1, "", "boss")] {
+        let mut home = home();
+        home.raise(apply_version);
+        create(&mut home, Some(user(1)));
+        let as_ann = home.fresh(user(1), Kind::Message);
+        assert_eq!(run(&mut home, as_ann, None), Got::Seq(2));
+        assert_eq!(last(&home).key_name, key);
+        let post = ForApplication {
+            append: Some(Append {
+                sender_name: "boss".into(),
+                ..by_shop(&mut home, Kind::Message, None, JoinBody::default())
+            }),
+            webhook_name: "build".into(),
+            ..ForApplication::default()
+        };
+        home.quiet(Some(group(1)), command::Op::ForApplication(post));
+        let header = last(&home);
+        assert_eq!((&*header.nick, chosen_nick(&header)), (nick, "boss"));
+    }
 }
 
 #[test]

@@ -2,9 +2,12 @@
 
 use bytes::Bytes;
 use folkmoot_wire::proto::change_bots::Change;
-use folkmoot_wire::proto::{BotsValue, ChangeBots, IncomingWebhook, Tell, command, row};
+use folkmoot_wire::proto::{
+    Append, BotsValue, ChangeBots, IncomingWebhook, Kind, Role, RoleBody, Tell, command, row,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
+use prost::Message;
 
 use crate::testing::{Got, Home, check_laws, got, group, open_body, user};
 
@@ -67,6 +70,45 @@ fn admins_and_applications_decide_about_webhooks_and_bots() {
     assert_eq!((after.webhooks.len(), after.bots.len()), (0, 0));
     assert_eq!(after.change, 4);
     check_laws(&*home.store);
+}
+
+#[test]
+fn webhooks_end_when_their_creator_is_no_longer_an_admin() {
+    let (ann, bob) = (user(1), user(2));
+    let decide = |home: &mut Home, by, kind, role: Role| {
+        let append = Append {
+            subject: bob.to_bytes(),
+            body: RoleBody { role: role as u32 }.encode_to_vec().into(),
+            ..home.fresh(by, kind)
+        };
+        assert!(matches!(home.one(group(1), append), Got::Seq(_)));
+    };
+    let rule = version::APPLY_ENDS_WEBHOOKS;
+    for (apply_version, by, kind, role, remaining) in [
+        (rule, ann, Kind::Ban, Role::None, 1),
+        (rule, ann, Kind::Leave, Role::None, 1),
+        (rule, bob, Kind::Leave, Role::None, 1),
+        (rule, ann, Kind::Role, Role::Member, 1),
+        (rule, ann, Kind::Role, Role::Owner, 2),
+        (rule - 1, ann, Kind::Ban, Role::None, 2),
+    ] {
+        let mut home = home();
+        home.raise(apply_version);
+        home.join(group(1), bob);
+        decide(&mut home, ann, Kind::Role, Role::Admin);
+        for (number, creator) in [ann, bob].into_iter().enumerate() {
+            let new = IncomingWebhook {
+                by: creator.to_bytes(),
+                ..webhook(number)
+            };
+            change(&mut home, Some(creator), Change::AddWebhook(new));
+        }
+        decide(&mut home, by, kind, role);
+        let webhooks = bots(&home).webhooks;
+        assert_eq!(webhooks.len(), remaining, "{kind:?} {role:?}");
+        assert_eq!(webhooks[0].by, ann.to_bytes());
+        check_laws(&*home.store);
+    }
 }
 
 #[test]

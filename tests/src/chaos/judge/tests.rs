@@ -17,6 +17,7 @@ fn line(seq: u64, body: &str) -> EntryLine {
         kind: "message".into(),
         sender: String::new(),
         nick: String::new(),
+        key: String::new(),
         client_msg_id: String::new(),
         subject: String::new(),
         target: 0,
