@@ -1,7 +1,7 @@
 """A bot: receives what users write, checks the signature, and answers.
 
     folkmoot start --outgoing-networks 127.0.0.0/8
-    export FOLKMOOT_KEY=$(folkmoot key create --name bot --scope messages)
+    export FOLKMOOT_KEY=$(folkmoot key create --name bot --scope post,direct)
     export FOLKMOOT_SECRET=$(folkmoot hook add http://127.0.0.1:8000 --kind message)
     pip install requests && python3 examples/bot.py
 """

@@ -16,7 +16,10 @@ api.headers["Authorization"] = "Bearer " + os.environ["FOLKMOOT_KEY"]
 def call(method, path, **body):
     answer = api.request(method, address + path, json=body or None)
     if not answer.ok:
-        raise SystemExit(answer.json()["error"]["message"])
+        # A proxy before the node can answer without JSON.
+        is_json = answer.headers.get("Content-Type", "").startswith("application/json")
+        why = answer.json()["error"]["message"] if is_json else answer.reason
+        raise SystemExit(f"{method} {path}: {answer.status_code}: {why}")
     return answer.json() if answer.content else None
 
 

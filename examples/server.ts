@@ -1,7 +1,10 @@
-// The same with types from the API's own description:
+// The server of an application, with types from the API's own description. In a folder with this file:
 //
-//     npm install openapi-fetch openapi-typescript
+//     folkmoot start
+//     export FOLKMOOT_KEY=$(folkmoot key create --name shop --scope users,groups,read,post)
+//     npm init --yes && npm pkg set type=module && npm install openapi-fetch openapi-typescript tsx
 //     npx openapi-typescript http://127.0.0.1:7080/v1/openapi.json --output api.d.ts
+//     npx tsx server.ts
 import createClient from "openapi-fetch";
 import type { components, paths } from "./api.d.ts";
 

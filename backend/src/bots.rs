@@ -5,9 +5,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_wire::limits::SECRET_LEN;
-use folkmoot_wire::proto::{BotRecord, BotsValue, IncomingWebhook, MetaState, Row, row};
-use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, id_text};
+use folkmoot_wire::proto::{BotRecord, BotsValue, MetaState, Row, row};
+use folkmoot_wire::{ClientMsgId, Fault, GroupId, UserId, id_text};
 
 use crate::Backend;
 
@@ -23,6 +22,8 @@ pub struct CommandCall {
     /// The first message of the thread in which the member wrote; 0: none.
     pub thread: u64,
     pub user: UserId,
+    /// The id of the member in the application.
+    pub sub: String,
     /// The name of the member in the group.
     pub name: String,
     /// These two identify the message of the member.
@@ -37,13 +38,6 @@ pub trait CommandService: Debug + Send + Sync + 'static {
     /// # Errors
     /// `busy` when this node runs too many commands.
     fn run(&self, backend: Arc<dyn Backend>, call: CommandCall) -> Result<(), Fault>;
-}
-
-/// The webhook to which another system has sent a message.
-#[derive(Debug, Clone)]
-pub struct FoundWebhook {
-    pub group: GroupId,
-    pub webhook: IncomingWebhook,
 }
 
 /// The webhooks and bots in this row.
@@ -85,26 +79,10 @@ pub fn webhook_path(group: GroupId, secret: &[u8]) -> String {
     format!("/v1/in/{group}.{}", id_text::encode(secret))
 }
 
-/// Finds a webhook by the last part of its path.
-///
-/// # Errors
-/// When the group cannot be reached.
-pub async fn find_webhook(
-    backend: &dyn Backend,
-    text: &str,
-) -> Result<Option<FoundWebhook>, Fault> {
-    let (group, secret) = text.split_once('.').unwrap_or_default();
-    let group: Result<GroupId, _> = group.parse();
-    let (Ok(group), Some(secret)) = (group, id_text::decode::<SECRET_LEN>(secret)) else {
-        return Ok(None);
-    };
-    // Only the home knows that a webhook was revoked a moment ago.
-    let row = match backend.row_at_home(group, RowKey::Bots).await {
-        Err(fault) if fault.code == Code::NotFound => None,
-        row => row?,
-    };
-    let hash = webhook_hash(&secret);
-    let mut webhooks = bots_of(row).webhooks.into_iter();
-    let found = webhooks.find(|webhook| webhook.hash == hash);
-    Ok(found.map(|webhook| FoundWebhook { group, webhook }))
+/// The group and the hash of the secret in the last part of a webhook's path.
+#[must_use]
+pub fn parse_webhook_path(text: &str) -> Option<(GroupId, Bytes)> {
+    let (group, secret) = text.split_once('.')?;
+    let secret = id_text::decode::<SECRET_LEN>(secret)?;
+    Some((group.parse().ok()?, webhook_hash(&secret)))
 }

@@ -231,6 +231,10 @@ pub(super) async fn log(
     let group = parse(&group)?;
     let slice = read_log(&admin, group, &query).await?;
     let entries: Vec<EntryLine> = slice.entries.iter().filter_map(EntryLine::of).collect();
+    // A command that follows the log mostly gets empty pages.
+    if let (Some(first), Some(last)) = (entries.first(), entries.last()) {
+        tracing::info!(%group, from = first.seq, to = last.seq, "an operator read the log of a group");
+    }
     let head = slice.head.unwrap_or_default();
     Ok(Json(json!({
         "group": group.to_string(),

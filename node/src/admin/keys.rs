@@ -65,6 +65,8 @@ pub(super) async fn create(
         created_ms: cluster.stamps.wall_ms(),
     };
     run(&admin, Op::AddApiKey(AddApiKey { key: Some(key) })).await?;
+    let scopes = new.scopes.join(",");
+    tracing::info!(key = new.name, scopes, "an operator created a key");
     Ok(Json(
         json!({ "key": secret, "name": new.name, "scopes": new.scopes }),
     ))
@@ -81,5 +83,6 @@ pub(super) async fn revoke(
 ) -> Result<Json<Value>, Refusal> {
     let name = key.name.clone();
     run(&admin, Op::RevokeApiKey(RevokeApiKey { name })).await?;
+    tracing::info!(key = key.name, "an operator revoked a key");
     Ok(Json(json!({ "name": key.name, "revoked": true })))
 }

@@ -170,5 +170,8 @@ pub(super) async fn client_token(
         ..Grant::default()
     };
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
-    Ok(Json(json!({ "token": issue(&key, CLUSTER_KEY, &grant)? })))
+    let token = issue(&key, CLUSTER_KEY, &grant)?;
+    let sub = request.subject.as_str();
+    tracing::info!(sub, seconds, "an operator created a client token");
+    Ok(Json(json!({ "token": token })))
 }

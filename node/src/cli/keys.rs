@@ -36,7 +36,7 @@ pub(super) fn command() -> Command {
                         .value_delimiter(',')
                         .action(ArgAction::Append)
                         .value_parser(clap::builder::PossibleValuesParser::new(scopes))
-                        .help("What the key allows, separated by commas"),
+                        .help("What the key allows, separated by commas. `messages` contains `read`, `post`, `as` (act as a user) and `direct` (also in direct chats)"),
                 ),
         )
         .subcommand(

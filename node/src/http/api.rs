@@ -1,16 +1,14 @@
-//! Identifies the applications that use the HTTP API, by their key in the header of a request, and
-//! the webhooks, by the secret in their URL.
+//! Identifies the applications that use the HTTP API, by their key in the header of a request.
 
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::{Path, Request, State};
+use axum::extract::{Request, State};
 use axum::http::header;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use folkmoot_api::{Application, Failure, Scope, ToolError};
+use folkmoot_api::{Application, Failure, Scope};
 use folkmoot_backend::Backend;
-use folkmoot_backend::bots::find_webhook;
 use folkmoot_wire::Code;
 
 use crate::api_keys;
@@ -23,32 +21,14 @@ type Gate = (Arc<Node>, String);
 pub(super) fn routes(running: &Running) -> Router {
     let node = Arc::clone(&running.node);
     let backend = Arc::clone(&node.cluster.backend) as Arc<dyn Backend>;
-    let routes = folkmoot_api::routes(Arc::clone(&backend), Arc::clone(&running.commands));
-    let webhooks = routes.webhooks;
-    let webhooks = webhooks.route_layer(from_fn_with_state(backend, identify_webhook));
+    let routes = folkmoot_api::routes(backend, Arc::clone(&running.commands));
     let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
     let operations = routes.operations;
     operations
         .route_layer(from_fn_with_state(gate, identify))
         .merge(routes.documentation)
-        .merge(webhooks)
-}
-
-/// Finds the webhook whose secret is in the path.
-async fn identify_webhook(
-    State(backend): State<Arc<dyn Backend>>,
-    Path(secret): Path<String>,
-    mut request: Request,
-    next: Next,
-) -> Response {
-    match find_webhook(&*backend, &secret).await {
-        Ok(Some(found)) => {
-            request.extensions_mut().insert(found);
-            next.run(request).await
-        }
-        Ok(None) => ToolError::UNKNOWN.into_response(),
-        Err(fault) => ToolError::from(fault).into_response(),
-    }
+        .merge(routes.webhooks)
+        .fallback(folkmoot_api::unknown_path)
 }
 
 async fn identify(State(gate): State<Arc<Gate>>, mut request: Request, next: Next) -> Response {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::Json;
 use axum::extract::rejection::{JsonRejection, PathRejection, QueryRejection};
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_wire::{Code, Fault};
 use serde::Serialize;
@@ -32,6 +32,11 @@ impl Failure {
         Self::new(Code::Invalid, message)
     }
 
+    pub(crate) fn with_hint(mut self, hint: &str) -> Self {
+        self.message = format!("{} ({hint})", self.message);
+        self
+    }
+
     pub(crate) fn retry_after(mut self, wait: Duration) -> Self {
         self.retry_after_ms = wait.as_millis() as u64;
         self
@@ -42,7 +47,8 @@ impl From<Fault> for Failure {
     fn from(fault: Fault) -> Self {
         Self {
             code: fault.code,
-            message: fault.to_string(),
+            // The API derives the ids of its commands from this header.
+            message: fault.message().replace("client_msg_id", "Idempotency-Key"),
             retry_after_ms: fault.retry_after_ms,
         }
     }
@@ -131,6 +137,11 @@ impl IntoResponse for Failure {
             },
         };
         let mut response = (status, Json(answer)).into_response();
+        if status == StatusCode::UNAUTHORIZED {
+            let scheme = HeaderValue::from_static("Bearer realm=\"folkmoot\"");
+            let headers = response.headers_mut();
+            headers.insert(header::WWW_AUTHENTICATE, scheme);
+        }
         let waits = matches!(
             status,
             StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE
@@ -142,5 +153,41 @@ impl IntoResponse for Failure {
                 .insert(header::RETRY_AFTER, seconds.into());
         }
         response
+    }
+}
+
+/// The answer for a path that the node does not serve.
+pub async fn unknown_path() -> Failure {
+    let message = "there is no such path: /v1/docs lists the operations of the API";
+    Failure::new(Code::NotFound, message)
+}
+
+/// The answer for a method that a path does not have. The router adds the header `Allow`.
+pub(crate) async fn unknown_method(method: Method) -> (StatusCode, Failure) {
+    let message = format!("this path does not take {method}: the header Allow lists its methods");
+    (StatusCode::METHOD_NOT_ALLOWED, Failure::invalid(message))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn errors_name_the_header_with_which_applications_retry() {
+        for code in Code::ALL {
+            assert!(!Failure::from(*code).message.contains("client_msg_id"));
+        }
+        let late = Failure::from(Code::Deadline).message;
+        assert!(late.ends_with("the same Idempotency-Key"), "{late}");
+    }
+
+    #[test]
+    fn only_a_refused_key_gets_a_challenge() {
+        let challenges = |code| {
+            let response = Failure::from(code).into_response();
+            response.headers().contains_key(header::WWW_AUTHENTICATE)
+        };
+        assert!(challenges(Code::TokenMissing) && challenges(Code::TokenSignature));
+        assert!(!challenges(Code::Forbidden));
     }
 }

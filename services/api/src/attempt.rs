@@ -127,6 +127,8 @@ impl Api {
         Ok(command::Op::ForApplication(ForApplication {
             append: Some(append),
             earlier_id: earlier.map(|id| id.to_bytes()).unwrap_or_default(),
+            key_name: attempt.application.name.clone(),
+            webhook_name: String::new(),
         }))
     }
 
@@ -145,11 +147,13 @@ impl Api {
     }
 }
 
-/// Posts a message of a webhook or a bot, which has a name and no sender.
+/// Posts a message of a webhook or a bot, which has a name and no sender. For a bot,
+/// `webhook_name` is empty.
 pub(crate) async fn post(
     backend: &dyn Backend,
     group: GroupId,
     message: Append,
+    webhook_name: String,
 ) -> Result<(), Fault> {
     let (length, most) = (message.body.len(), limits::BODY_MAX);
     if length > most {
@@ -158,7 +162,8 @@ pub(crate) async fn post(
     }
     let post = command::Op::ForApplication(ForApplication {
         append: Some(identified(backend, message)?),
-        earlier_id: Bytes::new(),
+        webhook_name,
+        ..ForApplication::default()
     });
     backend.propose(group, post).await.map(drop)
 }

@@ -249,8 +249,8 @@ async fn list_webhooks(
 
 /// Create a URL with which another system posts into a group
 ///
-/// It takes the JSON of Slack's webhooks, such as `{"text": "Build 5 failed"}`: one message in a
-/// second, and 60 at once.
+/// It takes the JSON of Slack's webhooks, such as `{"text": "Build 5 failed"}`: at each node one
+/// message in a second, and 60 at once. A `username` appears before the name of the webhook.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/webhooks", request_body = NewWebhook,
     params(("group" = String, Path, description = "The id of the group")),

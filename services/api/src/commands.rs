@@ -126,6 +126,8 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
             "group": call.group.to_string(),
             "thread": (call.thread > 0).then_some(call.thread),
             "user": call.user.to_string(),
+            "sub": call.sub,
+            "user_name": call.name,
             "name": call.name,
         },
     });
@@ -171,7 +173,8 @@ async fn show(
                 thread: call.thread,
                 ..Append::default()
             };
-            attempt::post(backend, call.group, message(append, &answer.text)).await
+            let message = message(append, &answer.text);
+            attempt::post(backend, call.group, message, String::new()).await
         }
     };
     match shown {
@@ -190,16 +193,47 @@ async fn tell(
     ids: &Ids,
     text: String,
 ) -> Result<(), Fault> {
-    let tell = command::Op::Tell(Tell {
-        user: call.user.to_bytes(),
-        id: ids.notice(),
-        text,
-        bot: bot(call).to_owned(),
-        ..Tell::default()
-    });
-    backend.propose(call.group, tell).await.map(drop)
+    let propose = |text| {
+        let tell = command::Op::Tell(Tell {
+            user: call.user.to_bytes(),
+            id: ids.notice(),
+            text,
+            bot: bot(call).to_owned(),
+            ..Tell::default()
+        });
+        backend.propose(call.group, tell)
+    };
+    let outcome = match propose(text.clone()).await {
+        // Nobody is there to write a shorter text.
+        Err(fault) if fault.code == Code::TooLarge => {
+            let room = limits::NOTICE_MAX.saturating_sub(bot(call).len());
+            propose(shorten(text, room)).await
+        }
+        outcome => outcome,
+    };
+    outcome.map(drop)
+}
+
+/// Cuts a text that has more than `most` bytes, and shows that it was cut.
+fn shorten(mut text: String, most: usize) -> String {
+    if text.len() > most {
+        text.truncate(text.floor_char_boundary(most.saturating_sub('…'.len_utf8())));
+        text.push('…');
+    }
+    text
 }
 
 fn bot(call: &CommandCall) -> &str {
     call.bot.bot.as_ref().map_or("", |bot| &bot.name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::shorten;
+
+    #[test]
+    fn a_long_notice_is_cut_between_characters() {
+        assert_eq!(shorten("äöü".into(), 6), "äöü");
+        assert_eq!(shorten("äöüß".into(), 6), "ä…");
+    }
 }

@@ -30,7 +30,7 @@ const ERRORS: &[(&str, &str)] = &[
     ("404", "The user, the group or the message does not exist."),
     (
         "409",
-        "The request conflicts with the current state, or an earlier request had the same Idempotency-Key and another content.",
+        "The request conflicts with the current state, or an earlier request had the same Idempotency-Key and another content or `as`.",
     ),
     ("413", "The request is too large."),
     (
@@ -50,7 +50,9 @@ const ERRORS: &[(&str, &str)] = &[
         version = "1",
         description = "Create a key with `folkmoot key create --name shop --scope users`, and send \
                        it with each request as `Authorization: Bearer fmk_…`. A user is named by \
-                       its id, or by `sub:` and its id in your application, such as `sub:alice`.",
+                       its id, or by `sub:` and its id in your application, such as `sub:alice`. \
+                       The scope `messages` contains `read`, `post`, `as` and `direct`. A key \
+                       needs `as` to act as a user, and `direct` for the messages of direct chats.",
         license(name = "Apache-2.0", identifier = "Apache-2.0"),
     ),
     components(schemas(ErrorAnswer))

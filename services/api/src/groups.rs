@@ -40,6 +40,8 @@ pub(crate) struct Group {
     /// The user who owns the group. `null`: only applications have the rights of an owner.
     owner: Option<String>,
     /// The number of members.
+    member_count: u32,
+    /// Another name for `member_count`.
     members: u32,
     /// The largest number of members.
     member_cap: u32,
@@ -218,7 +220,9 @@ async fn change_group(
             body: body.encode_to_vec().into(),
             ..Append::default()
         };
-        api.act(&attempt, group, change).await?;
+        // With the place of the first command, an Idempotency-Key would give both the same id.
+        api.propose(group, api.command(&attempt, 1, change)?)
+            .await?;
     }
     api.describe_group(group).await
 }
@@ -340,6 +344,7 @@ impl Api {
             pins: profile.as_ref().map(Profile::pins).unwrap_or_default(),
             name: value.name,
             owner: owner.map(|owner| owner.to_string()),
+            member_count: value.member_count,
             members: value.member_count,
             member_cap: value.member_cap,
             open: value.open,

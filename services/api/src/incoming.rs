@@ -1,30 +1,37 @@
 //! The URLs of webhooks: other systems post there what they would post to Slack. The answers are
 //! those that these systems know.
 
+mod admission;
+
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::Bytes;
-use axum::extract::rejection::BytesRejection;
-use axum::extract::{DefaultBodyLimit, Extension, State};
+use axum::body::{Body, Bytes};
+use axum::extract::{ConnectInfo, Path, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
-use folkmoot_backend::Backend;
-use folkmoot_backend::bots::FoundWebhook;
-use folkmoot_wire::proto::Append;
-use folkmoot_wire::{ClientMsgId, Code, Fault, id_text};
-use tokio::time::Instant;
+use folkmoot_backend::bots::{bots_of, parse_webhook_path};
+use folkmoot_backend::{Backend, member_of};
+use folkmoot_wire::proto::{Append, IncomingWebhook, Role, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, limits};
+use futures_util::StreamExt;
+use tokio::time::{Instant, timeout};
 
 use crate::attempt::{self, number};
 use crate::messages::message;
-use crate::rate_limit::RateLimits;
-use crate::{REQUEST_MAX, slack};
+use crate::{answer, slack};
+use admission::Admission;
+
+/// How long a message waits for the home of the webhook's creator.
+const CREATOR_WAIT: Duration = Duration::from_secs(1);
 
 /// A refusal, in the words of Slack.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ToolError {
+pub(crate) struct ToolError {
     status: StatusCode,
     reason: &'static str,
     retry_after: Duration,
@@ -32,10 +39,17 @@ pub struct ToolError {
 
 impl ToolError {
     /// The webhook does not exist, or was revoked.
-    pub const UNKNOWN: Self = Self::new(StatusCode::NOT_FOUND, "no_service");
+    const UNKNOWN: Self = Self::new(StatusCode::NOT_FOUND, "no_service");
     pub(crate) const NO_JSON: Self = Self::new(StatusCode::BAD_REQUEST, "invalid_payload");
     pub(crate) const NO_TEXT: Self = Self::new(StatusCode::BAD_REQUEST, "no_text");
-    const TOO_LONG: Self = Self::new(StatusCode::PAYLOAD_TOO_LARGE, "msg_too_long");
+    const PROHIBITED: Self = Self::new(StatusCode::FORBIDDEN, "action_prohibited");
+
+    fn rate_limited(retry_after: Duration) -> Self {
+        Self {
+            retry_after,
+            ..Self::new(StatusCode::TOO_MANY_REQUESTS, "rate_limited")
+        }
+    }
 
     const fn new(status: StatusCode, reason: &'static str) -> Self {
         Self {
@@ -50,13 +64,12 @@ impl From<Fault> for ToolError {
     fn from(fault: Fault) -> Self {
         match fault.code {
             Code::NotFound => Self::UNKNOWN,
-            Code::TooLarge => Self::TOO_LONG,
             Code::Dissolved => Self::new(StatusCode::GONE, "channel_is_archived"),
             code if code.temporary() => Self {
                 retry_after: Duration::from_millis(fault.retry_after_ms),
                 ..Self::new(StatusCode::SERVICE_UNAVAILABLE, "service_unavailable")
             },
-            _ => Self::new(StatusCode::FORBIDDEN, "action_prohibited"),
+            _ => Self::PROHIBITED,
         }
     }
 }
@@ -80,43 +93,103 @@ impl IntoResponse for ToolError {
 /// What the handler needs.
 struct Incoming {
     backend: Arc<dyn Backend>,
-    limits: RateLimits,
+    admission: Admission,
 }
 
 pub(crate) fn routes(backend: Arc<dyn Backend>) -> Router {
     let incoming = Incoming {
         backend,
-        limits: RateLimits::of_webhooks(),
+        admission: Admission::new(),
     };
     Router::new()
         .route("/v1/in/{webhook}", post(receive))
-        .route_layer(DefaultBodyLimit::max(REQUEST_MAX))
+        .method_not_allowed_fallback(answer::unknown_method)
         .with_state(Arc::new(incoming))
 }
 
 async fn receive(
     State(incoming): State<Arc<Incoming>>,
-    Extension(found): Extension<FoundWebhook>,
-    body: Result<Bytes, BytesRejection>,
+    ConnectInfo(remote): ConnectInfo<SocketAddr>,
+    Path(path): Path<String>,
+    body: Body,
 ) -> Result<&'static str, ToolError> {
-    let FoundWebhook { group, webhook } = found;
-    let sender = id_text::encode(&webhook.hash);
-    let taken = incoming.limits.take(&sender, Instant::now());
-    taken.map_err(|retry_after| ToolError {
-        retry_after,
-        ..ToolError::new(StatusCode::TOO_MANY_REQUESTS, "rate_limited")
-    })?;
-    let body = body.map_err(|_| ToolError::TOO_LONG)?;
-    let posted = slack::read(&body)?;
-    let backend = &*incoming.backend;
+    let (backend, admission) = (&*incoming.backend, &incoming.admission);
+    let (group, hash) = parse_webhook_path(&path).ok_or(ToolError::UNKNOWN)?;
+    let admitted = admission.admit(group, &hash, remote.ip(), Instant::now());
+    admitted.map_err(ToolError::rate_limited)?;
+    let webhook = find(backend, group, &hash).await?;
+    admission.learn(group, &hash, webhook.is_some());
+    let webhook = webhook.ok_or(ToolError::UNKNOWN)?;
+    check_creator(backend, group, &webhook).await?;
+    let (body, is_partial) = read_beginning(body).await?;
+    let posted = slack::read(&body, is_partial)?;
     let mut random = [0; 32];
     backend.random(&mut random);
     let append = Append {
         device: number(blake3::hash(&webhook.hash).as_bytes()),
         client_msg_id: ClientMsgId::new(backend.stamp()?, number(&random)).to_bytes(),
-        sender_name: posted.name.unwrap_or(webhook.name),
+        sender_name: posted.name.unwrap_or_else(|| webhook.name.clone()),
+        mentions_all: posted.mentions_all,
         ..Append::default()
     };
-    attempt::post(backend, group, message(append, &posted.text)).await?;
+    attempt::post(backend, group, message(append, &posted.text), webhook.name).await?;
     Ok("ok")
+}
+
+async fn find(
+    backend: &dyn Backend,
+    group: GroupId,
+    hash: &Bytes,
+) -> Result<Option<IncomingWebhook>, Fault> {
+    // Only the home knows that a webhook was revoked a moment ago.
+    let row = match backend.row_at_home(group, RowKey::Bots).await {
+        Err(fault) if fault.code == Code::NotFound => None,
+        row => row?,
+    };
+    let mut webhooks = bots_of(row).webhooks.into_iter();
+    Ok(webhooks.find(|webhook| webhook.hash == hash))
+}
+
+/// Refuses a webhook whose creator is disabled, or lost the role of an admin before the cluster
+/// began to end the webhooks of such users.
+async fn check_creator(
+    backend: &dyn Backend,
+    group: GroupId,
+    webhook: &IncomingWebhook,
+) -> Result<(), ToolError> {
+    let Ok(creator) = UserId::from_slice(&webhook.by) else {
+        // An application created it.
+        return Ok(());
+    };
+    let person = backend.row_at_home(creator.self_group(), RowKey::Person);
+    let (member, person) = tokio::join!(
+        backend.row_at_home(group, RowKey::Member(creator)),
+        timeout(CREATOR_WAIT, person),
+    );
+    let authority = member_of(member?).ok().and_then(|member| member.authority);
+    if authority.is_none_or(|authority| authority.role < Role::Admin as i32) {
+        return Err(ToolError::UNKNOWN);
+    }
+    // Alerts must arrive while the home of the creator is unreachable. Users can connect then too.
+    let person = person.ok().and_then(Result::ok).flatten();
+    match person.and_then(|row| row.value) {
+        Some(row::Value::Person(person)) if person.disabled => Err(ToolError::PROHIBITED),
+        _ => Ok(()),
+    }
+}
+
+/// The beginning of a body, and whether more followed. Discards the rest, because many clients
+/// read no answer before they have sent everything.
+async fn read_beginning(body: Body) -> Result<(Vec<u8>, bool), ToolError> {
+    let (mut beginning, mut length) = (Vec::new(), 0);
+    let mut chunks = body.into_data_stream();
+    while length <= limits::WEBHOOK_REQUEST_MAX
+        && let Some(chunk) = chunks.next().await
+    {
+        let chunk = chunk.map_err(|_| ToolError::NO_JSON)?;
+        let room = limits::WEBHOOK_READ_MAX - beginning.len();
+        beginning.extend_from_slice(&chunk[..room.min(chunk.len())]);
+        length += chunk.len();
+    }
+    Ok((beginning, length > limits::WEBHOOK_READ_MAX))
 }

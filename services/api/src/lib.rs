@@ -31,13 +31,15 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use tokio::time::{Instant, sleep};
 use utoipa_axum::router::OpenApiRouter;
 
-pub use answer::Failure;
+pub use answer::{Failure, unknown_path};
 pub use commands::Commands;
-pub use incoming::ToolError;
+use incoming::ToolError;
 use rate_limit::RateLimits;
 
 /// Size of the largest request, in bytes.
 const REQUEST_MAX: usize = 256 * 1024;
+/// How often the log mentions that a key reads a group. Applications poll.
+const LOG_READS_EVERY: Duration = Duration::from_secs(60);
 /// A new cluster supports the newest commands some seconds after its start.
 const NEW_CLUSTER: (Duration, Duration) = (Duration::from_secs(8), Duration::from_millis(250));
 
@@ -48,15 +50,32 @@ pub enum Scope {
     Users,
     /// Create and change groups, and decide about their members, webhooks and bots.
     Groups,
-    /// Read and post messages.
+    /// The next four scopes together.
     Messages,
+    /// Read the messages of groups.
+    Read,
+    /// Post, edit and recall messages.
+    Post,
+    /// Post and react in the name of a user.
+    As,
+    /// Read or post in direct chats too.
+    Direct,
     /// Mute and ban users in groups.
     Moderation,
 }
 
 impl Scope {
     /// All scopes.
-    pub const ALL: &[Self] = &[Self::Users, Self::Groups, Self::Messages, Self::Moderation];
+    pub const ALL: &[Self] = &[
+        Self::Users,
+        Self::Groups,
+        Self::Messages,
+        Self::Read,
+        Self::Post,
+        Self::As,
+        Self::Direct,
+        Self::Moderation,
+    ];
 
     /// The name in commands and in the documentation.
     #[must_use]
@@ -65,6 +84,10 @@ impl Scope {
             Self::Users => "users",
             Self::Groups => "groups",
             Self::Messages => "messages",
+            Self::Read => "read",
+            Self::Post => "post",
+            Self::As => "as",
+            Self::Direct => "direct",
             Self::Moderation => "moderation",
         }
     }
@@ -87,11 +110,30 @@ pub struct Application {
     pub realm: String,
 }
 
+impl Application {
+    fn has(&self, scope: Scope) -> bool {
+        let is_about_messages =
+            matches!(scope, Scope::Read | Scope::Post | Scope::As | Scope::Direct);
+        self.scopes.contains(&scope)
+            || (is_about_messages && self.scopes.contains(&Scope::Messages))
+    }
+
+    fn require(&self, scope: Scope) -> Result<(), Failure> {
+        if self.has(scope) {
+            return Ok(());
+        }
+        let message = format!("this key does not have the scope `{}`", scope.name());
+        Err(Failure::new(Code::Forbidden, message))
+    }
+}
+
 /// What the handlers share.
 pub(crate) struct Api {
     backend: Arc<dyn Backend>,
     commands: Arc<Commands>,
-    limits: RateLimits,
+    limits: RateLimits<String>,
+    /// Limits the log lines about a key that reads a group.
+    logged_reads: RateLimits<(String, GroupId)>,
 }
 
 /// The routes of the API, with their whole paths.
@@ -100,8 +142,7 @@ pub struct Routes {
     pub operations: Router,
     /// The documentation, for everybody.
     pub documentation: Router,
-    /// The URLs of webhooks. Each request needs a
-    /// [`FoundWebhook`](folkmoot_backend::bots::FoundWebhook) as an extension.
+    /// The URLs of webhooks. Each request needs the address of its client as `ConnectInfo`.
     pub webhooks: Router,
 }
 
@@ -113,14 +154,17 @@ pub fn routes(backend: Arc<dyn Backend>, commands: Arc<Commands>) -> Routes {
         backend,
         commands,
         limits: RateLimits::of_applications(),
+        logged_reads: RateLimits::new(LOG_READS_EVERY, 1),
     });
     let (operations, document) = operations().split_for_parts();
     Routes {
         operations: operations
+            .method_not_allowed_fallback(answer::unknown_method)
             .route_layer(from_fn_with_state(Arc::clone(&api), limit_rate))
             .route_layer(DefaultBodyLimit::max(REQUEST_MAX))
             .with_state(api),
-        documentation: document::routes(document),
+        documentation: document::routes(document)
+            .method_not_allowed_fallback(answer::unknown_method),
         webhooks,
     }
 }
@@ -132,7 +176,8 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
     document::new()
         .merge(scoped(Scope::Users, users::routes()))
         .merge(scoped(Scope::Groups, groups))
-        .merge(scoped(Scope::Messages, messages::routes()))
+        .merge(scoped(Scope::Read, messages::read_routes()))
+        .merge(scoped(Scope::Post, messages::post_routes()))
         .merge(scoped(Scope::Moderation, moderation::routes()))
 }
 
@@ -144,13 +189,10 @@ fn scoped(scope: Scope, mut routes: OpenApiRouter<Arc<Api>>) -> OpenApiRouter<Ar
     }))
 }
 
-async fn check_scope(scope: Scope, request: Request, next: Next) -> Response {
+async fn check_scope(scope: Scope, request: Request, next: Next) -> Result<Response, Failure> {
     let application = request.extensions().get::<Application>();
-    if application.is_some_and(|one| one.scopes.contains(&scope)) {
-        return next.run(request).await;
-    }
-    let message = format!("this key does not have the scope `{}`", scope.name());
-    Failure::new(Code::Forbidden, message).into_response()
+    application.ok_or(Code::Internal)?.require(scope)?;
+    Ok(next.run(request).await)
 }
 
 async fn limit_rate(
@@ -159,7 +201,7 @@ async fn limit_rate(
     request: Request,
     next: Next,
 ) -> Response {
-    match api.limits.take(&application.name, Instant::now()) {
+    match api.limits.take(application.name, Instant::now()) {
         Ok(()) => next.run(request).await,
         Err(wait) => {
             let message = "this key has sent too many requests: wait as long as Retry-After says";

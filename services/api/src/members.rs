@@ -105,7 +105,9 @@ pub(crate) struct MembersQuery {
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewMembers {
     /// Up to 100 users.
-    users: Vec<String>,
+    members: Option<Vec<String>>,
+    /// Another name for `members`.
+    users: Option<Vec<String>>,
 }
 
 #[derive(Debug, Deserialize, ToSchema)]
@@ -170,7 +172,9 @@ async fn add_members(
     Body(new): Body<NewMembers>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
-    let users = api.users(&attempt.application, &new.users).await?;
+    let named = new.members.xor(new.users);
+    let named = named.ok_or_else(|| Failure::invalid("use either `members` or `users`"))?;
+    let users = api.users(&attempt.application, &named).await?;
     api.group_value(group).await?;
     api.add(&attempt, group, &users).await?;
     Ok(StatusCode::NO_CONTENT)

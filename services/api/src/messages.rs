@@ -4,18 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::State;
+use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_backend::LogRange;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::entry::holds;
+use folkmoot_wire::entry::{chosen_nick, holds};
 use folkmoot_wire::proto::{
-    Append, Cipher, Content, EntryHeader, GetMessages, JoinBody, Kind, LogSlice, React, Reaction,
-    RenameBody, SealedEntry, command,
+    Append, Cipher, Content, EntryHeader, GetMessages, GroupKind, JoinBody, Kind, LogSlice, React,
+    Reaction, RenameBody, SealedEntry, command,
 };
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use prost::Message;
 use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -23,14 +24,18 @@ use utoipa_axum::routes;
 use crate::arguments::{Body, Params, Place, check_number};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
-use crate::{Api, Application, Failure};
+use crate::{Api, Application, Failure, Scope};
 
 /// Most entries in a page.
 const PAGE_MAX: u32 = limits::MESSAGES as u32;
 
-pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+pub(crate) fn read_routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(list_entries))
+}
+
+pub(crate) fn post_routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
-        .routes(routes!(list_entries, post_message))
+        .routes(routes!(post_message))
         .routes(routes!(edit_message, recall_message))
         .routes(routes!(add_reaction, remove_reaction))
 }
@@ -46,6 +51,10 @@ pub(crate) struct Entry {
     sender: Option<String>,
     /// The name of the user, of the application or of its bot at that time.
     name: String,
+    /// The name of the key with which an application wrote the entry, also as a user.
+    key: Option<String>,
+    /// The name of the webhook that posted the message. Members see it behind `name`.
+    webhook: Option<String>,
     /// The user whom the entry is about, such as a banned one.
     subject: Option<String>,
     /// The current text of a message, or the new name in a `join` or `rename`.
@@ -97,7 +106,7 @@ pub(crate) struct EntriesQuery {
 #[into_params(parameter_in = Query)]
 pub(crate) struct Author {
     /// The user who acts, with the rights of this user. Missing: the application itself, with the
-    /// rights of an owner.
+    /// rights of an owner. Needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
     user: Option<String>,
 }
@@ -106,7 +115,7 @@ pub(crate) struct Author {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Reactor {
-    /// The user who reacts.
+    /// The user who reacts. Needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
     user: String,
 }
@@ -146,10 +155,11 @@ pub(crate) struct NewText {
 )]
 async fn list_entries(
     State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
     Place(group): Place<String>,
     Params(query): Params<EntriesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
-    let group = group_id(&group)?;
+    let group = api.chat(&application, &group).await?;
     if query.before.is_some() && query.after.is_some() {
         return Err(Failure::invalid("use either `before` or `after`"));
     }
@@ -161,6 +171,10 @@ async fn list_entries(
         return Err(Failure::invalid(message));
     }
     api.group_value(group).await?;
+    let reader = (application.name.clone(), group);
+    if api.logged_reads.take(reader, Instant::now()).is_ok() {
+        tracing::info!(key = application.name, %group, "an application reads the log of a group");
+    }
     let range = LogRange {
         after: query.after.unwrap_or_default(),
         before: query.before.unwrap_or_default(),
@@ -211,7 +225,7 @@ async fn post_message(
     Params(author): Params<Author>,
     Body(new): Body<NewMessage>,
 ) -> Result<(StatusCode, Json<Posted>), Failure> {
-    let group = group_id(&group)?;
+    let group = api.chat(&attempt.application, &group).await?;
     let text = check_text(new.text)?;
     if new.mentions.len() > limits::MENTIONS_MAX {
         let message = format!("mentions: at most {}", limits::MENTIONS_MAX);
@@ -265,7 +279,7 @@ async fn edit_message(
     Params(author): Params<Author>,
     Body(new): Body<NewText>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
+    let group = api.chat(&attempt.application, &group).await?;
     let text = check_text(new.text)?;
     let edit = Append {
         kind: Kind::Edit as i32,
@@ -294,7 +308,7 @@ async fn recall_message(
     Place((group, seq)): Place<(String, u64)>,
     Params(author): Params<Author>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
+    let group = api.chat(&attempt.application, &group).await?;
     let recall = Append {
         kind: Kind::Recall as i32,
         target: seq,
@@ -351,7 +365,7 @@ async fn react(
     reactor: Reactor,
     removed: bool,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
+    let group = api.chat(&attempt.application, &group).await?;
     let (user, _) = api
         .enabled_user(&attempt.application, &reactor.user)
         .await?;
@@ -435,12 +449,15 @@ fn entry(header: &EntryHeader, sealed: &SealedEntry, change: Option<&SealedEntry
     };
     let (edited, recalled) = (changed_by(Kind::Edit), changed_by(Kind::Recall));
     let some = |seq: u64| (seq > 0).then_some(seq);
+    let named = |name: &str| (!name.is_empty()).then(|| name.to_owned());
     let kind = header.kind().as_str_name().to_lowercase();
     Entry {
         seq: header.seq,
         kind: kind.trim_start_matches("kind_").to_owned(),
         sender: user_text(&header.sender),
-        name: header.nick.clone(),
+        name: chosen_nick(header).to_owned(),
+        key: named(&header.key_name),
+        webhook: named(&header.webhook_name),
         subject: user_text(&header.subject),
         text: match &change {
             _ if recalled => String::new(),
@@ -461,13 +478,29 @@ fn entry(header: &EntryHeader, sealed: &SealedEntry, change: Option<&SealedEntry
 }
 
 impl Api {
+    /// The group whose messages a request names, if the key may use them.
+    async fn chat(&self, application: &Application, text: &str) -> Result<GroupId, Failure> {
+        let group = group_id(text)?;
+        if !application.has(Scope::Direct)
+            && self.group_value(group).await?.kind() != GroupKind::Group
+        {
+            application.require(Scope::Direct)?;
+        }
+        Ok(group)
+    }
+
     /// The user in whose name the application acts, and the name of the user.
     async fn enabled_user(
         &self,
         application: &Application,
         text: &str,
     ) -> Result<(UserId, String), Failure> {
-        let user = self.user(application, text).await?;
+        application.require(Scope::As)?;
+        let user = self.user(application, text).await;
+        let user = user.map_err(|failure| match text.contains(' ') {
+            true => failure.with_hint("in a query, + means a space: write it as %2B"),
+            false => failure,
+        })?;
         let person = self.person(user).await?;
         match person.disabled {
             false => Ok((user, person.name)),

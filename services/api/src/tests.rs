@@ -58,3 +58,21 @@ fn types_in_the_document_have_different_names() {
         assert_eq!(defined.get(name.as_str()), Some(&1), "{name}");
     }
 }
+
+#[test]
+fn the_scope_messages_contains_its_four_parts_and_they_contain_nothing() {
+    let granted = |scope| {
+        let application = Application {
+            name: "shop".into(),
+            scopes: vec![scope],
+            realm: String::new(),
+        };
+        let granted = Scope::ALL.iter().filter(|scope| application.has(**scope));
+        granted.map(|scope| scope.name()).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        granted(Scope::Messages),
+        ["messages", "read", "post", "as", "direct"]
+    );
+    assert_eq!(granted(Scope::Post), ["post"]);
+}

@@ -44,6 +44,10 @@ pub(crate) struct User {
     name: String,
     /// The user cannot connect.
     disabled: bool,
+    /// The id of the user in your application. Missing in the answer to a change, and for a user
+    /// from before an upgrade until it connects or you create it again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sub: Option<String>,
 }
 
 #[derive(Debug, Deserialize, ToSchema)]
@@ -84,6 +88,13 @@ async fn create_user(
     let user = user.await?;
     api.wait_for(user).await?;
     let person = api.person(user).await?;
+    if person.sub.is_empty() {
+        let set = command::Op::SetAccess(SetAccess {
+            sub: new.sub,
+            ..SetAccess::default()
+        });
+        api.propose(user.self_group(), set).await?;
+    }
     match name {
         Some(name) if person.name.is_empty() && !name.is_empty() => {
             api.rename(user, person, name).await?;
@@ -129,12 +140,17 @@ async fn change_user(
     if change.disabled.is_some() {
         let set = SetAccess {
             disabled: change.disabled,
-            end_sessions: false,
+            ..SetAccess::default()
         };
         let set = command::Op::SetAccess(set);
         api.propose(user.self_group(), set).await?;
     }
-    api.describe(user).await
+    // Released programs compare this answer as a whole.
+    let Json(changed) = api.describe(user).await?;
+    Ok(Json(User {
+        sub: None,
+        ..changed
+    }))
 }
 
 /// End all sessions of a user
@@ -152,8 +168,8 @@ async fn end_sessions(
 ) -> Result<StatusCode, Failure> {
     let user = api.user(&application, &user).await?;
     let end = command::Op::SetAccess(SetAccess {
-        disabled: None,
         end_sessions: true,
+        ..SetAccess::default()
     });
     api.propose(user.self_group(), end).await?;
     Ok(StatusCode::NO_CONTENT)
@@ -178,6 +194,7 @@ impl Api {
             id: user.to_string(),
             name: person.name,
             disabled: person.disabled,
+            sub: (!person.sub.is_empty()).then_some(person.sub),
         }))
     }
 

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use folkmoot_backend::events::Event;
+use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::proto::{
     Attachment, Cipher, Content, CreateBody, EntryHeader, JoinBody, Kind, MuteBody, ProfileBody,
     RenameBody, Role, RoleBody, SlowBody,
@@ -48,6 +49,12 @@ pub fn event_names() -> impl Iterator<Item = &'static str> {
 struct Fields(Map<String, Value>);
 
 impl Fields {
+    /// Adds the name of a user or of a group. Released programs read both as `name`.
+    fn add_name(&mut self, field: &str, name: &str) {
+        self.add(field, name);
+        self.add("name", name);
+    }
+
     fn add(&mut self, name: &str, value: impl Into<Value>) {
         let value = value.into();
         let is_missing = match &value {
@@ -72,7 +79,9 @@ pub(crate) fn cloud_event(event: &Event) -> Value {
     data.add("kind", event_name(header.kind()));
     data.add("time_ms", event.time_ms());
     data.add("sender", user(&header.sender));
-    data.add("nick", header.nick.as_str());
+    data.add("nick", chosen_nick(header));
+    data.add("key", header.key_name.as_str());
+    data.add("webhook", header.webhook_name.as_str());
     data.add("subject", user(&header.subject));
     data.add("target", header.target);
     data.add("reply_to", header.reply_to);
@@ -127,20 +136,20 @@ fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
         }
         Kind::Join => {
             let join = JoinBody::decode(body).unwrap_or_default();
-            data.add("name", join.nick);
+            data.add_name("user_name", &join.nick);
         }
         Kind::Rename => {
             let rename = RenameBody::decode(body).unwrap_or_default();
-            data.add("name", rename.to);
+            data.add_name("user_name", &rename.to);
         }
         Kind::Create => {
             let create = CreateBody::decode(body).unwrap_or_default();
-            data.add("name", create.name);
+            data.add_name("group_name", &create.name);
         }
         Kind::Profile => {
             let profile = ProfileBody::decode(body).unwrap_or_default();
             let settings = profile.settings.unwrap_or_default();
-            data.add("name", settings.name);
+            data.add_name("group_name", &settings.name.unwrap_or_default());
             data.add("topic", settings.topic);
             data.add("announcement", settings.announcement);
         }

@@ -21,8 +21,9 @@ use serde_json::Value;
 use tokio::sync::Mutex;
 
 use crate::Wanted;
-use crate::event_json::{cloud_event, lost_event};
+use crate::event_json::lost_event;
 use crate::server::{Login, Server, in_time, unavailable};
+use crate::subs::Subs;
 
 /// The port of a Kafka broker.
 pub(crate) const PORT: u16 = 9092;
@@ -41,6 +42,7 @@ type Outgoing = (String, Value);
 /// A topic.
 pub(crate) struct Kafka {
     wanted: Wanted,
+    subs: Arc<Subs>,
     server: Server,
     topic: Mutex<Option<Arc<Topic>>>,
 }
@@ -55,9 +57,10 @@ struct Topic {
 }
 
 impl Kafka {
-    pub(crate) fn new(wanted: Wanted, server: Server) -> Self {
+    pub(crate) fn new(wanted: Wanted, subs: Arc<Subs>, server: Server) -> Self {
         Self {
             wanted,
+            subs,
             server,
             topic: Mutex::default(),
         }
@@ -260,9 +263,11 @@ impl Consumer for Kafka {
         let Some(first) = events.first() else {
             return Ok(());
         };
-        let outgoing = |event: &Event| (event.id(), cloud_event(event));
-        let events = events.iter().map(outgoing).collect();
-        write_in_batches(events, |batch| self.write(&first.group, batch)).await
+        let mut records = Vec::with_capacity(events.len());
+        for event in events {
+            records.push((event.id(), self.subs.cloud_event(event).await));
+        }
+        write_in_batches(records, |batch| self.write(&first.group, batch)).await
     }
 
     async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {

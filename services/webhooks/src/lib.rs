@@ -7,6 +7,7 @@ mod event_json;
 mod kafka;
 mod nats;
 mod server;
+mod subs;
 mod webhook;
 
 use std::collections::BTreeMap;
@@ -24,6 +25,7 @@ pub use event_json::{event_name, event_names};
 use kafka::Kafka;
 use nats::Nats;
 use server::Server;
+use subs::Subs;
 use webhook::Webhook;
 
 /// How long a webhook may take for its answer.
@@ -38,6 +40,7 @@ const LOOK: Duration = Duration::from_millis(500);
 pub struct Hooks {
     backend: Arc<dyn Backend>,
     consumers: Arc<Consumers>,
+    subs: Arc<Subs>,
     caller: Caller,
     networks: Networks,
 }
@@ -53,6 +56,7 @@ impl Hooks {
         networks: Networks,
     ) -> Result<Self, folkmoot_outgoing::reqwest::Error> {
         Ok(Self {
+            subs: Arc::new(Subs::new(Arc::clone(&backend))),
             backend,
             consumers,
             caller: Caller::new(Reach::Public(networks.clone()), ANSWER_WAIT)?,
@@ -130,16 +134,16 @@ impl Hooks {
 
     fn consumer(&self, hook: &Hook) -> Result<Arc<dyn Consumer>, Fault> {
         let invalid = |why: &dyn std::fmt::Display| Fault::new(Code::Invalid, why.to_string());
-        let wanted = Wanted::of(hook);
+        let (wanted, subs) = (Wanted::of(hook), Arc::clone(&self.subs));
         let url: Url = hook.url.parse().map_err(|_| invalid(&EXPECTED))?;
         match url.scheme() {
             "nats" | "nats+tls" => {
                 let server = Server::parse(&url, nats::PORT, &self.networks)?;
-                return Ok(Arc::new(Nats::new(wanted, server)));
+                return Ok(Arc::new(Nats::new(wanted, subs, server)));
             }
             "kafka" | "kafka+tls" => {
                 let server = Server::parse(&url, kafka::PORT, &self.networks)?;
-                return Ok(Arc::new(Kafka::new(wanted, server)));
+                return Ok(Arc::new(Kafka::new(wanted, subs, server)));
             }
             "https" | "http" => {}
             _ => return Err(invalid(&EXPECTED)),
@@ -148,7 +152,9 @@ impl Hooks {
         let key = SigningKey::parse(&hook.secret).map_err(|why| invalid(&why))?;
         let backend = Arc::clone(&self.backend);
         let caller = self.caller.clone();
-        Ok(Arc::new(Webhook::new(backend, caller, wanted, url, key)))
+        Ok(Arc::new(Webhook::new(
+            backend, caller, wanted, subs, url, key,
+        )))
     }
 }
 

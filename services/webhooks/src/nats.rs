@@ -1,6 +1,8 @@
 //! Publishes events in NATS JetStream. The server drops a message whose id it has seen in the
 //! stream, whatever the subject. So the id names the hook as well as the event.
 
+use std::sync::Arc;
+
 use async_nats::connection::State;
 use async_nats::jetstream::context::PublishErrorKind;
 use async_nats::jetstream::message::PublishMessage;
@@ -15,8 +17,9 @@ use serde_json::Value;
 use tokio::sync::Mutex;
 
 use crate::Wanted;
-use crate::event_json::{cloud_event, lost_event};
+use crate::event_json::lost_event;
 use crate::server::{Login, Server, in_time, unavailable};
+use crate::subs::Subs;
 
 /// The port of a NATS server.
 pub(crate) const PORT: u16 = 4222;
@@ -26,14 +29,16 @@ const GROUP: &str = "Folkmoot-Group";
 /// A subject on a NATS server, from which a stream takes the events.
 pub(crate) struct Nats {
     wanted: Wanted,
+    subs: Arc<Subs>,
     server: Server,
     connection: Mutex<Option<(Client, Context)>>,
 }
 
 impl Nats {
-    pub(crate) fn new(wanted: Wanted, server: Server) -> Self {
+    pub(crate) fn new(wanted: Wanted, subs: Arc<Subs>, server: Server) -> Self {
         Self {
             wanted,
+            subs,
             server,
             connection: Mutex::default(),
         }
@@ -101,7 +106,7 @@ impl Consumer for Nats {
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
         // One after the other: otherwise a later event could be stored without an earlier one.
         for (taken, event) in events.iter().enumerate() {
-            let json = cloud_event(event);
+            let json = self.subs.cloud_event(event).await;
             let published = self.publish(&event.group, &event.id(), &json).await;
             published.map_err(|why| NotTaken { taken, why })?;
         }

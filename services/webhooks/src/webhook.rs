@@ -14,7 +14,8 @@ use serde_json::Value;
 use tokio::sync::Semaphore;
 
 use crate::Wanted;
-use crate::event_json::{cloud_event, lost_event};
+use crate::event_json::lost_event;
+use crate::subs::Subs;
 
 /// Calls of one node to one address at the same time.
 const AT_ONCE: usize = 32;
@@ -26,6 +27,7 @@ pub(crate) struct Webhook {
     backend: Arc<dyn Backend>,
     caller: Caller,
     wanted: Wanted,
+    subs: Arc<Subs>,
     url: Url,
     key: SigningKey,
     places: Semaphore,
@@ -36,6 +38,7 @@ impl Webhook {
         backend: Arc<dyn Backend>,
         caller: Caller,
         wanted: Wanted,
+        subs: Arc<Subs>,
         url: Url,
         key: SigningKey,
     ) -> Self {
@@ -43,6 +46,7 @@ impl Webhook {
             backend,
             caller,
             wanted,
+            subs,
             url,
             key,
             places: Semaphore::new(AT_ONCE),
@@ -105,7 +109,8 @@ impl Consumer for Webhook {
 
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
         for (taken, event) in events.iter().enumerate() {
-            let called = self.call(&event.id(), &cloud_event(event)).await;
+            let json = self.subs.cloud_event(event).await;
+            let called = self.call(&event.id(), &json).await;
             called.map_err(|why| NotTaken { taken, why })?;
         }
         Ok(())

@@ -79,13 +79,13 @@ fn other_systems_post_with_a_webhook_at_every_node() {
         })
         .await;
 
-        let long = json!({ "text": "x".repeat(70_000) }).to_string();
-        let longer = json!({ "text": "x".repeat(300_000) }).to_string();
+        for length in [70_000, 3_000_000] {
+            let long = json!({ "text": "x".repeat(length) }).to_string();
+            assert_eq!(post(&shop, path, long).await, said(200, "ok"));
+        }
         for (body, error) in [
             ("{".to_owned(), said(400, "invalid_payload")),
             ("{}".to_owned(), said(400, "no_text")),
-            (long, said(413, "msg_too_long")),
-            (longer, said(413, "msg_too_long")),
         ] {
             assert_eq!(post(&shop, path, body).await, error);
         }
@@ -115,7 +115,9 @@ fn other_systems_post_with_a_webhook_at_every_node() {
         let held = ann.webhooks().await.expect("an admin");
         assert_eq!(held.len(), 1);
         ann.revoke_webhook(&held[0]).await.expect("an admin");
-        assert_eq!(post(&shop, path, json).await, said(404, "no_service"));
+        // The other node still limits this URL.
+        let revoked = post(&shop.at(eu), path, json).await;
+        assert_eq!(revoked, said(404, "no_service"));
 
         // The same with the HTTP API.
         let webhooks = format!("/v1/groups/{group}/webhooks");
@@ -131,6 +133,40 @@ fn other_systems_post_with_a_webhook_at_every_node() {
         assert_eq!(revoked, (204, Value::Null));
         assert_eq!(post(&shop, path, json).await, said(404, "no_service"));
         assert!(!eu.log().contains(path) && !us.log().contains(path));
+    });
+}
+
+#[test]
+fn a_webhook_shows_its_name_and_depends_on_its_creator() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    runtime().block_on(async {
+        let shop = App::new(&node, "shop", "users,groups,read");
+        shop.user("ann", "Ann").await;
+        let new = json!({ "name": "lounge", "members": ["sub:ann"] });
+        let (_, group) = shop.post("/v1/groups", new).await;
+        let group = group["id"].as_str().expect("an id");
+        let member = format!("/v1/groups/{group}/members/sub:ann");
+        shop.patch(&member, json!({ "role": "admin" })).await;
+        let ann = connect(&node, "ann", Carrier::WebSocket).await;
+        let lounge = ann.group(group.parse().expect("an id"));
+        let url = lounge.create_webhook("build").await.expect("an admin");
+        let path = &url[url.find("/v1/in/").expect("a path")..];
+        let json = r#"{"text": "hello", "username": "boss"}"#;
+        assert_eq!(post(&shop, path, json).await, said(200, "ok"));
+        let view = lounge.view().await.expect("a view");
+        assert!(view.messages().any(|shown| shown.nick() == "boss (build)"));
+
+        for (disabled, answer) in [
+            (true, said(403, "action_prohibited")),
+            (false, said(200, "ok")),
+        ] {
+            shop.patch("/v1/users/sub:ann", json!({ "disabled": disabled }))
+                .await;
+            assert_eq!(post(&shop, path, json).await, answer);
+        }
+        assert_eq!(shop.delete(&member).await.0, 204);
+        assert_eq!(post(&shop, path, json).await, said(404, "no_service"));
     });
 }
 
@@ -256,6 +292,7 @@ fn bots_answer_commands() {
             assert_eq!(header("webhook-signature"), signature);
             assert_eq!(call["type"], "folkmoot.command");
             assert_eq!(call["data"]["group"], group);
+            assert_eq!(call["data"]["sub"], "bob");
         }
 
         for (command, text) in [

@@ -87,8 +87,12 @@ impl Receiver {
         let mut by_group: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         for call in self.calls.lock().iter().filter(|call| call.path == path) {
             let id = call.event["id"].as_str().expect("an id").to_owned();
-            if let Some(before) = by_id.insert(id, call.event.clone()) {
-                assert_eq!(before, call.event, "a repetition is equal");
+            // The node may learn the `sub` of a user between two calls.
+            let mut event = call.event.clone();
+            let data = event["data"].as_object_mut().expect("data");
+            data.retain(|field, _| !field.ends_with("sub"));
+            if let Some(before) = by_id.insert(id, event.clone()) {
+                assert_eq!(before, event, "a repetition is equal");
                 continue;
             }
             let group = call.event["data"]["group"].as_str().expect("a group");
@@ -154,6 +158,16 @@ fn other_systems_receive_signed_events_of_the_wanted_kinds() {
     assert_eq!(events[events.len() - 4]["data"]["name"], "Bob");
     let joined = receiver.events("/joined").remove(&id).expect("an event");
     assert_eq!(joined.len(), 1);
+    let sending = runtime();
+    let bob = sending.block_on(connect(&node, "bob", Carrier::Quic));
+    until("an event with the sub of its sender", || {
+        let events = receiver.events("/all").remove(&id)?;
+        let has_sub = events.iter().any(|event| event["data"]["sub"] == "bob");
+        sending
+            .block_on(bob.group(lounge).send("again"))
+            .expect("committed");
+        has_sub.then_some(())
+    });
     assert!(!receiver.events("/other").contains_key(&id));
 
     let key = SigningKey::parse(&secret).expect("a secret");

@@ -32,8 +32,10 @@ fn an_application_runs_a_group() {
         let group = id(shop.post("/v1/groups", new).await);
         let path = format!("/v1/groups/{group}");
         let add = json!({ "users": ["sub:cid", "sub:bob"] });
-        let added = shop.post(&format!("{path}/members"), add).await;
-        assert_eq!(added, (204, Value::Null));
+        for add in [add, json!({ "members": ["sub:cid"] })] {
+            let added = shop.post(&format!("{path}/members"), add).await;
+            assert_eq!(added, (204, Value::Null));
+        }
 
         let (_, page) = shop.get(&format!("{path}/members?limit=2")).await;
         let names = |page: &Value| {
@@ -56,7 +58,8 @@ fn an_application_runs_a_group() {
         let change = json!({
             "topic": "All orders", "slow_mode_seconds": 5, "edit_within_seconds": 60, "open": true,
         });
-        let (status, changed) = shop.patch(&path, change).await;
+        let request = shop.request(Method::PATCH, &path).json(&change);
+        let (status, changed) = answer(request.header("idempotency-key", "a")).await;
         assert_eq!(status, 200, "{changed}");
         assert_eq!(changed["topic"], "All orders");
         assert_eq!(changed["slow_mode_seconds"], 5);
@@ -203,6 +206,53 @@ fn a_repeated_request_changes_nothing_in_any_region() {
         let other = post(&shop, &path, "b", &json!({ "text": "twice" })).await;
         assert_eq!(refused(other), (409, "conflict".into()));
         assert_ne!(post(&shop, &path, "c", &text).await, first);
+        let as_ann = post(&shop, &format!("{path}?as=sub:ann"), "b", &text).await;
+        assert_eq!(refused(as_ann), (409, "conflict".into()));
+    });
+}
+
+#[test]
+fn keys_need_their_own_scopes_to_read_to_act_as_users_and_for_direct_chats() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    runtime().block_on(async {
+        let shop = App::new(&node, "shop", ALL);
+        shop.user("ann", "Ann").await;
+        let bob = shop.user("bob", "Bob").await;
+        let new = json!({ "name": "orders", "members": ["sub:ann"] });
+        let group = id(shop.post("/v1/groups", new).await);
+        let group = format!("/v1/groups/{group}/messages");
+        let ann = connect(&node, "ann", Carrier::WebSocket).await;
+        let direct = ann.open_direct(bob.parse().expect("an id")).await;
+        let direct = format!("/v1/groups/{}/messages", direct.expect("a chat").id());
+        let text = json!({ "text": "hello" });
+        for (scopes, allowed) in [
+            ("post", [false, true, false, false, false]),
+            ("read", [true, false, false, false, false]),
+            ("read,direct", [true, false, false, true, false]),
+            ("post,as", [false, true, true, false, false]),
+            ("messages", [true; 5]),
+        ] {
+            let app = App::new(&node, scopes, scopes);
+            let answers = [
+                app.get(&group).await,
+                app.post(&group, text.clone()).await,
+                app.post(&format!("{group}?as=sub:ann"), text.clone()).await,
+                app.get(&direct).await,
+                app.post(&format!("{direct}?as=sub:ann"), text.clone())
+                    .await,
+            ];
+            let passed = answers.map(|(status, _)| status != 403);
+            assert_eq!(passed, allowed, "{scopes}");
+        }
+        let (_, page) = shop.get(&format!("{direct}?limit=1")).await;
+        let entry = &page["entries"][0];
+        assert_eq!([&entry["name"], &entry["key"]], ["Ann", "messages"]);
+        while !node.log().contains("an application reads the log") {
+            sleep(Duration::from_millis(50)).await;
+        }
+        let (_, plus) = shop.post(&format!("{group}?as=sub:a+b"), text).await;
+        assert!(plus.to_string().contains("%2B"), "{plus}");
     });
 }
 

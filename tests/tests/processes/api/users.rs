@@ -80,6 +80,8 @@ fn bad_requests_get_clear_errors() {
             let path = format!("/v1/users/{user}");
             assert_eq!(refused(shop.get(&path).await).0, status, "{user}");
         }
+        assert_eq!(refused(shop.get("/v1/user").await).0, 404);
+        assert_eq!(refused(shop.delete("/v1/users").await).0, 405);
         let large = json!({ "sub": "ann", "name": "x".repeat(300_000) });
         assert_eq!(refused(shop.post("/v1/users", large).await).0, 413);
 
@@ -111,7 +113,7 @@ fn a_disabled_user_is_disconnected_in_all_regions() {
         }
         let seen = there.get("/v1/users/sub:ann").await;
         assert_eq!(seen, shop.get(&format!("/v1/users/{ann}")).await);
-        assert_eq!(seen.1["name"], "Ann");
+        assert_eq!([&seen.1["name"], &seen.1["sub"]], ["Ann", "ann"]);
 
         let client = connect(us, "ann", Carrier::Quic).await;
         assert_eq!(client.user().to_string(), ann);

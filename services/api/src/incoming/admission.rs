@@ -1,0 +1,96 @@
+//! Limits the requests to webhooks before the node asks the home of a group about them. Callers who
+//! guess URLs have limits of their own, and do not delay the webhooks that the node knows.
+
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv6Addr};
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_wire::GroupId;
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+use crate::rate_limit::RateLimits;
+
+/// Number of webhooks to remember. Beyond it, the node forgets all and learns them again.
+const KNOWN_MAX: usize = 100_000;
+
+/// A group, and the hash of a secret.
+type Url = (GroupId, Bytes);
+
+pub(super) struct Admission {
+    /// The URLs that were webhooks when they were last called.
+    known: Mutex<BTreeSet<Url>>,
+    by_url: RateLimits<Url>,
+    unknown_by_network: RateLimits<IpAddr>,
+    unknown_of_node: RateLimits<()>,
+}
+
+impl Admission {
+    pub(super) fn new() -> Self {
+        Self {
+            known: Mutex::default(),
+            by_url: RateLimits::new(Duration::from_secs(1), 60),
+            unknown_by_network: RateLimits::new(Duration::from_millis(100), 60),
+            unknown_of_node: RateLimits::new(Duration::from_millis(2), 1_000),
+        }
+    }
+
+    /// Counts a request, or returns how long to wait.
+    pub(super) fn admit(
+        &self,
+        group: GroupId,
+        hash: &Bytes,
+        caller: IpAddr,
+        now: Instant,
+    ) -> Result<(), Duration> {
+        let url = (group, hash.clone());
+        if !self.known.lock().contains(&url) {
+            self.unknown_by_network.take(network(caller), now)?;
+            self.unknown_of_node.take((), now)?;
+        }
+        self.by_url.take(url, now)
+    }
+
+    /// The home of the group has said whether this webhook exists.
+    pub(super) fn learn(&self, group: GroupId, hash: &Bytes, exists: bool) {
+        let (url, mut known) = ((group, hash.clone()), self.known.lock());
+        if known.len() >= KNOWN_MAX {
+            known.clear();
+        }
+        match exists {
+            true => known.insert(url),
+            false => known.remove(&url),
+        };
+    }
+}
+
+/// A user of IPv6 usually has 2⁶⁴ addresses, which count as one.
+fn network(address: IpAddr) -> IpAddr {
+    match address.to_canonical() {
+        IpAddr::V6(v6) => Ipv6Addr::from(u128::from(v6) >> 64 << 64).into(),
+        v4 => v4,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn guesses_have_a_limit_that_spares_known_webhooks() {
+        let (admission, now) = (Admission::new(), Instant::now());
+        let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
+        let hash = |number: u16| Bytes::copy_from_slice(&number.to_be_bytes());
+        let admits = |secret, network, host| {
+            let caller = Ipv6Addr::new(0x2001, 0xdb8, 0, network, 0, 0, 0, host).into();
+            admission.admit(group, &hash(secret), caller, now).is_ok()
+        };
+        admission.learn(group, &hash(0), true);
+        assert_eq!((1..100).filter(|n| admits(*n, 0, *n)).count(), 60);
+        assert_eq!((1..2_000).filter(|n| admits(*n, *n, 1)).count(), 1_000 - 60);
+        assert_eq!((0..100).filter(|_| admits(0, 0, 1)).count(), 60);
+    }
+}

@@ -1,0 +1,264 @@
+//! Turns Slack's marks ("mrkdwn") into Markdown. The time for this grows linearly with the text.
+
+use chrono::DateTime;
+
+const FENCE: &str = "```";
+
+/// Converts the texts of one message.
+#[derive(Debug, Default)]
+pub(super) struct Converter {
+    /// A text has addressed the whole channel.
+    pub(super) mentions_all: bool,
+}
+
+/// A text in Markdown, whose marks for bold and struck text are still single.
+#[derive(Default)]
+struct Draft {
+    text: String,
+    /// The positions of `*` and of `~` that wait for their partner in the current line.
+    open: [Option<usize>; 2],
+    /// The positions of the marks that have a partner.
+    paired: Vec<usize>,
+}
+
+impl Draft {
+    /// Adds `*` or `~`. Within a word, and next to the same character, it is no mark.
+    fn push_mark(&mut self, mark: char, next: Option<char>) {
+        let (at, previous) = (self.text.len(), self.text.chars().next_back());
+        let is_inside = |side: Option<char>| side.is_some_and(|c| !c.is_whitespace() && c != mark);
+        let is_outside =
+            |side: Option<char>| side.is_none_or(|c| !c.is_alphanumeric() && c != mark);
+        let open = &mut self.open[usize::from(mark == '~')];
+        if let Some(start) = open.take_if(|_| is_inside(previous) && is_outside(next)) {
+            self.paired.extend([start, at]);
+        } else if is_outside(previous) && is_inside(next) {
+            *open = Some(at);
+        }
+        self.text.push(mark);
+    }
+
+    fn finish(mut self) -> String {
+        self.paired.sort_unstable();
+        let (mut markdown, mut from) = (String::new(), 0);
+        for at in self.paired {
+            // Both this part and the next one contain the mark.
+            markdown.push_str(&self.text[from..=at]);
+            from = at;
+        }
+        markdown + &self.text[from..]
+    }
+}
+
+impl Converter {
+    /// A text with Slack's marks as Markdown.
+    pub(super) fn markdown(&mut self, text: &str) -> String {
+        unescape(&self.convert(text))
+    }
+
+    fn convert(&mut self, text: &str) -> String {
+        let (mut draft, mut rest) = (Draft::default(), text);
+        while let Some(first) = rest.chars().next() {
+            let previous = draft.text.chars().next_back();
+            let whole = match first {
+                '`' => code(rest, previous),
+                '<' => self.reference(rest),
+                ':' => emoji_at(rest, previous),
+                'h' => bare_address(rest),
+                _ => None,
+            };
+            if let Some((shown, after)) = whole {
+                if shown.contains('\n') {
+                    draft.open = [None; 2];
+                }
+                draft.text.push_str(&shown);
+                rest = after;
+                continue;
+            }
+            rest = &rest[first.len_utf8()..];
+            match first {
+                '*' | '~' => draft.push_mark(first, rest.chars().next()),
+                _ => draft.text.push(first),
+            }
+            if first == '\n' {
+                draft.open = [None; 2];
+            }
+        }
+        draft.finish()
+    }
+
+    /// Reads `<target|label>` at the start of the text. Returns what to show, and the rest.
+    fn reference<'a>(&mut self, text: &'a str) -> Option<(String, &'a str)> {
+        let text = text.strip_prefix('<')?;
+        let (inside, after) = text.split_at(text.find(['<', '>'])?);
+        let after = after.strip_prefix('>')?;
+        let (target, label) = inside.split_once('|').unwrap_or((inside, ""));
+        if is_address(target) {
+            return Some((link(&self.convert(label), target), after));
+        }
+        let (sign, name) = target.split_at_checked(1)?;
+        let named = |sign: &str, id: &str| match label {
+            "" => format!("{sign}{id}"),
+            label => format!("{sign}{}", label.trim_start_matches(sign)),
+        };
+        let parts: Vec<&str> = name.split('^').collect();
+        let shown = match (sign, &parts[..]) {
+            _ if name.is_empty() => return None,
+            ("@" | "#", _) => named(sign, name),
+            ("!", ["channel" | "here" | "everyone" | "group"]) => self.mention_all(name),
+            ("!", ["subteam", id]) => named("@", id),
+            ("!", ["date", seconds, more @ ..]) => {
+                let shown = match label {
+                    "" => date(seconds.parse().ok()?)?,
+                    label => label.to_owned(),
+                };
+                link(&shown, more.get(1).copied().unwrap_or_default())
+            }
+            ("!", _) if !label.is_empty() => label.to_owned(),
+            _ => return None,
+        };
+        Some((shown, after))
+    }
+
+    /// Notes that the message notifies all members, and returns the mention.
+    pub(super) fn mention_all(&mut self, range: &str) -> String {
+        self.mentions_all = true;
+        format!("@{range}")
+    }
+}
+
+/// A text without marks as Markdown. Only its emoji codes and entities have a meaning.
+pub(super) fn plain(text: &str) -> String {
+    let (mut shown, mut rest) = (String::new(), text);
+    while let Some(first) = rest.chars().next() {
+        match emoji_at(rest, shown.chars().next_back()) {
+            Some((emoji, after)) => {
+                shown.push_str(&emoji);
+                rest = after;
+            }
+            None => {
+                shown.push(first);
+                rest = &rest[first.len_utf8()..];
+            }
+        }
+    }
+    literal(&unescape(&shown))
+}
+
+/// Escapes the characters that Markdown would take for a pair of marks.
+pub(super) fn literal(text: &str) -> String {
+    let mut text = text.to_owned();
+    for mark in ['*', '~', '`'] {
+        if text.matches(mark).count() > 1 {
+            text = text.replace(mark, &format!("\\{mark}"));
+        }
+    }
+    text
+}
+
+fn unescape(text: &str) -> String {
+    text.replace("&lt;", "<")
+        .replace("&gt;", ">")
+        .replace("&amp;", "&")
+}
+
+/// A link, or only its label if the address leads neither to a web page nor to a mailbox.
+pub(super) fn link(label: &str, address: &str) -> String {
+    if !is_address(address) {
+        return label.to_owned();
+    }
+    let address = address.replace(' ', "%20");
+    if label.is_empty() {
+        return address;
+    }
+    let is_balanced = |text: &str, open, close| {
+        text.matches::<char>(open).count() == text.matches::<char>(close).count()
+    };
+    let label = match is_balanced(label, '[', ']') {
+        true => label.to_owned(),
+        false => label.replace('[', "\\[").replace(']', "\\]"),
+    };
+    match is_balanced(&address, '(', ')') {
+        true => format!("[{label}]({address})"),
+        false => format!("[{label}](<{address}>)"),
+    }
+}
+
+fn is_address(text: &str) -> bool {
+    ["https://", "http://", "mailto:"]
+        .iter()
+        .any(|begin| text.starts_with(begin))
+}
+
+/// Reads an address at the start of the text. It may contain `*` and `~`.
+fn bare_address(text: &str) -> Option<(String, &str)> {
+    if !is_address(text) {
+        return None;
+    }
+    let end = text.find(|c: char| c.is_whitespace() || c == '<' || c == '`');
+    let word = &text[..end.unwrap_or(text.len())];
+    let address = word.trim_end_matches(['*', '~', '_', '.', ',', '!', '?', ')']);
+    Some((address.to_owned(), &text[address.len()..]))
+}
+
+/// Reads code at the start of the text. Markdown needs the fences of a block on lines of their own.
+fn code(text: &str, previous: Option<char>) -> Option<(String, &str)> {
+    let block = text.strip_prefix(FENCE);
+    let Some((inside, after)) = block.and_then(|rest| rest.split_once(FENCE)) else {
+        let end = text[1..].find(['`', '\n'])? + 2;
+        let (span, after) = text.split_at(end);
+        return span.ends_with('`').then(|| (span.to_owned(), after));
+    };
+    if !inside.contains('\n') {
+        return Some((format!("{FENCE}{inside}{FENCE}"), after));
+    }
+    let line_break = |side: Option<char>| match side {
+        None | Some('\n') => "",
+        Some(_) => "\n",
+    };
+    let (before, behind) = (line_break(previous), line_break(after.chars().next()));
+    Some((format!("{before}{}{behind}", code_block(inside)), after))
+}
+
+pub(super) fn code_block(code: &str) -> String {
+    format!("{FENCE}\n{}\n{FENCE}", code.trim_matches(['\r', '\n']))
+}
+
+/// Reads an emoji code such as `:fire:` at the start of the text.
+fn emoji_at(text: &str, previous: Option<char>) -> Option<(String, &str)> {
+    let text = text.strip_prefix(':')?;
+    let end = text.find(|c: char| !c.is_ascii_alphanumeric() && !"_+-".contains(c))?;
+    let (name, after) = text.split_at(end);
+    let after = after.strip_prefix(':')?;
+    // Such as `2001:db8:a::1` and `1:100:2`.
+    let joins = |side: Option<char>| side.is_some_and(|c| c.is_ascii_alphanumeric() || c == ':');
+    if joins(previous) && joins(after.chars().next()) {
+        return None;
+    }
+    Some((emoji(name)?, after))
+}
+
+/// The emoji with this name of Slack's. The table has GitHub's names, of which some are shorter.
+pub(super) fn emoji(name: &str) -> Option<String> {
+    if let Some(tone) = name.strip_prefix("skin-tone-") {
+        let tone: usize = tone.parse().ok()?;
+        let tones = ('\u{1f3fb}'..='\u{1f3ff}').nth(tone.checked_sub(2)?);
+        return tones.map(String::from);
+    }
+    let name = name.replace('-', "_");
+    let names = [
+        Some(name.as_str()),
+        name.strip_prefix("large_"),
+        name.strip_suffix("_face"),
+        (name == "_1").then_some("-1"),
+    ];
+    let mut found = names
+        .into_iter()
+        .flatten()
+        .filter_map(emojis::get_by_shortcode);
+    found.next().map(|emoji| emoji.as_str().to_owned())
+}
+
+/// A time in seconds since 1970. The node does not know the time zones of the readers.
+pub(super) fn date(seconds: i64) -> Option<String> {
+    DateTime::from_timestamp(seconds, 0).map(|time| time.to_string())
+}

@@ -1,0 +1,132 @@
+//! Finds the JSON in the body of a request. The content type does not matter, because many tools
+//! send a wrong one.
+
+use serde_json::Value;
+
+/// The JSON of a body: the body itself, or the field `payload` of a form. `is_partial`: the node
+/// has read only the beginning of the body.
+pub(super) fn read(body: &[u8], is_partial: bool) -> Option<Value> {
+    let text = decode(body);
+    let text = text.trim_start();
+    if text.starts_with('{') {
+        return parse(text, is_partial);
+    }
+    let field = match text.starts_with("--") {
+        true => multipart_field(text)?.to_owned(),
+        false => {
+            let mut fields = form_urlencoded::parse(text.as_bytes());
+            fields.find(|(name, _)| name == "payload")?.1.into_owned()
+        }
+    };
+    parse(field.trim_start_matches('\u{feff}'), is_partial)
+}
+
+/// Reads UTF-8, and what PowerShell writes: UTF-16 and Latin-1.
+fn decode(body: &[u8]) -> String {
+    let utf16 = |unit: fn([u8; 2]) -> u16| {
+        let (pairs, _) = body.as_chunks::<2>();
+        String::from_utf16_lossy(&pairs.iter().copied().map(unit).collect::<Vec<_>>())
+    };
+    let text = match body {
+        [0xff, 0xfe, ..] | [_, 0, ..] => utf16(u16::from_le_bytes),
+        [0xfe, 0xff, ..] | [0, _, ..] => utf16(u16::from_be_bytes),
+        _ => {
+            let mut text = String::with_capacity(body.len());
+            for chunk in body.utf8_chunks() {
+                text.push_str(chunk.valid());
+                text.extend(chunk.invalid().iter().map(|byte| match byte {
+                    0xa0.. => char::from(*byte),
+                    _ => char::REPLACEMENT_CHARACTER,
+                }));
+            }
+            text
+        }
+    };
+    text.trim_start_matches('\u{feff}').to_owned()
+}
+
+/// The field `payload` of a multipart form, whose first line is the boundary.
+fn multipart_field(form: &str) -> Option<&str> {
+    let boundary = format!("\n{}", form.lines().next()?);
+    form.split(&boundary).find_map(|part| {
+        let (headers, content) = part.split_once("\r\n\r\n")?;
+        let mut parameters = headers.split([';', '\r']).map(str::trim);
+        let is_payload = parameters.any(|it| matches!(it, "name=\"payload\"" | "name=payload"));
+        is_payload.then_some(content)
+    })
+}
+
+fn parse(json: &str, is_partial: bool) -> Option<Value> {
+    let whole = serde_json::from_str(json);
+    let repaired = |_| serde_json::from_str(&repair(json, is_partial));
+    whole.or_else(repaired).ok()
+}
+
+/// Escapes the line breaks that shell scripts leave in strings. Ends a partial text after its last
+/// complete part, and closes what is open there.
+fn repair(json: &str, is_partial: bool) -> String {
+    let mut repaired = String::with_capacity(json.len());
+    let mut open_brackets = Vec::new();
+    let (mut in_string, mut expects_key) = (false, false);
+    // Where the text can end, and whether a string is open there.
+    let mut end = (0, false);
+    let mut characters = json.chars();
+    while let Some(character) = characters.next() {
+        if !in_string {
+            if character == ',' {
+                end = (repaired.len(), false);
+            }
+            repaired.push(character);
+            match character {
+                '"' => in_string = true,
+                ':' => expects_key = false,
+                '{' => open_brackets.push('}'),
+                '[' => open_brackets.push(']'),
+                '}' | ']' => drop(open_brackets.pop()),
+                _ => {}
+            }
+            if matches!(character, '{' | '[' | ',') {
+                expects_key = open_brackets.last() == Some(&'}');
+            }
+            if matches!(character, '{' | '[' | '}' | ']') {
+                end = (repaired.len(), false);
+            }
+            continue;
+        }
+        let start = repaired.len();
+        match character {
+            '\\' => {
+                let length = match characters.as_str().starts_with('u') {
+                    true => 5,
+                    false => 1,
+                };
+                repaired.push('\\');
+                repaired.extend(characters.by_ref().take(length));
+                let escape = &repaired[start..];
+                if escape.len() <= length || is_high_surrogate(escape) {
+                    continue;
+                }
+            }
+            '\0'..' ' => repaired.push_str(&format!("\\u{:04x}", u32::from(character))),
+            _ => {
+                repaired.push(character);
+                in_string = character != '"';
+            }
+        }
+        if !expects_key {
+            end = (repaired.len(), in_string);
+        }
+    }
+    if is_partial {
+        repaired.truncate(end.0);
+        repaired.extend(end.1.then_some('"'));
+        repaired.extend(open_brackets.iter().rev());
+    }
+    repaired
+}
+
+/// Whether this escape is the first half of a character.
+fn is_high_surrogate(escape: &str) -> bool {
+    let digits = escape.strip_prefix("\\u").unwrap_or_default();
+    matches!(u16::from_str_radix(digits, 16), Ok(0xd800..0xdc00))
+}

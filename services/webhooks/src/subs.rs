@@ -1,0 +1,107 @@
+//! Finds the ids that users have in the application, so that events can name them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_backend::Backend;
+use folkmoot_backend::events::Event;
+use folkmoot_wire::proto::row;
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, UserId};
+use parking_lot::Mutex;
+use serde_json::Value;
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::event_json::cloud_event;
+
+/// Number of users to remember. Beyond it, the node forgets all and learns them again.
+const USERS_MAX: usize = 50_000;
+/// How long an event waits for a `sub`. The first session of a user stores it, and the user can
+/// send a message a moment earlier.
+const WAIT: Duration = Duration::from_secs(1);
+/// The pause between two reads within that time.
+const PAUSE: Duration = Duration::from_millis(200);
+/// How long events do not wait again for a user who has no `sub` yet, or whose home did not answer.
+const NOT_STORED_FOR: Duration = Duration::from_secs(2);
+const UNREACHABLE_FOR: Duration = Duration::from_secs(30);
+
+#[derive(Clone)]
+enum Known {
+    /// The `sub` of a user never changes.
+    Sub(String),
+    MissingUntil(Instant),
+}
+
+/// The `sub` of the users of recent events.
+pub(crate) struct Subs {
+    backend: Arc<dyn Backend>,
+    known: Mutex<BTreeMap<UserId, Known>>,
+}
+
+impl Subs {
+    pub(crate) fn new(backend: Arc<dyn Backend>) -> Self {
+        Self {
+            backend,
+            known: Mutex::default(),
+        }
+    }
+
+    /// The event as a CloudEvent, with the `sub` of its sender and of its subject. Events do not
+    /// wait for the end of an outage at the home of a user, so either can be missing.
+    pub(crate) async fn cloud_event(&self, event: &Event) -> Value {
+        let mut json = cloud_event(event);
+        let header = &event.header;
+        for (field, user) in [("sub", &header.sender), ("subject_sub", &header.subject)] {
+            if let Ok(user) = UserId::from_slice(user)
+                && let Some(sub) = self.sub_of(user, event.time_ms()).await
+            {
+                json["data"][field] = sub.into();
+            }
+        }
+        json
+    }
+
+    async fn sub_of(&self, user: UserId, event_ms: u64) -> Option<String> {
+        let known = self.known.lock().get(&user).cloned();
+        match known {
+            Some(Known::Sub(sub)) => return Some(sub),
+            Some(Known::MissingUntil(until)) if Instant::now() < until => return None,
+            _ => {}
+        }
+        let missing = |time| Known::MissingUntil(Instant::now() + time);
+        let (sub, learned) = match self.read(user, event_ms).await {
+            Ok(Some(sub)) => (Some(sub.clone()), Known::Sub(sub)),
+            Ok(None) => (None, missing(NOT_STORED_FOR)),
+            Err(_) => (None, missing(UNREACHABLE_FOR)),
+        };
+        let mut known = self.known.lock();
+        if known.len() >= USERS_MAX {
+            known.clear();
+        }
+        known.insert(user, learned);
+        sub
+    }
+
+    /// Reads again only while the event is new, so that the waits of a group do not add up.
+    async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault> {
+        let age = Duration::from_millis(self.backend.wall_ms().saturating_sub(event_ms));
+        let end = Instant::now() + WAIT.saturating_sub(age);
+        loop {
+            let row = self.backend.row_at_home(user.self_group(), RowKey::Person);
+            let row = match timeout(WAIT, row).await.map_err(|_| Code::Deadline)? {
+                Err(fault) if fault.code == Code::NotFound => None,
+                row => row?,
+            };
+            if let Some(row::Value::Person(person)) = row.and_then(|row| row.value)
+                && !person.sub.is_empty()
+            {
+                return Ok(Some(person.sub));
+            }
+            if Instant::now() >= end {
+                return Ok(None);
+            }
+            sleep(PAUSE).await;
+        }
+    }
+}
