@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use async_trait::async_trait;
 use folkmoot_backend::Backend;
 use folkmoot_backend::events::Event;
 use folkmoot_wire::proto::row;
@@ -33,16 +34,23 @@ enum Known {
     MissingUntil(Instant),
 }
 
+/// Where the `sub` of users is stored.
+#[async_trait]
+pub(crate) trait SubStore: Send + Sync {
+    /// The `sub` of a user of the event with this time, in milliseconds since 1970.
+    async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault>;
+}
+
 /// The `sub` of the users of recent events.
 pub(crate) struct Subs {
-    backend: Arc<dyn Backend>,
+    store: Box<dyn SubStore>,
     known: Mutex<BTreeMap<UserId, Known>>,
 }
 
 impl Subs {
-    pub(crate) fn new(backend: Arc<dyn Backend>) -> Self {
+    pub(crate) fn new(store: impl SubStore + 'static) -> Self {
         Self {
-            backend,
+            store: Box::new(store),
             known: Mutex::default(),
         }
     }
@@ -70,7 +78,7 @@ impl Subs {
             _ => {}
         }
         let missing = |time| Known::MissingUntil(Instant::now() + time);
-        let (sub, learned) = match self.read(user, event_ms).await {
+        let (sub, learned) = match self.store.read(user, event_ms).await {
             Ok(Some(sub)) => (Some(sub.clone()), Known::Sub(sub)),
             Ok(None) => (None, missing(NOT_STORED_FOR)),
             Err(_) => (None, missing(UNREACHABLE_FOR)),
@@ -82,13 +90,16 @@ impl Subs {
         known.insert(user, learned);
         sub
     }
+}
 
+#[async_trait]
+impl SubStore for Arc<dyn Backend> {
     /// Reads again only while the event is new, so that the waits of a group do not add up.
     async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault> {
-        let age = Duration::from_millis(self.backend.wall_ms().saturating_sub(event_ms));
+        let age = Duration::from_millis(self.wall_ms().saturating_sub(event_ms));
         let end = Instant::now() + WAIT.saturating_sub(age);
         loop {
-            let row = self.backend.row_at_home(user.self_group(), RowKey::Person);
+            let row = self.row_at_home(user.self_group(), RowKey::Person);
             let row = match timeout(WAIT, row).await.map_err(|_| Code::Deadline)? {
                 Err(fault) if fault.code == Code::NotFound => None,
                 row => row?,

@@ -108,6 +108,7 @@ fn the_end_of_all_sessions_removes_the_devices() {
         let set = command::Op::SetAccess(SetAccess {
             disabled: Some(!end_sessions),
             end_sessions,
+            ..SetAccess::default()
         });
         assert_eq!(got(&home.quiet(Some(user(1).self_group()), set)), Got::Done);
     };

@@ -1,8 +1,18 @@
-use folkmoot_wire::{RegionId, Slot};
+use folkmoot_wire::{RegionId, Slot, UserId};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
 use super::*;
+use crate::subs::SubStore;
+
+struct NoUsers;
+
+#[async_trait]
+impl SubStore for NoUsers {
+    async fn read(&self, _: UserId, _: u64) -> Result<Option<String>, Fault> {
+        Ok(None)
+    }
+}
 
 /// Plays a server until the first message has arrived. Returns the lines that the client wrote.
 async fn listen(listener: TcpListener) -> Vec<String> {
@@ -32,7 +42,7 @@ async fn written_by(hook: u32) -> Vec<String> {
         kinds: Vec::new(),
         groups: Vec::new(),
     };
-    let nats = Nats::new(wanted, server);
+    let nats = Nats::new(wanted, Arc::new(Subs::new(NoUsers)), server);
     let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
     tokio::select! {
         biased;
