@@ -14,6 +14,7 @@ use folkmoot_backend::{
     Backend, Counts, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
 };
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_replication::meta::is_long_bot;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::presence::{Answer, PresenceUpdate};
 use folkmoot_wire::page::LogPage;
@@ -23,7 +24,7 @@ use folkmoot_wire::proto::{
     Visited, command, media_reply, meta_command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, Slot, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, Slot, UserId, limits, version};
 use moka::sync::Cache;
 
 use crate::meetings::MeetingKeeper;
@@ -34,6 +35,7 @@ use crate::read::local_reads::storage;
 use crate::read::read_router::ReadRouter;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
+use crate::write::apply_version::ApplyVersions;
 use crate::write::cursor_batcher::CursorBatcher;
 use crate::write::outcome::{effect_is_awaited, judged, may_be_tentative};
 use crate::write::router::Router;
@@ -144,6 +146,19 @@ impl Backend for NodeBackend {
     }
 
     async fn change_cluster(&self, op: meta_command::Op) -> Result<MetaOutcome, Fault> {
+        let op = match op {
+            meta_command::Op::SetBot(record) if is_long_bot(&record) => {
+                // Older voters of the meta shard would lose the bot.
+                let versions = ApplyVersions {
+                    peers: Arc::clone(&self.copies.peers),
+                    router: Arc::clone(&self.router),
+                };
+                let needed = version::APPLY_CHARACTERS;
+                versions.check_living(&self.view, needed).await?;
+                meta_command::Op::SetLongBot(record)
+            }
+            op => op,
+        };
         let command = MetaCommand {
             now_ms: self.stamps.wall_ms(),
             op: Some(op),

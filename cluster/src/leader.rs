@@ -1,6 +1,5 @@
 //! Duties of a shard leader, and of the leader of the meta shard.
 
-pub mod apply_version;
 pub mod auto_rehome;
 pub mod event_stream;
 pub(crate) mod ledger_tasks;

@@ -1,5 +1,6 @@
 //! Commands on their way to the leader of a shard.
 
+pub mod apply_version;
 pub mod cursor_batcher;
 pub mod handover;
 pub mod offline_authorization;

@@ -17,9 +17,12 @@ use folkmoot_wire::proto::{
     AddToken, DirectoryRange, InitCluster, JoinToken, MetaCommand, MetaOutcome, MetaState,
     NodeRecord, RegionRecord, RegisterNode, SetGoal, ShardRecord, SurvivalGoal, meta_command,
 };
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
 
 use crate::placement::plan;
+
+pub use bots::is_long_bot;
 
 /// The node that creates a cluster and keeps the private key of its CA.
 pub const FOUNDER: NodeId = NodeId(1);
@@ -58,7 +61,8 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::SettleSplit(settled)) => splits::settle(state, &settled),
         Some(meta_command::Op::AddHook(hook)) => hooks::add(state, now, hook),
         Some(meta_command::Op::ChangeHook(change)) => hooks::change(state, change),
-        Some(meta_command::Op::SetBot(bot)) => bots::set(state, bot),
+        Some(meta_command::Op::SetBot(bot)) => bots::set(state, bot, Unit::Bytes),
+        Some(meta_command::Op::SetLongBot(bot)) => bots::set(state, bot, Unit::Characters),
         Some(meta_command::Op::RemoveBot(name)) => bots::remove(state, &name),
     };
     match result {

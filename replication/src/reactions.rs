@@ -15,7 +15,7 @@ pub struct Tally {
     told: Counts,
     /// As the rows of the members give them.
     counted: Counts,
-    /// Recalled messages, which keep the rows of the members.
+    /// Recalled messages, which may keep rows of the members.
     closed: Vec<u64>,
     polls: BTreeMap<u64, PollValue>,
     /// The choices of the members who voted, by message.

@@ -21,6 +21,7 @@ mod mentions;
 pub mod page;
 pub mod retry;
 pub mod row;
+pub mod text;
 pub mod version;
 
 /// The Protobuf schema, version 1 (`proto/folkmoot/v1`).

@@ -1,5 +1,5 @@
 //! All limits of the system, in bytes, milliseconds and counts. The comment of each limit
-//! says what happens beyond it.
+//! says what happens beyond it. Names and short texts are limited in [characters](crate::text).
 
 use std::time::Duration;
 
@@ -13,23 +13,29 @@ pub const BODY_MAX: usize = 64 * 1024;
 /// Maximum length of the position of a page of members, in bytes. It is the end of a key
 /// of the index.
 pub const MEMBER_PAGE_TOKEN: usize = 128;
-/// Maximum length of a nick, in bytes.
+/// Number of members whose nicks one request searches for words. A further page continues the
+/// search.
+pub const MEMBERS_SEARCHED: usize = 10_000;
+/// Maximum length of a nick, in characters.
 pub const NICK_MAX: usize = 64;
-/// Maximum length of a group's name, in bytes.
+/// Maximum length of a group's name, in characters.
 pub const NAME_MAX: usize = 256;
-/// Maximum length of a reaction, in bytes. The longest emoji of families have 25.
-pub const EMOJI_MAX: usize = 32;
+/// Maximum length of a reaction, in bytes. The longest emoji have 35.
+pub const EMOJI_MAX: usize = 64;
+/// Number of members whose reactions and votes a recall deletes. Those of further members stay on
+/// disk, and no node shows them.
+pub const RECALLED_REACTIONS: usize = 1_000;
 /// Maximum number of reactions of one member to a message. Beyond it: `too_large`.
 pub const REACTIONS_OF_MEMBER: usize = 5;
 /// Maximum number of different reactions to a message. Beyond it: `too_large`.
 pub const REACTIONS_OF_MESSAGE: usize = 20;
 /// Numbers of options that a poll can have, and the maximum length of its question and of an
-/// option, in bytes. Beyond them: `invalid` and `too_large`.
+/// option, in characters. Beyond them: `invalid` and `too_large`.
 pub const POLL_OPTIONS: std::ops::RangeInclusive<usize> = 2..=12;
 pub const POLL_QUESTION_MAX: usize = 1_000;
 pub const POLL_OPTION_MAX: usize = 400;
 /// Maximum number of shares in a red packet, the maximum of their average in cents, and the
-/// maximum length of the greeting in bytes. Beyond them: `too_large`.
+/// maximum length of the greeting in characters. Beyond them: `too_large`.
 pub const PACKET_SHARES_MAX: u32 = 100;
 pub const PACKET_SHARE_CENTS_MAX: u64 = 20_000;
 pub const PACKET_GREETING_MAX: usize = 200;
@@ -61,9 +67,12 @@ pub const GROUP_BOTS: usize = 20;
 /// a bot. Beyond them: `too_large`.
 pub const BOTS_MAX: usize = 200;
 pub const BOT_COMMANDS: usize = 50;
-/// Maximum length of the name of a command and of its hint, in bytes. Beyond it: `invalid`.
+/// Maximum length of the name of a command and of its hint, in characters. Beyond it: `invalid`.
 pub const COMMAND_NAME_MAX: usize = 32;
 pub const COMMAND_HINT_MAX: usize = 100;
+/// Maximum size of all names and hints of a bot, in bytes, so that the bots of a group fit into a
+/// frame. Beyond it: `too_large`.
+pub const BOT_COMMANDS_BYTES: usize = 10 * 1024;
 /// How long a bot may take to answer a command.
 pub const COMMAND_WAIT: Duration = Duration::from_secs(3);
 /// Maximum number of commands that a node runs at the same time. Beyond it: `busy`.
@@ -79,6 +88,8 @@ pub const PEOPLE: usize = 100;
 /// Number of users that one user can look up by their ids in the application, per minute.
 /// Beyond it: `too_many_requests`.
 pub const LOOKUPS_PER_MINUTE: u32 = 30;
+/// The same per day, on all nodes together: each node allows an equal share.
+pub const LOOKUPS_DAILY: u32 = 500;
 /// Number of digits, and of places for the same digits, that one user can try per minute to meet
 /// people. Beyond it: `too_many_requests`.
 pub const MEETINGS_PER_MINUTE: u32 = 5;
@@ -98,7 +109,7 @@ pub const MEETINGS_PEOPLE: usize = 100_000;
 pub const MEETING_OPEN: Duration = Duration::from_mins(3);
 /// How long a person stays in a meeting after the last request.
 pub const MEETING_PRESENCE: Duration = Duration::from_secs(10);
-/// Maximum length of the greeting in a friend request, in bytes. Beyond it: `too_large`.
+/// Maximum length of the greeting in a friend request, in characters. Beyond it: `too_large`.
 pub const GREETING_MAX: usize = 200;
 /// Maximum number of friends of a user, and of unanswered requests that the user has sent.
 /// Beyond them: `too_large`.
@@ -130,11 +141,13 @@ pub const DRAFT_MAX: usize = 4 * 1024;
 /// request. Beyond them: `too_large`.
 pub const HIDDEN_RANGES: usize = 500;
 pub const HIDE_AT_ONCE: usize = 100;
-/// Maximum length of a private notice, in bytes, with the name of the bot that sends it. Beyond it:
-/// `too_large`.
+/// Maximum length of a private notice, in characters, with the name of the bot that sends it.
+/// Beyond it: `too_large`.
 pub const NOTICE_MAX: usize = 300;
-/// Private notices of a user in a group. A further one replaces the oldest.
+/// Private notices of a user in a group, and the size of their texts in bytes. A further one
+/// replaces the oldest.
 pub const NOTICES: usize = 10;
+pub const NOTICES_BYTES: usize = 3_000;
 /// How long a user sees a private notice, in milliseconds.
 pub const NOTICE_MS: u64 = 30 * 24 * 3600 * 1000;
 /// Number of private notices that an admin can send at once. Each later one takes a second more.
@@ -163,7 +176,8 @@ pub const PROFILE_MAX: usize = 64 * 1024;
 /// Size of a profile document from which on a change starts a new one without the history, in
 /// bytes. A change after which the content alone is larger is refused with `too_large`.
 pub const PROFILE_HISTORY: usize = 48 * 1024;
-/// Maximum length of a group's topic and announcement, in bytes. Beyond it: `too_large`.
+/// Maximum length of a group's topic in characters, and the size of its announcement in bytes.
+/// Beyond them: `too_large`.
 pub const TOPIC_MAX: usize = 1_024;
 pub const ANNOUNCEMENT_MAX: usize = 16 * 1024;
 /// Maximum number of pinned messages. Beyond it: `too_large`.
@@ -211,9 +225,23 @@ pub const GROUP_STREAM_QUIET: Duration = Duration::from_secs(60);
 pub const SESSION_STALL: Duration = Duration::from_secs(30);
 /// Average number of messages per second that a user may send through one node. Beyond
 /// it: `too_many_requests`.
-pub const USER_SENDS_PER_SECOND: u32 = 2_000;
+pub const USER_SENDS_PER_SECOND: u32 = 100;
 /// Number of messages that a user may send at once.
-pub const USER_SENDS_BURST: u32 = 4_000;
+pub const USER_SENDS_BURST: u32 = 2_000;
+/// Bytes that a user may add to groups through one node per day. Beyond them: `too_many_requests`.
+pub const USER_BYTES_DAILY: u64 = 50_000_000;
+/// Bytes for which an entry or a row counts in addition to its content.
+pub const STORED_BYTES: usize = 256;
+/// Number of groups that a user may create through one node per day, direct ones included. Beyond
+/// it: `too_many_requests`.
+pub const USER_GROUPS_DAILY: u32 = 200;
+/// How often per day, through one node, a user may add users who are no friends to groups, and how
+/// often such users may add this one. Beyond them: `forbidden`, and an invitation is needed.
+pub const USER_ADDS_DAILY: u32 = 1_000;
+pub const USER_ADDED_DAILY: u32 = 20;
+/// Maximum number of users of whom a node counts how often they were added. Beyond it the node
+/// begins to count anew.
+pub const ADDED_USERS: usize = 200_000;
 /// Time of one CPU core per second that the requests of a user may take on one node.
 /// Beyond it the requests wait.
 pub const USER_WORK: Duration = Duration::from_millis(200);

@@ -47,6 +47,11 @@ pub const APPLY_REACTS: u32 = 13;
 /// From this apply version on, users have a name of their own, and entries contain it if the
 /// sender has no nick in the group.
 pub const APPLY_NAMES: u32 = 13;
+/// From this apply version on, the limits of names and short texts count characters and not
+/// bytes, and every emoji fits into a reaction.
+pub const APPLY_CHARACTERS: u32 = 15;
+/// From this apply version on, a recall deletes the reactions and votes of the members.
+pub const APPLY_DELETES_REACTIONS: u32 = 15;
 /// From this apply version on, the header of an entry says what a message contains.
 pub const APPLY_HOLDS: u32 = 13;
 /// From this apply version on, messages can have polls.

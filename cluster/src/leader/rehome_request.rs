@@ -12,12 +12,12 @@ use folkmoot_wire::{Code, Fault, GroupId, RegionId, version};
 use futures_util::future::try_join_all;
 
 use crate::backend::NodeBackend;
-use crate::leader::apply_version::ApplyVersions;
 use crate::leader::rehome::propose_step;
 use crate::peers::rpc_client::RpcClient;
 use crate::read::local_reads::LocalReads;
 use crate::replica::local_replica::LocalReplicas;
 use crate::view::ClusterView;
+use crate::write::apply_version::ApplyVersions;
 use crate::write::router::Router;
 
 /// A move that has started.

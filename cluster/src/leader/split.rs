@@ -20,12 +20,12 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot, version};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use crate::leader::apply_version::ApplyVersions;
 use crate::peers::rpc_client::RpcClient;
 use crate::ports::Stamps;
 use crate::replica::local_replica::{LocalReplica, LocalReplicas};
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
+use crate::write::apply_version::ApplyVersions;
 use crate::write::outcome::judged;
 use crate::write::router::Router;
 

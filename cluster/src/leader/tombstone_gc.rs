@@ -18,10 +18,10 @@ use folkmoot_wire::{Fault, GroupId, NodeId, limits, version};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use crate::leader::apply_version::ApplyVersions;
 use crate::peers::rpc_client::RpcClient;
 use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;
+use crate::write::apply_version::ApplyVersions;
 use crate::write::router::Router;
 
 /// Deletes the tombstones of one shard.

@@ -5,10 +5,11 @@
 //! error that allows a retry.
 
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_replication::apply::{may_post, may_set, must_wait};
+use folkmoot_replication::apply::{begins_thread, may_post, may_set, must_wait};
 use folkmoot_replication::tentative::{PendingMembership, Tentative};
 use folkmoot_wire::proto::{
-    GroupValue, Kind, MemberAuthority, MemberStatus, MemberValue, Role, row,
+    FetchMessages, GetMessages, GroupValue, Kind, MemberAuthority, MemberStatus, MemberValue, Role,
+    row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault};
@@ -73,8 +74,10 @@ impl StoreAndForward {
         let Some(group) = self.group(message)? else {
             return Ok(false);
         };
-        let answers = message.append.thread > 0;
-        if message.speaks() && !may_post(&group, authority.role, answers) {
+        if message.speaks()
+            && !may_post(&group, authority.role, false)
+            && !self.answers(message, authority)?
+        {
             return Ok(true);
         }
         if group.slow_ms == 0 || !message.speaks() {
@@ -92,6 +95,23 @@ impl StoreAndForward {
             ..*authority
         };
         Ok(must_wait(&group, &who, message.id().hlc.millis()).is_some())
+    }
+
+    /// Whether the message answers in a thread that the local copy has, and that its sender can
+    /// see.
+    fn answers(&self, message: &Tentative, authority: &MemberAuthority) -> Result<bool, Fault> {
+        let fetch = FetchMessages {
+            wanted: Some(GetMessages {
+                seqs: vec![message.append.thread],
+                ..GetMessages::default()
+            }),
+            visible_from: authority.visible_from,
+            ..FetchMessages::default()
+        };
+        let place = self.parts.copies.view.place_of(&message.group);
+        let found = self.parts.copies.reads.messages(&place, &fetch)?;
+        let root = found.entries.first().map(|entry| entry.decode_header());
+        Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))
     }
 
     fn pending_membership(

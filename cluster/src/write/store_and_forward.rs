@@ -27,6 +27,7 @@ use folkmoot_wire::proto::{
     Accepted, Append, Command, EntryHeader, Held, Outcome, SealedEntry, Settled, TentativeNews,
     command, outcome,
 };
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
@@ -461,7 +462,7 @@ fn entry(tentative: &Tentative, nick: &str) -> SealedEntry {
     let append = &tentative.append;
     let header = EntryHeader {
         hlc: tentative.id().hlc.as_u64(),
-        ..unplaced(append, sender_name(append, nick))
+        ..unplaced(append, sender_name(append, nick, Unit::Characters))
     };
     SealedEntry {
         header: header.encode_to_vec().into(),

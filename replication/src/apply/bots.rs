@@ -3,6 +3,7 @@
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::{BotsValue, ChangeBots, GroupKind, Role, row};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, version};
 
 use super::authority::Checked;
@@ -27,7 +28,7 @@ impl ShardApply {
             return refuse(Code::Invalid, "the command changes nothing");
         };
         let before = self.bots(&group)?;
-        let mut now = match changed(before.clone(), wanted) {
+        let mut now = match changed(before.clone(), wanted, self.text_unit()) {
             Ok(now) => now,
             Err(fault) => return Ok(Err(fault)),
         };
@@ -97,12 +98,12 @@ impl ShardApply {
     }
 }
 
-fn changed(mut value: BotsValue, change: Change) -> Result<BotsValue, Fault> {
+fn changed(mut value: BotsValue, change: Change, unit: Unit) -> Result<BotsValue, Fault> {
     match change {
         Change::AddWebhook(new) => {
-            if new.hash.is_empty() || !(1..=limits::NICK_MAX).contains(&new.name.len()) {
+            if new.hash.is_empty() || !(1..=limits::NICK_MAX).contains(&unit.length(&new.name)) {
                 let most = limits::NICK_MAX;
-                let detail = format!("a webhook needs a secret, and a name of up to {most} bytes");
+                let detail = format!("a webhook needs a secret, and a name of up to {most} {unit}");
                 return Err(Fault::new(Code::Invalid, detail));
             }
             if value.webhooks.iter().all(|held| held.hash != new.hash) {
@@ -111,7 +112,7 @@ fn changed(mut value: BotsValue, change: Change) -> Result<BotsValue, Fault> {
         }
         Change::RevokeWebhook(hash) => value.webhooks.retain(|held| held.hash != hash),
         Change::AddBot(name) => {
-            if !(1..=limits::NICK_MAX).contains(&name.len()) {
+            if !(1..=limits::NICK_MAX).contains(&unit.length(&name)) {
                 return Err(Fault::new(Code::Invalid, "the bot has no name"));
             }
             if !value.bots.contains(&name) {

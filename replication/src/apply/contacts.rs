@@ -13,6 +13,7 @@ use folkmoot_wire::proto::{
     SetContact, row,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, safeguard, version};
 
 use super::group::{Age, mismatch};
@@ -31,7 +32,7 @@ impl ShardApply {
         let (Some(me), Ok(user)) = (group.self_user(), UserId::from_slice(&set.user)) else {
             return refuse(Code::Invalid, "a contact needs two users");
         };
-        if let Err(fault) = check(step, me, user, &set) {
+        if let Err(fault) = check(step, me, user, &set, self.text_unit()) {
             return Ok(Err(fault));
         }
         // The self group is created a moment after its user.
@@ -224,19 +225,19 @@ impl ShardApply {
     }
 }
 
-fn check(step: &Step, me: UserId, user: UserId, set: &SetContact) -> Result<(), Fault> {
+fn check(step: &Step, me: UserId, user: UserId, set: &SetContact, unit: Unit) -> Result<(), Fault> {
     if me == user {
         return Err(Fault::new(Code::Invalid, "nobody is their own contact"));
     }
     let too_large = |what: &str, max: usize| {
-        let detail = format!("{what} can have at most {max} bytes");
+        let detail = format!("{what} can have at most {max} {unit}");
         Err(Fault::new(Code::TooLarge, detail))
     };
-    if set.text.len() > limits::GREETING_MAX {
+    if unit.length(&set.text) > limits::GREETING_MAX {
         return too_large("a greeting", limits::GREETING_MAX);
     }
-    let remark = set.remark.as_ref().map_or(0, String::len);
-    if remark.max(set.name.len()) > limits::NICK_MAX {
+    let remark = unit.length(set.remark.as_deref().unwrap_or_default());
+    if remark.max(unit.length(&set.name)) > limits::NICK_MAX {
         return too_large("a name", limits::NICK_MAX);
     }
     // No later decision could replace one with a timestamp far in the future.

@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{
     MemberStatus, Role,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
 use super::group::{Age, Stamp, named};
@@ -19,7 +20,7 @@ impl ShardApply {
             Ok(body) => body,
             Err(fault) => return Ok(Err(fault)),
         };
-        if let Err(fault) = check_create(request, &body) {
+        if let Err(fault) = check_create(request, &body, self.text_unit()) {
             return Ok(Err(fault));
         }
         if self.group_value(&request.group)?.is_some() {
@@ -161,18 +162,18 @@ pub(super) fn system_salt(step: &Step, group: &GroupId) -> bytes::Bytes {
     bytes::Bytes::copy_from_slice(&hasher.finalize().as_bytes()[..16])
 }
 
-fn check_create(request: &Request, body: &CreateBody) -> Result<(), Fault> {
+fn check_create(request: &Request, body: &CreateBody, unit: Unit) -> Result<(), Fault> {
     let invalid = |detail: &str| Err(Fault::new(Code::Invalid, detail));
-    if body.name.len() > limits::NAME_MAX {
+    if unit.length(&body.name) > limits::NAME_MAX {
         return Err(Fault::new(
             Code::TooLarge,
-            format!("a name can have at most {} bytes", limits::NAME_MAX),
+            format!("a name can have at most {} {unit}", limits::NAME_MAX),
         ));
     }
-    if body.nick.len() > limits::NICK_MAX {
+    if unit.length(&body.nick) > limits::NICK_MAX {
         return Err(Fault::new(
             Code::TooLarge,
-            format!("a nick can have at most {} bytes", limits::NICK_MAX),
+            format!("a nick can have at most {} {unit}", limits::NICK_MAX),
         ));
     }
     if body.member_cap > limits::MEMBER_CAP_MAX {

@@ -280,7 +280,10 @@ impl ShardApply {
         let Ok(user) = UserId::from_slice(&ask.user) else {
             return refuse(Code::Invalid, "the user is missing");
         };
-        if ask.name.len() > limits::NICK_MAX || ask.reason.len() > limits::GREETING_MAX {
+        let unit = self.text_unit();
+        if unit.length(&ask.name) > limits::NICK_MAX
+            || unit.length(&ask.reason) > limits::GREETING_MAX
+        {
             return refuse(Code::TooLarge, "the name or the reason is too long");
         }
         let Some(value) = self.group_value(&group)? else {

@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{
     CursorValue, EntryHeader, GroupKind, GroupValue, JoinBody, Kind, MemberAuthority, MemberSelf,
     MemberStatus, MuteBody, RenameBody, Role, RoleBody,
 };
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, UserId, limits, version};
 
 use super::authority::{Actor, Checked, MemberState};
@@ -16,7 +17,8 @@ impl ShardApply {
     /// A join of a current member changes nothing and makes no entry. A join of
     /// a large group makes no entry either.
     pub(super) fn join(&mut self, step: &Step, request: &Request) -> Answer {
-        let body: JoinBody = match request.body().and_then(check_nick) {
+        let unit = self.text_unit();
+        let body: JoinBody = match request.body().and_then(|body| check_nick(body, unit)) {
             Ok(body) => body,
             Err(fault) => return Ok(Err(fault)),
         };
@@ -257,10 +259,11 @@ impl ShardApply {
         if request.subject() != request.sender {
             return refuse(Code::Forbidden, "members can only rename themselves");
         }
-        if body.to.is_empty() || body.to.len() > limits::NICK_MAX {
+        let unit = self.text_unit();
+        if !(1..=limits::NICK_MAX).contains(&unit.length(&body.to)) {
             return refuse(
                 Code::Invalid,
-                format!("a nick must have 1 to {} bytes", limits::NICK_MAX),
+                format!("a nick must have 1 to {} {unit}", limits::NICK_MAX),
             );
         }
         let actor = match self.require_member(request)? {
@@ -419,11 +422,11 @@ pub fn departure(header: &EntryHeader) -> Option<(UserId, MemberStatus)> {
     Some((UserId::from_slice(user).ok()?, status))
 }
 
-fn check_nick(body: JoinBody) -> Result<JoinBody, Fault> {
-    if body.nick.len() > limits::NICK_MAX {
+fn check_nick(body: JoinBody, unit: Unit) -> Result<JoinBody, Fault> {
+    if unit.length(&body.nick) > limits::NICK_MAX {
         return Err(Fault::new(
             Code::TooLarge,
-            format!("a nick can have at most {} bytes", limits::NICK_MAX),
+            format!("a nick can have at most {} {unit}", limits::NICK_MAX),
         ));
     }
     Ok(body)

@@ -72,7 +72,7 @@ pub use invites::{invitation, is_valid, may_invite};
 pub use members::departure;
 pub use outbox::{Pending, pending};
 pub use person::sender_name;
-pub use rules::{may_post, may_set, needs_home};
+pub use rules::{begins_thread, may_post, may_set, needs_home};
 pub use sequence::{implied_cursor, unplaced};
 pub use slow::must_wait;
 pub use split::{applied, slots_held};

@@ -60,9 +60,9 @@ impl ShardApply {
         let (Ok(user), Ok(sender)) = (UserId::from_slice(&tell.user), sender) else {
             return refuse(Code::Invalid, "a notice needs two users");
         };
-        let most = limits::NOTICE_MAX;
-        if tell.text.len() + tell.bot.len() > most {
-            let detail = format!("a notice can have at most {most} bytes");
+        let (most, unit) = (limits::NOTICE_MAX, self.text_unit());
+        if unit.length(&tell.text) + unit.length(&tell.bot) > most {
+            let detail = format!("a notice can have at most {most} {unit}");
             return refuse(Code::TooLarge, detail);
         }
         if let Some(sender) = sender
@@ -151,6 +151,13 @@ impl ShardApply {
         own.notices.push(notice.clone());
         if own.notices.len() > limits::NOTICES {
             own.notices.remove(0);
+        }
+        if self.applied.apply_version >= version::APPLY_CHARACTERS {
+            // A page of these rows must fit into a frame.
+            let size = |notice: &PrivateNotice| notice.text.len() + notice.bot.len();
+            while own.notices.iter().map(size).sum::<usize>() > limits::NOTICES_BYTES {
+                own.notices.remove(0);
+            }
         }
         self.put_own(step, group, about, own)
     }

@@ -3,14 +3,15 @@
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{Append, GroupKind, Row, SetPerson, row};
 use folkmoot_wire::row::{self as row_key, RowKey};
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, GroupId, limits, version};
 
 use super::{Answer, ShardApply, Step, done, refuse};
 
 /// The name of a sender with this nick in the group. Members of direct groups have no nick.
 #[must_use]
-pub fn sender_name<'a>(append: &'a Append, nick: &'a str) -> &'a str {
-    match nick.is_empty() && append.sender_name.len() <= limits::NICK_MAX {
+pub fn sender_name<'a>(append: &'a Append, nick: &'a str, unit: Unit) -> &'a str {
+    match nick.is_empty() && unit.length(&append.sender_name) <= limits::NICK_MAX {
         true => &append.sender_name,
         false => nick,
     }
@@ -27,8 +28,9 @@ impl ShardApply {
         let Some(mut person) = set.person else {
             return refuse(Code::Invalid, "the person is missing");
         };
-        if person.name.len() > limits::NICK_MAX {
-            let detail = format!("a name can have at most {} bytes", limits::NICK_MAX);
+        let unit = self.text_unit();
+        if unit.length(&person.name) > limits::NICK_MAX {
+            let detail = format!("a name can have at most {} {unit}", limits::NICK_MAX);
             return refuse(Code::TooLarge, detail);
         }
         // No later change could replace a name with a timestamp far in the future.

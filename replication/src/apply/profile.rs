@@ -4,6 +4,7 @@
 use folkmoot_crdt::profile::{Profile, ProfileError};
 use folkmoot_wire::proto::{GroupValue, ProfileBody, Role, row};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::{Unit, clean_name};
 use folkmoot_wire::{Code, Fault, limits};
 
 use super::group::mismatch;
@@ -38,7 +39,7 @@ impl ShardApply {
         };
         let header = self.commit(step, request, &actor.sender.own.nick)?;
         self.put_bytes_row(request.group, RowKey::Profile, profile.save())?;
-        let name = current_name(&profile, &actor.group);
+        let name = current_name(&profile, &actor.group, self.text_unit());
         if self.supports_settings() && name != actor.group.name {
             let group = GroupValue {
                 seq: header.seq,
@@ -88,13 +89,16 @@ impl ShardApply {
     }
 }
 
-/// The name of a group whose profile has changed. Old clients may write longer names there than
-/// other changes allow.
-fn current_name(profile: &Profile, group: &GroupValue) -> String {
-    let mut name = profile.name();
+/// The name of a group whose profile has changed. Old clients may write names there that other
+/// changes do not allow.
+fn current_name(profile: &Profile, group: &GroupValue, unit: Unit) -> String {
+    let name = match unit {
+        // Earlier apply versions take the name as it is.
+        Unit::Bytes => profile.name(),
+        Unit::Characters => clean_name(&profile.name()),
+    };
     if name.is_empty() {
         return group.name.clone();
     }
-    name.truncate(name.floor_char_boundary(limits::NAME_MAX));
-    name
+    unit.beginning(&name, limits::NAME_MAX).to_owned()
 }

@@ -6,9 +6,9 @@
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
-    React, Reaction, ReactionCount, ReactionValue, ReactionsValue, Row, row,
+    HomePhase, React, Reaction, ReactionCount, ReactionValue, ReactionsValue, Row, row,
 };
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, safeguard, version};
 
 use super::authority::{Checked, MemberState};
@@ -17,6 +17,8 @@ use super::{Answer, ApplyError, ShardApply, Step, done, refuse};
 
 /// Removed reactions that a row keeps, so that a delayed attempt does not add them again.
 const REMOVED_KEPT: usize = 20;
+/// The longest reaction before [`version::APPLY_CHARACTERS`], in bytes.
+const EARLIER_EMOJI_MAX: usize = 32;
 
 impl ShardApply {
     /// Adds a reaction of a member to a message, or removes it.
@@ -27,8 +29,12 @@ impl ShardApply {
         let (Ok(user), Some(reaction)) = (UserId::from_slice(&react.user), react.reaction) else {
             return refuse(Code::Invalid, "the user or the reaction is missing");
         };
-        if !(1..=limits::EMOJI_MAX).contains(&reaction.emoji.len()) {
-            let detail = format!("an emoji must have 1 to {} bytes", limits::EMOJI_MAX);
+        let max = match self.applied.apply_version >= version::APPLY_CHARACTERS {
+            true => limits::EMOJI_MAX,
+            false => EARLIER_EMOJI_MAX,
+        };
+        if !(1..=max).contains(&reaction.emoji.len()) {
+            let detail = format!("an emoji must have 1 to {max} bytes");
             return refuse(Code::Invalid, detail);
         }
         // No later change could replace a reaction with a timestamp far in the future.
@@ -134,6 +140,9 @@ impl ShardApply {
         if all.closed {
             return Ok(());
         }
+        if all.change > 0 || all.poll.is_some() {
+            self.delete_reactions(group, seq)?;
+        }
         let closed = ReactionsValue {
             change: all.change + 1,
             counts: Vec::new(),
@@ -144,6 +153,34 @@ impl ShardApply {
         };
         let key = RowKey::Reactions(seq);
         self.put_value(group, key, row::Value::Reactions(closed))
+    }
+
+    /// Deletes the rows that say who has reacted to a message, or voted in it.
+    fn delete_reactions(&mut self, group: GroupId, seq: u64) -> Result<(), ApplyError> {
+        // The new home of a moving group may already have the rows, and this shard cannot delete
+        // them there.
+        if self.applied.apply_version < version::APPLY_DELETES_REACTIONS
+            || self.home(&group)?.phase() == HomePhase::Leaving
+        {
+            return Ok(());
+        }
+        let prefix = [&[RowKind::Reaction as u8][..], &seq.to_be_bytes()].concat();
+        let max = limits::RECALLED_REACTIONS;
+        for key in self.view.row_keys(&group, &prefix, max)? {
+            let RowKey::Reaction(_, user) = key else {
+                continue;
+            };
+            let mut own = self.reactions_of(&group, seq, user)?;
+            if own.share_cents == 0 {
+                self.view.delete_row(group, key)?;
+            } else if !own.reactions.is_empty() {
+                // The share of a red packet is the record of a payment.
+                own.change += 1;
+                own.reactions.clear();
+                self.put_value(group, key, row::Value::Reaction(own))?;
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn reactions(

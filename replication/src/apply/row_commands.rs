@@ -82,7 +82,7 @@ impl ShardApply {
                 continue;
             };
             let stamp = Hlc::from_u64(own.hlc).millis();
-            if own.nick.len() <= limits::NICK_MAX && stamp <= latest {
+            if self.text_unit().length(&own.nick) <= limits::NICK_MAX && stamp <= latest {
                 self.merge_self(group, user, own)?;
             }
         }

@@ -4,6 +4,7 @@
 use folkmoot_wire::proto::{
     EntryHeader, GroupKind, GroupRules, GroupValue, Kind, Role, SettingsChange,
 };
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, MessageId, limits};
 
 use super::ShardApply;
@@ -11,10 +12,17 @@ use super::authority::{Actor, Checked};
 use super::sequence::Request;
 use super::slow::said_ms;
 
-/// Whether a member with this role may post. `answers`: in a thread.
+/// Whether a member with this role may post. `answers`: in a thread whose first message the member
+/// can see, and for which [`begins_thread`] holds.
 #[must_use]
 pub fn may_post(group: &GroupValue, role: i32, answers: bool) -> bool {
     role >= Role::Admin as i32 || answers || !rules(group).admins_post
+}
+
+/// Whether members can answer to this entry in a thread.
+#[must_use]
+pub fn begins_thread(entry: &EntryHeader) -> bool {
+    matches!(entry.kind(), Kind::Message | Kind::Action) && entry.thread == 0
 }
 
 /// Checks whether a member with this role may change these settings.
@@ -57,6 +65,11 @@ pub(super) fn rules(group: &GroupValue) -> GroupRules {
 }
 
 impl ShardApply {
+    /// What the limits of names and short texts count.
+    pub(super) fn text_unit(&self) -> Unit {
+        Unit::of(self.applied.apply_version)
+    }
+
     /// Refuses a message of a member in a group where only admins post, unless it answers in a
     /// thread.
     pub(super) fn check_post(&mut self, request: &Request, actor: &Actor) -> Checked<()> {
@@ -70,7 +83,7 @@ impl ShardApply {
             // Otherwise a member could post by answering to nothing.
             _ => matches!(
                 self.target(&request.group, &request.sender, root)?,
-                Ok(message) if message.thread == 0
+                Ok(message) if begins_thread(&message)
             ),
         };
         Ok(match may_post(&actor.group, role, answers) {

@@ -197,7 +197,7 @@ impl ShardApply {
         // The name of an application is in `sender_name`.
         let nick = if request.by_application { "" } else { nick };
         let nick = match self.applied.apply_version >= version::APPLY_NAMES {
-            true => sender_name(append, nick),
+            true => sender_name(append, nick, self.text_unit()),
             false => nick,
         };
         let mut header = unplaced(append, nick);

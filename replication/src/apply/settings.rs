@@ -5,6 +5,7 @@ use folkmoot_crdt::profile::{Profile, ProfileError};
 use folkmoot_wire::entry::APPEND_SETTINGS;
 use folkmoot_wire::proto::{GroupValue, Kind, SettingsChange, row};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::rules::may_set;
@@ -38,7 +39,7 @@ impl ShardApply {
             Err(fault) => return Ok(Err(fault)),
         };
         let allowed = may_set(&actor.group, actor.sender.rank(), &change);
-        if let Err(fault) = allowed.and_then(|()| check(&change)) {
+        if let Err(fault) = allowed.and_then(|()| check(&change, self.text_unit())) {
             return Ok(Err(fault));
         }
         let before = self.load_profile(request)?;
@@ -168,20 +169,21 @@ pub(super) fn refusal(error: &ProfileError) -> Fault {
 }
 
 /// Checks the form of a change.
-fn check(change: &SettingsChange) -> Result<(), Fault> {
+fn check(change: &SettingsChange, unit: Unit) -> Result<(), Fault> {
     let texts = [
-        ("name", &change.name, limits::NAME_MAX),
-        ("topic", &change.topic, limits::TOPIC_MAX),
+        ("name", &change.name, limits::NAME_MAX, unit),
+        ("topic", &change.topic, limits::TOPIC_MAX, unit),
         (
             "announcement",
             &change.announcement,
             limits::ANNOUNCEMENT_MAX,
+            Unit::Bytes,
         ),
     ];
-    for (what, text, most) in texts {
-        let got = text.as_ref().map_or(0, String::len);
+    for (what, text, most, unit) in texts {
+        let got = unit.length(text.as_deref().unwrap_or_default());
         if got > most {
-            let detail = format!("the {what} has {got} bytes, at most {most} are allowed");
+            let detail = format!("the {what} has {got} {unit}, at most {most} are allowed");
             return Err(Fault::new(Code::TooLarge, detail));
         }
     }

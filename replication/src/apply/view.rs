@@ -228,6 +228,34 @@ impl View {
         Ok(row)
     }
 
+    /// The first `limit` keys of a group's rows that begin with `prefix`, in order.
+    pub(super) fn row_keys(
+        &self,
+        group: &GroupId,
+        prefix: &[u8],
+        limit: usize,
+    ) -> Result<Vec<RowKey>, ApplyError> {
+        let (from, to) = keys::rows::prefix_range(group, prefix);
+        let staged = self.staged.iter();
+        let staged = staged.filter(|((table, _), _)| *table == Table::Rows);
+        let staged = staged.map(|((_, key), value)| (key.clone(), value.is_some()));
+        let changed = self.touched.get(group).into_iter().flat_map(|of| &of.rows);
+        let changed = changed.map(|(key, row)| (keys::rows::key(group, key), row.now.is_some()));
+        // Whether each row exists. Later values replace earlier ones.
+        let mut rows = BTreeMap::new();
+        let unwritten = staged.chain(changed);
+        rows.extend(unwritten.filter(|(key, _)| (&from..&to).contains(&key)));
+        if !self.dropped.contains(group) {
+            let count = limit + rows.len();
+            for (key, _) in (self.store).scan(Table::Rows, &from, &to, count, Direction::Forward)? {
+                rows.entry(key).or_insert(true);
+            }
+        }
+        let existing = rows.iter().filter(|(_, exists)| **exists).take(limit);
+        let parsed = existing.filter_map(|(key, _)| keys::rows::parse(key).ok());
+        Ok(parsed.map(|(_, key)| key).collect())
+    }
+
     pub(super) fn entry(
         &self,
         group: &GroupId,

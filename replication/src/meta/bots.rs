@@ -1,13 +1,22 @@
 //! The bots: servers of applications that answer commands.
 
 use folkmoot_wire::proto::{Bot, BotCommand, BotRecord, MetaState};
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, limits};
+
+/// Whether the command `set_bot` would refuse the texts of this bot, which `set_long_bot` may
+/// accept. The meta shard has no apply version, so a changed rule needs a new command.
+#[must_use]
+pub fn is_long_bot(record: &BotRecord) -> bool {
+    let bot = record.bot.as_ref();
+    bot.is_some_and(|bot| check(bot, Unit::Bytes).is_err())
+}
 
 /// Adds a bot, or replaces the one with the same name, which keeps its secret. Returns 1 if the bot
 /// has the new secret, and otherwise 0.
-pub(super) fn set(state: &mut MetaState, new: BotRecord) -> Result<u32, Fault> {
+pub(super) fn set(state: &mut MetaState, new: BotRecord, unit: Unit) -> Result<u32, Fault> {
     let bot = new.bot.clone().unwrap_or_default();
-    check(&bot)?;
+    check(&bot, unit)?;
     if new.url.is_empty() || new.url.len() > limits::HOOK_URL_MAX || new.secret.is_empty() {
         let most = limits::HOOK_URL_MAX;
         let detail = format!("a bot needs a secret, and a URL of up to {most} bytes");
@@ -43,12 +52,12 @@ fn is_named(held: &BotRecord, name: &str) -> bool {
     held.bot.as_ref().is_some_and(|bot| bot.name == name)
 }
 
-fn check(bot: &Bot) -> Result<(), Fault> {
+fn check(bot: &Bot, unit: Unit) -> Result<(), Fault> {
     let invalid = |detail: String| Err(Fault::new(Code::Invalid, detail));
     // Entries contain this name like a nick.
-    if !(1..=limits::NICK_MAX).contains(&bot.name.len()) {
+    if !(1..=limits::NICK_MAX).contains(&unit.length(&bot.name)) {
         let most = limits::NICK_MAX;
-        return invalid(format!("the name of a bot must have 1 to {most} bytes"));
+        return invalid(format!("the name of a bot must have 1 to {most} {unit}"));
     }
     if !(1..=limits::BOT_COMMANDS).contains(&bot.commands.len()) {
         let most = limits::BOT_COMMANDS;
@@ -57,20 +66,26 @@ fn check(bot: &Bot) -> Result<(), Fault> {
     for (at, command) in bot.commands.iter().enumerate() {
         let BotCommand { name, hint } = command;
         let fits = |c: char| c.is_alphanumeric() || c == '-' || c == '_';
-        let has_length = (1..=limits::COMMAND_NAME_MAX).contains(&name.len());
+        let has_length = (1..=limits::COMMAND_NAME_MAX).contains(&unit.length(name));
         if !has_length || !name.chars().all(fits) || *name != name.to_lowercase() {
             let most = limits::COMMAND_NAME_MAX;
             return invalid(format!(
-                "the name of a command must have up to {most} bytes: small letters, digits, `-` and `_`, without the slash"
+                "the name of a command must have up to {most} {unit}: small letters, digits, `-` and `_`, without the slash"
             ));
         }
         if bot.commands[..at].iter().any(|other| other.name == *name) {
             return invalid(format!("the bot has two commands with the name {name}"));
         }
-        if hint.len() > limits::COMMAND_HINT_MAX {
+        if unit.length(hint) > limits::COMMAND_HINT_MAX {
             let most = limits::COMMAND_HINT_MAX;
-            return invalid(format!("a hint can have at most {most} bytes"));
+            return invalid(format!("a hint can have at most {most} {unit}"));
         }
+    }
+    let size = |command: &BotCommand| command.name.len() + command.hint.len();
+    let most = limits::BOT_COMMANDS_BYTES;
+    if bot.commands.iter().map(size).sum::<usize>() > most {
+        let detail = format!("the commands and hints of a bot can have {most} bytes together");
+        return Err(Fault::new(Code::TooLarge, detail));
     }
     Ok(())
 }

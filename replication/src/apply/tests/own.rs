@@ -202,6 +202,25 @@ fn others_cannot_send_notices() {
     assert_eq!(own(&home).notices.len(), 1);
 }
 
+#[test]
+fn long_notices_replace_more_of_the_older_ones() {
+    let mut home = home();
+    home.raise(version::APPLY_CHARACTERS);
+    for id in 0..5 {
+        let tell = Tell {
+            user: user(1).to_bytes(),
+            sender: user(2).to_bytes(),
+            id: Bytes::copy_from_slice(&[id; 16]),
+            text: "茶".repeat(limits::NOTICE_MAX),
+            ..Tell::default()
+        };
+        home.quiet(Some(group(1)), command::Op::Tell(tell));
+    }
+    deliver(&mut home);
+    let ids: Vec<u8> = own(&home).notices.iter().map(|held| held.id[0]).collect();
+    assert_eq!(ids, [2, 3, 4]);
+}
+
 /// Copies of groups receive whole pages of rows in one frame.
 #[test]
 fn a_page_of_full_rows_fits_into_a_frame() {

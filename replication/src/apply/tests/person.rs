@@ -63,6 +63,25 @@ fn a_chosen_name_wins_over_that_of_a_token() {
 }
 
 #[test]
+fn names_count_characters_from_their_apply_version_on() {
+    let mut home = home();
+    let tamil = "த".repeat(limits::NICK_MAX);
+    let body = || CreateBody {
+        nick: tamil.clone(),
+        name: "த".repeat(limits::NAME_MAX),
+        ..open_body()
+    };
+    assert_eq!(name(&mut home, &tamil, 1, false), Got::No(Code::TooLarge));
+    let refused = home.create(group(1), user(1), body());
+    assert_eq!(refused, Got::No(Code::TooLarge));
+    home.raise(version::APPLY_CHARACTERS);
+    assert_eq!(name(&mut home, &tamil, 2, false), Got::Done);
+    assert_eq!(home.create(group(1), user(1), body()), Got::Seq(1));
+    let longer = format!("{tamil}x");
+    assert_eq!(name(&mut home, &longer, 3, false), Got::No(Code::TooLarge));
+}
+
+#[test]
 fn only_self_groups_have_a_person() {
     let mut home = home();
     home.open_group(group(1), user(1), &[]);

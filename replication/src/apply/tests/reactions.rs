@@ -2,7 +2,7 @@
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
-    Kind, MuteBody, React, Reaction, ReactionsValue, Role, RoleBody, command, row,
+    Append, Command, Kind, MuteBody, React, Reaction, ReactionsValue, Role, RoleBody, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits, version};
@@ -137,6 +137,52 @@ fn a_recall_removes_the_reactions_for_good() {
         Got::No(Code::TargetNotFound)
     );
     check_laws(&*home.store);
+}
+
+#[test]
+fn the_longest_emoji_need_the_apply_version_that_allows_them() {
+    let kiss =
+        "\u{1f469}\u{1f3fb}\u{200d}\u{2764}\u{fe0f}\u{200d}\u{1f48b}\u{200d}\u{1f468}\u{1f3ff}";
+    let mut home = chatting();
+    assert_eq!(react(&mut home, user(2), kiss), Got::No(Code::Invalid));
+    home.raise(version::APPLY_CHARACTERS);
+    assert_eq!(react(&mut home, user(2), kiss), Got::Done);
+}
+
+#[test]
+fn a_recall_deletes_the_rows_of_the_members() {
+    for (apply_version, left) in [
+        (version::APPLY_REACTS, 2),
+        (version::APPLY_DELETES_REACTIONS, 0),
+    ] {
+        let mut home = chatting();
+        home.raise(apply_version);
+        home.say(group(1), user(1));
+        react(&mut home, user(2), "👍");
+        // The store does not have these rows yet.
+        let unwritten = |seq| Command {
+            group: group(1).to_bytes(),
+            op: Some(command::Op::React(React {
+                user: user(3).to_bytes(),
+                seq,
+                reaction: Some(Reaction {
+                    emoji: "👍".into(),
+                    ..Reaction::default()
+                }),
+            })),
+        };
+        let recall = Append {
+            target: MESSAGE,
+            ..home.fresh(user(1), Kind::Recall)
+        };
+        let recall = crate::testing::command(group(1), recall);
+        home.run(vec![unwritten(MESSAGE), unwritten(MESSAGE + 1), recall]);
+        let row = |seq, who| home.row(group(1), RowKey::Reaction(seq, user(who)));
+        let rows = [row(MESSAGE, 2), row(MESSAGE, 3)];
+        assert_eq!(rows.iter().flatten().count(), left);
+        assert!(row(MESSAGE + 1, 3).is_some());
+        check_laws(&*home.store);
+    }
 }
 
 #[test]

@@ -1,7 +1,12 @@
 use folkmoot_wire::proto::{Bot, BotCommand, BotRecord, MetaState};
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, limits};
 
-use super::{remove, set};
+use super::{is_long_bot, remove};
+
+fn set(state: &mut MetaState, new: BotRecord) -> Result<u32, folkmoot_wire::Fault> {
+    super::set(state, new, Unit::Bytes)
+}
 
 fn bot(name: &str, commands: &[&str], secret: &str) -> BotRecord {
     let commands = commands.iter().map(|name| BotCommand {
@@ -66,4 +71,22 @@ fn a_cluster_has_a_limited_number_of_bots() {
     }
     let one_more = set(&mut state, bot("more", &["roll"], "a"));
     assert_eq!(code(one_more), Some(Code::TooLarge));
+}
+
+#[test]
+fn texts_in_other_scripts_need_the_command_for_long_bots() {
+    let mut state = MetaState::default();
+    assert!(!is_long_bot(&bot("dice", &["roll"], "a")));
+    let mut long = bot(&"骰".repeat(64), &[&"掷".repeat(32)], "a");
+    assert!(is_long_bot(&long));
+    assert_eq!(code(set(&mut state, long.clone())), Some(Code::Invalid));
+    let added = super::set(&mut state, long.clone(), Unit::Characters);
+    assert_eq!(code(added), None);
+    let command = |n: usize| BotCommand {
+        name: n.to_string(),
+        hint: "掷".repeat(limits::COMMAND_HINT_MAX),
+    };
+    long.bot.as_mut().unwrap().commands = (0..limits::BOT_COMMANDS).map(command).collect();
+    let refused = super::set(&mut state, long, Unit::Characters);
+    assert_eq!(code(refused), Some(Code::TooLarge));
 }
