@@ -272,8 +272,8 @@ impl Group {
     }
 
     /// One page of the members, ordered by nick. With a `prefix`, only members
-    /// whose nick starts with it, in upper or lower case. Pages work as in
-    /// [`Group::members_of_role`].
+    /// whose nick or a word in it starts with it, in upper or lower case. Pages work as in
+    /// [`Group::members_of_role`], but can be short or empty although more follow.
     ///
     /// # Errors
     /// When the group does not exist for this user, or the prefix is too long.

@@ -90,7 +90,7 @@ pub(crate) struct MemberList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct MembersQuery {
-    /// The beginning of a name.
+    /// The beginning of any word of a name. A page can be short or empty although more follow.
     search: Option<String>,
     /// Only members with this role. Not together with `search`.
     role: Option<MemberRole>,

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
     row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{GroupId, RegionId, Slot, UserId};
+use folkmoot_wire::{GroupId, RegionId, Slot, UserId, limits};
 use proptest::prelude::*;
 
 use super::{
@@ -397,6 +397,41 @@ fn a_page_continues_where_the_previous_one_ended() {
     let bob = keys::index::by_nick(&[], "bob", &user(0));
     let (rows, next) = members(&*store, &place, &Sorted::Nick("an".into()), &bob, 5).unwrap();
     assert!(rows.is_empty() && next.is_empty());
+}
+
+#[test]
+fn a_search_finds_beginnings_first_and_then_other_words() {
+    let (store, place) = (indexed(), places()[3]);
+    let long = format!("{} Meyer", "த".repeat(50));
+    let nicks = ["Zoe Meyer", "Meyer Meyer", "Ann Meyer", "Obermeyer", &long];
+    let mut batch = Batch::new();
+    for (n, nick) in (0..).zip(nicks) {
+        let row = member(n, MemberStatus::Member, 2, nick);
+        put(&mut batch, &place, &row);
+    }
+    store.write(batch).unwrap();
+    let found = all(&*store, &place, &Sorted::Nick("MEYER".into()));
+    let found: Vec<_> = found.iter().map(|(nick, _)| nick.as_str()).collect();
+    let cut = keys::index::fold(&long);
+    assert_eq!(found, ["meyer meyer", "ann meyer", "zoe meyer", &cut]);
+}
+
+#[test]
+fn a_search_for_words_reads_a_large_group_in_several_pages() {
+    let (store, place) = (indexed(), places()[3]);
+    let mut batch = Batch::new();
+    let wanted = member(1, MemberStatus::Member, 2, "Zoe Meyer");
+    put(&mut batch, &place, &wanted);
+    for n in 0..limits::MEMBERS_SEARCHED {
+        let key = keys::index::by_nick(&place.key(), &format!("ann {n}"), &user(2));
+        batch.put(Table::Index, key, Bytes::new());
+    }
+    store.write(batch).unwrap();
+    let search = Sorted::Nick("meyer".into());
+    let (rows, next) = members(&*store, &place, &search, &[], 5).unwrap();
+    assert!(rows.is_empty() && next.len() <= limits::MEMBER_PAGE_TOKEN);
+    let (rows, next) = members(&*store, &place, &search, &next, 5).unwrap();
+    assert_eq!((rows, next), (vec![wanted], Bytes::new()));
 }
 
 #[test]

@@ -18,7 +18,7 @@ const NICK: u8 = 2;
 const TALLY: u8 = 3;
 
 /// Maximum length of a folded nick in bytes; lower case may be longer than upper case. A
-/// longer nick is truncated, and a search finds it by what remains.
+/// longer nick is truncated, and sorted by what remains.
 const FOLDED: usize = 96;
 
 fn key(place: &[u8], parts: &[&[u8]]) -> Bytes {
@@ -69,6 +69,17 @@ pub fn by_nick(place: &[u8], folded: &str, user: &UserId) -> Bytes {
 #[must_use]
 pub fn nick_range(place: &[u8], prefix: &str) -> (Bytes, Bytes) {
     super::prefix_range(&key(place, &[&[NICK], prefix.as_bytes()]))
+}
+
+/// The folded nick in a key by nick, if the key has all of it.
+#[must_use]
+pub fn whole_nick<'a>(place: &[u8], key: &'a [u8]) -> Option<&'a str> {
+    let end = key.len().checked_sub(1 + UserId::LEN)?;
+    let nick = key.get(place.len() + 1..end)?;
+    // With less room, a character of four bytes may have been cut off.
+    (nick.len() + 4 <= FOLDED)
+        .then(|| std::str::from_utf8(nick).ok())
+        .flatten()
 }
 
 /// The key of the number of cursors in a span of seqs.

@@ -1,0 +1,55 @@
+//! Compares the words of a search with the words of a nick.
+
+/// The words that a user searches for.
+pub(super) struct Words(Vec<String>);
+
+impl Words {
+    pub(super) fn of(search: &str) -> Self {
+        Self(search.split_whitespace().map(without_case).collect())
+    }
+
+    /// Whether each of these words begins a word of the nick.
+    pub(super) fn are_in(&self, nick: &str) -> bool {
+        let nick = without_case(nick);
+        let begins = |word: &String| word_starts(&nick).any(|at| nick[at..].starts_with(word));
+        self.0.iter().all(begins)
+    }
+}
+
+/// Lower case, in which letters with the same upper case are the same: `ς` and `σ`, `ß` and `ss`,
+/// and the Turkish `ı` and `i`.
+fn without_case(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
+    let upper = text.chars().flat_map(char::to_uppercase);
+    // The lower case of `İ` has a second dot.
+    let lower = upper.flat_map(char::to_lowercase);
+    lower.filter(|c| *c != '\u{307}').collect()
+}
+
+fn word_starts(text: &str) -> impl Iterator<Item = usize> {
+    let mut is_in_word = false;
+    text.char_indices().filter_map(move |(at, c)| {
+        let continues = c.is_alphanumeric() && !is_written_without_spaces(c);
+        let starts = !(is_in_word && continues);
+        is_in_word = continues;
+        starts.then_some(at)
+    })
+}
+
+/// In these scripts, a word can begin at any character: Thai, Lao, Burmese, Khmer, Chinese,
+/// Japanese and Korean.
+fn is_written_without_spaces(c: char) -> bool {
+    matches!(c,
+        '\u{e00}'..='\u{eff}'
+        | '\u{1000}'..='\u{109f}'
+        | '\u{1780}'..='\u{17ff}'
+        | '\u{2e80}'..='\u{9fff}'
+        | '\u{ac00}'..='\u{d7af}'
+        | '\u{f900}'..='\u{faff}'
+        | '\u{20000}'..='\u{3ffff}')
+}
+
+#[cfg(test)]
+mod tests;
