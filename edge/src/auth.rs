@@ -1,5 +1,5 @@
-//! Authenticates clients with JSON Web Tokens (RFC 7519), signed with HS256, RS256 or ES256
-//! (RFC 7518), or with Ed25519 (RFC 8037 and RFC 9864).
+//! Authenticates clients with JSON Web Tokens (RFC 7519), signed with HS256, RSA, ES256 or
+//! ES384 (RFC 7518), or with Ed25519 (RFC 8037 and RFC 9864).
 //!
 //! This module parses tokens itself instead of using a JWT library: the key determines the
 //! algorithm, so that a token cannot choose a weaker one. It checks the signature before it
@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::{Code, Fault, limits, text};
 use serde_json::{Value, json};
 
 pub use issue::{Grant, SigningKey, issue};
@@ -33,6 +33,8 @@ pub const TOKEN_MAX: usize = 8 * 1024;
 /// Length of the longest `sub`, in bytes, which is also the limit of the directory.
 pub const SUBJECT_MAX: usize = 512;
 
+/// The claims that can have the name of the user. The first one with a name counts.
+const NAME_CLAIMS: [&str; 3] = ["nick", "name", "preferred_username"];
 /// Length of the longest part of a token in an error, in characters.
 const SHOWN_MAX: usize = 100;
 /// Dates from this one on, in seconds since 1970, can only be milliseconds: it is in the year
@@ -174,7 +176,7 @@ impl Auth {
                 shown(&json!(algorithm))
             ));
         }
-        let fits = |key: &&Key| key.verifier.verify(signed, signature);
+        let fits = |key: &&Key| key.verifier.verify(algorithm, signed, signature);
         if named.iter().chain(&others).any(fits) {
             return Ok(());
         }
@@ -220,20 +222,10 @@ impl Auth {
         if !(1..=SUBJECT_MAX).contains(&subject.len()) {
             return malformed(format!("sub: must be text of 1 to {SUBJECT_MAX} bytes"));
         }
-        let nick = match claims.get("nick") {
-            None | Some(Value::Null) => None,
-            Some(Value::String(nick)) if nick.len() <= limits::NICK_MAX => Some(nick.clone()),
-            Some(_) => {
-                return malformed(format!(
-                    "nick: must be text of at most {} bytes",
-                    limits::NICK_MAX
-                ));
-            }
-        };
         Ok(Identity {
             realm: self.issuer.clone(),
             subject,
-            nick,
+            nick: name(claims),
             ends_ms,
             // Tokens with an invalid date were always accepted.
             issued_ms: date_ms(claims, "iat")
@@ -242,6 +234,15 @@ impl Auth {
                 .map(|issued| issued.saturating_add(999)),
         })
     }
+}
+
+/// The name of the user. It is cleaned and shortened, because the user cannot change the token.
+fn name(claims: &Value) -> Option<String> {
+    NAME_CLAIMS.iter().find_map(|claim| {
+        let name = text::clean_name(claims.get(claim)?.as_str()?);
+        let name = text::cut(&name, limits::NICK_MAX).trim_end();
+        (!name.is_empty()).then(|| name.to_owned())
+    })
 }
 
 /// The error for a claim with another value than this node expects. Both are in the error: who
@@ -279,7 +280,7 @@ fn object(part: &str, what: &str) -> Result<Value, Fault> {
 /// never expire.
 fn date_ms(claims: &Value, name: &str) -> Result<Option<u64>, Fault> {
     match claims.get(name) {
-        None => Ok(None),
+        None | Some(Value::Null) => Ok(None),
         Some(value) => match value.as_f64() {
             // `as` saturates, so that a date that is too large becomes the latest one.
             Some(date) if date >= MILLISECONDS_FROM => Ok(Some(date as u64)),

@@ -68,8 +68,8 @@ pub struct Grant<'a> {
     pub audience: &'a str,
     /// In milliseconds since 1970.
     pub expires_ms: u64,
-    /// Now, in milliseconds since 1970. With `None`, the token stays valid when the application
-    /// ends the sessions of the user.
+    /// Now, in milliseconds since 1970. With `None`, nodes refuse the token once the
+    /// application has ended the sessions of the user.
     pub issued_ms: Option<u64>,
     /// In milliseconds since 1970. `None`: valid at once.
     pub not_before_ms: Option<u64>,

@@ -3,7 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use serde_json::Value;
-use x509_parser::oid_registry::{OID_EC_P256, OID_SIG_ED25519};
+use x509_parser::oid_registry::{OID_EC_P256, OID_NIST_EC_P384, OID_SIG_ED25519};
 use x509_parser::prelude::{FromDer, X509Certificate};
 use x509_parser::public_key::{PublicKey, RSAPublicKey};
 use x509_parser::x509::SubjectPublicKeyInfo;
@@ -13,23 +13,26 @@ use super::{Key, Verifier};
 /// Most keys at once. A token without a known key id is checked with all of them.
 const KEYS_MAX: usize = 32;
 
-const SUPPORTED: &str = "supported are Ed25519, P-256 (ES256) and RSA of at least 2,048 bits";
+const SUPPORTED: &str = "supported are Ed25519, P-256, P-384 and RSA of at least 2,048 bits";
 
 /// Reads keys, separated by commas or white space. Each is one of these:
 ///
 /// - PEM: a public key or a certificate, also on a single line
-/// - a JSON Web Key (RFC 7517), or a set of them; keys of a set that cannot verify tokens are
-///   left out
+/// - a JSON Web Key (RFC 7517), or a set of them. Keys that cannot verify tokens are left out,
+///   with a warning unless they have another purpose (RFC 7517, 5)
 /// - base64 or base64url: an Ed25519 key of 32 bytes, or the content of a PEM file
 ///
 /// # Errors
 /// What is wrong. The text does not quote the input, which may be a private key by mistake.
 pub fn public_keys(text: &str) -> Result<Vec<Key>, String> {
-    // Environment files often write line breaks as `\n`.
-    let text = text.replace("\\n", "\n");
+    // Environment files often write line breaks as `\n`. In JSON, that is a part of a string.
+    let text = match serde_json::from_str::<Value>(text) {
+        Ok(_) => text.to_owned(),
+        Err(_) => text.replace("\\n", "\n"),
+    };
     let between = |c: char| c.is_whitespace() || matches!(c, ',' | '\u{feff}');
     let mut rest = text.trim_start_matches(between);
-    let mut keys = Vec::new();
+    let (mut keys, mut unusable) = (Vec::new(), Vec::new());
     while !rest.is_empty() {
         rest = if rest.starts_with("-----BEGIN ") {
             let (key, rest) = pem(rest)?;
@@ -41,7 +44,12 @@ pub fn public_keys(text: &str) -> Result<Vec<Key>, String> {
                 return Err("a JSON Web Key is not valid JSON".into());
             };
             let end = values.byte_offset();
-            keys.extend(json(&value)?);
+            for key in web_keys(&value) {
+                match web_key(key) {
+                    Ok(key) => keys.extend(key),
+                    Err(why) => unusable.push(why),
+                }
+            }
             &rest[end..]
         } else {
             let (word, rest) = rest.split_at(rest.find(between).unwrap_or(rest.len()));
@@ -49,6 +57,17 @@ pub fn public_keys(text: &str) -> Result<Vec<Key>, String> {
             rest
         };
         rest = rest.trim_start_matches(between);
+    }
+    if let Some(why) = unusable.first() {
+        if keys.is_empty() {
+            return Err(why.clone());
+        }
+        let count = unusable.len();
+        tracing::warn!(
+            count,
+            why,
+            "leaving out keys for client tokens: using the others"
+        );
     }
     match keys.len() {
         0 => Err(format!(
@@ -131,16 +150,21 @@ fn of_info(info: &SubjectPublicKeyInfo<'_>) -> Option<Verifier> {
         PublicKey::RSA(key) => Some(rsa(&key)),
         PublicKey::EC(point) => {
             let curve = info.algorithm.parameters.as_ref()?.as_oid().ok()?;
-            (curve == OID_EC_P256).then(|| Verifier::Es256(point.data().to_vec()))
+            let point = point.data().to_vec();
+            match curve == OID_EC_P256 {
+                true => Some(Verifier::Es256(point)),
+                false => (curve == OID_NIST_EC_P384).then_some(Verifier::Es384(point)),
+            }
         }
         _ => None,
     }
 }
 
 fn rsa(key: &RSAPublicKey<'_>) -> Verifier {
-    Verifier::Rs256 {
+    Verifier::Rsa {
         n: without_zeros(key.modulus),
         e: without_zeros(key.exponent),
+        only: None,
     }
 }
 
@@ -149,55 +173,50 @@ fn without_zeros(number: &[u8]) -> Vec<u8> {
     number[zeros..].to_vec()
 }
 
-/// Reads a JSON Web Key, a set of them, or a list.
-fn json(value: &Value) -> Result<Vec<Key>, String> {
-    let keys = match value {
+/// The keys in a JSON Web Key, a set of them, or a list.
+fn web_keys(value: &Value) -> &[Value] {
+    match value.get("keys").unwrap_or(value) {
         Value::Array(keys) => keys,
-        _ => match value.get("keys") {
-            Some(Value::Array(keys)) => keys,
-            _ => std::slice::from_ref(value),
-        },
-    };
-    let found: Result<Vec<Option<Key>>, String> = keys.iter().map(web_key).collect();
-    Ok(found?.into_iter().flatten().collect())
+        _ => std::slice::from_ref(value),
+    }
 }
 
-/// Reads a JSON Web Key. `None`: it cannot verify tokens, because it has another purpose or an
-/// unsupported algorithm.
+/// Reads a JSON Web Key. `None`: it has another purpose than signatures.
 fn web_key(key: &Value) -> Result<Option<Key>, String> {
     let text = |name: &str| key.get(name).and_then(Value::as_str);
     if text("kty") == Some("oct") {
         return Err("a JSON Web Key is a shared secret: use `jwt_secret`".into());
     }
-    if key.get("d").is_some() {
+    if key.get("d").is_some_and(|secret| !secret.is_null()) {
         return Err(private());
     }
     if text("use").is_some_and(|purpose| purpose != "sig") {
         return Ok(None);
     }
+    let unsupported = || format!("a JSON Web Key has an unsupported algorithm; {SUPPORTED}");
     let number = |name: &str| text(name).and_then(decode);
+    let point = |bytes: usize| {
+        let (x, y) = (number("x")?, number("y")?);
+        (x.len() == bytes && y.len() == bytes).then(|| [&[4], &x[..], &y[..]].concat())
+    };
     let verifier = match (text("kty"), text("crv")) {
         (Some("OKP"), Some("Ed25519")) => number("x")
             .and_then(|x| x.try_into().ok())
             .map(Verifier::Ed25519),
-        (Some("EC"), Some("P-256")) => match (number("x"), number("y")) {
-            (Some(x), Some(y)) if x.len() == 32 && y.len() == 32 => {
-                Some(Verifier::Es256([&[4], &x[..], &y[..]].concat()))
-            }
-            _ => None,
-        },
-        (Some("RSA"), _) => match (number("n"), number("e")) {
-            (Some(n), Some(e)) => Some(Verifier::Rs256 {
-                n: without_zeros(&n),
-                e: without_zeros(&e),
-            }),
-            _ => None,
-        },
-        _ => return Ok(None),
+        (Some("EC"), Some("P-256")) => point(32).map(Verifier::Es256),
+        (Some("EC"), Some("P-384")) => point(48).map(Verifier::Es384),
+        (Some("RSA"), _) => number("n").zip(number("e")).map(|(n, e)| Verifier::Rsa {
+            n: without_zeros(&n),
+            e: without_zeros(&e),
+            only: text("alg").map(str::to_owned),
+        }),
+        _ => return Err(unsupported()),
     };
     let verifier = verifier.ok_or("a JSON Web Key is incomplete")?;
-    let fits = text("alg").is_none_or(|algorithm| verifier.accepts(algorithm));
-    Ok(fits.then(|| Key {
+    if text("alg").is_some_and(|algorithm| !verifier.accepts(algorithm)) {
+        return Err(unsupported());
+    }
+    Ok(Some(Key {
         kid: text("kid").map(str::to_owned),
         verifier,
     }))

@@ -166,6 +166,38 @@ fn users_can_have_numbers() {
     }
 }
 
+/// The name in a valid token with these further claims.
+fn name_in(mut claims: Value) -> Option<String> {
+    claims["iss"] = "app".into();
+    claims["aud"] = "folkmoot".into();
+    claims["sub"] = "ann".into();
+    claims["exp"] = (NOW / 1000 + 60).into();
+    let token = signed(&secret(), &json!({ "alg": "HS256" }), &claims);
+    auth().check(&token, NOW).unwrap().nick
+}
+
+#[test]
+fn the_first_claim_with_a_name_counts() {
+    for (claims, name) in [
+        (json!({ "nick": "a", "name": "b" }), Some("a")),
+        (
+            json!({ "nick": " ", "name": "b", "preferred_username": "c" }),
+            Some("b"),
+        ),
+        (json!({ "name": {}, "preferred_username": "c" }), Some("c")),
+        (json!({ "name": null, "nbf": null }), None),
+    ] {
+        assert_eq!(name_in(claims).as_deref(), name);
+    }
+}
+
+#[test]
+fn a_name_in_a_token_is_cleaned_and_cut() {
+    assert_eq!(name_in(json!({ "nick": "A\n\u{202e}B" })).unwrap(), "A B");
+    let long = json!({ "nick": "த".repeat(100) });
+    assert_eq!(name_in(long).unwrap(), "த".repeat(64));
+}
+
 #[test]
 fn dates_in_milliseconds_are_read_as_such() {
     let token = |exp: u64, nbf: u64| {

@@ -1,8 +1,8 @@
 //! Keys that verify the signatures of tokens.
 
 use ring::signature::{
-    ECDSA_P256_SHA256_FIXED, ED25519, RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents,
-    UnparsedPublicKey,
+    self, ECDSA_P256_SHA256_FIXED, ECDSA_P384_SHA384_FIXED, ED25519, RsaParameters,
+    RsaPublicKeyComponents, UnparsedPublicKey,
 };
 use ring::{hmac, signature::VerificationAlgorithm};
 
@@ -15,13 +15,17 @@ pub enum Verifier {
     Ed25519([u8; 32]),
     /// A point on the curve P-256, uncompressed (65 bytes).
     Es256(Vec<u8>),
+    /// A point on the curve P-384, uncompressed (97 bytes).
+    Es384(Vec<u8>),
     /// An RSA public key of at least 2,048 bits. Both numbers are big-endian, without leading
     /// zeros.
-    Rs256 {
+    Rsa {
         /// The modulus.
         n: Vec<u8>,
         /// The exponent.
         e: Vec<u8>,
+        /// The only `alg` for which the issuer uses the key, if the issuer names one.
+        only: Option<String>,
     },
 }
 
@@ -33,11 +37,15 @@ impl Verifier {
             Self::Hs256(_) => algorithm == "HS256",
             Self::Ed25519(_) => matches!(algorithm, "EdDSA" | "Ed25519"),
             Self::Es256(_) => algorithm == "ES256",
-            Self::Rs256 { .. } => algorithm == "RS256",
+            Self::Es384(_) => algorithm == "ES384",
+            Self::Rsa { only, .. } => {
+                rsa(algorithm).is_some() && only.as_ref().is_none_or(|only| only == algorithm)
+            }
         }
     }
 
-    pub(super) fn verify(&self, signed: &[u8], signature: &[u8]) -> bool {
+    /// Checks a signature with an algorithm that the key [accepts](Self::accepts).
+    pub(super) fn verify(&self, algorithm: &str, signed: &[u8], signature: &[u8]) -> bool {
         let fits = |algorithm: &'static dyn VerificationAlgorithm, key: &[u8]| {
             let key = UnparsedPublicKey::new(algorithm, key);
             key.verify(signed, signature).is_ok()
@@ -49,11 +57,25 @@ impl Verifier {
             }
             Self::Ed25519(key) => fits(&ED25519, key),
             Self::Es256(point) => fits(&ECDSA_P256_SHA256_FIXED, point),
-            Self::Rs256 { n, e } => RsaPublicKeyComponents { n, e }
-                .verify(&RSA_PKCS1_2048_8192_SHA256, signed, signature)
-                .is_ok(),
+            Self::Es384(point) => fits(&ECDSA_P384_SHA384_FIXED, point),
+            Self::Rsa { n, e, .. } => rsa(algorithm).is_some_and(|parameters| {
+                let key = RsaPublicKeyComponents { n, e };
+                key.verify(parameters, signed, signature).is_ok()
+            }),
         }
     }
+}
+
+fn rsa(algorithm: &str) -> Option<&'static RsaParameters> {
+    Some(match algorithm {
+        "RS256" => &signature::RSA_PKCS1_2048_8192_SHA256,
+        "RS384" => &signature::RSA_PKCS1_2048_8192_SHA384,
+        "RS512" => &signature::RSA_PKCS1_2048_8192_SHA512,
+        "PS256" => &signature::RSA_PSS_2048_8192_SHA256,
+        "PS384" => &signature::RSA_PSS_2048_8192_SHA384,
+        "PS512" => &signature::RSA_PSS_2048_8192_SHA512,
+        _ => return None,
+    })
 }
 
 impl std::fmt::Debug for Verifier {
@@ -63,7 +85,8 @@ impl std::fmt::Debug for Verifier {
             Self::Hs256(_) => "HS256",
             Self::Ed25519(_) => "Ed25519",
             Self::Es256(_) => "ES256",
-            Self::Rs256 { .. } => "RS256",
+            Self::Es384(_) => "ES384",
+            Self::Rsa { .. } => "RSA",
         })
     }
 }

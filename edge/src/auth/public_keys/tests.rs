@@ -44,6 +44,27 @@ fn tokens_of_another_library_fit_each_form_of_their_key() {
 }
 
 #[test]
+fn further_algorithms_fit_unless_the_key_names_another_one() {
+    // Node.js has made these too.
+    let keys: Value = serde_json::from_str(include_str!("algorithms.json")).unwrap();
+    for key in keys.as_object().unwrap().values() {
+        for (algorithm, token) in key["tokens"].as_object().unwrap() {
+            let fits = |key: &str| {
+                let auth = auth(public_keys(key).unwrap());
+                auth.check(token.as_str().unwrap(), NOW).is_ok()
+            };
+            assert!(fits(key["pem"].as_str().unwrap()), "{algorithm}");
+            let mut named = key["jwk"].clone();
+            named["alg"] = algorithm.as_str().into();
+            assert!(fits(&named.to_string()), "{algorithm}");
+            let mut other = keys["rsa"]["jwk"].clone();
+            other["alg"] = "RS256".into();
+            assert!(!fits(&other.to_string()), "{algorithm}");
+        }
+    }
+}
+
+#[test]
 fn an_ed25519_key_can_be_32_bytes_in_any_base64() {
     let issuer = issuer();
     let text = issuer["ed25519"]["jwk"]["x"].as_str().unwrap();
@@ -87,13 +108,18 @@ fn keys_of_a_set_that_cannot_verify_tokens_are_left_out() {
         with("use", "enc"),
         with("alg", "RSA-OAEP"),
         with("kty", "X"),
+        with("n", "no base64!"),
+        with("d", "private"),
+        json!({ "kty": "oct", "k": "secret" }),
+        json!({ "kty": "EC", "crv": "P-256", "x5c": ["two\nlines"] }),
+        json!(null),
     ];
     let all = [&others[..], &[rsa]].concat();
     let set = json!({ "keys": all });
     let keys = public_keys(&set.to_string()).unwrap();
     assert_eq!(keys.len(), 1);
     assert_eq!(keys[0].kid.as_deref(), Some("a"));
-    assert!(matches!(keys[0].verifier, Verifier::Rs256 { .. }));
+    assert!(matches!(keys[0].verifier, Verifier::Rsa { .. }));
     let why = public_keys(&json!({ "keys": others }).to_string()).unwrap_err();
     assert!(why.contains("Ed25519"), "{why}");
 }
