@@ -114,6 +114,10 @@ impl Options {
             flags: vec![
                 format!("--sends-per-second={SENDS}"),
                 format!("--sends-burst={SENDS}"),
+                format!("--messages-daily-mb={SENDS}"),
+                format!("--groups-daily={SENDS}"),
+                format!("--adds-daily={SENDS}"),
+                format!("--added-daily={SENDS}"),
                 "--work-ms=1000000".to_owned(),
                 "--log=warn".to_owned(),
             ],

@@ -48,10 +48,14 @@ pub use options::command;
 
 /// Flags that raise the limits per user: one user sends for all users without a client, and
 /// adds up to a million members.
-const NO_USER_LIMITS: [&str; 3] = [
+const NO_USER_LIMITS: [&str; 7] = [
     "--sends-per-second=1000000",
     "--sends-burst=1000000",
     "--work-ms=1000000",
+    "--messages-daily-mb=1000000",
+    "--groups-daily=100000000",
+    "--adds-daily=100000000",
+    "--added-daily=100000000",
 ];
 
 /// Time in which all regions must have the same logs after the last line.

@@ -7,8 +7,8 @@ mod tests;
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 
-use folkmoot_wire::limits;
 use folkmoot_wire::proto::Kind;
+use folkmoot_wire::{limits, text};
 
 use super::irc::Event;
 
@@ -248,12 +248,9 @@ impl Writer {
     }
 }
 
-/// Shortens a nick to the maximum length.
+/// A nick as nodes keep it: clean, and within the maximum length.
 fn shorten(mut nick: String) -> String {
-    let mut end = nick.len().min(limits::NICK_MAX);
-    while !nick.is_char_boundary(end) {
-        end -= 1;
-    }
-    nick.truncate(end);
+    nick = text::clean_name(&nick);
+    nick.truncate(text::cut(&nick, limits::NICK_MAX).len());
     nick
 }

@@ -5,6 +5,7 @@
 //! continue. The reader itself waits only when the session has no memory left for requests or
 //! replies: the edge reads nothing from a client that does not read its replies.
 
+mod cost;
 mod hello;
 mod reader;
 #[cfg(test)]

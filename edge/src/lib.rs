@@ -52,7 +52,7 @@ use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
 pub use auth::{Auth, Grant, Identity, Key, KeySource, SigningKey, issue, public_keys};
-pub use options::{EdgeOptions, UserLimits, WindowOptions};
+pub use options::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};
 pub use overload::admission::{Admission, Admitted};
 use state::Core;
 pub use stats::EdgeStats;

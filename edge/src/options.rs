@@ -83,6 +83,8 @@ pub struct UserLimits {
     pub work: Duration,
     /// Sessions at the same time. The edge refuses further ones with `busy`.
     pub sessions: usize,
+    /// The amounts of a day.
+    pub daily: DailyLimits,
 }
 
 impl Default for UserLimits {
@@ -91,6 +93,36 @@ impl Default for UserLimits {
             sends: (limits::USER_SENDS_PER_SECOND, limits::USER_SENDS_BURST),
             work: limits::USER_WORK,
             sessions: limits::USER_SESSIONS,
+            daily: DailyLimits::default(),
+        }
+    }
+}
+
+/// What a user may do through this node in a day. A used amount returns evenly within a day, and a
+/// restart forgets it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct DailyLimits {
+    /// Bytes of entries and rows. Beyond them: `too_many_requests`.
+    pub bytes: u64,
+    /// New groups, direct ones included. Beyond them: `too_many_requests`.
+    pub groups: u32,
+    /// How often the user adds users who are no friends to groups. Beyond it: `forbidden`.
+    pub adds: u32,
+    /// How often such users add this one. Beyond it: `forbidden`.
+    pub added: u32,
+    /// Searches for ids of the application, on all nodes together. Beyond them:
+    /// `too_many_requests`.
+    pub lookups: u32,
+}
+
+impl Default for DailyLimits {
+    fn default() -> Self {
+        Self {
+            bytes: limits::USER_BYTES_DAILY,
+            groups: limits::USER_GROUPS_DAILY,
+            adds: limits::USER_ADDS_DAILY,
+            added: limits::USER_ADDED_DAILY,
+            lookups: limits::LOOKUPS_DAILY,
         }
     }
 }

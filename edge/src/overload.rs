@@ -2,6 +2,6 @@
 
 pub(crate) mod admission;
 pub(crate) mod history_budget;
-mod send_rate;
+mod token_bucket;
 pub(crate) mod user_quota;
 mod work_time;

@@ -23,6 +23,17 @@ const AT_ONCE: usize = 16;
 /// Longest time that a client waits because the home of its user does not answer.
 const ACCESS_WAIT: Duration = Duration::from_secs(1);
 
+/// What a user allows another one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Consent {
+    /// The other one is blocked, or no friend of a user who accepts only friends.
+    Refused,
+    /// The other one may write to the user, and add it to groups within the daily limits.
+    Stranger,
+    /// The other one may do both without limits.
+    Friend,
+}
+
 impl Core {
     /// Checks that the application has not disabled the user, and has not ended the user's
     /// sessions since the token was issued. Returns when it last ended them, in milliseconds
@@ -46,8 +57,10 @@ impl Core {
         if person.disabled {
             return Err(Code::UserDisabled.into());
         }
-        if issued_ms.is_some_and(|issued| issued < person.signed_out_ms) {
-            let detail = "the application has ended the sessions of this user";
+        // A token that does not say when it was issued may be as old as any.
+        if issued_ms.unwrap_or(0) < person.signed_out_ms {
+            let detail = "the application has ended the sessions of this user: \
+                          a token needs a later `iat`";
             return Err(Fault::new(Code::TokenExpired, detail));
         }
         Ok(person.signed_out_ms)
@@ -96,7 +109,7 @@ impl Core {
     ///
     /// # Errors
     /// When no copy of the user's settings can be reached.
-    pub(crate) async fn accepts(&self, user: UserId, from: UserId) -> Result<bool, Fault> {
+    pub(crate) async fn consent(&self, user: UserId, from: UserId) -> Result<Consent, Fault> {
         let own = user.self_group();
         let (contact, person) = tokio::join!(
             self.contact(own, from),
@@ -108,7 +121,12 @@ impl Core {
             person => person.ok().flatten().and_then(|row| row.value),
         };
         let friends_only = matches!(person, Some(row::Value::Person(one)) if one.friends_only);
-        Ok(!contact.blocked && (!friends_only || is_friend(&contact)))
+        Ok(match is_friend(&contact) {
+            _ if contact.blocked => Consent::Refused,
+            true => Consent::Friend,
+            false if friends_only => Consent::Refused,
+            false => Consent::Stranger,
+        })
     }
 
     /// Checks the access of all suspended sessions. If a check fails, the session stays

@@ -22,7 +22,7 @@ use folkmoot_steering::{Location, LocationError};
 use folkmoot_wire::proto::SurvivalGoal;
 
 use crate::survival;
-use folkmoot_edge::{UserLimits, WindowOptions};
+use folkmoot_edge::{DailyLimits, UserLimits, WindowOptions};
 
 pub use error::ConfigError;
 pub use keys::{KEYS, Key};
@@ -30,7 +30,7 @@ pub use paths::expand_home;
 
 /// Largest value of `window_ms`.
 const WINDOW_MS_MAX: u32 = 1_000;
-/// Longest value of `app_title`, in bytes.
+/// Longest value of `app_title`, in characters.
 const APP_TITLE_MAX: usize = 64;
 
 /// A value and the layer that set it.
@@ -280,9 +280,9 @@ impl Config {
     fn app(&self) -> Result<(), ConfigError> {
         self.one_of("app", &["on", "off"], "`on` or `off`")?;
         let title = self.text("app_title");
-        let is_short = (1..=APP_TITLE_MAX).contains(&title.len());
+        let is_short = (1..=APP_TITLE_MAX).contains(&title.chars().count());
         if !is_short || title.chars().any(char::is_control) {
-            return Err(self.invalid("app_title", "a text of at most 64 bytes"));
+            return Err(self.invalid("app_title", "a text of at most 64 characters"));
         }
         let is_page = |text: &str| {
             let url = text.parse::<reqwest::Url>();
@@ -426,6 +426,13 @@ impl Config {
             ),
             work: Duration::from_millis(self.above_zero("work_ms")?.into()),
             sessions: self.above_zero("user_sessions")? as usize,
+            daily: DailyLimits {
+                bytes: u64::from(self.above_zero("messages_daily_mb")?) * 1_000_000,
+                groups: self.above_zero("groups_daily")?,
+                adds: self.above_zero("adds_daily")?,
+                added: self.above_zero("added_daily")?,
+                lookups: self.above_zero("lookups_daily")?,
+            },
         })
     }
 

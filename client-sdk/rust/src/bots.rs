@@ -43,7 +43,7 @@ impl Group {
     /// admins can do this.
     ///
     /// # Errors
-    /// When this user is no admin, the name is empty or has more than 64 bytes, the group has 20
+    /// When this user is no admin, the name is empty or has more than 64 characters, the group has 20
     /// webhooks, or no edge answered in time.
     pub async fn create_webhook(&self, name: impl Into<String>) -> Result<String> {
         let request = Request::CreateWebhook(CreateWebhook {

@@ -113,7 +113,7 @@ fn invitation(invitation: &proto::GroupInvitation) -> Option<GroupInvitation> {
 }
 
 impl People {
-    /// Asks a user to become friends, with a greeting of at most 200 bytes. If
+    /// Asks a user to become friends, with a greeting of at most 200 characters. If
     /// the other user has asked too, both are friends at once.
     ///
     /// # Errors

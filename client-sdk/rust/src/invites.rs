@@ -218,7 +218,7 @@ impl Client {
     }
 
     /// Joins a group with a link. If its admins decide who joins, this asks them, with a reason of
-    /// at most 200 bytes. With an empty nick, this user has the same name as elsewhere. Changes
+    /// at most 200 characters. With an empty nick, this user has the same name as elsewhere. Changes
     /// nothing if this user is a member already.
     ///
     /// # Errors

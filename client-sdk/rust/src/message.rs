@@ -25,7 +25,8 @@ pub struct SendOptions {
     pub target: u64,
     /// The seq of the entry that this one answers. 0: none.
     pub reply_to: u64,
-    /// When the message expires, in milliseconds since 1970. 0: never.
+    /// A hint for readers when the message is outdated, in milliseconds since 1970. 0: none.
+    /// Nothing enforces it: nodes and stores keep the message, and show it after this time too.
     pub expires_at_ms: u64,
     /// The user whom the entry changes (join, leave, role, ban). `None`: the
     /// sender.

@@ -140,7 +140,7 @@ impl Group {
     }
 
     /// Shows a line of text to one member, and to nobody else. Only admins can
-    /// do this. The text can have 300 bytes, and members see it for 30 days.
+    /// do this. The text can have 300 characters, and members see it for 30 days.
     ///
     /// # Errors
     /// When this user is no admin or the other one no member, or no edge

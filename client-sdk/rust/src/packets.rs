@@ -38,7 +38,7 @@ impl Packet {
         packet
     }
 
-    /// Adds a greeting, at most 200 bytes.
+    /// Adds a greeting, at most 200 characters.
     pub fn greeting(mut self, text: impl Into<String>) -> Self {
         self.request.greeting = text.into();
         self

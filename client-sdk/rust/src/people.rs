@@ -14,7 +14,7 @@ use crate::error::Result;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Card {
-    /// The name, at most 64 bytes. Empty: the nick in the user's token.
+    /// The name, at most 64 characters. Empty: the nick in the user's token.
     pub name: String,
     /// Whether [`People::find`] does not find this user. `None`: as before.
     pub unlisted: Option<bool>,

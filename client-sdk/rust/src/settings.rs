@@ -144,13 +144,13 @@ impl Settings {
         Self::default()
     }
 
-    /// Sets the name: 1 to 256 bytes.
+    /// Sets the name: 1 to 256 characters.
     pub fn name(mut self, name: impl Into<String>) -> Self {
         self.change.name = Some(name.into());
         self
     }
 
-    /// Sets the topic, with at most 1,024 bytes.
+    /// Sets the topic, with at most 1,024 characters.
     pub fn topic(mut self, topic: impl Into<String>) -> Self {
         self.change.topic = Some(topic.into());
         self

@@ -311,7 +311,7 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   /**
-   * Shows a line of at most 300 bytes to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
+   * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
    * user id.
    */
   async tell(user: string, text: string): Promise<void> {

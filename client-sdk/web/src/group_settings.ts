@@ -61,9 +61,9 @@ export interface GroupSettings {
  * owner everything. In a direct group, both members pin messages.
  */
 export interface SettingsChange {
-  /** 1 to 256 bytes. */
+  /** 1 to 256 characters. */
   readonly name?: string | undefined;
-  /** At most 1,024 bytes. */
+  /** At most 1,024 characters. */
   readonly topic?: string | undefined;
   /** At most 16 KiB. */
   readonly announcement?: string | undefined;

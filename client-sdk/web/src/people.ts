@@ -8,7 +8,7 @@ import type { Session } from "./session.ts";
 
 /** What other users see of this user. */
 export interface Card {
-  /** At most 64 bytes. If it is empty, others see the nick in the user's token. */
+  /** At most 64 characters. If it is empty, others see the nick in the user's token. */
   readonly name: string;
   /** Others cannot find this user with `find`. Default: as before. */
   readonly unlisted?: boolean;
@@ -62,7 +62,7 @@ export class People {
     this.contacts.refresh(); // it has the card too
   }
 
-  /** Asks a user to become friends, with a greeting of at most 200 bytes. If both ask, they are friends at once. */
+  /** Asks a user to become friends, with a greeting of at most 200 characters. If both ask, they are friends at once. */
   ask(user: string, greeting = ""): Promise<Contact> {
     return this.#decide(user, { friend: true, text: greeting });
   }

@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use anyhow::Context;
 use folkmoot_client::{
-    Backoff, Carrier, Client, ClientError, SendOptions, Sent, UserId, proto::Kind,
+    Backoff, Carrier, Client, ClientError, SendOptions, Sent, UserId, proto::Content, proto::Kind,
 };
+use prost::Message;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
 
@@ -151,10 +152,6 @@ impl Stage {
         };
         let from = speaker.map_or(self.group.home, |speaker| speaker.region);
         let group = client.group(self.group.id);
-        let message = |kind, text: &str| SendOptions {
-            kind,
-            ..SendOptions::text(text)
-        };
         let message = match &step.act {
             Act::Join | Act::Leave | Act::Rename { .. } => None,
             Act::Message { text, mention } => {
@@ -214,4 +211,15 @@ impl Stage {
         }
         Ok(())
     }
+}
+
+/// A line of the log. Nodes refuse new messages that are blank, so such a line counts as forwarded
+/// from IRC.
+fn message(kind: Kind, text: &str) -> SendOptions {
+    let content = Content {
+        text: text.to_owned(),
+        forwarded: text.trim().is_empty().into(),
+        ..Content::default()
+    };
+    SendOptions::of(kind, content.encode_to_vec())
 }

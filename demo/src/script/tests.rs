@@ -156,8 +156,8 @@ fn a_former_member_is_not_mentioned() {
 
 #[test]
 fn long_nicks_are_shortened_between_characters() {
-    let script = script(&format!("[11:11] <{}> x", "é".repeat(40)));
-    assert_eq!(script.steps[0].nick, "é".repeat(32));
+    let script = script(&format!("[11:11] <{}> x", "é".repeat(70)));
+    assert_eq!(script.steps[0].nick, "é".repeat(64));
 }
 
 #[test]

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_transport::{FrameRecv, TransportError};
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{ClientFrame, History, Kind, Pong, Resume, Send, server_frame};
+use folkmoot_wire::proto::{ClientFrame, History, Pong, Resume, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 use prost::Message;
 use tokio::time::{Instant, timeout};
 
 use super::End;
+use super::cost::{Cost, cost};
 use crate::frames::encode;
 use crate::requests::{self, history, send, settings};
 use crate::session::activation_queue::ActivationRequest;
@@ -82,6 +83,10 @@ impl Session {
         pending: PendingRequest,
         request: Option<Request>,
     ) -> Result<(), End> {
+        let cost = request.as_ref().map_or(Cost::FREE, cost);
+        let Some(pending) = self.charge(pending, cost).await else {
+            return Ok(());
+        };
         match request {
             None => pending.reply(Err(Code::UnknownRequest.into())).await,
             Some(Request::Goodbye(_)) => return Err(End::Left),
@@ -97,20 +102,12 @@ impl Session {
                 });
                 pending.reply(pong).await;
             }
-            Some(Request::Send(request)) => {
-                if let Some(pending) = self.check_rate(pending, cost_of(&request)).await {
-                    send::send(self, pending, request).await;
-                }
-            }
+            Some(Request::Send(request)) => send::send(self, pending, request).await,
             Some(Request::UpdateProfile(request)) => {
-                if let Some(pending) = self.check_rate(pending, limits::PROFILE_SENDS).await {
-                    send::update_profile(self, pending, request).await;
-                }
+                send::update_profile(self, pending, request).await;
             }
             Some(Request::ChangeSettings(request)) => {
-                if let Some(pending) = self.check_rate(pending, limits::PROFILE_SENDS).await {
-                    settings::change(self, pending, request).await;
-                }
+                settings::change(self, pending, request).await;
             }
             Some(Request::Activate(request)) => {
                 self.queue_activation(ActivationRequest::Activate(pending, request));
@@ -123,13 +120,6 @@ impl Session {
                 self.spawn(async move { session.reply_history(pending, request).await });
             }
             Some(request) => {
-                let pending = match commit_cost(&request) {
-                    0 => Some(pending),
-                    cost => self.check_rate(pending, cost).await,
-                };
-                let Some(pending) = pending else {
-                    return Ok(());
-                };
                 let session = Arc::clone(self);
                 let mut handler = Box::pin(async move {
                     let concurrent = match may_be_large(&request) {
@@ -171,18 +161,25 @@ impl Session {
         }
     }
 
-    /// Charges `cost` messages to the user. Refuses the request if the user has sent too many.
-    async fn check_rate(&self, pending: PendingRequest, cost: u32) -> Option<PendingRequest> {
-        match self.quota.may_send(cost, Instant::now()) {
-            Ok(()) => Some(pending),
-            Err(wait) => {
-                Counters::add(&self.core.counters.too_many_requests);
-                let ms = (wait.as_millis() as u64).max(1);
-                let fault = Fault::new(Code::TooManyRequests, "sends").retry_after(ms);
-                pending.reply_first(Err(fault)).await;
-                None
-            }
-        }
+    /// Charges a request to the user. Refuses it if the user has sent too much.
+    async fn charge(&self, pending: PendingRequest, cost: Cost) -> Option<PendingRequest> {
+        let now = Instant::now();
+        let (what, wait) = if cost.sends > 0
+            && let Err(wait) = self.quota.may_send(cost.sends, now)
+        {
+            ("sends", wait)
+        } else if cost.bytes > 0
+            && let Err(wait) = self.quota.may_store(cost.bytes, now)
+        {
+            ("the daily amount of messages", wait)
+        } else {
+            return Some(pending);
+        };
+        Counters::add(&self.core.counters.too_many_requests);
+        let ms = (wait.as_millis() as u64).max(1);
+        let fault = Fault::new(Code::TooManyRequests, what).retry_after(ms);
+        pending.reply_first(Err(fault)).await;
+        None
     }
 
     async fn refuse_too_many(&self, id: u64) {
@@ -192,17 +189,6 @@ impl Session {
         let frame = encode(id, server_frame::Body::Error(fault.into()));
         self.recipient.outbound.reply(frame).await;
     }
-}
-
-/// The cost of a message, in small messages: all voters receive its bytes, and the home stores
-/// each mention. A change of the profile costs as much as with a request of its own.
-fn cost_of(send: &Send) -> u32 {
-    let cost = 1 + send.body.len() / limits::SEND_BYTES + send.mentions.len();
-    let least = match send.kind() {
-        Kind::Profile => limits::PROFILE_SENDS,
-        _ => 1,
-    };
-    u32::try_from(cost).unwrap_or(u32::MAX).max(least)
 }
 
 /// The memory that the lists of a request take in addition to its frame. An item may have
@@ -235,23 +221,6 @@ fn may_be_large(request: &Request) -> bool {
             | Request::GetInvites(_)
             | Request::GetOwn(_)
     )
-}
-
-/// The cost of other requests that the home has to commit, in small messages; 0: the request
-/// needs no commit.
-fn commit_cost(request: &Request) -> u32 {
-    match request {
-        Request::CreateGroup(_) => limits::CREATE_SENDS,
-        Request::OpenDirect(_) | Request::UpdateSelf(_) | Request::UpdateContact(_) => 1,
-        Request::SendPacket(_) | Request::TakeShare(_) | Request::TellMember(_) => 1,
-        Request::SetPush(_) | Request::CreateWebhook(_) | Request::RevokeWebhook(_) => 1,
-        Request::JoinBy(_) | Request::ChangeInvite(_) | Request::AnswerApplicant(_) => 1,
-        Request::UpdateOwn(update) => {
-            let bytes = update.draft.as_ref().map_or(0, String::len);
-            1 + (bytes / limits::SEND_BYTES) as u32
-        }
-        _ => 0,
-    }
 }
 
 fn close(code: Code, detail: impl Into<String>) -> End {

@@ -9,6 +9,7 @@ use folkmoot_wire::proto::{
     Responses, Row, RowsChanged, SealedEntry, row, server_frame,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{GroupId, UserId, limits};
 use prost::Message;
 
@@ -144,7 +145,7 @@ pub(crate) fn profile_content(group: &GroupId, row: &Row) -> Option<GroupProfile
     pins.drain(..older);
     Some(GroupProfile {
         group: group.to_bytes(),
-        name: profile.name(),
+        name: clean_name(&profile.name()),
         topic: profile.topic(),
         announcement: profile.announcement(),
         pins,

@@ -1,5 +1,5 @@
 //! Limits what one user may take of this node, over all sessions of the user: messages, CPU
-//! time, and the number of sessions.
+//! time, the number of sessions, and the amounts of a day.
 
 #[cfg(test)]
 mod tests;
@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::send_rate::SendRate;
+use super::token_bucket::TokenBucket;
 use super::work_time::WorkTime;
 use crate::options::UserLimits;
 
@@ -35,7 +35,12 @@ const TELL_TAKES: Duration = Duration::from_secs(1);
 /// The quota of one user.
 pub(crate) struct UserQuota {
     sessions: AtomicUsize,
-    sends: Mutex<SendRate>,
+    sends: Mutex<TokenBucket>,
+    /// The daily amounts, as in [`DailyLimits`](crate::options::DailyLimits).
+    daily_bytes: Mutex<TokenBucket>,
+    daily_groups: Mutex<TokenBucket>,
+    daily_adds: Mutex<TokenBucket>,
+    daily_lookups: Mutex<TokenBucket>,
     work: Mutex<WorkTime>,
     /// Look-ups of other users. Each takes a part of a minute.
     lookups: Mutex<WorkTime>,
@@ -51,9 +56,14 @@ pub(crate) struct UserQuota {
 
 impl UserQuota {
     fn new(limits: &UserLimits, now: Instant) -> Self {
+        let daily = |amount: u64| Mutex::new(TokenBucket::daily(amount, now));
         Self {
             sessions: AtomicUsize::new(0),
-            sends: Mutex::new(SendRate::new(limits.sends, now)),
+            daily_bytes: daily(limits.daily.bytes),
+            daily_groups: daily(limits.daily.groups.into()),
+            daily_adds: daily(limits.daily.adds.into()),
+            daily_lookups: daily(limits.daily.lookups.into()),
+            sends: Mutex::new(TokenBucket::new(limits.sends, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
             lookups: Mutex::new(WorkTime::new(Duration::from_secs(1), LOOKUPS_SAVED, now)),
             // The last try of a minute overdraws.
@@ -76,6 +86,28 @@ impl UserQuota {
     /// wait.
     pub(crate) fn may_send(&self, cost: u32, now: Instant) -> Result<(), Duration> {
         self.sends.lock().take(cost, now)
+    }
+
+    /// Charges bytes that stay on the disks of the voters, or returns how long to wait.
+    pub(crate) fn may_store(&self, bytes: usize, now: Instant) -> Result<(), Duration> {
+        let bytes = u32::try_from(bytes).unwrap_or(u32::MAX);
+        self.daily_bytes.lock().take(bytes, now)
+    }
+
+    /// Charges a new group, or returns how long to wait.
+    pub(crate) fn may_create(&self, now: Instant) -> Result<(), Duration> {
+        self.daily_groups.lock().take(1, now)
+    }
+
+    /// Takes back the charge for a group that was not created.
+    pub(crate) fn refund_group(&self) {
+        self.daily_groups.lock().give_back();
+    }
+
+    /// Charges a search for an id of the application, or returns how long to wait. It counts once
+    /// for each of the `nodes` of the cluster, so that all of them together allow the daily amount.
+    pub(crate) fn may_find(&self, nodes: u32, now: Instant) -> Result<(), Duration> {
+        self.daily_lookups.lock().take(nodes.max(1), now)
     }
 
     /// Charges a look-up of another user, or returns how long to wait.
@@ -155,7 +187,14 @@ impl UserQuota {
 
     /// Whether this quota equals a new one.
     fn is_full(&self, now: Instant) -> bool {
-        self.sends.lock().is_full(now)
+        let buckets = [
+            &self.sends,
+            &self.daily_bytes,
+            &self.daily_groups,
+            &self.daily_adds,
+            &self.daily_lookups,
+        ];
+        buckets.iter().all(|bucket| bucket.lock().is_full(now))
             && self.work.lock().is_full(now)
             && self.lookups.lock().is_full(now)
             && self.meetings.lock().is_full(now)
@@ -192,6 +231,8 @@ impl Drop for SessionQuota {
 pub(crate) struct UserQuotas {
     limits: UserLimits,
     users: Mutex<HashMap<UserId, Arc<UserQuota>>>,
+    /// How often strangers may still add each user to groups. These users need no session here.
+    added: Mutex<HashMap<UserId, TokenBucket>>,
 }
 
 impl UserQuotas {
@@ -199,6 +240,39 @@ impl UserQuotas {
         Self {
             limits,
             users: Mutex::default(),
+            added: Mutex::default(),
+        }
+    }
+
+    /// Charges both users when one adds another, who is no friend, to a group. Returns false, and
+    /// charges nobody, if one of them has reached the daily limit.
+    pub(crate) fn may_add(&self, adder: &UserQuota, user: UserId, now: Instant) -> bool {
+        if adder.daily_adds.lock().take(1, now).is_err() {
+            return false;
+        }
+        let mut added = self.added.lock();
+        if added.len() >= added.capacity().min(limits::ADDED_USERS) {
+            added.retain(|_, bucket| !bucket.is_full(now));
+            if added.len() > limits::ADDED_USERS / 2 {
+                added.clear();
+            }
+            // Without this, the next user would cause the same search.
+            let more = added.len().max(16);
+            added.reserve(more);
+        }
+        let new = || TokenBucket::daily(self.limits.daily.added.into(), now);
+        let allowed = added.entry(user).or_insert_with(new).take(1, now).is_ok();
+        if !allowed {
+            adder.daily_adds.lock().give_back();
+        }
+        allowed
+    }
+
+    /// Takes back the charges of [`UserQuotas::may_add`], because the user was not added.
+    pub(crate) fn refund_add(&self, adder: &UserQuota, user: UserId) {
+        adder.daily_adds.lock().give_back();
+        if let Some(bucket) = self.added.lock().get_mut(&user) {
+            bucket.give_back();
         }
     }
 

@@ -1,9 +1,16 @@
-//! Decodes the arguments of requests.
+//! Decodes the arguments of requests, and words the common refusals.
+
+use std::time::Duration;
 
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 pub(super) fn invalid(detail: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, detail)
+}
+
+/// The refusal of a request beyond a limit of the user.
+pub(super) fn too_many(what: &str, wait: Duration) -> Fault {
+    Fault::new(Code::TooManyRequests, what).retry_after(wait.as_millis() as u64 + 1)
 }
 
 pub(super) fn group_id(bytes: &[u8]) -> Result<GroupId, Fault> {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use folkmoot_backend::bots::{CommandCall, bots_of, serving};
 use folkmoot_backend::member_of;
-use folkmoot_replication::apply::{may_post, must_wait};
-use folkmoot_wire::proto::{BotRecord, Role, Send, Sent, row, server_frame};
+use folkmoot_replication::apply::{begins_thread, may_post, must_wait};
+use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};
 
@@ -109,7 +109,11 @@ impl Session {
         if value.dissolved {
             return Err(Code::Dissolved.into());
         }
-        if role < Role::Member as i32 || !may_post(&value, role, thread > 0) {
+        let may = may_post(&value, role, false)
+            || self
+                .has_thread(group, thread, authority.visible_from)
+                .await?;
+        if role < Role::Member as i32 || !may {
             let detail = "you cannot write here, so you cannot use commands";
             return Err(Fault::new(Code::Forbidden, detail));
         }
@@ -120,5 +124,22 @@ impl Session {
             Some(wait) => Err(Fault::from(Code::SlowMode).retry_after(wait)),
             None => Ok(member.self_.unwrap_or_default().nick),
         }
+    }
+
+    /// Whether a member who sees the entries from `visible_from` on can answer to the entry `root`.
+    async fn has_thread(
+        &self,
+        group: GroupId,
+        root: u64,
+        visible_from: u64,
+    ) -> Result<bool, Fault> {
+        let wanted = GetMessages {
+            seqs: vec![root],
+            ..GetMessages::default()
+        };
+        let found = self.core.backend.messages(group, wanted, visible_from);
+        let found = found.await?;
+        let root = found.entries.first().map(|entry| entry.decode_header());
+        Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))
     }
 }

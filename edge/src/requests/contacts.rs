@@ -10,7 +10,9 @@ use folkmoot_wire::proto::{
     command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::text::{check_length, clean_name};
 use folkmoot_wire::{Code, Fault, UserId, limits};
+use prost::Message;
 use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, user_id};
@@ -20,8 +22,9 @@ use super::people::person;
 use crate::fanout::{contact, is_friend};
 use crate::session::Session;
 
-/// Most contacts in one reply, so that they fit into a frame.
+/// Most contacts in one reply, and the bytes after which it ends, so that it fits into a frame.
 const PAGE_CONTACTS: u32 = 300;
+const PAGE_BYTES: usize = limits::CLIENT_FRAME_MAX / 2;
 /// How often and how long to wait until this node follows the user's self group.
 const FOLLOWED: (u32, Duration) = (100, Duration::from_millis(30));
 /// Time before `GetContacts.since` from which on changes are repeated: the clocks of two homes
@@ -78,13 +81,8 @@ pub(super) async fn update(
 
 pub(super) fn text(field: &str, text: &str, max: usize) -> Result<String, Fault> {
     let text = text.trim();
-    match text.len() > max {
-        true => {
-            let detail = format!("{field}: {} bytes, at most {max}", text.len());
-            Err(Fault::new(Code::TooLarge, detail))
-        }
-        false => Ok(text.to_owned()),
-    }
+    check_length(field, text, max)?;
+    Ok(text.to_owned())
 }
 
 pub(super) fn text_line(field: &str, line: &str) -> Result<String, Fault> {
@@ -92,7 +90,7 @@ pub(super) fn text_line(field: &str, line: &str) -> Result<String, Fault> {
         true => Err(invalid(format!(
             "{field}: control characters are not allowed"
         ))),
-        false => text(field, line, limits::NICK_MAX),
+        false => text(field, &clean_name(line), limits::NICK_MAX),
     }
 }
 
@@ -184,7 +182,16 @@ pub(super) async fn get_contacts(
     } else {
         after = RowKey::Contact(user_id(&request.page)?).to_bytes();
     }
-    let (contacts, more) = page(session, after).await?;
+    let (mut contacts, mut more) = page(session, after).await?;
+    let mut bytes = 0;
+    let last = contacts.iter().position(|(_, value)| {
+        bytes += value.encoded_len();
+        bytes > PAGE_BYTES
+    });
+    if let Some(last) = last {
+        contacts.truncate(last + 1);
+        more = true;
+    }
     let next = contacts.last().filter(|_| more);
     let since = since_before(request.since);
     let changed = contacts.iter().filter(|(_, value)| value.changed > since);

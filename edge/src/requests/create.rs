@@ -9,12 +9,14 @@ use folkmoot_wire::proto::{
     Append, CreateBody, CreateGroup, GroupCreated, GroupKind, Kind, OpenDirect, Outcome, command,
     outcome, server_frame,
 };
+use folkmoot_wire::text::{check_length, clean_name};
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits};
 use prost::Message;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
-use super::arguments::{invalid, user_id};
+use super::arguments::{invalid, too_many, user_id};
 use super::send::check_id;
+use crate::reauthorization::Consent;
 use crate::session::Session;
 use crate::session::additions::unwanted;
 
@@ -30,8 +32,9 @@ pub(super) async fn create_group(
     request: CreateGroup,
 ) -> Result<server_frame::Body, Fault> {
     check_id(&request.client_msg_id)?;
-    check_len("name", &request.name, limits::NAME_MAX)?;
-    check_len("nick", &request.nick, limits::NICK_MAX)?;
+    let (name, nick) = (clean_name(&request.name), clean_name(&request.nick));
+    check_length("name", &name, limits::NAME_MAX)?;
+    check_length("nick", &nick, limits::NICK_MAX)?;
     if request.member_cap > limits::MEMBER_CAP_MAX {
         let detail = format!("member_cap: at most {}", limits::MEMBER_CAP_MAX);
         return Err(invalid(detail));
@@ -40,10 +43,10 @@ pub(super) async fn create_group(
     let group = new_group_id(session, home, &request.client_msg_id);
     let body = CreateBody {
         kind: GroupKind::Group as i32,
-        name: request.name,
+        name,
         member_cap: request.member_cap,
         history_from_join: request.history_from_join,
-        nick: request.nick,
+        nick,
         open: request.open,
     };
     create(session, group, request.client_msg_id, &body).await
@@ -62,16 +65,26 @@ pub(super) async fn create(
         body: body.encode_to_vec().into(),
         ..session.append()?
     };
-    let op = command::Op::Append(append);
-    created(group, session.core.backend.propose(group, op).await?)
+    created(group, propose(session, group, append).await?)
 }
 
-fn check_len(field: &str, text: &str, max: usize) -> Result<(), Fault> {
-    if text.len() > max {
-        let detail = format!("{field}: {} bytes, at most {max}", text.len());
-        return Err(Fault::new(Code::TooLarge, detail));
+/// Proposes the first entry of a group, within the daily limit of the user. A group that the user
+/// already has does not count.
+async fn propose(session: &Session, group: GroupId, append: Append) -> Result<Outcome, Fault> {
+    let charged = session.quota.may_create(Instant::now());
+    if let Err(wait) = charged
+        && session.member(group).await.is_err()
+    {
+        return Err(too_many("the daily number of new groups", wait));
     }
-    Ok(())
+    let op = command::Op::Append(append);
+    let outcome = session.core.backend.propose(group, op).await;
+    let result = outcome.as_ref().ok().and_then(|it| it.result.as_ref());
+    let is_new = matches!(result, Some(outcome::Result::Committed(new)) if !new.duplicate);
+    if charged.is_ok() && !is_new {
+        session.quota.refund_group();
+    }
+    outcome
 }
 
 /// The region with this name, or this node's region without one.
@@ -153,7 +166,8 @@ pub(super) async fn open_direct(
     }
     let group = GroupId::direct(&session.user, &peer);
     // Members of an existing group can still read it.
-    if !session.core.accepts(peer, session.user).await? && session.member(group).await.is_err() {
+    let consent = session.core.consent(peer, session.user).await?;
+    if consent == Consent::Refused && session.member(group).await.is_err() {
         return Err(unwanted());
     }
     let body = CreateBody {
@@ -167,7 +181,7 @@ pub(super) async fn open_direct(
         subject: peer.to_bytes(),
         ..session.append()?
     };
-    let outcome = backend.propose(group, command::Op::Append(append)).await;
+    let outcome = propose(session, group, append).await;
     match outcome.and_then(|outcome| created(group, outcome)) {
         Err(fault) if fault.code == Code::AlreadyExists => {
             Ok(server_frame::Body::GroupCreated(GroupCreated {

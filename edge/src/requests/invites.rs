@@ -23,7 +23,7 @@ use crate::session::Session;
 use crate::session::send_queue::reply_to;
 
 /// Most applicants in one reply, so that they fit into a frame.
-const PAGE_APPLICANTS: u32 = 300;
+const PAGE_APPLICANTS: u32 = 200;
 
 pub(super) async fn preview(
     session: &Session,

@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{
     GetMembers, Member, MemberOrder, MemberValue, Members, Role, RoleCount, Row, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Fault, GroupId, UserId, limits, text};
 
 use super::arguments::{group_id, invalid};
 use crate::fanout::seen_by_others;
@@ -55,7 +55,7 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
             Ok(role) if role != Role::None => Ok(Some(Sorted::Role(role as u8))),
             _ => Err(invalid("role: required for the order by role")),
         },
-        MemberOrder::Nick if request.prefix.len() > limits::NICK_MAX => {
+        MemberOrder::Nick if text::length(&request.prefix) > limits::NICK_MAX => {
             Err(invalid("prefix: longer than the longest nick"))
         }
         MemberOrder::Nick => Ok(Some(Sorted::Nick(request.prefix.clone()))),

@@ -10,6 +10,7 @@ use folkmoot_wire::proto::{
     command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::text::check_length;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use prost::Message;
@@ -157,10 +158,7 @@ pub(super) async fn tell(
     if text.is_empty() {
         return Err(invalid("text: a notice needs one"));
     }
-    if text.len() > limits::NOTICE_MAX {
-        let detail = format!("text: {} bytes, at most {}", text.len(), limits::NOTICE_MAX);
-        return Err(Fault::new(Code::TooLarge, detail));
-    }
+    check_length("text", text, limits::NOTICE_MAX)?;
     if let Some(wait) = session.quota.may_tell(Instant::now()) {
         let after = wait.as_millis() as u64 + 1;
         return Err(Fault::new(Code::TooManyRequests, "private notices").retry_after(after));

@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{
     TakeShare, command, outcome, server_frame,
 };
 use folkmoot_wire::row::PAYMENT_ID_LEN;
+use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, limits};
 use prost::Message;
 
@@ -71,10 +72,7 @@ fn check(request: &SendPacket) -> Result<(), Fault> {
     if cents > max {
         return too_large(format!("cents: {cents}, at most {max} for {shares} shares"));
     }
-    let (bytes, max) = (request.greeting.len(), limits::PACKET_GREETING_MAX);
-    if bytes > max {
-        return too_large(format!("greeting: {bytes} bytes, at most {max}"));
-    }
+    check_length("greeting", &request.greeting, limits::PACKET_GREETING_MAX)?;
     let max = limits::PACKET_LIFE.as_secs();
     if u64::from(request.seconds) > max {
         return Err(invalid(format!("seconds: at most {max}")));

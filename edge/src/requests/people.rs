@@ -10,11 +10,11 @@ use folkmoot_wire::proto::{
     server_frame,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep};
 
-use super::arguments::{invalid, user_id};
+use super::arguments::{invalid, too_many, user_id};
 use super::done;
 use crate::session::Session;
 
@@ -87,11 +87,14 @@ pub(super) async fn find_user(
 ) -> Result<server_frame::Body, Fault> {
     let (core, nobody) = (&session.core, || Ok(people_found(BTreeMap::new())));
     if let Some(wait) = session.quota.may_look_up(Instant::now()) {
-        let after = wait.as_millis() as u64 + 1;
-        return Err(Fault::from(Code::TooManyRequests).retry_after(after));
+        return Err(too_many("look-ups", wait));
     }
     if !core.options.find_users {
         return nobody();
+    }
+    let nodes = core.backend.placement().nodes().count() as u32;
+    if let Err(wait) = session.quota.may_find(nodes, Instant::now()) {
+        return Err(too_many("the daily number of look-ups", wait));
     }
     let found = core.backend.find_user(&session.realm, &request.subject);
     let Some(user) = found.await? else {
@@ -111,19 +114,18 @@ pub(super) async fn set_card(
     request: SetCard,
 ) -> Result<server_frame::Body, Fault> {
     let name = request.name.trim();
-    if name.len() > limits::NICK_MAX {
-        return Err(invalid(format!("name: at most {} bytes", limits::NICK_MAX)));
-    }
+    text::check_length("name", name, limits::NICK_MAX).map_err(|fault| invalid(fault.detail))?;
     if name.chars().any(char::is_control) {
         return Err(invalid("name: control characters are not allowed"));
     }
+    let name = text::clean_name(name);
     let held = match (request.unlisted, request.friends_only) {
         (Some(_), Some(_)) => None,
         _ => person(&*session.core.backend, session.user).await?,
     };
     let held = held.unwrap_or_default();
     let card = PersonValue {
-        name: match name {
+        name: match name.as_str() {
             "" => session.token_nick.clone(),
             name => name.to_owned(),
         },

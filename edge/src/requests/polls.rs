@@ -3,6 +3,7 @@
 use folkmoot_wire::proto::{
     ClosePoll, EndPoll, Kind, Poll, PollRules, Vote, VoteIn, command, server_frame,
 };
+use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, limits};
 
 use super::arguments::{group_id, invalid};
@@ -32,14 +33,7 @@ fn check_text(what: &str, text: &str, most: usize) -> Result<(), Fault> {
     if text.trim().is_empty() {
         return Err(invalid(format!("poll: the {what} is empty")));
     }
-    if text.len() > most {
-        let detail = format!(
-            "poll: the {what} has {} bytes, at most {most} are allowed",
-            text.len()
-        );
-        return Err(Fault::new(Code::TooLarge, detail));
-    }
-    Ok(())
+    check_length(&format!("poll: the {what}"), text, most)
 }
 
 /// What the home of the group needs to count votes, because it does not open the message.

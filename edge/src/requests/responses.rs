@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
-    GetReactors, GetResponses, MessageResponses, React, ReactTo, Reaction, Reactor, Reactors,
-    Responses, Row, command, row, server_frame,
+    GetReactors, GetResponses, MessageResponses, React, ReactTo, Reaction, ReactionsValue, Reactor,
+    Reactors, Responses, Row, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::text::check_reaction;
 use folkmoot_wire::{Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
@@ -25,14 +26,9 @@ pub(super) async fn react(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let emoji = request.emoji;
-    if !(1..=limits::EMOJI_MAX).contains(&emoji.len()) {
-        let detail = format!("emoji: must have 1 to {} bytes", limits::EMOJI_MAX);
-        return Err(invalid(detail));
-    }
-    if emoji.chars().any(|c| c.is_control() || c.is_whitespace()) {
-        return Err(invalid(
-            "emoji: spaces and control characters are not allowed",
-        ));
+    // Earlier releases have accepted any word, and members can still remove those.
+    if !request.remove || emoji.len() > limits::EMOJI_MAX {
+        check_reaction(&emoji)?;
     }
     let backend = &session.core.backend;
     let op = command::Op::React(React {
@@ -120,6 +116,14 @@ pub(super) async fn get_reactors(
     if request.seq < session.visible_from(group).await? {
         return Err(invalid("seq: you cannot see this message"));
     }
+    let all = counted(session, group, request.seq).await?;
+    if all.closed {
+        // The message was recalled. Rows of members can remain.
+        return Ok(server_frame::Body::Reactors(Reactors {
+            group: group.to_bytes(),
+            ..Reactors::default()
+        }));
+    }
     // The key before the first reaction to this message has no user.
     let mut after = vec![RowKind::Reaction as u8];
     after.extend_from_slice(&request.seq.to_be_bytes());
@@ -134,8 +138,8 @@ pub(super) async fn get_reactors(
         Ok(RowKey::Reaction(seq, user)) if seq == request.seq => Some(user),
         _ => None,
     };
-    let shows_votes =
-        request.emoji.is_empty() && !is_anonymous(session, group, request.seq).await?;
+    let rules = all.poll.and_then(|poll| poll.rules);
+    let shows_votes = request.emoji.is_empty() && !rules.is_some_and(|rules| rules.anonymous);
     let next = match rows.last().and_then(of_message) {
         Some(last) if !more.is_empty() => last.to_bytes(),
         _ => Bytes::new(),
@@ -176,13 +180,11 @@ pub(super) async fn get_reactors(
     }))
 }
 
-async fn is_anonymous(session: &Session, group: GroupId, seq: u64) -> Result<bool, Fault> {
+/// The reactions to a message and its poll, as all members see them.
+async fn counted(session: &Session, group: GroupId, seq: u64) -> Result<ReactionsValue, Fault> {
     let row = session.core.backend.row(group, RowKey::Reactions(seq));
     Ok(match row.await?.and_then(|row| row.value) {
-        Some(row::Value::Reactions(all)) => {
-            let rules = all.poll.and_then(|poll| poll.rules);
-            rules.is_some_and(|rules| rules.anonymous)
-        }
-        _ => false,
+        Some(row::Value::Reactions(all)) => all,
+        _ => ReactionsValue::default(),
     })
 }

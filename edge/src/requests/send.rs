@@ -12,6 +12,7 @@ use folkmoot_wire::entry::{APPEND_POLL, APPEND_SETTINGS, SALT_LEN};
 use folkmoot_wire::proto::{
     Append, Cipher, Content, JoinBody, Kind, ProfileBody, RenameBody, Send, UpdateProfile, command,
 };
+use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
 use prost::Message;
 
@@ -45,7 +46,10 @@ struct RawJoin {
     nick: Bytes,
 }
 
-pub(crate) async fn send(session: &Arc<Session>, request: PendingRequest, send: Send) {
+pub(crate) async fn send(session: &Arc<Session>, request: PendingRequest, mut send: Send) {
+    if let Some(body) = with_clean_names(&send) {
+        send.body = body.into();
+    }
     let checked = checked(session, &send).and_then(|known| Ok((known, session.append()?)));
     let ((group, content), append) = match checked {
         Ok(checked) => checked,
@@ -89,6 +93,33 @@ pub(crate) async fn send(session: &Arc<Session>, request: PendingRequest, send: 
     let op = command::Op::Append(append);
     let command = QueuedCommand { request, op, files };
     session.submit(group, command).await;
+}
+
+/// The body of an entry with its names cleaned. `None`: it has no name that needs this.
+fn with_clean_names(send: &Send) -> Option<Vec<u8>> {
+    let clean = |name: &mut String| {
+        let cleaned = clean_name(name);
+        let differs = cleaned != *name;
+        *name = cleaned;
+        differs
+    };
+    match send.kind() {
+        Kind::Join => {
+            let mut join: JoinBody = decode(&send.body).ok()?;
+            clean(&mut join.nick).then(|| join.encode_to_vec())
+        }
+        Kind::Rename => {
+            let mut rename: RenameBody = decode(&send.body).ok()?;
+            let differ = [clean(&mut rename.from), clean(&mut rename.to)];
+            differ.contains(&true).then(|| rename.encode_to_vec())
+        }
+        Kind::Profile => {
+            let mut profile: ProfileBody = decode(&send.body).ok()?;
+            let name = profile.settings.as_mut()?.name.as_mut()?;
+            clean(name).then(|| profile.encode_to_vec())
+        }
+        _ => None,
+    }
 }
 
 fn has_settings(send: &Send) -> bool {
@@ -195,7 +226,7 @@ fn checked(session: &Session, send: &Send) -> Result<(GroupId, Content), Fault> 
     let is_own = send.subject.is_empty() || send.subject == session.user.to_bytes();
     if kind == Kind::Join && is_own && decode::<JoinBody>(&send.body)?.nick.is_empty() {
         let max = limits::NICK_MAX;
-        return Err(invalid(format!("a nick must have 1 to {max} bytes")));
+        return Err(invalid(format!("a nick must have 1 to {max} characters")));
     }
     Ok((group, content))
 }
@@ -224,6 +255,10 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
                 check_text(&content.text, "text")?;
                 // The field may occur twice. `RawContent` holds the last value, while this checks both.
                 let content = decode::<Content>(body)?;
+                // An edit can remove the text below a file.
+                if kind != Kind::Edit && is_blank(&content, body) {
+                    return Err(invalid("text: must not be empty"));
+                }
                 check_form(&content)?;
                 if let Some(poll) = &content.poll {
                     polls::check(kind, poll)?;
@@ -262,6 +297,18 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
         }
     }
     Ok(Content::default())
+}
+
+/// Whether a body has nothing but white space. Fields that this node does not know are content.
+fn is_blank(content: &Content, body: &Bytes) -> bool {
+    if !content.text.trim().is_empty() {
+        return false;
+    }
+    let only_text = Content {
+        text: content.text.clone(),
+        ..Content::default()
+    };
+    only_text.encoded_len() == body.len()
 }
 
 fn decode<M: Message + Default>(body: &Bytes) -> Result<M, Fault> {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use folkmoot_wire::entry::APPEND_SETTINGS;
 use folkmoot_wire::proto::{ChangeSettings, Content, ProfileBody, Settings, row, server_frame};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{Code, Fault};
 
 use super::arguments::group_id;
@@ -37,7 +38,8 @@ pub(super) async fn get_settings(
 
 /// Queues a change. Like messages, it keeps its place among the commands of the session.
 pub(crate) async fn change(session: &Arc<Session>, request: PendingRequest, asked: ChangeSettings) {
-    let change = asked.change.unwrap_or_default();
+    let mut change = asked.change.unwrap_or_default();
+    change.name = change.name.as_deref().map(clean_name);
     let picture = change.picture.iter().filter(|one| !one.object.is_empty());
     let files = Content {
         attachments: picture.cloned().collect(),

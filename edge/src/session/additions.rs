@@ -1,14 +1,18 @@
-//! Members can add other users to groups, but some users accept this only from friends.
+//! Members can add other users to groups. Some users accept this only from friends, and all others
+//! accept it from strangers only a few times a day. An invitation is always possible.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_wire::proto::{Kind, command};
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_backend::member_of;
+use folkmoot_wire::proto::{Kind, Outcome, command, outcome};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::Session;
 use super::send_queue::QueuedCommand;
+use crate::reauthorization::Consent;
 
 /// Number of users whose settings are read at the same time.
 const AT_ONCE: usize = 32;
@@ -19,37 +23,90 @@ pub(crate) fn unwanted() -> Fault {
     Fault::new(Code::Forbidden, detail)
 }
 
+fn too_often() -> Fault {
+    let detail = "the daily limit for adding users who are no friends is reached: invite this user";
+    Fault::new(Code::Forbidden, detail)
+}
+
+/// The additions that count towards the daily limits: the place of the command, and the added user.
+#[derive(Default)]
+pub(super) struct Charged(Vec<(usize, UserId)>);
+
 impl Session {
     /// Refuses the commands that add users who do not want this. Returns the others.
     pub(super) async fn without_unwanted(
         &self,
+        group: GroupId,
         commands: Vec<QueuedCommand>,
-    ) -> Vec<QueuedCommand> {
+    ) -> (Vec<QueuedCommand>, Charged) {
         let added = commands
             .iter()
             .filter_map(|command| self.added(&command.op));
         let added: BTreeSet<UserId> = added.collect();
+        let mut charged = Charged::default();
         if added.is_empty() {
-            return commands;
+            return (commands, charged);
         }
-        let refuses = |user: UserId| async move {
-            // While the user's home is unreachable, only the group decides.
-            let accepts = self.core.accepts(user, self.user);
-            let accepts = timeout(limits::ACCEPT_AFTER, accepts).await;
-            matches!(accepts, Ok(Ok(false))).then_some(user)
-        };
-        let refusing = stream::iter(added).map(refuses).buffer_unordered(AT_ONCE);
-        let refusing: BTreeSet<Option<UserId>> = refusing.collect().await;
+        let ask = |user: UserId| async move { (user, self.consent_to_add(group, user).await) };
+        let consents = stream::iter(added).map(ask).buffer_unordered(AT_ONCE);
+        let consents: BTreeMap<UserId, Consent> = consents.collect().await;
         let mut wanted = Vec::with_capacity(commands.len());
         for command in commands {
-            match self.added(&command.op) {
-                Some(user) if refusing.contains(&Some(user)) => {
-                    command.request.reply(Err(unwanted())).await;
+            let added = self.added(&command.op);
+            match added.and_then(|user| consents.get_key_value(&user)) {
+                Some((_, Consent::Refused)) => command.request.reply(Err(unwanted())).await,
+                Some((&user, Consent::Stranger)) => {
+                    if self.core.quotas.may_add(&self.quota, user, Instant::now()) {
+                        charged.0.push((wanted.len(), user));
+                        wanted.push(command);
+                    } else {
+                        command.request.reply(Err(too_often())).await;
+                    }
                 }
-                _ => wanted.push(command),
+                Some((_, Consent::Friend)) | None => wanted.push(command),
             }
         }
-        wanted
+        (wanted, charged)
+    }
+
+    /// Takes back the charges for the commands that added nobody. Otherwise anybody could use up
+    /// the amount of another user without any group.
+    pub(super) fn refund_additions(&self, charged: Charged, results: &[Result<Outcome, Fault>]) {
+        for (place, user) in charged.0 {
+            let outcome = results.get(place).and_then(|result| result.as_ref().ok());
+            let has_added = match outcome.and_then(|outcome| outcome.result.as_ref()) {
+                Some(outcome::Result::Committed(committed)) => !committed.duplicate,
+                Some(outcome::Result::Rejected(_)) | None => false,
+                // A join into a large group makes no entry.
+                Some(_) => true,
+            };
+            if !has_added {
+                self.core.quotas.refund_add(&self.quota, user);
+            }
+        }
+    }
+
+    async fn consent_to_add(&self, group: GroupId, user: UserId) -> Consent {
+        // An outsider must not learn from the answer who is a member.
+        let are_members =
+            async { self.is_member(group, user).await && self.is_member(group, self.user).await };
+        let (consent, are_members) = tokio::join!(
+            timeout(limits::ACCEPT_AFTER, self.core.consent(user, self.user)),
+            timeout(limits::ACCEPT_AFTER, are_members),
+        );
+        // While the user's home is unreachable, the group and the daily limits decide.
+        let consent = consent.ok().and_then(Result::ok);
+        match consent.unwrap_or(Consent::Stranger) {
+            // Adding a member again changes nothing, so no limit applies.
+            Consent::Stranger if are_members == Ok(true) => Consent::Friend,
+            consent => consent,
+        }
+    }
+
+    /// Whether the nearest copy of the group knows a user as a member.
+    async fn is_member(&self, group: GroupId, user: UserId) -> bool {
+        let row = self.core.backend.row(group, RowKey::Member(user)).await;
+        row.is_ok_and(|row| member_of(row).is_ok())
     }
 
     /// The other user whom a command adds to a group.

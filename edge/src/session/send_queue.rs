@@ -187,7 +187,7 @@ impl Session {
             if commands.is_empty() {
                 return;
             }
-            let commands = self.without_unwanted(commands).await;
+            let (commands, charged) = self.without_unwanted(group, commands).await;
             if commands.is_empty() {
                 continue;
             }
@@ -207,6 +207,7 @@ impl Session {
                 Err(fault) => (vec![Err(fault)], None),
             };
             results.resize_with(requests.len(), || Err(Code::Internal.into()));
+            self.refund_additions(charged, &results);
             let failed = results.iter().zip(retries).find_map(|(result, retry)| {
                 let fault = result.as_ref().err()?;
                 affects_later_commands(fault).then(|| (retry, fault.clone()))

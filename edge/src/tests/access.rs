@@ -69,12 +69,16 @@ async fn tokens_from_before_the_end_of_the_sessions_are_refused() {
     tokio::time::sleep(std::time::Duration::from_secs(60)).await;
     set(&world, &ann, None, true).await;
     assert_eq!(end(&mut ann).await, Code::TokenExpired);
-    for (issued_ms, accepted) in [(EPOCH_MS + 1_000, false), (world.wall_ms(), true)] {
+    for (issued_ms, accepted) in [
+        (Some(EPOCH_MS + 1_000), false),
+        (None, false),
+        (Some(world.wall_ms()), true),
+    ] {
         let grant = Grant {
             subject: "ann",
             issuer: "app",
             audience: "folkmoot",
-            issued_ms: Some(issued_ms),
+            issued_ms,
             expires_ms: EPOCH_MS + 3_600_000,
             ..Grant::default()
         };

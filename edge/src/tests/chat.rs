@@ -50,7 +50,7 @@ async fn a_member_needs_a_nick() {
     let (code, why) = error(bob.call(Request::Send(join)).await);
     assert_eq!(code, Code::Invalid);
     assert!(
-        why.message.contains("a nick must have 1 to 64 bytes"),
+        why.message.contains("a nick must have 1 to 64 characters"),
         "{why:?}"
     );
 }

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use folkmoot_replication::placement::Placement;
-use folkmoot_wire::proto::{DirectoryRange, MetaState, RegionRecord, ShardRecord};
+use folkmoot_wire::proto::{
+    Bot, BotCommand, BotRecord, DirectoryRange, MetaState, RegionRecord, ShardRecord,
+};
 
 use crate::{Grant, SigningKey, issue};
 
@@ -33,6 +35,16 @@ pub(super) fn placement() -> Placement {
             from: 0,
             to: 255,
             shard: 1,
+        }],
+        bots: vec![BotRecord {
+            bot: Some(Bot {
+                name: "dice".into(),
+                commands: vec![BotCommand {
+                    name: "roll".into(),
+                    hint: String::new(),
+                }],
+            }),
+            ..BotRecord::default()
         }],
         ..MetaState::default()
     }))

@@ -18,6 +18,7 @@ use prost::Message;
 use tokio::time::timeout;
 
 use super::client::{Client, hello};
+use super::limits::talkative;
 use super::world::World;
 
 /// A timeout that only a failure exceeds.
@@ -116,7 +117,7 @@ async fn groups(ann: &mut Client) -> ([GroupId; 2], Hello) {
 /// hold. Messages of another group still arrive.
 #[tokio::test]
 async fn a_blocked_stream_does_not_delay_other_groups() {
-    let world = World::new();
+    let world = World::with(talkative());
     let mut ann = Client::connect(&world, "ann").await;
     let ([busy, calm], mut hello) = groups(&mut ann).await;
     let mut wire = wire(&world).await;

@@ -15,7 +15,7 @@ use super::world::World;
 use crate::{EdgeOptions, UserLimits};
 
 /// Options without a rate limit.
-fn talkative() -> EdgeOptions {
+pub(super) fn talkative() -> EdgeOptions {
     EdgeOptions {
         user_limits: UserLimits {
             sends: (1_000_000, 1_000_000),

@@ -78,7 +78,10 @@ fn large(create: &mut CreateGroup) {
 }
 
 pub(super) async fn raise_apply_version(world: &Arc<World>, client: &Client) {
-    let version = version::APPLY;
+    set_apply_version(world, client, version::APPLY).await;
+}
+
+pub(super) async fn set_apply_version(world: &Arc<World>, client: &Client, version: u32) {
     let raise = command::Op::SetApplyVersion(SetApplyVersion { version });
     let own = client.user.unwrap().self_group();
     world.propose(own, raise).await.unwrap();

@@ -127,9 +127,35 @@ async fn an_active_session_gets_changed_reactions_if_it_asked_for_them() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_recalled_message_does_not_tell_who_has_reacted() {
+    // At this version, the rows of the members stay.
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let group = ann.create("tea", |_| {}).await;
+    let version = folkmoot_wire::version::APPLY_REACTS;
+    super::receipts::set_apply_version(&world, &ann, version).await;
+    let seq = ann.say(group, "hello").await;
+    react(&mut ann, group, seq, "👍", false).await;
+    let ask = Request::GetReactors(GetReactors {
+        group: group.to_bytes(),
+        seq,
+        ..GetReactors::default()
+    });
+    let count = |body| match body {
+        Body::Reactors(found) => found.reactors.len(),
+        other => panic!("no reactors: {other:?}"),
+    };
+    assert_eq!(count(ann.call(ask.clone()).await), 1);
+    let mut recall = ann.entry(group, Kind::Recall, Bytes::new());
+    recall.target = seq;
+    ann.send(recall).await;
+    assert_eq!(count(ann.call(ask).await), 0);
+}
+
+#[tokio::test(start_paused = true)]
 async fn invalid_reactions_are_refused() {
     let (world, mut ann, _, group, seq) = chatting().await;
-    for emoji in ["", "two words", "\u{7}", &"x".repeat(33)] {
+    for emoji in ["", "two words", "\u{7}", "nonsense", "👍👍"] {
         let refused = react(&mut ann, group, seq, emoji, false).await;
         assert_eq!(error(refused).0, Code::Invalid, "{emoji:?}");
     }

@@ -16,7 +16,7 @@ async fn settings(client: &mut Client, group: GroupId) -> Body {
         .await
 }
 
-async fn set(client: &mut Client, group: GroupId, change: SettingsChange) -> Body {
+pub(super) async fn set(client: &mut Client, group: GroupId, change: SettingsChange) -> Body {
     let change = ChangeSettings {
         group: group.to_bytes(),
         client_msg_id: client.new_id(),

@@ -141,9 +141,9 @@ fn check(name: &str) -> Result<(), String> {
     if name.trim() != name || name.is_empty() {
         return Err("name: must not be empty, or begin or end with a space".to_owned());
     }
-    if name.len() > limits::NICK_MAX {
+    if name.chars().count() > limits::NICK_MAX {
         return Err(format!(
-            "name: must have at most {} bytes",
+            "name: must have at most {} characters",
             limits::NICK_MAX
         ));
     }

@@ -138,7 +138,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("create", args)) => {
             let owner = text(args, "owner");
             let nick = match text(args, "nick") {
-                "" if owner.len() <= limits::NICK_MAX => owner,
+                "" if owner.chars().count() <= limits::NICK_MAX => owner,
                 nick => nick,
             };
             let body = json!({

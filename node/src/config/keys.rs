@@ -214,13 +214,38 @@ pub const KEYS: &[Key] = &[
     key("swim", "wan", "gossip timing: `wan` or `lan`"),
     key(
         "sends_per_second",
-        "2000",
+        "100",
         "messages per second that a user may send through this node, on average",
     ),
     key(
         "sends_burst",
-        "4000",
+        "2000",
         "messages that a user may send at once",
+    ),
+    key(
+        "messages_daily_mb",
+        "50",
+        "MB of messages that a user may send through this node in a day",
+    ),
+    key(
+        "groups_daily",
+        "200",
+        "groups that a user may create through this node in a day",
+    ),
+    key(
+        "adds_daily",
+        "1000",
+        "how often a user may add strangers to groups through this node in a day",
+    ),
+    key(
+        "added_daily",
+        "20",
+        "how often strangers may add one user to groups through this node in a day",
+    ),
+    key(
+        "lookups_daily",
+        "500",
+        "how often a user may look up others in a day, in the whole cluster",
     ),
     key(
         "work_ms",

@@ -2,7 +2,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::{Config, ConfigError, Layers};
-use folkmoot_edge::UserLimits;
+use folkmoot_edge::{DailyLimits, UserLimits};
 
 fn layers(
     toml: &str,
@@ -206,12 +206,20 @@ fn user_limits_have_the_defaults_of_the_edge_unless_they_are_set() {
         config.user_limits().expect("numbers"),
         UserLimits::default()
     );
-    let text = "sends_per_second = 7\nwork_ms = 5\nuser_sessions = 3\n";
+    let text = "sends_per_second = 7\nwork_ms = 5\nuser_sessions = 3\nmessages_daily_mb = 2\n\
+                groups_daily = 4\nadds_daily = 6\nadded_daily = 8\nlookups_daily = 10\n";
     let config = layers(text, &[], &[("sends_burst", "9")]).expect("a valid configuration");
     let set = UserLimits {
         sends: (7, 9),
         work: Duration::from_millis(5),
         sessions: 3,
+        daily: DailyLimits {
+            bytes: 2_000_000,
+            groups: 4,
+            adds: 6,
+            added: 8,
+            lookups: 10,
+        },
     };
     assert_eq!(config.user_limits().expect("numbers"), set);
     let error = layers("", &[], &[("sends_burst", "0")]).expect_err("not above 0");

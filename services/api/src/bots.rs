@@ -14,6 +14,7 @@ use folkmoot_wire::proto::{
     BotCommand, BotRecord, BotsValue, ChangeBots, IncomingWebhook, command, meta_command,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{Code, GroupId, UserId, id_text, limits, proto};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
@@ -43,10 +44,10 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SlashCommand {
-    /// The name without the slash: up to 32 bytes, small letters, digits, `-` and `_`.
+    /// The name without the slash: up to 32 characters, small letters, digits, `-` and `_`.
     #[schema(min_length = 1, max_length = 32)]
     name: String,
-    /// What the command does, or what to write after its name. At most 100 bytes.
+    /// What the command does, or what to write after its name. At most 100 characters.
     #[serde(default)]
     #[schema(max_length = 100)]
     hint: String,
@@ -55,7 +56,7 @@ pub(crate) struct SlashCommand {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewBot {
-    /// The name under which the answers appear. At most 64 bytes.
+    /// The name under which the answers appear. At most 64 characters.
     #[schema(min_length = 1, max_length = 64)]
     name: String,
     /// Where the commands go: an address that begins with `https://` or `http://`.
@@ -84,7 +85,8 @@ pub(crate) struct BotList {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewWebhook {
-    /// The name under which the messages appear, unless they name another one. At most 64 bytes.
+    /// The name under which the messages appear, unless they name another one. At most 64
+    /// characters.
     #[schema(min_length = 1, max_length = 64)]
     name: String,
 }
@@ -123,17 +125,21 @@ async fn list_bots(State(api): State<Arc<Api>>) -> Json<BotList> {
 /// A member runs a command with a message such as `/dice 2`. The URL gets it as a signed call, a
 /// CloudEvent with the type `folkmoot.command`, and answers within 3 seconds with
 /// `{"text": "…"}` for the group or `{"text": "…", "only_me": true}` for the member, who sees up to
-/// 300 bytes with the name of the bot. A bot with a known name replaces the earlier one, and keeps
-/// its secret and its groups.
+/// 300 characters with the name of the bot. A bot with a known name replaces the earlier one, and
+/// keeps its secret and its groups.
 #[utoipa::path(post, path = "/v1/bots", request_body = NewBot, responses((status = 200, body = RegisteredBot, description = "The bot")))]
 async fn register_bot(
     State(api): State<Arc<Api>>,
     Body(new): Body<NewBot>,
 ) -> Result<Json<RegisteredBot>, Failure> {
     api.commands.check(&new.url)?;
+    // Requests address the bot by this name, so it must stay as it is.
+    if clean_name(&new.name) != new.name.trim() {
+        return Err(Failure::invalid("name: control characters are not allowed"));
+    }
     let commands = new.commands.iter().map(|one| BotCommand {
         name: one.name.clone(),
-        hint: one.hint.clone(),
+        hint: clean_name(&one.hint),
     });
     let mut random = [0; 32];
     api.backend.random(&mut random);
@@ -266,7 +272,7 @@ async fn create_webhook(
     api.backend.random(&mut secret);
     let new = IncomingWebhook {
         hash: webhook_hash(&secret),
-        name: new.name,
+        name: clean_name(&new.name),
         by: Bytes::new(),
         created_ms: api.backend.wall_ms(),
     };

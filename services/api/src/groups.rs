@@ -12,6 +12,7 @@ use folkmoot_wire::proto::{
     SlowBody, row,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits};
 use prost::Message;
 use serde::{Deserialize, Serialize};
@@ -68,7 +69,7 @@ pub(crate) struct Group {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewGroup {
-    /// At most 256 bytes.
+    /// At most 256 characters.
     #[schema(min_length = 1, max_length = 256)]
     name: String,
     /// The user who owns the group. Without one, only applications have the rights of an owner.
@@ -93,10 +94,10 @@ pub(crate) struct NewGroup {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct GroupChange {
-    /// At most 256 bytes.
+    /// At most 256 characters.
     #[schema(min_length = 1, max_length = 256)]
     name: Option<String>,
-    /// At most 1,024 bytes.
+    /// At most 1,024 characters.
     #[schema(max_length = 1024)]
     topic: Option<String>,
     /// At most 16 KiB.
@@ -136,7 +137,8 @@ async fn create_group(
     attempt: Attempt,
     Body(new): Body<NewGroup>,
 ) -> Result<(StatusCode, Json<Group>), Failure> {
-    if new.name.trim().is_empty() {
+    let name = clean_name(&new.name);
+    if name.is_empty() {
         return Err(Failure::invalid("name: must not be empty"));
     }
     let owner = match &new.owner {
@@ -153,7 +155,7 @@ async fn create_group(
     };
     let body = CreateBody {
         kind: GroupKind::Group as i32,
-        name: new.name,
+        name,
         member_cap: new.member_cap.unwrap_or_default(),
         history_from_join: new.history_from_join,
         nick,
@@ -278,7 +280,7 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
         recall_within_ms: ms(change.recall_within_seconds).unwrap_or(held.recall_within_ms),
     };
     SettingsChange {
-        name: change.name,
+        name: change.name.as_deref().map(clean_name),
         topic: change.topic,
         announcement: change.announcement,
         pin: change.pin.unwrap_or_default(),

@@ -13,6 +13,7 @@ use folkmoot_wire::proto::{
     Append, Cipher, Content, EntryHeader, GetMessages, GroupKind, JoinBody, Kind, LogSlice, React,
     Reaction, RenameBody, SealedEntry, command,
 };
+use folkmoot_wire::text::{check_reaction, clean_name, length};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use prost::Message;
 use serde::{Deserialize, Serialize};
@@ -125,8 +126,8 @@ pub(crate) struct Reactor {
 pub(crate) struct NewMessage {
     #[schema(min_length = 1)]
     text: String,
-    /// The name of a bot that posts, at most 64 bytes. Only without `as`. Missing: the name of the
-    /// key.
+    /// The name of a bot that posts, at most 64 characters. Only without `as`. Missing: the name of
+    /// the key.
     bot: Option<String>,
     /// The number of the message to which this one replies.
     reply_to: Option<u64>,
@@ -233,12 +234,12 @@ async fn post_message(
     }
     let mentions = api.users(&attempt.application, &new.mentions).await?;
     let mut append = api.author(&attempt.application, &author).await?;
-    match new.bot {
+    match new.bot.as_deref().map(clean_name) {
         Some(_) if author.user.is_some() => {
             return Err(Failure::invalid("use either `bot` or `as`"));
         }
-        Some(bot) if !(1..=limits::NICK_MAX).contains(&bot.len()) => {
-            let message = format!("bot: must have 1 to {} bytes", limits::NICK_MAX);
+        Some(bot) if !(1..=limits::NICK_MAX).contains(&length(&bot)) => {
+            let message = format!("bot: must have 1 to {} characters", limits::NICK_MAX);
             return Err(Failure::invalid(message));
         }
         Some(bot) => append.sender_name = bot,
@@ -366,6 +367,10 @@ async fn react(
     removed: bool,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&attempt.application, &group).await?;
+    // Earlier releases have accepted any word, and members can still remove those.
+    if !removed {
+        check_reaction(&emoji)?;
+    }
     let (user, _) = api
         .enabled_user(&attempt.application, &reactor.user)
         .await?;

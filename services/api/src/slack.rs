@@ -5,6 +5,7 @@ mod marks;
 mod payload;
 
 use folkmoot_wire::limits;
+use folkmoot_wire::text::{clean_name, cut};
 use serde_json::Value;
 
 use crate::ToolError;
@@ -50,8 +51,8 @@ pub(crate) fn read(body: &[u8], is_partial: bool) -> Result<Posted, ToolError> {
 
 fn name(payload: &Value) -> Option<String> {
     let name = payload["username"].as_str()?;
-    let name: String = name.trim().chars().filter(|c| !c.is_control()).collect();
-    let name = &name[..name.floor_char_boundary(limits::NICK_MAX)];
+    let name = clean_name(name);
+    let name = cut(&name, limits::NICK_MAX);
     (!name.is_empty()).then(|| name.to_owned())
 }
 

@@ -8,7 +8,7 @@ use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_wire::proto::{PersonValue, SetAccess, SetPerson, command};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use utoipa::ToSchema;
@@ -54,9 +54,9 @@ pub(crate) struct User {
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewUser {
     /// The id of the user in your application: the `sub` of its tokens. 1 to 512 bytes.
-    #[schema(min_length = 1, max_length = 512)]
+    #[schema(min_length = 1)]
     sub: String,
-    /// The name that others see, if the user has none yet. At most 64 bytes.
+    /// The name that others see, if the user has none yet. At most 64 characters.
     #[schema(max_length = 64)]
     name: Option<String>,
 }
@@ -65,7 +65,7 @@ pub(crate) struct NewUser {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UserChange {
-    /// The name that others see. At most 64 bytes.
+    /// The name that others see. At most 64 characters.
     #[schema(max_length = 64)]
     name: Option<String>,
     /// True: the sessions of the user end, and all nodes refuse its tokens.
@@ -177,14 +177,14 @@ async fn end_sessions(
 
 fn clean_name(name: &str) -> Result<String, Failure> {
     let name = name.trim();
-    if name.len() > limits::NICK_MAX {
-        let message = format!("name: at most {} bytes", limits::NICK_MAX);
+    if text::length(name) > limits::NICK_MAX {
+        let message = format!("name: at most {} characters", limits::NICK_MAX);
         return Err(Failure::invalid(message));
     }
     if name.chars().any(char::is_control) {
         return Err(Failure::invalid("name: control characters are not allowed"));
     }
-    Ok(name.to_owned())
+    Ok(text::clean_name(name))
 }
 
 impl Api {

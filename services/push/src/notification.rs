@@ -9,6 +9,8 @@ use crate::unseen::{Conversation, MESSAGES};
 
 /// Names of conversations in a notification about several.
 const NAMES: usize = 3;
+/// Longest of these names, in bytes: a notification may have 4 KB, and APNs gets its texts twice.
+const NAME_BYTES: usize = 256;
 
 /// A notification, as the device shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -116,7 +118,7 @@ fn name(conversation: &Conversation) -> Option<&str> {
     names
         .into_iter()
         .find(|name| !name.is_empty())
-        .map(String::as_str)
+        .map(|name| &name[..name.floor_char_boundary(NAME_BYTES)])
 }
 
 #[cfg(test)]

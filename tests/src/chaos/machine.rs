@@ -137,6 +137,8 @@ impl Machine {
             "--shards=2".to_owned(),
             "--voters=3".to_owned(),
             "--replace-after=10".to_owned(),
+            "--sends-per-second=2000".to_owned(),
+            "--sends-burst=4000".to_owned(),
         ];
         if self.hooks {
             flags.push(format!("--outgoing-networks={NETWORK}"));
@@ -160,6 +162,8 @@ impl Machine {
                 command.env_remove(name);
             }
         }
+        // Not a flag, because the nodes of earlier releases would refuse that.
+        command.env("FOLKMOOT_MESSAGES_DAILY_MB", "1000000");
         command
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)

@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use folkmoot_edge::outbound::Limits;
-use folkmoot_edge::{EdgeOptions, WindowOptions};
+use folkmoot_edge::{DailyLimits, EdgeOptions, UserLimits, WindowOptions};
 use folkmoot_wire::limits;
 use folkmoot_wire::proto::SurvivalGoal;
 
@@ -130,6 +130,16 @@ impl Shape {
             queue: match self.short_queues {
                 true => SHORT_QUEUE,
                 false => Limits::default(),
+            },
+            // A few people do the work of many.
+            user_limits: UserLimits {
+                sends: (2_000, 4_000),
+                daily: DailyLimits {
+                    adds: u32::MAX,
+                    added: u32::MAX,
+                    ..DailyLimits::default()
+                },
+                ..UserLimits::default()
             },
             ..EdgeOptions::default()
         }

@@ -177,6 +177,11 @@ impl Node {
         command
             // Few tests need this port. Those have a flag for it.
             .env("FOLKMOOT_LOCAL_HTTP", "off")
+            // In tests, one user writes as much as many.
+            .env("FOLKMOOT_SENDS_PER_SECOND", "2000")
+            .env("FOLKMOOT_SENDS_BURST", "4000")
+            .env("FOLKMOOT_MESSAGES_DAILY_MB", "10000")
+            .env("FOLKMOOT_GROUPS_DAILY", "10000")
             .arg("start")
             .arg("--data")
             .arg(&self.data)

@@ -142,7 +142,7 @@ fn chat_fails_if_something_was_not_sent() {
     );
     assert_eq!(output.status.code(), Some(1));
     let why = text(&output.stderr);
-    assert!(why.contains("a nick must have 1 to 64 bytes"), "{why}");
+    assert!(why.contains("a nick must have 1 to 64 characters"), "{why}");
 }
 
 #[test]

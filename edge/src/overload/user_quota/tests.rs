@@ -11,6 +11,7 @@ fn quotas() -> UserQuotas {
         sends: (10, 16),
         work: Duration::from_millis(100),
         sessions: 2,
+        ..UserLimits::default()
     })
 }
 
@@ -101,4 +102,12 @@ async fn cpu_time_of_a_request_becomes_a_debt() {
         .debt(Instant::now())
         .expect("the user had saved half a second only");
     assert!(wait > Duration::from_millis(100), "{wait:?}");
+}
+
+#[test]
+fn each_node_allows_its_share_of_the_daily_look_ups() {
+    let (now, quotas) = (Instant::now(), quotas());
+    let quota = quotas.open_session(user(1), now).unwrap();
+    let found = (0..1_000).filter(|_| quota.may_find(5, now).is_ok());
+    assert_eq!(found.count(), limits::LOOKUPS_DAILY as usize / 5);
 }

@@ -238,5 +238,5 @@ fn what_is_no_message_gets_the_errors_that_tools_know() {
 fn a_long_name_is_cut() {
     let body = json!({ "text": "a", "username": "é".repeat(100) }).to_string();
     let name = read(body.as_bytes()).ok().and_then(|posted| posted.name);
-    assert_eq!(name, Some("é".repeat(limits::NICK_MAX / 2)));
+    assert_eq!(name, Some("é".repeat(limits::NICK_MAX)));
 }

@@ -7,8 +7,8 @@ import { reason, t } from "../preferences.ts";
 import { go } from "../route.ts";
 import { useContact, openDirect } from "./contacts.ts";
 
-/** A greeting has at most 200 bytes, and Chinese signs have three. */
-const GREETING_MOST = 66;
+/** In characters. */
+const GREETING_MOST = 200;
 
 type Asked = "ask" | "remark" | "block" | "end";
 
@@ -88,7 +88,7 @@ function Remark({ user, onClose }: { user: string; onClose: () => void }) {
   return (
     <Dialog title={t.friends.remark} onClose={onClose}>
       <form className="form" onSubmit={save}>
-        <label>{t.name}<input className="field" value={text} maxLength={21} onChange={(event) => setText(event.target.value)} /></label>
+        <label>{t.name}<input className="field" value={text} maxLength={64} onChange={(event) => setText(event.target.value)} /></label>
         <p className="quiet">{t.friends.remarkHelp}</p>
         <button className="button">{t.save}</button>
       </form>

@@ -9,8 +9,8 @@ import { day, reason, t } from "../preferences.ts";
 import type { Group, Webhook } from "../sdk.ts";
 import { words } from "./bots_texts.ts";
 
-/** In characters. The servers count bytes. */
-const NAME_MOST = 20;
+/** In characters. */
+const NAME_MOST = 64;
 
 export function WebhooksAndBots({ group }: { group: Group }) {
   const w = words();

@@ -10,7 +10,7 @@ import { useRole, useSettings } from "./live.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
-/** In characters. The servers count bytes, and allow more than these characters need. */
+/** In characters. The servers allow more. */
 const NAME_MOST = 64;
 const TOPIC_MOST = 250;
 const ANNOUNCEMENT_MOST = 4_000;

@@ -11,8 +11,8 @@ import { back, go } from "../route.ts";
 import { Code, FolkmootError } from "../sdk.ts";
 import { words } from "./texts.ts";
 
-/** A reason has at most 200 bytes, and Chinese signs have three. */
-const REASON_MOST = 66;
+/** In characters. */
+const REASON_MOST = 200;
 
 const codeOf = (error: unknown): number | undefined => (error instanceof FolkmootError ? error.code : undefined);
 

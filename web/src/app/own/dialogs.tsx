@@ -6,7 +6,7 @@ import { Confirm, Dialog, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 
-/** Most bytes of a private notice. */
+/** Most characters of a private notice. */
 const NOTICE_MOST = 300;
 
 const en = {
@@ -53,7 +53,7 @@ export function WriteNotice({ group, user, name, onClose }: { group: Group; user
   const [isBusy, setBusy] = useState(false);
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (new TextEncoder().encode(text.trim()).length > NOTICE_MOST) return tell(own.tooLong);
+    if ([...text.trim()].length > NOTICE_MOST) return tell(own.tooLong);
     setBusy(true);
     try {
       await group.tell(user, text.trim());

@@ -8,7 +8,7 @@ import { Code, FolkmootError, PACKET_SHARE_MAX, PACKET_SHARES_MAX, type Group } 
 import { centsOf, money } from "./money.ts";
 import { useIsDirect } from "./packet.tsx";
 
-/** In characters. The servers count bytes, and allow more than these characters need. */
+/** In characters. The servers allow more. */
 const GREETING_MOST = 50;
 
 export function NewPacketDialog({ group, onSent, onClose }: { group: Group; onSent: () => void; onClose: () => void }) {

@@ -4,7 +4,7 @@ import { Dialog } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { POLL_OPTIONS_MAX, POLL_OPTIONS_MIN, type NewPoll } from "../sdk.ts";
 
-/** In characters. The servers count bytes, and allow more than these characters need. */
+/** In characters. The servers allow more. */
 const QUESTION_MOST = 250;
 const OPTION_MOST = 100;
 

@@ -1,32 +1,56 @@
-//! Limits how fast a user may send messages.
+//! Limits how much a user may do in a second, or in a day.
 
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// A token bucket. Once it is empty, it refuses everything until an eighth of the burst is
+const MINUTES_OF_DAY: f64 = 24.0 * 60.0;
+
+/// A token bucket. Once it is empty, it refuses everything until a part of the burst is
 /// available again. So it also refuses the messages that the client had already sent after
 /// the first refused one, and the order of the messages survives the retries.
 #[derive(Debug)]
-pub(super) struct SendRate {
+pub(super) struct TokenBucket {
     per_second: f64,
     burst: f64,
+    /// That part, in tokens.
+    resumes_at: f64,
     tokens: f64,
     updated: Instant,
     blocked_until: Option<Instant>,
 }
 
-impl SendRate {
+impl TokenBucket {
     /// A full bucket. `sends`: messages per second, and the largest burst.
     pub(super) fn new(sends: (u32, u32), now: Instant) -> Self {
         let (per_second, burst) = (f64::from(sends.0.max(1)), f64::from(sends.1.max(1)));
         Self {
             per_second,
             burst,
+            resumes_at: burst / 8.0,
             tokens: burst,
             updated: now,
             blocked_until: None,
         }
+    }
+
+    /// A full bucket that holds the amount of a day, and fills again within one.
+    pub(super) fn daily(amount: u64, now: Instant) -> Self {
+        let burst = amount.max(1) as f64;
+        Self {
+            per_second: burst / MINUTES_OF_DAY / 60.0,
+            burst,
+            resumes_at: burst / MINUTES_OF_DAY,
+            tokens: burst,
+            updated: now,
+            blocked_until: None,
+        }
+    }
+
+    /// Returns a token that was taken for something that did not happen.
+    pub(super) fn give_back(&mut self) {
+        self.tokens = (self.tokens + 1.0).min(self.burst);
+        self.blocked_until = None;
     }
 
     pub(super) fn is_full(&self, now: Instant) -> bool {
@@ -51,7 +75,7 @@ impl SendRate {
             self.tokens -= cost;
             return Ok(());
         }
-        let refill = (self.burst / 8.0).max(cost) - self.tokens;
+        let refill = self.resumes_at.max(cost) - self.tokens;
         let wait = Duration::from_secs_f64(refill / self.per_second);
         self.blocked_until = Some(now + wait);
         Err(wait)
@@ -65,7 +89,7 @@ mod tests {
     #[test]
     fn allows_the_burst_and_then_the_rate() {
         let start = Instant::now();
-        let mut rate = SendRate::new((10, 16), start);
+        let mut rate = TokenBucket::new((10, 16), start);
         let taken = (0..100).filter(|_| rate.take(1, start).is_ok()).count();
         assert_eq!(taken, 16);
         // Blocked until two tokens are available, which is exactly what it then gives.
@@ -76,9 +100,19 @@ mod tests {
     }
 
     #[test]
+    fn a_daily_amount_returns_within_a_day() {
+        let start = Instant::now();
+        let mut groups = TokenBucket::daily(24, start);
+        let mut taken = |now| (0..100).filter(|_| groups.take(1, now).is_ok()).count();
+        assert_eq!(taken(start), 24);
+        assert_eq!(taken(start + Duration::from_mins(150)), 2);
+        assert_eq!(taken(start + Duration::from_hours(72)), 24);
+    }
+
+    #[test]
     fn large_messages_take_more_tokens() {
         let start = Instant::now();
-        let mut rate = SendRate::new((10, 16), start);
+        let mut rate = TokenBucket::new((10, 16), start);
         assert_eq!(rate.take(12, start), Ok(()));
         assert_eq!(rate.take(12, start), Err(Duration::from_millis(800)));
         let later = start + Duration::from_millis(800);
