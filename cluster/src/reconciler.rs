@@ -240,6 +240,7 @@ impl Reconciler {
             feed,
             store: Arc::clone(&self.store),
             peers: Arc::clone(&self.peers),
+            voters: Arc::clone(&self.voters),
             links: Arc::clone(&self.links),
             view: Arc::clone(&self.view),
             stop: self.stop.child_token(),

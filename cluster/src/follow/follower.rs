@@ -15,9 +15,9 @@ use folkmoot_replication::placement::Shard;
 use folkmoot_replication::relay::{Upstream, upstream};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{
-    FetchLog, FollowUpdate, ReconcileRows, SlotRange, node_reply, node_request,
+    FetchLog, FollowUpdate, Propose, ReconcileRows, SlotRange, node_reply, node_request,
 };
-use folkmoot_wire::{GroupId, NodeId, ShardId, Slot, limits};
+use folkmoot_wire::{Code, GroupId, NodeId, ShardId, Slot, limits};
 use tokio::sync::{mpsc, watch};
 use tokio::task::yield_now;
 use tokio::time::{Instant, interval, sleep, timeout};
@@ -28,6 +28,9 @@ use crate::follow::follow_stream::{FollowStreams, Subscription};
 use crate::follow::followers::{FollowHandle, FollowStatus, Wish};
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::replica::change_feed::{Applied, FeedHandle};
+use crate::replica::leader_search::ask_leader;
+use crate::replica::local_replica::LocalReplicas;
+use crate::replica::proposal_batcher::NotDone;
 use crate::replica::slot_ownership::SlotOwnership;
 use crate::view::ClusterView;
 
@@ -52,6 +55,8 @@ pub struct FollowParts {
     pub store: Arc<dyn Store>,
     /// Calls other nodes.
     pub peers: Arc<RpcClient>,
+    /// The replicas of this node.
+    pub voters: Arc<LocalReplicas>,
     /// The streams from the upstreams.
     pub links: Arc<FollowStreams>,
     /// The view of the cluster.
@@ -383,14 +388,23 @@ impl FollowTask {
     pub(crate) fn fetch(&self, fetch: Fetch) {
         let (peers, answers) = (Arc::clone(&self.parts.peers), self.answers.clone());
         let shard = self.parts.shard.id;
-        let node = match fetch {
-            Fetch::Log {
-                entries: Entries::OfVoter(_),
-                ..
-            } => self.parts.view.voter(shard),
-            _ => self.upstream,
-        };
+        let (voters, view) = (Arc::clone(&self.parts.voters), Arc::clone(&self.parts.view));
+        let upstream = self.upstream;
         tokio::spawn(async move {
+            let node = match fetch {
+                Fetch::Log {
+                    entries: Entries::OfVoter(_),
+                    ..
+                } => view.voter(shard),
+                Fetch::Rows {
+                    of_leader: true, ..
+                } => {
+                    let confirm = |node| confirm_leader(&peers, node, shard);
+                    let confirmed = ask_leader(&voters, &view, shard, confirm).await;
+                    confirmed.ok().map(|(leader, ())| leader)
+                }
+                _ => upstream,
+            };
             let event = match node {
                 Some(node) => ask(&peers, node, shard, &fetch).await,
                 None => None,
@@ -401,6 +415,21 @@ impl FollowTask {
             let event = event.unwrap_or(Event::FetchFailed { group });
             let _ = answers.send(event).await;
         });
+    }
+}
+
+/// Succeeds if a quorum confirms `node` as the leader. The node then has everything that was
+/// committed before this call.
+async fn confirm_leader(peers: &RpcClient, node: NodeId, shard: ShardId) -> Result<(), NotDone> {
+    let request = node_request::Request::Propose(Propose {
+        shard: shard.0,
+        commands: Vec::new(),
+    });
+    let call = peers.call_living(node, Class::Live, request, limits::RPC_DEADLINE);
+    match call.await.map_err(NotDone::Fault)? {
+        node_reply::Reply::Outcomes(_) => Ok(()),
+        node_reply::Reply::NotLeader(hint) => Err(NotDone::NotLeader(hint)),
+        _ => Err(NotDone::Fault(Code::Internal.into())),
     }
 }
 

@@ -104,6 +104,10 @@ pub enum Fetch {
     Rows {
         group: GroupId,
         asked: ReconcileRows,
+        /// Only the leader of the shard may answer, after a quorum has
+        /// confirmed it: the answer replaces rows, and any other node can be
+        /// behind this copy.
+        of_leader: bool,
     },
 }
 

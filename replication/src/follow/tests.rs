@@ -8,6 +8,7 @@ mod hostile;
 mod late;
 mod moved;
 mod net;
+mod outdated;
 mod repair;
 mod serve;
 mod tombstones;

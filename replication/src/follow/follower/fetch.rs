@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bytes::Bytes;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::Head;
 
@@ -23,16 +24,20 @@ pub(super) enum Need {
 #[derive(Debug, Clone)]
 pub(super) struct RowComparison {
     pub(super) session: Session,
-    /// Replace the local rows with the upstream's instead of merging them. An
-    /// earlier comparison showed that the local rows are wrong.
+    /// Replace the local rows with the leader's instead of merging them. An
+    /// earlier comparison left a difference: the local rows are wrong, or newer
+    /// than the upstream's. Versions do not tell which, because an incomplete
+    /// copy has rows that are newer than its version.
     pub(super) mirror: bool,
     /// This copy is older than the last deletion of tombstones at the home. A
     /// row that exists only here was therefore deleted there.
     pub(super) drops: bool,
-    /// The version of the upstream's head in all answers so far. `None` before
-    /// the first answer.
-    pub(super) version: Option<u64>,
-    /// The upstream's rows changed between two answers.
+    /// The head in the latest answer. `None` before the first answer.
+    pub(super) their_head: Option<Head>,
+    /// The digest of the local rows when the latest message was sent.
+    pub(super) our_digest: Bytes,
+    /// The other node's rows changed between two answers, or an answer may be
+    /// older than the local rows.
     pub(super) moved: bool,
     /// The cost and the result so far.
     pub(super) cost: Reconciled,
@@ -46,7 +51,8 @@ impl RowComparison {
             session: Session::new(SHAPE, word),
             mirror,
             drops: false,
-            version: None,
+            their_head: None,
+            our_digest: Bytes::new(),
             moved: false,
             cost: Reconciled::new(group),
             word,
@@ -167,8 +173,18 @@ impl Fetches {
     }
 
     pub(super) fn failed(&mut self, group: GroupId) {
-        if self.running.remove(&group) {
-            self.paused.insert(group);
+        if !self.running.remove(&group) {
+            return;
+        }
+        self.paused.insert(group);
+        if let Some(Open {
+            need: Need::Rows(comparison),
+            ..
+        }) = self.open.get_mut(&group)
+            && comparison.mirror
+        {
+            // While the leader is unreachable, the upstream may have new rows.
+            *comparison = comparison.next(false);
         }
     }
 

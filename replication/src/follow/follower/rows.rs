@@ -36,7 +36,12 @@ impl Follower {
             match asked {
                 Some(asked) => {
                     comparison.cost.bytes += asked.encoded_len() as u64;
-                    out.fetches.push(Fetch::Rows { group, asked });
+                    comparison.our_digest = self.copies.head(&group)?.rows_digest;
+                    out.fetches.push(Fetch::Rows {
+                        group,
+                        asked,
+                        of_leader: comparison.mirror,
+                    });
                 }
                 None => put_back.push(group),
             }
@@ -64,16 +69,19 @@ impl Follower {
         };
         self.check(group, out)?;
         let version = diff.head.as_ref().map(|head| head.version);
-        comparison.moved |=
-            version.is_none() || comparison.version.is_some_and(|v| Some(v) != version);
+        let local = self.copies.head(&group)?;
         comparison.moved |= version < Some(target.version);
-        comparison.version = version;
+        // A relay that still fetches rows changes them and keeps its version.
+        comparison.moved |= comparison.their_head.is_some() && comparison.their_head != diff.head;
+        // A push may have overtaken the leader's answer.
+        comparison.moved |= comparison.mirror && comparison.our_digest != local.rows_digest;
+        comparison.their_head.clone_from(&diff.head);
         comparison.cost.answers += 1;
         comparison.cost.bytes += diff.encoded_len() as u64;
         // Whether the upstream had every version that is known here. Then a row
-        // that it lacks was deleted, whatever changed between the answers.
-        let told = target.version.max(self.copies.head(&group)?.version);
-        let is_newest = version >= Some(told);
+        // that it lacks was deleted, whatever changed between the answers. A
+        // copy with version 0 has not received its rows yet.
+        let is_newest = version >= Some(target.version.max(local.version).max(1));
         let head = newer(target, diff.head.clone());
         #[cfg_attr(not(folkmoot_mutants), allow(unused_mut))]
         let mut found = self.sums.with(&self.config.place(group), |sums| {
@@ -126,9 +134,9 @@ impl Follower {
         out.reconciled.push(comparison.cost.clone());
         self.compare(group, head, out)?;
         // A remaining difference comes from a change during the comparison, or
-        // the local rows are wrong. Run the next comparison later in both
+        // only the leader can settle it. Run the next comparison later in both
         // cases.
-        let mirror = !comparison.moved && comparison.version == Some(head.version);
+        let mirror = !comparison.moved;
         if mirror {
             // The cached digests of the local rows may be wrong too.
             self.sums.forget(&self.config.place(group));

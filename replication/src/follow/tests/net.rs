@@ -294,6 +294,9 @@ impl Net {
             Fetch::Log {
                 entries: Entries::OfVoter(_),
                 ..
+            } | Fetch::Rows {
+                of_leader: true,
+                ..
             }
         );
         let upstream = match self.upstreams[n] {

@@ -59,7 +59,7 @@ pub(crate) fn serve(store: &Arc<MemStore>, fetch: &Fetch) -> Option<Event> {
                 slice,
             })
         }
-        Fetch::Rows { group, asked } => {
+        Fetch::Rows { group, asked, .. } => {
             let head = log::read_head(&**store, group).expect("reads");
             let (_, sums) = RowSums::over(store.clone(), DIGEST_KEY);
             let diff = sums.with(&Place::of_origin(*group), |sums| {
