@@ -49,8 +49,7 @@ pub enum LinkError {
 }
 
 /// Carries the messages of the exchange of node states over the authenticated connections
-/// of the nodes. Payloads have at most 64 KiB, or [`crate::state::MESSAGE_MAX`] in the
-/// simulator.
+/// of the nodes. Payloads have at most [`crate::state::MESSAGE_MAX`] bytes.
 #[async_trait]
 pub trait StateLink: Send + Sync {
     /// Sends one message. It may be lost.

@@ -17,11 +17,14 @@ use folkmoot_wire::NodeId;
 use tokio::sync::watch;
 
 pub use self::chitchat::ChitchatState;
-pub use self::memory::{MESSAGE_MAX, MemoryState};
+pub use self::memory::MemoryState;
 pub use self::outbox::StateTraffic;
 
 /// Maximum number of nodes whose values are kept. Values of further nodes are ignored.
 pub const NODES_MAX: usize = 4_096;
+/// Maximum length of a message, in bytes; longer ones are refused. It is enough for 16,000
+/// identities: each node is one, and each of its restarts is another one for half of [`GRACE`].
+pub const MESSAGE_MAX: usize = 1024 * 1024;
 /// Maximum number of keys of a node, including deleted ones.
 pub const KEYS_MAX: usize = 32;
 /// Maximum length of a key, in bytes.

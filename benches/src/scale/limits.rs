@@ -3,12 +3,11 @@
 #[cfg(test)]
 mod tests;
 
-use folkmoot_gossip::state::NODES_MAX;
+use folkmoot_gossip::state::{MESSAGE_MAX, NODES_MAX};
 use folkmoot_wire::limits;
 use serde::Serialize;
 
 use super::clients::{FRAME_US, Shares};
-use super::states::MESSAGE_MAX;
 use super::{Computed, ROOM_PACE, Simulated};
 
 /// The uplink of a node, in bytes per second: 1 Gbit/s.
@@ -59,7 +58,7 @@ fn of_nodes(simulated: &Simulated, computed: &Computed) -> Vec<Limit> {
     if let Some((base, slope)) = longest {
         found.push(Limit {
             what: "digest of node states",
-            bound: "chitchat's longest message, 65,507 bytes",
+            bound: "longest message of node states, 1 MiB",
             at: ((MESSAGE_MAX as f64 - base) / slope).floor(),
             unit: "nodes",
             hard: true,

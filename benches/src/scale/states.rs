@@ -28,8 +28,6 @@ use tokio::time::{Instant, sleep};
 use super::topology::Topology;
 use crate::progress::Progress;
 
-/// Maximum length of a message in chitchat and in the product's link, in bytes.
-pub(super) const MESSAGE_MAX: u64 = 65_507;
 /// Number of other nodes that a node knows when it starts.
 const FIRST_PEERS: u32 = 8;
 const KEY: &str = "scale";

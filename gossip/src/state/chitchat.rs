@@ -3,10 +3,16 @@
 //!
 //! chitchat draws its own random numbers, so the simulator cannot use it. It also has its
 //! own idea of which nodes are alive, which here only decides when it forgets a node.
+//!
+//! An exchange has three messages: a `Syn` with a digest, a `SynAck` with a digest and values,
+//! and an `Ack` with values. A digest names every identity: each node, and its earlier starts for
+//! half of [`GRACE`]. chitchat panics when its digest fills a `SynAck`, in version 0.13 too. A
+//! node with that many identities therefore answers a `Syn` with an `Ack`, and its own digest
+//! travels only in its own `Syn`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv6Addr, SocketAddr};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::anyhow;
@@ -14,7 +20,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use chitchat::transport::{Socket, Transport};
 use chitchat::{
-    ChitchatConfig, ChitchatHandle, ChitchatId, ChitchatMessage, Deserializable,
+    Chitchat, ChitchatConfig, ChitchatHandle, ChitchatId, ChitchatMessage, Deserializable,
     FailureDetectorConfig, Serializable, spawn_chitchat,
 };
 use folkmoot_wire::NodeId;
@@ -25,11 +31,18 @@ use tokio::time::MissedTickBehavior;
 
 use super::outbox::{Outbox, StateTraffic};
 use super::table::Table;
-use super::{GRACE, NodeState, ROUND, StateError};
+use super::{GRACE, MESSAGE_MAX, NodeState, ROUND, StateError};
 use crate::port::StateLink;
 
-/// Maximum length of a message, in bytes: the limit of chitchat itself.
-const MESSAGE_MAX: usize = 65_507;
+/// Maximum length of a message other than a `Syn`, in bytes: the limit of chitchat itself.
+const ANSWER_MAX: usize = 65_507;
+/// Maximum length of the digest in a `SynAck`, in bytes: about 1,000 identities. The rest of the
+/// message is for values.
+const ANSWER_DIGEST_MAX: usize = 56 * 1024;
+/// The first bytes of a `Syn`: chitchat's magic number, its format 0, and the type of the message.
+const SYN: [u8; 4] = [0x53, 0xb0, 0, 0];
+/// Length of the heartbeat and the two versions that follow each identity in a digest, in bytes.
+const COUNTERS_LEN: usize = 24;
 /// Every node publishes this key, so that the others notice a restart even if the node
 /// publishes nothing else.
 const LIFE: &str = "_life";
@@ -56,14 +69,61 @@ fn node(address: SocketAddr) -> Option<NodeId> {
 }
 
 /// Implements chitchat's transport with the connections of the nodes.
-struct LinkTransport(Outbox);
+#[derive(Clone)]
+struct LinkSocket {
+    outbox: Outbox,
+    cluster: String,
+    /// Empty until chitchat has started.
+    chitchat: Arc<OnceLock<Arc<tokio::sync::Mutex<Chitchat>>>>,
+}
 
-struct LinkSocket(Outbox);
+impl LinkSocket {
+    /// Reads a message, and changes a `Syn` so that chitchat can answer it.
+    fn decode(&self, payload: &[u8]) -> Option<ChitchatMessage> {
+        let syn = payload.strip_prefix(&SYN);
+        if payload.len() > syn.map_or(ANSWER_MAX, |_| MESSAGE_MAX) {
+            return None;
+        }
+        let has_room = || {
+            let length = syn.and_then(|digest| self.answer_digest_len(digest));
+            length.is_some_and(|length| length <= ANSWER_DIGEST_MAX)
+        };
+        Some(
+            match ChitchatMessage::deserialize(&mut &payload[..]).ok()? {
+                // chitchat answers a `SynAck` with an `Ack`. It does not export the type of `delta`.
+                ChitchatMessage::Syn { cluster_id, digest }
+                    if cluster_id == self.cluster && !has_room() =>
+                {
+                    let delta = Default::default();
+                    ChitchatMessage::SynAck { digest, delta }
+                }
+                message => message,
+            },
+        )
+    }
+
+    /// The greatest possible length of this node's digest after it has learned the identities in
+    /// a received digest. `None` while another task uses chitchat.
+    fn answer_digest_len(&self, mut received: &[u8]) -> Option<usize> {
+        let chitchat = self.chitchat.get()?.try_lock().ok()?;
+        let known = chitchat.node_states();
+        let length_of = |id: &ChitchatId| id.serialized_len() + COUNTERS_LEN;
+        let mut length: usize = known.keys().map(length_of).sum();
+        for _ in 0..u16::deserialize(&mut received).ok()? {
+            let id = ChitchatId::deserialize(&mut received).ok()?;
+            received = received.get(COUNTERS_LEN..)?;
+            if !known.contains_key(&id) {
+                length += length_of(&id);
+            }
+        }
+        Some(length)
+    }
+}
 
 #[async_trait]
-impl Transport for LinkTransport {
+impl Transport for LinkSocket {
     async fn open(&self, _: SocketAddr) -> anyhow::Result<Box<dyn Socket>> {
-        Ok(Box::new(LinkSocket(self.0.clone())))
+        Ok(Box::new(self.clone()))
     }
 }
 
@@ -73,24 +133,23 @@ impl Socket for LinkSocket {
         // Failures are counted and not returned: membership already reports an
         // unreachable node.
         if let Some(to) = node(to) {
-            self.0.send(to, Bytes::from(message.serialize_to_vec()));
+            self.outbox
+                .send(to, Bytes::from(message.serialize_to_vec()));
         }
         Ok(())
     }
 
     async fn recv(&mut self) -> anyhow::Result<(SocketAddr, ChitchatMessage)> {
         loop {
-            let received = self.0.recv().await;
+            let received = self.outbox.recv().await;
             let (from, payload) = received.ok_or_else(|| anyhow!("the connections are closed"))?;
-            if payload.len() <= MESSAGE_MAX
-                && let Ok(message) = ChitchatMessage::deserialize(&mut &payload[..])
-            {
+            if let Some(message) = self.decode(&payload) {
                 if matches!(message, ChitchatMessage::BadCluster) {
-                    self.0.refused();
+                    self.outbox.refused();
                 }
                 return Ok((address(from), message));
             }
-            self.0.refused();
+            self.outbox.refused();
         }
     }
 }
@@ -133,9 +192,15 @@ impl ChitchatState {
             extra_liveness_predicate: None,
         };
         let life = vec![(LIFE.to_owned(), incarnation.to_string())];
-        let handle = spawn_chitchat(config, life, &LinkTransport(outbox.clone()))
+        let socket = LinkSocket {
+            outbox: outbox.clone(),
+            cluster: cluster.to_owned(),
+            chitchat: Arc::default(),
+        };
+        let handle = spawn_chitchat(config, life, &socket)
             .await
             .map_err(|error| StateError::Start(error.to_string()))?;
+        socket.chitchat.get_or_init(|| handle.chitchat());
 
         let table = Arc::new(Table::new(me, incarnation));
         let mirror = table.clone();

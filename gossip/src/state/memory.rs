@@ -16,11 +16,8 @@ use tokio::time::{Instant, MissedTickBehavior};
 
 use super::outbox::{Outbox, StateTraffic};
 use super::table::{Published, Table};
-use super::{GRACE, NodeState, ROUND, StateError};
+use super::{GRACE, MESSAGE_MAX, NodeState, ROUND, StateError};
 use crate::port::StateLink;
-
-/// Maximum length of a message, in bytes. Nodes beyond it are omitted.
-pub const MESSAGE_MAX: usize = 1024 * 1024;
 
 #[derive(Serialize, Deserialize)]
 struct Message {

@@ -152,6 +152,28 @@ async fn a_restart_without_values_clears_earlier_ones(kind: StateKind) {
     .await;
 }
 
+/// The earlier starts make more identities than one datagram of chitchat can name.
+async fn the_exchange_outlasts_many_restarts(kind: StateKind) {
+    let links = Net::new();
+    let mut nodes = cluster(kind, &links, 3).await;
+    for incarnation in 2..1_400 {
+        nodes[2].stop().await;
+        nodes[2] = start(kind, &links, "moot", 3, incarnation).await;
+        nodes[2].peers(&[NodeId(1)]);
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    nodes.push(start(kind, &links, "moot", 4, 1).await);
+    introduce(&nodes);
+    for value in ["first", "second"] {
+        for node in &nodes {
+            node.set("load", value).unwrap();
+        }
+        let knows_all = |node| (1..=4).all(|of| published(node, of, "load") == Some(value.into()));
+        until("all know all", || nodes.iter().all(knows_all)).await;
+    }
+    assert!(nodes.iter().all(|node| node.traffic().refused == 0));
+}
+
 async fn a_partition_heals(kind: StateKind) {
     let links = Net::new();
     let nodes = cluster(kind, &links, 4).await;
@@ -277,6 +299,7 @@ conformance!(
     all_nodes_learn_all_values,
     a_restart_replaces_earlier_values,
     a_restart_without_values_clears_earlier_ones,
+    the_exchange_outlasts_many_restarts,
     a_partition_heals,
     dead_nodes_are_forgotten_and_do_not_return,
     values_of_another_cluster_are_ignored,
