@@ -4,6 +4,7 @@
 pub mod clock_sync;
 pub(crate) mod lease_renewal;
 pub(crate) mod log_scrubber;
+mod log_walk;
 pub(crate) mod outage_log;
 pub(crate) mod peer_progress;
 pub(crate) mod rollback_detector;

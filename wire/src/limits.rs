@@ -512,7 +512,10 @@ pub const MEND_AGAIN: Duration = Duration::from_secs(2);
 pub const MEND_ASKS: usize = 8;
 /// Time between two pages when a node checks all of its logs for damage...
 pub const SCRUB_EVERY: Duration = Duration::from_millis(200);
-/// ...and the time until it starts again after the last page.
+/// ...the number of short logs that count as one page...
+pub const SCRUB_LOGS: usize = 50;
+/// ...and the time from the beginning of one check to the next. A longer check is followed by the
+/// next one at once.
 pub const SCRUB_AGAIN: Duration = Duration::from_secs(24 * 3600);
 /// Time between two reports of an edge about changed cursors...
 pub const CURSOR_FLUSH: Duration = Duration::from_secs(1);

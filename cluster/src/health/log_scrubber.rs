@@ -15,9 +15,11 @@ use folkmoot_storage::{
 use folkmoot_wire::entry::Chain;
 use folkmoot_wire::proto::{FetchLog, Head, SealedEntry, node_reply, node_request};
 use folkmoot_wire::{GroupId, NodeId, limits, without};
-use tokio::time::timeout;
+use prost::Message;
+use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
+use crate::health::log_walk::LogWalk;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::read::damaged_logs::DamagedLogs;
 use crate::read::log_proof::{self, Page, ProofError};
@@ -45,13 +47,6 @@ pub struct LogScrubber {
     pub view: Arc<ClusterView>,
 }
 
-/// The progress of one check of all logs.
-#[derive(Default)]
-struct Walk {
-    place: Option<Place>,
-    seq: u64,
-}
-
 impl LogScrubber {
     /// Runs until the node stops.
     pub async fn run(self, stop: CancellationToken) {
@@ -59,19 +54,25 @@ impl LogScrubber {
     }
 
     async fn work(&self) {
-        let (mut walk, mut wait) = (Walk::default(), limits::SCRUB_EVERY);
+        let mut walk = LogWalk::resume(&*self.store, keys::node::SCRUBBED);
+        let mut next_page = Instant::now() + limits::SCRUB_EVERY;
+        let mut began = None;
         loop {
-            let _ = timeout(wait, self.damaged.added.notified()).await;
-            if self.repair_all().await {
-                wait = limits::MEND_AGAIN;
-                continue;
+            let _ = timeout_at(next_page, self.damaged.added.notified()).await;
+            while self.repair_all().await {
+                let _ = timeout(limits::MEND_AGAIN, self.damaged.added.notified()).await;
             }
-            wait = match self.look(&mut walk) {
-                Ok(true) => limits::SCRUB_EVERY,
-                Ok(false) => limits::SCRUB_AGAIN,
+            let now = Instant::now();
+            let next_check = *began.get_or_insert(now) + limits::SCRUB_AGAIN;
+            next_page = match check_page(&*self.store, &self.cluster, &self.damaged, &mut walk) {
+                Ok(true) => now + limits::SCRUB_EVERY,
+                Ok(false) => {
+                    began = None;
+                    next_check
+                }
                 Err(error) => {
                     tracing::error!(%error, "cannot check the logs for damage: trying again");
-                    limits::SCRUB_AGAIN
+                    now + limits::SCRUB_AGAIN
                 }
             };
         }
@@ -94,47 +95,6 @@ impl LogScrubber {
             }
         }
         left
-    }
-
-    /// Checks the next page. False: it was the last one.
-    fn look(&self, walk: &mut Walk) -> Result<bool, StoreError> {
-        let Some(place) = walk.place else {
-            return self.next(walk);
-        };
-        let keyspace = place.keyspace(&*self.store);
-        let Some(head) = log::read_head(&keyspace, &place.group)? else {
-            return self.next(walk);
-        };
-        let page = Page {
-            after: walk.seq.max(head.seq_before_first()),
-            before: head.seq.saturating_add(1),
-            limit: limits::PAGE_ENTRIES as usize,
-            max_bytes: limits::PAGE_BYTES,
-            backward: false,
-        };
-        match log_proof::read(&keyspace, &self.cluster, &place.group, &head, &page) {
-            Ok(proven) if proven.entries.is_empty() => self.next(walk),
-            Ok(proven) => {
-                walk.seq = proven.from - 1 + proven.entries.len() as u64;
-                Ok(true)
-            }
-            Err(ProofError::Damaged { seq }) => {
-                // The copy may have been replaced during the check.
-                let now = log::read_head(&keyspace, &place.group)?.unwrap_or_default();
-                if now.seq >= head.seq && now.seq_before_first() == head.seq_before_first() {
-                    self.damaged.add(place, seq);
-                }
-                self.next(walk)
-            }
-            Err(ProofError::Store(error)) => Err(error),
-        }
-    }
-
-    fn next(&self, walk: &mut Walk) -> Result<bool, StoreError> {
-        let next = log::read_heads(&*self.store, walk.place.as_ref(), 1)?;
-        let place = next.first().map(|(place, _)| *place);
-        *walk = Walk { place, seq: 0 };
-        Ok(place.is_some())
     }
 
     /// Checks a log from its beginning, and replaces each damaged entry. Returns the number
@@ -243,6 +203,78 @@ impl LogScrubber {
         nodes.retain(|node| *node != self.peers.me() && self.view.alive(*node));
         nodes.truncate(limits::MEND_ASKS);
         nodes
+    }
+}
+
+/// Checks the next page of a long log, or as many short logs as make a page. Returns false when
+/// all logs are checked.
+fn check_page(
+    store: &dyn Store,
+    cluster: &[u8; 16],
+    damaged: &DamagedLogs,
+    walk: &mut LogWalk,
+) -> Result<bool, StoreError> {
+    let (mut entries_left, mut bytes_left) = (limits::PAGE_ENTRIES as usize, limits::PAGE_BYTES);
+    let mut logs_left = limits::SCRUB_LOGS;
+    while entries_left > 0 && bytes_left > 0 && logs_left > 0 {
+        let entries = match walk.place {
+            Some(place) => {
+                let page = (entries_left, bytes_left);
+                check_log(store, cluster, damaged, place, &mut walk.seq, page)?
+            }
+            None => Vec::new(),
+        };
+        if entries.is_empty() {
+            let next = walk.next_logs(store, 1)?;
+            let Some(place) = next.first() else {
+                return Ok(false);
+            };
+            walk.move_to(*place);
+            logs_left -= 1;
+        }
+        entries_left = entries_left.saturating_sub(entries.len());
+        bytes_left = bytes_left.saturating_sub(entries.iter().map(Message::encoded_len).sum());
+    }
+    walk.save(store)?;
+    Ok(true)
+}
+
+/// Checks the entries after `seq`, up to a number and a size, and advances `seq`. Returns these
+/// entries: none at the end of the log, and after damage.
+fn check_log(
+    store: &dyn Store,
+    cluster: &[u8; 16],
+    damaged: &DamagedLogs,
+    place: Place,
+    seq: &mut u64,
+    (limit, max_bytes): (usize, usize),
+) -> Result<Vec<SealedEntry>, StoreError> {
+    let keyspace = place.keyspace(store);
+    let head = log::read_head(&keyspace, &place.group)?;
+    let Some(head) = head.filter(|head| head.seq > *seq) else {
+        return Ok(Vec::new());
+    };
+    let page = Page {
+        after: head.seq_before_first().max(*seq),
+        before: head.seq.saturating_add(1),
+        limit,
+        max_bytes,
+        backward: false,
+    };
+    match log_proof::read(&keyspace, cluster, &place.group, &head, &page) {
+        Ok(proven) => {
+            *seq = proven.from - 1 + proven.entries.len() as u64;
+            Ok(proven.entries)
+        }
+        Err(ProofError::Damaged { seq }) => {
+            // The copy may have been replaced during the check.
+            let now = log::read_head(&keyspace, &place.group)?.unwrap_or_default();
+            if now.seq >= head.seq && now.seq_before_first() == head.seq_before_first() {
+                damaged.add(place, seq);
+            }
+            Ok(Vec::new())
+        }
+        Err(ProofError::Store(error)) => Err(error),
     }
 }
 

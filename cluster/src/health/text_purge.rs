@@ -5,6 +5,9 @@
 //! A copy that no client has open does not receive recalls, so this also brings such copies up to
 //! date.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,14 +15,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
-use folkmoot_storage::{Batch, Recalled, Store, StoreError, Table, keys, log, recalled_entries};
+use folkmoot_storage::{Batch, Place, Recalled, Store, StoreError, Table, keys, recalled_entries};
 use folkmoot_wire::{Code, Fault, GroupId};
+use futures_util::stream::{self, StreamExt};
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::node_number;
 use crate::follow::followers::Followers;
+use crate::health::log_walk::LogWalk;
 use crate::ports::Blocking;
 use crate::read::read_router::ReadRouter;
 use crate::replica::local_replica::{LocalReplica, LocalReplicas};
@@ -28,6 +34,8 @@ use crate::replica::local_replica::{LocalReplica, LocalReplicas};
 const ENTRIES: usize = 10_000;
 /// Number of heads read at once.
 const HEADS: usize = 1_000;
+/// Number of copies that are updated at the same time. Each waits for a round trip to its home.
+const AT_ONCE: usize = 32;
 /// Maximum time for a purge of a Raft log. It waits for entries that are being sent.
 const PURGE: Duration = Duration::from_secs(60);
 /// Pause before the next look at such a purge.
@@ -53,11 +61,17 @@ impl TextPurge {
 
     async fn work(&self) {
         let mut pause = self.every / FIRST;
+        let mut walk = LogWalk::resume(&*self.store, keys::node::UPDATED);
         loop {
             sleep(pause).await;
             pause = self.every;
-            if let Err(error) = self.update_copies().await {
-                tracing::warn!(%error, "cannot update the copies of groups that no client has open: trying again");
+            match self.update_copies(&mut walk).await {
+                Ok(true) => {}
+                // The texts that are known by now do not wait for the other copies.
+                Ok(false) => pause = Duration::ZERO,
+                Err(error) => {
+                    tracing::warn!(%error, "cannot update the copies of groups that no client has open: trying again");
+                }
             }
             match self.purge().await {
                 Ok(0) => {}
@@ -130,26 +144,21 @@ impl TextPurge {
         rewritten.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// Fetches what is missing in the copies that no client has open.
-    async fn update_copies(&self) -> Result<(), StoreError> {
-        let (mut after, mut unreachable) = (None, BTreeSet::new());
-        loop {
-            let heads = log::read_heads(&*self.store, after.as_ref(), HEADS)?;
-            let Some((last, _)) = heads.last() else {
-                return Ok(());
-            };
-            after = Some(*last);
-            for (place, _) in heads {
-                let placement = self.copies.view.placement();
-                let shard = placement.shard_of_slot(place.region, place.group.slot());
-                let shard = shard.filter(|shard| !unreachable.contains(&shard.id));
-                if let Some(shard) = shard
-                    && self.update_copy(shard, place.group).await.is_err()
-                {
-                    unreachable.insert(shard.id);
-                }
+    /// Fetches what is missing in the copies that no client has open, for at most one interval.
+    /// Returns whether it reached the last copy.
+    async fn update_copies(&self, walk: &mut LogWalk) -> Result<bool, StoreError> {
+        let unreachable = &Mutex::new(BTreeSet::new());
+        let update = |place: Place| async move {
+            let placement = self.copies.view.placement();
+            let shard = placement.shard_of_slot(place.region, place.group.slot());
+            let shard = shard.filter(|shard| !unreachable.lock().contains(&shard.id));
+            if let Some(shard) = shard
+                && self.update_copy(shard, place.group).await.is_err()
+            {
+                unreachable.lock().insert(shard.id);
             }
-        }
+        };
+        visit_logs(&*self.store, walk, self.every, update).await
     }
 
     async fn update_copy(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
@@ -172,6 +181,32 @@ impl TextPurge {
             Err(fault) if fault.code == Code::Unavailable => Err(fault),
             _ => Ok(()),
         }
+    }
+}
+
+/// Visits the logs that are left of a walk, several at once. Returns false if it stopped before the
+/// last one, because the time `within` has passed.
+async fn visit_logs<F: Future<Output = ()>>(
+    store: &dyn Store,
+    walk: &mut LogWalk,
+    within: Duration,
+    visit: impl Fn(Place) -> F,
+) -> Result<bool, StoreError> {
+    let (began, mut is_late) = (Instant::now(), false);
+    loop {
+        let places = walk.next_logs(store, HEADS)?;
+        let Some(last) = places.last().copied() else {
+            return Ok(true);
+        };
+        walk.save(store)?;
+        if is_late {
+            return Ok(false);
+        }
+        stream::iter(places)
+            .for_each_concurrent(AT_ONCE, &visit)
+            .await;
+        walk.move_to(last);
+        is_late = began.elapsed() > within;
     }
 }
 

@@ -30,6 +30,10 @@ pub const IDENTITY: &[u8] = b"identity";
 pub const FORMAT: &[u8] = b"format";
 /// Exists if the tables Index and Mentions are complete: their version.
 pub const INDEXED: &[u8] = b"indexed";
+/// Where the check of all logs for damage continues: the seq as u64, then the key of a head.
+pub const SCRUBBED: &[u8] = b"scrubbed";
+/// Where the update of the copies that no client has open continues, in the form of [`SCRUBBED`].
+pub const UPDATED: &[u8] = b"updated";
 /// Exists if another process has started with this node's number, from a copy of this data
 /// folder.
 pub const REPLACED: &[u8] = b"replaced";
