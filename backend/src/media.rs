@@ -1,12 +1,13 @@
 //! Uploaded files, as the edge and other nodes see them.
 
 use std::fmt::Debug;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use folkmoot_wire::proto::{
-    Attachment, Content, Kind, MediaRequest, ProfileBody, SealedEntry, media_reply,
+    Attachment, Content, Kind, MediaRequest, ProfileBody, SealedEntry, media_reply, media_request,
 };
-use folkmoot_wire::{Fault, GroupId, ObjectId};
+use folkmoot_wire::{Fault, GroupId, ObjectId, limits};
 use prost::Message;
 
 /// The media service of this node.
@@ -30,6 +31,23 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// # Errors
     /// The reason for the refusal.
     async fn answer(&self, request: MediaRequest) -> Result<media_reply::What, Fault>;
+}
+
+/// How long the owner of a file may take to answer this request.
+#[must_use]
+pub fn deadline(request: &MediaRequest) -> Duration {
+    use media_request::What;
+    match request.what {
+        Some(What::Describe(_) | What::Name(_) | What::Unname(_)) | None => limits::MEDIA_DEADLINE,
+        Some(
+            What::Read(_)
+            | What::Copy(_)
+            | What::ReadUpload(_)
+            | What::ContinueUpload(_)
+            | What::FinishUpload(_)
+            | What::EndUpload(_),
+        ) => limits::MEDIA_TRANSFER_DEADLINE,
+    }
 }
 
 /// The ids of all files that an entry names. Does not rely on `holds`, which is missing in entries

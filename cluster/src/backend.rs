@@ -404,9 +404,10 @@ impl Backend for NodeBackend {
         owner: NodeId,
         request: MediaRequest,
     ) -> Result<media_reply::What, Fault> {
+        let deadline = folkmoot_backend::media::deadline(&request);
         let request = node_request::Request::Media(request);
         let peers = &self.copies.peers;
-        let call = peers.call_living(owner, Class::Media, request, limits::MEDIA_DEADLINE);
+        let call = peers.call_living(owner, Class::Media, request, deadline);
         match call.await? {
             node_reply::Reply::Media(reply) => reply.what.ok_or_else(|| Code::Internal.into()),
             _ => Err(Code::Internal.into()),

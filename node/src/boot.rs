@@ -239,7 +239,7 @@ async fn open(
     let jwt_secret = client_keys::secret(config, &identity, &meta);
     let (auth, client_keys) = client_keys::auth(config, jwt_secret.as_deref())?;
     let replace_after = config.number("replace_after")?;
-    let media = media::parts(config, folder, &identity)?;
+    let media = media::parts(config, folder, &identity, SystemClock.wall_ms())?;
     let networks = config.networks("outgoing_networks")?;
     let networks = networks.without(at.http_sockets());
     let commands = Arc::new(Commands::new(networks.clone())?);

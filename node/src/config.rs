@@ -214,6 +214,7 @@ impl Config {
         self.one_of("follow_people", &["on", "off"], "`on` or `off`")?;
         self.one_of("find_users", &["on", "off"], "`on` or `off`")?;
         self.number("opening_balance")?;
+        self.one_of("s3_addressing", &["path", "host"], "`path` or `host`")?;
         for name in ["media_file_mb", "media_daily_mb", "media_cache_mb"] {
             self.above_zero(name)?;
         }

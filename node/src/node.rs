@@ -18,6 +18,8 @@ use folkmoot_wire::NodeId;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
+use crate::address_secrets::AddressSecrets;
+
 /// The parts from which a node is built.
 pub struct NodeParts {
     pub cluster: Parts,
@@ -28,8 +30,8 @@ pub struct NodeParts {
     /// Checks clients' tokens.
     pub auth: Auth,
     pub edge: EdgeOptions,
-    /// Keeps uploaded files: its settings, and the secret of the keys in their addresses.
-    pub media: Option<(MediaOptions, [u8; 32])>,
+    /// Keeps uploaded files: its settings, and the secrets of the keys in their addresses.
+    pub media: Option<(MediaOptions, AddressSecrets)>,
     /// Sends push notifications.
     pub push: Option<PushOptions>,
 }
@@ -47,8 +49,8 @@ pub struct Node {
     pub cluster: Arc<Cluster>,
     /// Serves the clients that are connected to this node.
     pub edge: Arc<Edge>,
-    /// Keeps uploaded files, and the secret of the keys in their addresses.
-    pub media: Option<(Arc<Media>, [u8; 32])>,
+    /// Keeps uploaded files, and the secrets of the keys in their addresses.
+    pub media: Option<(Arc<Media>, AddressSecrets)>,
     _clean_media: Option<AbortOnDropHandle<()>>,
     _push: Option<AbortOnDropHandle<()>>,
     listeners: Vec<Arc<dyn Listener>>,

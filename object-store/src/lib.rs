@@ -1,38 +1,33 @@
 //! Objects in a folder or in S3. An object is complete and durable, or it does not exist.
 
+mod deadlines;
 #[cfg(test)]
 mod tests;
+mod transfer;
 
 use std::error::Error;
 use std::fmt;
-use std::io::ErrorKind;
+use std::io::{ErrorKind, SeekFrom};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::stream::{BoxStream, StreamExt};
 use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
 use object_store::path::Path as Name;
-use object_store::{ClientOptions, ObjectStore, ObjectStoreExt, RetryConfig, WriteMultipart};
+use object_store::{ObjectStore, ObjectStoreExt, RetryConfig};
 // Without its feature for TLS, object_store does not compile.
 use reqwest as _;
-use tokio::io::AsyncReadExt;
-use tokio::sync::Semaphore;
-use tokio::time::timeout;
+use tokio::io::{AsyncReadExt, AsyncSeekExt};
 
-/// Size of the parts in which large files go to S3. Some servers want at least 5 MiB, and the same
-/// size for all parts.
-const PART: usize = 8 * 1024 * 1024;
-/// Parts of a file that are sent at the same time...
-const PARTS_AT_ONCE: usize = 3;
-/// ...and files. Each needs memory for its parts, for longer if the server is slow.
-const FILES_AT_ONCE: usize = 8;
-/// How long a request to S3 may take, and how long it is repeated.
-const S3_WAIT: Duration = Duration::from_secs(30);
+use transfer::Transfers;
+
+/// How often a request to S3 is repeated.
 const S3_RETRIES: usize = 3;
+/// The largest object that S3 copies with one request, in bytes.
+const S3_COPY_MAX: u64 = 5_000_000_000;
 
 /// Why an operation on an object failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -90,9 +85,22 @@ pub struct Bucket {
     pub name: String,
     /// The address of the server. `None`: that of AWS for the region.
     pub endpoint: Option<String>,
+    /// Whether addresses have the name of the bucket before the host, instead of in the path.
+    pub is_in_host: bool,
     pub region: String,
     pub key_id: String,
     pub secret: String,
+}
+
+impl Bucket {
+    /// The endpoint as the library wants it: with the name of the bucket, if the host has it.
+    fn full_endpoint(&self) -> Option<String> {
+        let endpoint = self.endpoint.as_deref()?.trim_end_matches('/');
+        Some(match self.is_in_host {
+            true => endpoint.replacen("://", &format!("://{}.", self.name), 1),
+            false => endpoint.to_owned(),
+        })
+    }
 }
 
 impl fmt::Debug for Bucket {
@@ -115,8 +123,7 @@ pub struct Objects {
     store: Arc<dyn ObjectStore>,
     /// `None`: the objects are in S3.
     folder: Option<PathBuf>,
-    /// Turns for files that go to S3.
-    turns: Arc<Semaphore>,
+    transfers: Arc<Transfers>,
 }
 
 impl Objects {
@@ -131,7 +138,7 @@ impl Objects {
         Ok(Self {
             store: Arc::new(store),
             folder: Some(folder),
-            turns: Arc::new(Semaphore::new(FILES_AT_ONCE)),
+            transfers: Arc::default(),
         })
     }
 
@@ -142,7 +149,7 @@ impl Objects {
     pub fn in_bucket(bucket: &Bucket) -> Result<Self> {
         let retry = RetryConfig {
             max_retries: S3_RETRIES,
-            retry_timeout: S3_WAIT,
+            retry_timeout: deadlines::SILENCE,
             ..RetryConfig::default()
         };
         let mut builder = AmazonS3Builder::new()
@@ -150,9 +157,12 @@ impl Objects {
             .with_region(&bucket.region)
             .with_access_key_id(&bucket.key_id)
             .with_secret_access_key(&bucket.secret)
-            .with_client_options(ClientOptions::new().with_timeout(S3_WAIT))
+            .with_virtual_hosted_style_request(bucket.is_in_host)
+            // Not all servers know the request that deletes several objects.
+            .with_disable_bulk_delete(true)
+            .with_http_connector(deadlines::Connector)
             .with_retry(retry);
-        if let Some(endpoint) = &bucket.endpoint {
+        if let Some(endpoint) = &bucket.full_endpoint() {
             builder = builder
                 .with_endpoint(endpoint)
                 .with_allow_http(endpoint.starts_with("http://"));
@@ -160,7 +170,7 @@ impl Objects {
         Ok(Self {
             store: Arc::new(builder.build()?),
             folder: None,
-            turns: Arc::new(Semaphore::new(FILES_AT_ONCE)),
+            transfers: Arc::default(),
         })
     }
 
@@ -175,10 +185,14 @@ impl Objects {
     /// # Errors
     /// When the folder or the server fails.
     pub async fn put(&self, name: &str, bytes: impl Into<Bytes>) -> Result<()> {
-        self.store
-            .put(&Name::from(name), bytes.into().into())
-            .await?;
-        Ok(())
+        match self.store.put(&Name::from(name), bytes.into().into()).await {
+            Ok(_) => Ok(()),
+            // The bucket is missing, not an object.
+            Err(error @ object_store::Error::NotFound { .. }) => {
+                Err(ObjectError::Failed(error.to_string()))
+            }
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// Stores a file. A folder takes the file itself, which must be on the same disk.
@@ -208,31 +222,9 @@ impl Objects {
     }
 
     async fn send_file(&self, name: &str, file: &Path) -> Result<()> {
-        let turn = timeout(S3_WAIT, self.turns.acquire()).await;
-        let _turn = turn.map_err(|_| {
-            ObjectError::Failed("too many other files wait for the S3 server".into())
-        })?;
-        let name = Name::from(name);
-        let mut file = tokio::fs::File::open(file).await?;
-        if file.metadata().await?.len() <= PART as u64 {
-            let mut bytes = Vec::new();
-            file.read_to_end(&mut bytes).await?;
-            self.store.put(&name, bytes.into()).await?;
-            return Ok(());
-        }
-        let upload = self.store.put_multipart(&name).await?;
-        let mut upload = WriteMultipart::new_with_chunk_size(upload, PART);
-        match copy(&mut file, &mut upload).await {
-            Ok(()) => {
-                upload.finish().await?;
-                Ok(())
-            }
-            Err(error) => {
-                // Parts that nobody deletes cost money. The user need not wait for that.
-                tokio::spawn(upload.abort());
-                Err(error)
-            }
-        }
+        let (name, size) = (Name::from(name), tokio::fs::metadata(file).await?.len());
+        let read = |range| read_file(file, range);
+        self.transfers.send(&*self.store, &name, size, read).await
     }
 
     /// Reads an object.
@@ -251,12 +243,17 @@ impl Objects {
         Ok(self.store.get_range(&Name::from(name), range).await?)
     }
 
-    /// Copies an object.
+    /// Copies an object with `size` bytes. One that is too large for S3 passes through this node.
     ///
     /// # Errors
     /// As [`Objects::get`].
-    pub async fn copy(&self, from: &str, to: &str) -> Result<()> {
-        Ok(self.store.copy(&Name::from(from), &Name::from(to)).await?)
+    pub async fn copy(&self, from: &str, to: &str, size: u64) -> Result<()> {
+        let to = Name::from(to);
+        if self.is_shared() && size > S3_COPY_MAX {
+            let read = |range| self.read(from, range);
+            return self.transfers.send(&*self.store, &to, size, read).await;
+        }
+        Ok(self.store.copy(&Name::from(from), &to).await?)
     }
 
     /// Deletes an object. Succeeds if there is none.
@@ -290,14 +287,10 @@ impl Objects {
     }
 }
 
-async fn copy(file: &mut tokio::fs::File, upload: &mut WriteMultipart) -> Result<()> {
-    loop {
-        let mut part = Vec::with_capacity(PART);
-        file.take(PART as u64).read_to_end(&mut part).await?;
-        if part.is_empty() {
-            return Ok(());
-        }
-        upload.wait_for_capacity(PARTS_AT_ONCE).await?;
-        upload.put(part.into());
-    }
+async fn read_file(path: &Path, range: Range<u64>) -> Result<Bytes> {
+    let mut file = tokio::fs::File::open(path).await?;
+    file.seek(SeekFrom::Start(range.start)).await?;
+    let mut bytes = vec![0; (range.end - range.start) as usize];
+    file.read_exact(&mut bytes).await?;
+    Ok(bytes.into())
 }

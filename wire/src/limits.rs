@@ -572,7 +572,8 @@ pub const DIRECTORY_SLOTS: u32 = 256;
 pub const JOIN_TOKEN_TTL: Duration = Duration::from_secs(3600);
 /// Attachments of a message.
 pub const ATTACHMENTS_MAX: usize = 10;
-/// Bytes in the name of a file.
+/// Bytes in the name of a file, as in most file systems. Beyond it: a node shortens the name of an
+/// upload before its extension.
 pub const FILE_NAME_MAX: usize = 255;
 /// Bytes in the type of a file.
 pub const FILE_TYPE_MAX: usize = 127;
@@ -587,12 +588,19 @@ pub const MEDIA_PART: usize = 1024 * 1024;
 pub const MEDIA_PARTS_AHEAD: usize = 8;
 /// How long the owner of a file may take to answer.
 pub const MEDIA_DEADLINE: Duration = Duration::from_secs(20);
+/// The same for a request that moves data, or waits until an upload has reached S3: the line may
+/// be slow. The request ends earlier if the owner dies.
+pub const MEDIA_TRANSFER_DEADLINE: Duration = Duration::from_secs(600);
 /// How long a node keeps an unfinished upload without new data, and a file that no message
 /// names.
 pub const MEDIA_UNUSED: Duration = Duration::from_secs(24 * 3600);
-/// The largest picture of which a node removes the metadata and makes a preview, in bytes...
+/// The largest picture of which a node makes a preview, in bytes...
 pub const PICTURE_BYTES: u64 = 64 * 1024 * 1024;
-/// ...and in pixels. Larger ones are sent like other files.
+/// ...and in pixels. Beyond them: apps show the picture itself.
 pub const PICTURE_PIXELS: u64 = 64_000_000;
+/// The same for a JPEG with one scan, as cameras write them. It needs only 3 bytes for a pixel.
+pub const PHOTO_PIXELS: u64 = 202_000_000;
+/// The largest picture that apps show, in pixels. Beyond it: members can only download it.
+pub const SHOWN_PIXELS: u64 = 16_384 * 16_384;
 /// Free space that uploads leave on the disk, in bytes, because a node without space stops.
 pub const MEDIA_SPARE: u64 = 1024 * 1024 * 1024;

@@ -7,15 +7,17 @@ use folkmoot_media::{MediaOptions, Objects};
 use folkmoot_object_store::Bucket;
 use folkmoot_ops::{Folder, Identity};
 
+use crate::address_secrets::AddressSecrets;
 use crate::config::Config;
 
-/// The settings of the media service, and the secret of the keys in the addresses of files. All
-/// nodes have the same secret.
+/// The settings of the media service, and the secrets of the keys in the addresses of files.
 pub(super) fn parts(
     config: &Config,
     folder: &Folder,
     identity: &Identity,
-) -> anyhow::Result<(MediaOptions, [u8; 32])> {
+    now_ms: u64,
+) -> anyhow::Result<(MediaOptions, AddressSecrets)> {
+    let secrets = AddressSecrets::open(folder, identity, now_ms)?;
     let folder = match config.optional("media") {
         Some(path) => PathBuf::from(path),
         None => folder.path().join("media"),
@@ -33,9 +35,7 @@ pub(super) fn parts(
         daily: megabytes("media_daily_mb")?,
         cache: megabytes("media_cache_mb")?,
     };
-    let (_, secret) = identity.gossip_key()?;
-    let secret = blake3::derive_key("folkmoot v1 addresses of files", &secret[..]);
-    Ok((options, secret))
+    Ok((options, secrets))
 }
 
 fn bucket(config: &Config) -> Option<Bucket> {
@@ -43,6 +43,7 @@ fn bucket(config: &Config) -> Option<Bucket> {
     Some(Bucket {
         name: name.to_owned(),
         endpoint: config.optional("s3_endpoint").map(str::to_owned),
+        is_in_host: config.text("s3_addressing") == "host",
         region: config.text("s3_region").to_owned(),
         key_id: config.text("s3_key_id").to_owned(),
         secret: config.text("s3_secret").to_owned(),

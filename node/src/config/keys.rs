@@ -292,6 +292,11 @@ pub const KEYS: &[Key] = &[
         "",
         "URL of the S3 server; default: that of AWS for `s3_region`",
     ),
+    key(
+        "s3_addressing",
+        "path",
+        "`host`: addresses have the bucket before the host, as Alibaba Cloud OSS demands",
+    ),
     key("s3_region", "us-east-1", "region of the bucket"),
     key("s3_key_id", "", "id of the access key for S3"),
     secret("s3_secret", "secret of the access key for S3"),

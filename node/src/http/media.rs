@@ -14,10 +14,9 @@ use folkmoot_backend::Backend;
 use folkmoot_media::{Media, Refusal};
 use folkmoot_wire::{Code, Fault, UserId};
 
+use crate::address_secrets::KEY_MS;
 use crate::node::Node;
 
-/// How long a key is valid, in milliseconds.
-const KEY_MS: u64 = 3_600_000;
 /// Length of the proof in a key, in hexadecimal digits.
 const PROOF: usize = 32;
 
@@ -71,10 +70,9 @@ async fn user_of(node: &Node, request: &Parts) -> Result<UserId, Fault> {
     }
 }
 
-fn proof(node: &Node, user: &str, until: &str) -> Result<String, Fault> {
-    let (_, secret) = node.media.as_ref().ok_or(Code::Unavailable)?;
+fn proof(secret: &[u8; 32], user: &str, until: &str) -> String {
     let hash = blake3::keyed_hash(secret, format!("{user} {until}").as_bytes());
-    Ok(hash.to_hex()[..PROOF].to_owned())
+    hash.to_hex()[..PROOF].to_owned()
 }
 
 /// Makes a key with which browsers can read files as this user.
@@ -84,7 +82,8 @@ async fn new_key(
 ) -> Result<String, Refusal> {
     let user = user.to_string();
     let until = (node.cluster.backend.wall_ms() + KEY_MS).to_string();
-    let proof = proof(&node, &user, &until)?;
+    let (_, secrets) = node.media.as_ref().ok_or(Fault::from(Code::Unavailable))?;
+    let proof = proof(secrets.signing(), &user, &until);
     Ok(format!("{user}.{until}.{proof}"))
 }
 
@@ -95,12 +94,14 @@ fn check_key(node: &Node, key: &str) -> Result<UserId, Fault> {
     else {
         return Err(Fault::new(Code::TokenMalformed, "key"));
     };
-    let expected = proof(node, user, until)?;
+    let (_, secrets) = node.media.as_ref().ok_or(Code::Unavailable)?;
+    let now = node.cluster.backend.wall_ms();
     // Comparing the hashes takes the same time for every wrong proof.
-    if blake3::hash(given.as_bytes()) != blake3::hash(expected.as_bytes()) {
+    let given = blake3::hash(given.as_bytes());
+    let fits = |secret| given == blake3::hash(proof(secret, user, until).as_bytes());
+    if !secrets.accepted(now).any(fits) {
         return Err(Fault::new(Code::TokenSignature, "key"));
     }
-    let now = node.cluster.backend.wall_ms();
     if until.parse::<u64>().is_ok_and(|until| until > now) {
         return user
             .parse()

@@ -1,10 +1,13 @@
 //! Errors as HTTP answers: a status for every client, and the protocol's error for the SDKs.
 
 use axum::Json;
-use axum::http::StatusCode;
+use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_wire::{Code, Fault};
 use serde_json::json;
+
+/// Bytes that are read of an error text of the web framework.
+const TEXT_MAX: usize = 1_024;
 
 /// A refusal of a request.
 #[derive(Debug)]
@@ -31,16 +34,51 @@ fn status(code: Code) -> StatusCode {
     }
 }
 
+/// The answer for an error with this status.
+pub(crate) fn refuse(status: StatusCode, fault: &Fault) -> Response {
+    let error = json!({
+        "code": fault.code as u32,
+        "name": fault.code.name(),
+        "message": fault.to_string(),
+        "temporary": fault.code.temporary(),
+        "retry_after_ms": fault.retry_after_ms,
+    });
+    let mut response = (status, Json(error)).into_response();
+    let headers = response.headers_mut();
+    if status == StatusCode::UNAUTHORIZED {
+        let challenge = HeaderValue::from_static(match fault.code {
+            Code::TokenMissing => "Bearer realm=\"folkmoot\"",
+            _ => "Bearer realm=\"folkmoot\", error=\"invalid_token\"",
+        });
+        headers.insert(header::WWW_AUTHENTICATE, challenge);
+    }
+    if fault.retry_after_ms > 0 {
+        let seconds = fault.retry_after_ms.div_ceil(1_000);
+        headers.insert(header::RETRY_AFTER, HeaderValue::from(seconds));
+    }
+    response
+}
+
+/// Gives the refusals of the web framework, such as that of an unknown method, the form of all
+/// other errors.
+pub(crate) async fn with_json_error(response: Response) -> Response {
+    let status = response.status();
+    let kind = response.headers().get(header::CONTENT_TYPE);
+    let is_plain = kind.is_none_or(|kind| kind.as_bytes().starts_with(b"text/plain"));
+    if !status.is_client_error() || !is_plain {
+        return response;
+    }
+    let text = axum::body::to_bytes(response.into_body(), TEXT_MAX).await;
+    let text = text.unwrap_or_default();
+    let detail = match status {
+        StatusCode::METHOD_NOT_ALLOWED => "this path does not have this method".into(),
+        _ => String::from_utf8_lossy(&text),
+    };
+    refuse(status, &Fault::new(Code::Invalid, detail))
+}
+
 impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
-        let Self(fault) = self;
-        let error = json!({
-            "code": fault.code as u32,
-            "name": fault.code.name(),
-            "message": fault.to_string(),
-            "temporary": fault.code.temporary(),
-            "retry_after_ms": fault.retry_after_ms,
-        });
-        (status(fault.code), Json(error)).into_response()
+        refuse(status(self.0.code), &self.0)
     }
 }

@@ -7,12 +7,12 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_wire::proto::Attachment;
-use folkmoot_wire::{Fault, GroupId, ObjectId, UserId, id_text, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, id_text, limits};
 use futures_util::stream::{self, StreamExt};
 use serde::Deserialize;
 
 use crate::Media;
-use crate::answer::Refusal;
+use crate::answer::{Refusal, refuse};
 use crate::content::kind;
 use crate::objects::missing;
 
@@ -45,7 +45,7 @@ pub(crate) fn part(range: Option<&str>, size: u64) -> Part {
         (Ok(from), Ok(to)) if from <= to => Part::Some(from, to.min(last)),
         (Ok(from), Err(_)) if to.trim().is_empty() => Part::Some(from, last),
         (Err(_), Ok(0)) if from.trim().is_empty() => Part::None,
-        (Err(_), Ok(count)) if from.trim().is_empty() => {
+        (Err(_), Ok(count)) if from.trim().is_empty() && size > 0 => {
             Part::Some(size.saturating_sub(count), last)
         }
         _ => Part::All,
@@ -133,11 +133,17 @@ pub(crate) async fn download(
             .and_then(|value: &HeaderValue| value.to_str().ok())
     };
     let tag = format!("\"{file}\"");
-    if text(header::IF_NONE_MATCH).is_some_and(|known| known.contains(&tag)) {
+    let matches = |known: &str| known.trim() == "*" || known.contains(&tag);
+    if !text(header::IF_MATCH).is_none_or(matches) {
+        let fault = Fault::new(Code::Invalid, "`If-Match` names another file");
+        return Ok(refuse(StatusCode::PRECONDITION_FAILED, &fault));
+    }
+    if text(header::IF_NONE_MATCH).is_some_and(matches) {
         return Ok((StatusCode::NOT_MODIFIED, headers).into_response());
     }
     let is_same = text(header::IF_RANGE).is_none_or(|known| known == tag);
-    let range = text(header::RANGE).filter(|_| is_same);
+    // HTTP defines ranges only for GET.
+    let range = text(header::RANGE).filter(|_| is_same && method == Method::GET);
     let size = about.size;
     let mut range_header = |range: String| {
         if let Ok(value) = HeaderValue::from_str(&range) {

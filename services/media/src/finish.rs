@@ -1,20 +1,25 @@
 //! Turns a complete upload into a file that messages can name.
 
-use std::path::Path;
+use std::io;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use bytes::Bytes;
 use folkmoot_wire::proto::{Attachment, StoredObject, StoredUpload};
 use folkmoot_wire::{Code, Fault, ObjectId, UserId, limits};
 use tokio::io::AsyncReadExt;
+use tokio::task::spawn_blocking;
 
 use crate::Media;
+use crate::content::kind;
+use crate::content::metadata::{self, Cleaned};
 use crate::content::picture::{self, Picture, Preview};
-use crate::content::{self, kind};
 use crate::objects::{Records, failed};
-use crate::uploads::Open;
+use crate::uploads::{Open, has_room};
 
-fn disk(error: std::io::Error) -> Fault {
+/// The longest end of a name that counts as its extension, in bytes.
+const EXTENSION_MAX: usize = 32;
+
+fn disk(error: io::Error) -> Fault {
     failed(&error.into())
 }
 
@@ -23,18 +28,22 @@ pub(crate) fn clean_name(name: &str) -> String {
     // These characters reverse the text after them, and hide the end of a name.
     let turns = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let last = name.rsplit(['/', '\\']).next().unwrap_or_default();
-    let kept = last.chars().filter(|c| !c.is_control() && !turns(*c));
-    let mut clean = String::new();
-    for c in kept {
-        if clean.len() + c.len_utf8() > limits::FILE_NAME_MAX {
-            break;
-        }
-        clean.push(c);
-    }
+    let clean = last.replace(|c: char| c.is_control() || turns(c), "");
     match clean.trim() {
         "" | "." | ".." => "file".to_owned(),
-        clean => clean.to_owned(),
+        clean => shorten(clean),
     }
+}
+
+/// Cuts a name that is too long. Keeps the extension, by which computers choose a program.
+fn shorten(name: &str) -> String {
+    let dot = name.rfind('.');
+    let dot = dot.filter(|dot| name.len() - dot <= EXTENSION_MAX);
+    let stem = &name[..dot.unwrap_or(name.len())];
+    let stem = stem.strip_suffix(".tar").unwrap_or(stem);
+    let extension = &name[stem.len()..];
+    let end = stem.floor_char_boundary(limits::FILE_NAME_MAX - extension.len());
+    format!("{}{extension}", &stem[..end])
 }
 
 impl Media {
@@ -44,18 +53,20 @@ impl Media {
         file: ObjectId,
         user: UserId,
     ) -> Result<StoredObject, Fault> {
+        let open = match self.uploads.take(&file, user).await {
+            Ok(open) => open,
+            // An earlier request may have finished it.
+            Err(fault) => {
+                return match self.records.read(&file).await {
+                    Ok(record) if record.user == user.to_bytes() => Ok((*record).clone()),
+                    Err(unreadable) if unreadable.code != Code::NotFound => Err(unreadable),
+                    _ => Err(fault),
+                };
+            }
+        };
         let media = Arc::clone(self);
         // A client that disconnects does not stop it half way.
-        let finished = tokio::spawn(async move {
-            match media.uploads.take(&file, user).await {
-                Ok(open) => media.finish(file, open).await,
-                // An earlier request has finished it.
-                Err(fault) => match media.records.read(&file).await {
-                    Ok(record) if record.user == user.to_bytes() => Ok((*record).clone()),
-                    _ => Err(fault),
-                },
-            }
-        });
+        let finished = tokio::spawn(async move { media.finish(file, open).await });
         finished
             .await
             .unwrap_or_else(|_| Err(Code::Internal.into()))
@@ -67,44 +78,25 @@ impl Media {
             let detail = format!("{} of {} bytes have arrived", state.offset, state.size);
             return Err(Fault::new(Code::Invalid, detail));
         }
-        let (upload, mut ready) = (&open.record, open.path.clone());
-        let mut preview = None;
+        let upload = &open.record;
+        let kind = type_of(&open.path, &upload.r#type).await?;
+        let ready = without_metadata(&open, &kind).await?;
+        let picture = self.picture(&ready, &kind).await?.unwrap_or_default();
         let mut attachment = Attachment {
             object: file.to_bytes(),
             name: upload.name.clone(),
-            size: state.size,
-            r#type: type_of(&open.path, &upload.r#type).await?,
+            size: tokio::fs::metadata(&ready).await.map_err(disk)?.len(),
+            r#type: kind,
+            width: picture.width,
+            height: picture.height,
+            thumbhash: picture.thumbhash.into(),
             ..Attachment::default()
         };
-        if let Some(picture) = self.picture(&open.path, &attachment).await? {
-            // The upload stays, so that the user can try again if the store fails.
-            ready = open.path.with_extension("clean");
-            tokio::fs::write(&ready, &picture.bytes)
-                .await
-                .map_err(disk)?;
-            attachment.size = picture.bytes.len() as u64;
-            (attachment.width, attachment.height) = (picture.width, picture.height);
-            attachment.thumbhash = picture.thumbhash.into();
-            preview = picture.preview;
-        } else if matches!(
-            &*attachment.r#type,
-            "video/mp4" | "video/quicktime" | "audio/mp4" | "audio/m4a"
-        ) {
-            let path = open.path.clone();
-            let cleaned = blocking(move || {
-                let mut file = std::fs::OpenOptions::new()
-                    .read(true)
-                    .write(true)
-                    .open(path)?;
-                content::clean_movie(&mut file)
-            });
-            cleaned.await?.map_err(disk)?;
-        }
         let name = Records::name(&file);
         let stored = self.records.objects.put_file(&name, &ready).await;
         stored.map_err(|error| failed(&error))?;
         // Last, because each attempt makes another one.
-        if let Some(preview) = preview {
+        if let Some(preview) = picture.preview {
             attachment.thumbnail = self.store_preview(upload, preview).await?.to_bytes();
         }
         let record = self.record_of(upload, attachment);
@@ -125,15 +117,16 @@ impl Media {
     }
 
     /// Reads a picture. `None`: the file is another one, damaged or too large.
-    async fn picture(&self, path: &Path, file: &Attachment) -> Result<Option<Picture>, Fault> {
-        if !picture::can_read(&file.r#type) || file.size > limits::PICTURE_BYTES {
+    async fn picture(&self, path: &Path, kind: &str) -> Result<Option<Picture>, Fault> {
+        if !kind.starts_with("image/") {
             return Ok(None);
         }
         // The semaphore is never closed.
         let _turn = self.pictures.acquire().await;
-        let bytes = Bytes::from(tokio::fs::read(path).await.map_err(disk)?);
-        let kind = file.r#type.clone();
-        blocking(move || picture::read(&bytes, &kind)).await
+        let (path, kind) = (path.to_owned(), kind.to_owned());
+        let picture = spawn_blocking(move || picture::read(&path, &kind)).await;
+        // A decoder that panics has met a damaged file.
+        picture.unwrap_or(Ok(None)).map_err(disk)
     }
 
     async fn store_preview(
@@ -169,10 +162,25 @@ async fn type_of(path: &Path, claimed: &str) -> Result<String, Fault> {
     Ok(kind::of(&start, claimed))
 }
 
-async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, Fault> {
-    let done = tokio::task::spawn_blocking(work).await;
-    // A decoder that panics has met a damaged file.
-    done.map_err(|_| Fault::new(Code::Invalid, "the file is damaged"))
+/// Removes the metadata of an upload. Returns the file that others may receive. The upload stays,
+/// so that the user can try again if the store fails.
+async fn without_metadata(open: &Open, kind: &str) -> Result<PathBuf, Fault> {
+    let (upload, copy) = (open.path.clone(), open.path.with_extension("clean"));
+    if kind.starts_with("image/") && !has_room(&upload, open.record.size).map_err(disk)? {
+        return Err(disk(io::ErrorKind::StorageFull.into()));
+    }
+    let ready = spawn_blocking(move || {
+        metadata::remove(&upload, &copy).map(|cleaned| match cleaned {
+            Cleaned::InPlace => upload,
+            Cleaned::Copy => copy,
+        })
+    });
+    let ready = ready.await.map_err(|_| Fault::from(Code::Internal))?;
+    ready.map_err(|error| match error.kind() {
+        io::ErrorKind::InvalidData => Fault::new(
+            Code::Invalid,
+            "the file is damaged, so the node cannot remove its metadata: send it in a ZIP archive",
+        ),
+        _ => disk(error),
+    })
 }

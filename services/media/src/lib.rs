@@ -2,13 +2,14 @@
 //!
 //! Each file has one owner, the node that took the upload. Its id names the owner. The objects are
 //! in a folder of the owner or in S3. Other nodes ask the owner, and keep parts of its files in a
-//! cache.
+//! cache. With S3, they act in place of an owner that is down or has left the cluster.
 
 mod answer;
 mod content;
 mod daily_quota;
 mod downloads;
 mod finish;
+mod naming_entries;
 mod objects;
 mod parts;
 mod routes;
@@ -40,6 +41,8 @@ use uploads::Uploads;
 const SEARCH_INTERVAL: Duration = Duration::from_secs(3600);
 /// Messages at the same time whose files learn of them.
 const NEWS_MAX: usize = 1_000;
+/// Logs that are searched for files at the same time. Further searches wait.
+const LOG_SEARCHES_MAX: usize = 4;
 
 /// Settings of the media service.
 #[derive(Debug, Clone)]
@@ -71,6 +74,7 @@ pub struct Media {
     pictures: Semaphore,
     /// Limits the news about files that wait for a slow store or a distant node.
     telling: Arc<Semaphore>,
+    log_searches: Semaphore,
 }
 
 impl fmt::Debug for Media {
@@ -93,12 +97,13 @@ impl Media {
             me: Weak::clone(me),
             uploads,
             parts,
-            records: Records::new(backend.node(), options.objects),
+            records: Records::new(options.objects),
             backend,
             quota: DailyQuota::new(options.daily),
             largest: options.largest,
             pictures: Semaphore::new(1),
             telling: Arc::new(Semaphore::new(NEWS_MAX)),
+            log_searches: Semaphore::new(LOG_SEARCHES_MAX),
         }))
     }
 

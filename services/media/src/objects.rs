@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use folkmoot_object_store::{ObjectError, Objects};
 use folkmoot_wire::proto::StoredObject;
-use folkmoot_wire::{Code, Fault, NodeId, ObjectId};
+use folkmoot_wire::{Code, Fault, ObjectId};
 use moka::future::Cache;
 use prost::Message;
 use tokio::sync::Mutex;
@@ -39,17 +39,15 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
 
 pub(crate) struct Records {
     pub(crate) objects: Objects,
-    me: NodeId,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
     /// Held while a record changes.
     changing: Mutex<()>,
 }
 
 impl Records {
-    pub(crate) fn new(me: NodeId, objects: Objects) -> Self {
+    pub(crate) fn new(objects: Objects) -> Self {
         Self {
             objects,
-            me,
             known: Cache::builder()
                 .max_capacity(RECORDS)
                 .time_to_live(STALE)
@@ -58,12 +56,7 @@ impl Records {
         }
     }
 
-    /// The folder with the objects of this node.
-    pub(crate) fn own(&self) -> String {
-        self.me.to_string()
-    }
-
-    /// The name of an object. Few objects share a folder.
+    /// The name of an object. It begins with the owner, and few objects share a folder.
     pub(crate) fn name(file: &ObjectId) -> String {
         let text = file.to_string();
         let (_, end) = text.split_at(text.len() - 2);
@@ -99,18 +92,31 @@ impl Records {
         self.known.insert(file, (record, Instant::now())).await;
     }
 
-    /// Reads a record.
+    pub(crate) async fn forget(&self, file: &ObjectId) {
+        self.known.invalidate(file).await;
+    }
+
+    /// Reads a record, which may be out of date. Only `not_found` means that there is none.
     pub(crate) async fn read(&self, file: &ObjectId) -> Result<Arc<StoredObject>, Fault> {
         if let Some(known) = self.known(file).await {
             return Ok(known);
         }
-        let stored = match self.objects.get(&Self::record_name(file)).await {
-            Ok(stored) => stored,
-            Err(error @ ObjectError::Failed(_)) => return self.old(file, failed(&error)).await,
-            Err(error) => return Err(failed(&error)),
-        };
-        let record = StoredObject::decode(stored)
-            .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
+        match self.read_from_store(file).await {
+            Err(fault) if fault.code == Code::Unavailable => self.old(file, fault).await,
+            record => record,
+        }
+    }
+
+    async fn read_from_store(&self, file: &ObjectId) -> Result<Arc<StoredObject>, Fault> {
+        let stored = self.objects.get(&Self::record_name(file)).await;
+        if stored == Err(ObjectError::NotFound) {
+            self.forget(file).await;
+        }
+        let record = StoredObject::decode(stored.map_err(|error| failed(&error))?).ok();
+        // A record that was cut off may still decode.
+        let record = record.filter(|record| record.attachment.is_some());
+        let damaged = || Fault::new(Code::Internal, format!("the record of {file} is damaged"));
+        let record = record.ok_or_else(damaged)?;
         let record = Arc::new(record);
         self.remember(*file, Arc::clone(&record)).await;
         Ok(record)
@@ -132,7 +138,8 @@ impl Records {
         change: impl FnOnce(&mut StoredObject) -> bool,
     ) -> Result<(), Fault> {
         let _turn = self.changing.lock().await;
-        let before = self.read(file).await?;
+        // With S3, another node may have changed it.
+        let before = self.read_from_store(file).await?;
         let mut record = (*before).clone();
         match change(&mut record) {
             true if record == *before => Ok(()),
@@ -143,7 +150,7 @@ impl Records {
 
     /// Deletes a file. Its record goes first, so that no record is without its file.
     pub(crate) async fn delete(&self, file: &ObjectId) -> Result<(), Fault> {
-        self.known.invalidate(file).await;
+        self.forget(file).await;
         for name in [Self::record_name(file), Self::name(file)] {
             let deleted = self.objects.delete(&name).await;
             deleted.map_err(|error| failed(&error))?;

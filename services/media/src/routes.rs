@@ -20,25 +20,28 @@ use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
 use futures_util::stream::StreamExt;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use crate::Media;
-use crate::answer::Refusal;
+use crate::answer::{Refusal, refuse, with_json_error};
 use crate::downloads::download;
 use crate::finish::clean_name;
 use crate::objects::missing;
+use crate::uploads::{self, SILENCE};
 
 /// Files that one request can copy: those of a message, with their previews.
 const COPIES_MAX: usize = 2 * limits::ATTACHMENTS_MAX;
 
 const TUS_VERSION: &str = "1.0.0";
 const TUS_EXTENSIONS: &str = "creation,expiration,termination";
+/// The content type of the pieces of an upload.
+const PIECE_TYPE: &str = "application/offset+octet-stream";
 const METHODS: &str = "GET, HEAD, POST, PATCH, DELETE, OPTIONS";
 const REQUEST_HEADERS: &str = "authorization, content-type, range, tus-resumable, upload-length, \
                                upload-metadata, upload-offset, x-http-method-override, x-requested-with";
 const ANSWER_HEADERS: &str = "location, upload-offset, upload-length, upload-expires, tus-version, \
                               tus-resumable, tus-max-size, tus-extension, content-range, content-length, \
-                              content-disposition, accept-ranges";
+                              content-disposition, accept-ranges, retry-after";
 
 fn named(name: &'static str) -> HeaderName {
     HeaderName::from_static(name)
@@ -52,11 +55,12 @@ impl Media {
         Router::new()
             .route(
                 "/uploads/{file}",
-                post(finish).head(state).patch(append).delete(end),
+                post(post_to_upload).head(state).patch(append).delete(end),
             )
             .route("/{group}", post(create))
             .route("/{group}/copies", post(copy))
             .route("/{group}/{file}", get(download))
+            .fallback(|| async { Refusal(Fault::new(Code::NotFound, "there is no such path")) })
             .with_state(Arc::clone(self))
     }
 
@@ -68,9 +72,16 @@ impl Media {
         request: Request,
         next: Next,
     ) -> Response {
+        // Clients that do not use tus send no version.
+        let version = request.headers().get("tus-resumable");
+        let is_unknown_version = version.is_some_and(|version| version != TUS_VERSION);
         let mut response = match *request.method() {
             Method::OPTIONS => StatusCode::NO_CONTENT.into_response(),
-            _ => next.run(request).await,
+            _ if is_unknown_version => {
+                let fault = invalid(format!("`Tus-Resumable` must be {TUS_VERSION}"));
+                refuse(StatusCode::PRECONDITION_FAILED, &fault)
+            }
+            _ => with_json_error(next.run(request).await).await,
         };
         let headers = response.headers_mut();
         for (name, value) in [
@@ -149,7 +160,8 @@ async fn create(
     };
     media.uploads.create(&file, &record)?;
     let location = format!("/v1/media/uploads/{file}");
-    let mut response = StatusCode::CREATED.into_response();
+    let state = media.uploads.take(&file, user).await?.state().await?;
+    let mut response = progress(StatusCode::CREATED, &state);
     if let Ok(location) = HeaderValue::from_str(&location) {
         response.headers_mut().insert(header::LOCATION, location);
     }
@@ -157,7 +169,7 @@ async fn create(
 }
 
 fn upload_id(file: &str) -> Result<ObjectId, Fault> {
-    file.parse().map_err(|_| Fault::from(Code::TargetNotFound))
+    file.parse().map_err(|_| uploads::missing())
 }
 
 fn progress(status: StatusCode, state: &UploadState) -> Response {
@@ -171,6 +183,25 @@ fn progress(status: StatusCode, state: &UploadState) -> Response {
         headers.insert(named("upload-expires"), expires);
     }
     response
+}
+
+/// Finishes an upload, unless a client that can only send POST names another method.
+async fn post_to_upload(
+    media: State<Arc<Media>>,
+    user: Extension<UserId>,
+    file: Path<String>,
+    headers: HeaderMap,
+    body: Body,
+) -> Answer {
+    let method = headers.get("x-http-method-override");
+    let method = method.map(|method| method.as_bytes().to_ascii_uppercase());
+    match method.as_deref() {
+        None | Some(b"POST") => Ok(finish(media, user, file).await?.into_response()),
+        Some(b"HEAD") => state(media, user, file).await,
+        Some(b"PATCH") => append(media, user, file, headers, body).await,
+        Some(b"DELETE") => end(media, user, file).await,
+        Some(_) => Err(invalid("`X-HTTP-Method-Override` must be HEAD, PATCH or DELETE").into()),
+    }
 }
 
 async fn state(
@@ -197,6 +228,14 @@ fn upload_of(reply: media_reply::What) -> Result<UploadState, Fault> {
     }
 }
 
+/// Clients that do not use tus may send no type.
+fn has_piece_type(headers: &HeaderMap) -> bool {
+    headers.get(header::CONTENT_TYPE).is_none_or(|kind| {
+        let kind = kind.to_str().unwrap_or_default().split(';').next();
+        kind.is_some_and(|kind| kind.trim().eq_ignore_ascii_case(PIECE_TYPE))
+    })
+}
+
 async fn append(
     State(media): State<Arc<Media>>,
     Extension(user): Extension<UserId>,
@@ -205,6 +244,10 @@ async fn append(
     body: Body,
 ) -> Answer {
     let file = upload_id(&file)?;
+    if !has_piece_type(&headers) {
+        let fault = invalid(format!("`Content-Type` must be {PIECE_TYPE}"));
+        return Ok(refuse(StatusCode::UNSUPPORTED_MEDIA_TYPE, &fault));
+    }
     let offset = number(&headers, "upload-offset")?;
     // In its own task: what has arrived is written even if the client disconnects.
     let work = async move {
@@ -233,7 +276,7 @@ impl Media {
         let mut data = body.into_data_stream();
         let mut part = BytesMut::new();
         loop {
-            let next = data.next().await;
+            let next = timeout(SILENCE, data.next()).await.ok().flatten();
             let is_last = !matches!(next, Some(Ok(_)));
             if let Some(Ok(bytes)) = next {
                 part.extend_from_slice(&bytes);

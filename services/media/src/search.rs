@@ -1,48 +1,68 @@
 //! Deletes files that nobody needs any longer: those that no message has named for a day, and those
 //! whose messages have lost their text. Usually the owner of a file learns of its messages at once.
-//! This search also finds what the owner missed.
+//! This search also finds what the owner missed. Whatever cannot be read stays.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use folkmoot_backend::LogRange;
-use folkmoot_backend::media::files_of;
-use folkmoot_wire::proto::{GetMessages, Kind, SealedEntry, StoredObject};
-use folkmoot_wire::{Fault, GroupId, ObjectId, limits};
+use folkmoot_wire::proto::{GetMessages, Kind, NodeRecord, SealedEntry, StoredObject};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
-use crate::Media;
 use crate::objects::Records;
+use crate::{Media, SEARCH_INTERVAL};
 
 /// Files that are checked together.
 const FILES_AT_ONCE: usize = 1_000;
 /// Messages in one question.
 const MESSAGES: usize = 100;
-/// Entries in one page of a log.
-const PAGE: u32 = 500;
-/// Bytes in one page.
-const PAGE_BYTES: usize = 512 * 1024;
-/// Pages that one search reads of a group. The next one continues there.
-const PAGES: usize = 200;
 
-/// Files by the group to which they belong.
-type Groups = BTreeMap<GroupId, Vec<(ObjectId, StoredObject)>>;
+type Files = Vec<(ObjectId, Arc<StoredObject>)>;
+
+/// The nodes that have left the cluster, if `me` searches their files now. The node with the lowest
+/// number always does. Because it may be down, the others also take turns.
+pub(crate) fn adopted_nodes(nodes: &[NodeRecord], me: NodeId, now_ms: u64) -> Vec<NodeId> {
+    let ids = |has_left: bool| {
+        let nodes = nodes.iter().filter(move |node| node.left == has_left);
+        nodes.map(|node| NodeId(node.id))
+    };
+    let members: BTreeSet<NodeId> = ids(false).collect();
+    let turn = (now_ms / SEARCH_INTERVAL.as_millis() as u64) as usize % members.len().max(1);
+    match members.iter().position(|member| *member == me) {
+        Some(position) if position == 0 || position == turn => ids(true).collect(),
+        _ => Vec::new(),
+    }
+}
 
 impl Media {
     /// Searches all files of this node once, as of the time `now_ms`, in milliseconds since 1970.
+    /// With S3, also those of nodes that have left the cluster.
     pub async fn delete_unused(&self, now_ms: u64) {
         let before_ms = now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64);
         if let Err(error) = self.uploads.delete_untouched(before_ms) {
             tracing::warn!(%error, "cannot delete abandoned uploads");
         }
-        let own = self.records.objects.list(&self.records.own());
-        let mut own = own.chunks(FILES_AT_ONCE);
-        while let Some(chunk) = own.next().await {
-            let mut groups = Groups::new();
+        let me = self.backend.node();
+        let mut owners = vec![me];
+        if self.records.objects.is_shared() {
+            let placement = self.backend.placement();
+            owners.extend(adopted_nodes(&placement.state().nodes, me, now_ms));
+        }
+        for owner in owners {
+            self.search_owner(owner, before_ms).await;
+        }
+    }
+
+    async fn search_owner(&self, owner: NodeId, before_ms: u64) {
+        let objects = self.records.objects.list(&owner.to_string());
+        let mut objects = objects.chunks(FILES_AT_ONCE);
+        while let Some(chunk) = objects.next().await {
+            let mut groups: BTreeMap<GroupId, Files> = BTreeMap::new();
             for listed in chunk {
                 let listed = match listed {
                     Ok(listed) => listed,
                     Err(error) => {
-                        tracing::warn!(%error, "cannot list the files of this node");
+                        tracing::warn!(%owner, %error, "cannot list the files of a node");
                         return;
                     }
                 };
@@ -52,13 +72,18 @@ impl Media {
                 match self.records.read(&file).await {
                     Ok(record) => {
                         if let Ok(group) = GroupId::from_slice(&record.group) {
-                            let of_group = groups.entry(group).or_default();
-                            of_group.push((file, (*record).clone()));
+                            groups.entry(group).or_default().push((file, record));
                         }
                     }
                     // The node stopped between the file and its record.
-                    Err(_) if listed.changed_ms < before_ms => self.delete(&file).await,
-                    Err(_) => {}
+                    Err(fault) if fault.code == Code::NotFound => {
+                        if listed.changed_ms < before_ms {
+                            self.delete(&file).await;
+                        }
+                    }
+                    Err(Fault { detail, .. }) => {
+                        tracing::warn!(%file, detail, "cannot read the record of a file: the file stays");
+                    }
                 }
             }
             for (group, files) in groups {
@@ -79,31 +104,26 @@ impl Media {
     async fn search_group(
         &self,
         group: GroupId,
-        all: Vec<(ObjectId, StoredObject)>,
+        mut files: Files,
         before_ms: u64,
     ) -> Result<(), Fault> {
-        let (named, unnamed): (Vec<_>, Vec<_>) = all
-            .into_iter()
-            .partition(|(_, record)| !record.seqs.is_empty());
-        let seqs = named
-            .iter()
-            .flat_map(|(_, record)| record.seqs.iter().copied());
+        let seqs = files.iter().flat_map(|(_, record)| &record.seqs).copied();
         let seqs: Vec<u64> = seqs.collect::<BTreeSet<u64>>().into_iter().collect();
-        let mut gone = BTreeSet::new();
+        let mut recalled = BTreeSet::new();
         for seqs in seqs.chunks(MESSAGES) {
-            gone.extend(self.without_text(group, seqs).await?);
+            recalled.extend(self.without_text(group, seqs).await?);
         }
-        for (file, _) in named {
-            let keep = |record: &mut StoredObject| {
-                record.seqs.retain(|seq| !gone.contains(seq));
-                !record.seqs.is_empty()
-            };
-            self.records.change(&file, keep).await?;
+        files.retain(|(_, record)| match record.seqs.is_empty() {
+            true => record.made_ms < before_ms,
+            false => record.seqs.iter().any(|seq| recalled.contains(seq)),
+        });
+        let (unnamed, named): (Files, Files) =
+            (files.into_iter()).partition(|(_, record)| record.seqs.is_empty());
+        // One by one, so that each search of the log begins at the upload of its file.
+        for file in named {
+            self.release(group, vec![file], &recalled).await?;
         }
-        let old = unnamed
-            .into_iter()
-            .filter(|(_, record)| record.made_ms < before_ms);
-        self.search_names(group, old.collect()).await
+        self.release(group, unnamed, &BTreeSet::new()).await
     }
 
     /// Those of the entries whose text is gone.
@@ -124,49 +144,37 @@ impl Media {
         Ok(recalled.chain(erased).collect())
     }
 
-    /// Searches the log of a group for messages that name these files. Deletes the files that no
-    /// message names.
-    async fn search_names(
+    /// Takes the `recalled` entries out of the records of these files, and deletes the files that
+    /// no other entry names. Asks the log first, because a record may have missed an entry.
+    ///
+    /// In a log that is too long for one search, a recalled file goes nevertheless, because nobody
+    /// may read it any longer. A file that was never named waits for the next search.
+    pub(crate) async fn release(
         &self,
         group: GroupId,
-        unnamed: Vec<(ObjectId, StoredObject)>,
+        files: Files,
+        recalled: &BTreeSet<u64>,
     ) -> Result<(), Fault> {
-        let Some(mut after) = unnamed.iter().map(|(_, record)| record.searched).min() else {
+        let Some(after) = files.iter().map(|(_, record)| record.searched).min() else {
             return Ok(());
         };
-        let mut names: BTreeMap<ObjectId, Vec<u64>> = BTreeMap::new();
-        let mut is_complete = false;
-        for _ in 0..PAGES {
-            let range = LogRange {
-                after,
-                before: 0,
-                limit: PAGE,
-                max_bytes: PAGE_BYTES,
-                backward: false,
-                reader: None,
+        let wanted = files.iter().map(|(file, _)| *file).collect();
+        let mut found = self.naming_entries(group, after, &wanted).await?;
+        for file in wanted {
+            let seqs = found.seqs.remove(&file).unwrap_or_default();
+            let update = |record: &mut StoredObject| {
+                record.seqs.extend(seqs);
+                record.seqs.retain(|seq| !recalled.contains(seq));
+                record.seqs.sort_unstable();
+                record.seqs.dedup();
+                record.searched = record.searched.max(found.searched);
+                !record.seqs.is_empty() || (recalled.is_empty() && !found.is_complete)
             };
-            let page = self.backend.log(group, range).await?;
-            for entry in page.entries() {
-                let header = entry.decode_header().unwrap_or_default();
-                after = after.max(header.seq);
-                for file in files_of(entry) {
-                    names.entry(file).or_default().push(header.seq);
-                }
+            match self.records.change(&file, update).await {
+                // Another search has deleted it.
+                Err(fault) if fault.code == Code::NotFound => {}
+                changed => changed?,
             }
-            let head = page.slice.head.as_ref().map_or(0, |head| head.seq);
-            if after >= head {
-                is_complete = true;
-                break;
-            }
-        }
-        for (file, _) in unnamed {
-            let found = names.remove(&file).unwrap_or_default();
-            let note = |record: &mut StoredObject| {
-                record.seqs.extend(found);
-                record.searched = record.searched.max(after);
-                !record.seqs.is_empty() || !is_complete
-            };
-            self.records.change(&file, note).await?;
         }
         Ok(())
     }

@@ -120,7 +120,10 @@ impl Media {
             }
             Ok(other) => unexpected(other),
             Err(fault) if fault.code.temporary() => self.records.old(file, fault).await,
-            Err(fault) => Err(fault),
+            Err(fault) => {
+                self.records.forget(file).await;
+                Err(fault)
+            }
         }
     }
 
@@ -190,9 +193,9 @@ impl Media {
         let before = self.records.read(&file).await?;
         let id = self.new_id();
         let (from, to) = (Records::name(&file), Records::name(&id));
-        let copied = self.records.objects.copy(&from, &to).await;
-        copied.map_err(|error| failed(&error))?;
         let attachment = before.attachment.clone().unwrap_or_default();
+        let copied = self.records.objects.copy(&from, &to, attachment.size);
+        copied.await.map_err(|error| failed(&error))?;
         let record = StoredObject {
             group: wanted.group,
             user: wanted.user,
@@ -234,15 +237,24 @@ impl Media {
         tokio::spawn(async move {
             let _turn = turn;
             for file in files {
-                let told = match media.is_owner(&file) {
-                    true => media.answer_here(file, what()).await,
-                    false => media.ask_owner(&file, what()).await,
-                };
-                if let Err(fault) = told {
+                if let Err(fault) = media.tell_owner(file, what()).await {
                     tracing::debug!(%file, %fault, "the owner of a file did not learn of a message");
                 }
             }
         });
+    }
+
+    /// With S3, this node changes the record itself if the owner cannot.
+    async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
+        let is_shared = self.records.objects.is_shared();
+        let has_left = (self.backend.placement().node(file.node())).is_some_and(|node| node.left);
+        if !(self.is_owner(&file) || (is_shared && has_left)) {
+            match self.ask_owner(&file, what.clone()).await {
+                Err(fault) if is_shared && fault.code.temporary() => {}
+                reply => return reply,
+            }
+        }
+        self.answer_here(file, what).await
     }
 
     async fn answer_here(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
@@ -274,11 +286,10 @@ impl Media {
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Unname(UnnameObject { seqs }) => {
-                let remove = |record: &mut StoredObject| {
-                    record.seqs.retain(|seq| !seqs.contains(seq));
-                    !record.seqs.is_empty()
-                };
-                self.records.change(&file, remove).await?;
+                let record = self.records.read(&file).await?;
+                let group = GroupId::from_slice(&record.group).map_err(|_| missing())?;
+                let recalled = seqs.into_iter().collect();
+                self.release(group, vec![(file, record)], &recalled).await?;
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Copy(wanted) => {

@@ -1,9 +1,15 @@
-use folkmoot_wire::{Code, RegionId, Slot, UserId};
+use std::collections::BTreeSet;
+
+use folkmoot_wire::proto::{EntryHeader, Kind, NodeRecord, SealedEntry};
+use folkmoot_wire::{Code, NodeId, ObjectId, RegionId, Slot, UserId};
+use prost::Message;
 use tokio::time::{Duration, Instant};
 
 use crate::daily_quota::DailyQuota;
 use crate::downloads::{Part, part};
 use crate::finish::clean_name;
+use crate::naming_entries::NamingEntries;
+use crate::search::adopted_nodes;
 
 #[test]
 fn ranges_follow_http() {
@@ -24,6 +30,7 @@ fn ranges_follow_http() {
         assert_eq!(part(range, 10), wanted, "{range:?}");
     }
     assert_eq!(part(Some("bytes=0-"), 0), Part::None);
+    assert_eq!(part(Some("bytes=-5"), 0), Part::All);
 }
 
 #[test]
@@ -32,6 +39,56 @@ fn names_are_safe_and_short() {
     assert_eq!(clean_name("a/.."), "file");
     let long = "\u{e9}".repeat(200);
     assert_eq!(clean_name(&long), "\u{e9}".repeat(127));
+}
+
+#[test]
+fn long_names_keep_their_extension() {
+    let name = |letters, end: &str| "\u{5e74}".repeat(letters) + end;
+    assert_eq!(clean_name(&name(90, ".pdf ")), name(83, ".pdf"));
+    assert_eq!(clean_name(&name(90, ".tar.gz")), name(82, ".tar.gz"));
+    assert_eq!(clean_name(&name(83, ".xlsx")), name(83, ".xlsx"));
+    let numbered = |letters| format!("1. {}", name(letters, ""));
+    assert_eq!(clean_name(&numbered(90)), numbered(84));
+}
+
+#[test]
+fn the_files_of_a_removed_node_are_searched_although_the_first_node_is_down() {
+    let nodes = [1, 2, 3, 4].map(|id| NodeRecord {
+        id,
+        left: id == 2,
+        ..NodeRecord::default()
+    });
+    let searches = |me| {
+        let adopted = |hour: &u64| adopted_nodes(&nodes, NodeId(me), hour * 3_600_000);
+        (0..3).filter(|hour| adopted(hour) == [NodeId(2)]).count()
+    };
+    assert_eq!([1, 2, 3, 4].map(searches), [3, 0, 1, 1]);
+}
+
+#[test]
+fn an_unreadable_entry_does_not_count_as_one_without_files() {
+    let file = ObjectId::new(NodeId(1), [7; 16]);
+    let (wanted, mut found) = (BTreeSet::from([file]), NamingEntries::default());
+    let entry = |seq| {
+        let header = EntryHeader {
+            seq,
+            kind: Kind::Message as i32,
+            ..EntryHeader::default()
+        };
+        SealedEntry {
+            header: header.encode_to_vec().into(),
+            body: [&[0xff; 11][..], &file.to_bytes()].concat().into(),
+            ..SealedEntry::default()
+        }
+    };
+    let damaged = SealedEntry {
+        header: vec![0xff].into(),
+        ..entry(1)
+    };
+    assert!(found.add(&damaged, &wanted).is_err());
+    assert!(found.add(&entry(2), &wanted).is_err(), "entry 1 is missing");
+    assert!(found.add(&entry(1), &wanted).is_ok());
+    assert_eq!(found.seqs[&file], [1]);
 }
 
 #[test]

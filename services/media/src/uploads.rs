@@ -22,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 use crate::objects::failed;
 
 /// How long a client may send nothing in the middle of a request.
-const SILENCE: Duration = Duration::from_secs(60);
+pub(crate) const SILENCE: Duration = Duration::from_secs(60);
 /// Bytes that are written to disk at once.
 const BUFFER: usize = 256 * 1024;
 /// Number of uploads in memory at which those without a request are forgotten.
@@ -51,7 +51,7 @@ pub(crate) struct Open {
     _turn: OwnedMutexGuard<()>,
 }
 
-fn missing() -> Fault {
+pub(crate) fn missing() -> Fault {
     Fault::new(Code::TargetNotFound, "there is no such upload: begin again")
 }
 
@@ -134,7 +134,7 @@ impl Uploads {
             let is_old = file.metadata()?.modified()? < before;
             let is_record = file.path().extension().is_some();
             // The record is as old as the upload.
-            let is_used = is_record && file.path().with_extension("").exists();
+            let is_used = is_record && file.path().with_extension("").try_exists()?;
             if is_old && !is_used {
                 std::fs::remove_file(file.path())?;
             }

@@ -1,11 +1,13 @@
 //! Files in messages: uploads, downloads in other regions, and files that lie.
 
+use std::collections::BTreeMap;
 use std::io::Cursor;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_client::{Carrier, Code, Group, Post, Trust, Upload};
 use folkmoot_transport::tls;
 use futures_util::stream;
@@ -448,5 +450,103 @@ fn files_that_lie_are_only_downloaded() {
             status(ann.http.post(format!("{}/{group}?key={key}", ann.at))).await,
             401
         );
+    });
+}
+
+#[test]
+fn uploads_and_downloads_follow_tus_and_http() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    let (_, group) = make_group(&node, "lounge", "local");
+    runtime().block_on(async {
+        let ann = Web::new(&node, "ann");
+        let ask = async |method, path: &str, headers: &[(&str, &str)]| {
+            ann.ask(method, path, headers, Vec::new()).await
+        };
+        let (to, length) = (format!("/{group}"), ("upload-length", "5"));
+        let (status, headers, _) = ask(Method::POST, &to, &[length]).await;
+        assert!(status == 201 && headers.contains_key("upload-expires"));
+        let old = [length, ("tus-resumable", "0.2.2")];
+        let (status, headers, _) = ask(Method::POST, &to, &old).await;
+        assert!(status == 412 && headers["tus-version"] == "1.0.0");
+
+        let path = ann.create(&group, 5, "hello.txt", "").await;
+        let offset = ("upload-offset", "0");
+        let text = [offset, ("content-type", "text/plain")];
+        assert_eq!(ask(Method::PATCH, &path, &text).await.0, 415);
+        let patch = [offset, ("x-http-method-override", "PATCH")];
+        let (status, headers, _) = ann.ask(Method::POST, &path, &patch, "hel".into()).await;
+        assert!(status == 204 && offset_of(&headers) == Some(3));
+        let delete = [("x-http-method-override", "DELETE")];
+        assert_eq!(ask(Method::POST, &path, &delete).await.0, 204);
+        assert_eq!(ask(Method::HEAD, &path, &[]).await.0, 404);
+
+        let about = ann.upload(&group, b"hello", "hello.txt", "").await;
+        let path = format!("/{group}/{}", about["object"].as_str().expect("an id"));
+        let (status, headers, _) = ask(Method::HEAD, &path, &[("range", "bytes=0-1")]).await;
+        assert!(status == 200 && headers["content-length"] == "5");
+        for (condition, status) in [(("if-none-match", "*"), 304), (("if-match", "\"x\""), 412)] {
+            assert_eq!(ask(Method::GET, &path, &[condition]).await.0, status);
+        }
+        for (method, path, wanted) in [(Method::PUT, &*path, 405), (Method::GET, "/a/b/c", 404)] {
+            let (status, headers, body) = ask(method, path, &[]).await;
+            let error: Value = serde_json::from_slice(&body).expect("JSON");
+            assert!(status == wanted && error["message"].is_string(), "{error}");
+            assert!(status != 405 || headers.contains_key("allow"));
+        }
+        let anonymous = ann.http.get(format!("{}{path}", ann.at)).send().await;
+        let anonymous = anonymous.expect("an answer");
+        let challenge = &anonymous.headers()["www-authenticate"];
+        assert!(anonymous.status() == 401 && challenge.as_bytes().starts_with(b"Bearer"));
+    });
+}
+
+/// Starts an S3 server for small objects. Returns its address.
+async fn small_s3() -> String {
+    use axum::extract::Path;
+    let objects = Arc::new(Mutex::new(BTreeMap::new()));
+    let answer = move |method: Method, Path(name): Path<String>, body: Bytes| {
+        let mut objects = objects.lock().expect("no panic");
+        let (status, body) = match method {
+            Method::PUT => (StatusCode::OK, objects.insert(name, body).and(None)),
+            Method::DELETE => (StatusCode::NO_CONTENT, objects.remove(&name).and(None)),
+            _ if objects.contains_key(&name) => (StatusCode::OK, objects.get(&name).cloned()),
+            _ => (StatusCode::NOT_FOUND, None),
+        };
+        std::future::ready((status, [("etag", "\"1\"")], body.unwrap_or_default()))
+    };
+    let routes = axum::Router::new().route("/{*name}", axum::routing::any(answer));
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await;
+    let listener = listener.expect("a port");
+    let address = format!("http://{}", listener.local_addr().expect("an address"));
+    tokio::spawn(async move { axum::serve(listener, routes).await });
+    address
+}
+
+#[test]
+fn a_recalled_file_leaves_s3_although_its_node_was_removed() {
+    let (runtime, folder) = (runtime(), tempfile::tempdir().expect("a folder"));
+    let s3 = runtime.block_on(small_s3());
+    let bucket = ["--s3-bucket", "files", "--s3-endpoint", &s3];
+    let key = ["--s3-key-id", "key", "--s3-secret", "secret"];
+    let flags = [&bucket[..], &key, &["--voters", "1"]].concat();
+    let mut cluster = Cluster::start(&["eu", "eu"], &flags);
+    let (lounge, _) = make_group(&cluster.nodes[0], "lounge", "eu");
+    let (scan, seq) = runtime.block_on(async {
+        let ann = connect(&cluster.nodes[1], "ann", Carrier::Quic).await;
+        let (ann, path) = (ann.group(lounge), file(folder.path(), "scan", b"passport"));
+        let mut upload = Upload::open(&path).await.expect("a file");
+        let scan = ann.upload(&mut upload).await.expect("uploaded");
+        let post = ann.post(Post::text("").attach(scan.clone())).await;
+        (scan, post.expect("committed").seq)
+    });
+    cluster.nodes[0].json(&["node", "decommission", "2"]);
+    cluster.nodes.truncate(1);
+    runtime.block_on(async {
+        let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+        let ann = ann.group(lounge);
+        ann.download(&scan.object).await.expect("S3 has it");
+        ann.recall(seq).await.expect("her own");
+        disappears(&ann, &scan.object).await;
     });
 }

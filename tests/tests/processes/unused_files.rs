@@ -8,6 +8,7 @@ use folkmoot_client::{Client, ClientMsgId, MessageId, NewGroup, NodeId, Post, Up
 use folkmoot_edge::{Grant, SigningKey, issue};
 use folkmoot_node::config::{Config, Layers};
 use folkmoot_node::{boot, http};
+use folkmoot_wire::ObjectId;
 use prost::Message;
 
 use super::people::runtime;
@@ -71,12 +72,12 @@ fn files_that_no_message_names_disappear_after_a_day() {
         let post = group
             .post(Post::text("my notes").attach(sent.clone()))
             .await;
-        post.expect("committed");
-        // The owner of the file does not learn of this message.
+        let seq = post.expect("committed").seq;
+        // The owner of the files does not learn of this message.
         let stamp = backend.stamp().expect("a clock");
         let content = Content {
             text: "more notes".into(),
-            attachments: vec![missed.clone()],
+            attachments: vec![missed.clone(), sent.clone()],
             ..Content::default()
         };
         let append = Append {
@@ -107,6 +108,21 @@ fn files_that_no_message_names_disappear_after_a_day() {
             assert!(has(&sent.object).await && has(&missed.object).await);
             assert!(!has(&unsent.object).await);
         }
+
+        // A file stays while its record cannot be read, and while a missed message names it.
+        let stored_file = |unique| {
+            let id = ObjectId::new(NodeId(1), [unique; 16]).to_string();
+            let shelf = folder.path().join("node/media/1").join(&id[id.len() - 2..]);
+            std::fs::create_dir_all(&shelf).expect("a folder");
+            std::fs::write(shelf.join(&id), "the only copy").expect("a file");
+            shelf.join(id)
+        };
+        let (damaged, orphan) = (stored_file(1), stored_file(2));
+        std::fs::write(damaged.with_extension("about"), [0xff]).expect("a record");
+        group.recall(seq).await.expect("her own");
+        media.delete_unused(now + 2 * DAY_MS).await;
+        assert!(damaged.exists() && !orphan.exists());
+        assert!(has(&sent.object).await);
         ann.close().await;
         http.stop().await;
         running.node.shutdown(true).await.expect("closed");

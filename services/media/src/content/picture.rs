@@ -1,13 +1,18 @@
 //! Previews and placeholders of pictures.
 
-use std::io::Cursor;
+use std::fs::File;
+use std::io::{self, Cursor};
+use std::path::Path;
 
 use bytes::Bytes;
 use folkmoot_wire::limits;
 use image::codecs::jpeg::JpegEncoder;
-use image::{DynamicImage, ImageDecoder, ImageFormat, ImageReader, Limits, Rgb, RgbImage};
+use image::metadata::Orientation;
+use image::{
+    DynamicImage, ImageDecoder, ImageEncoder, ImageFormat, ImageReader, Limits, Rgb, RgbImage,
+};
 
-use super::metadata;
+use super::{heif, jpeg, read_up_to};
 
 /// The longest side of a preview, in pixels.
 const PREVIEW_SIDE: u32 = 640;
@@ -17,6 +22,10 @@ const SMALL: usize = 128 * 1024;
 const QUALITY: u8 = 78;
 /// The longest side of the picture from which the placeholder is made.
 const PLACEHOLDER_SIDE: u32 = 100;
+/// The largest colour profile that a preview takes over, in bytes.
+const PROFILE_MAX: usize = 1024 * 1024;
+/// Where a colour profile names its colour space.
+const PROFILE_SPACE: std::ops::Range<usize> = 16..20;
 
 /// A smaller JPEG.
 pub(crate) struct Preview {
@@ -25,85 +34,99 @@ pub(crate) struct Preview {
     pub(crate) height: u32,
 }
 
-/// A picture that others may receive.
+/// A picture that apps can show.
+#[derive(Default)]
 pub(crate) struct Picture {
-    /// The file without metadata.
-    pub(crate) bytes: Bytes,
     /// Size in pixels, as it is shown.
     pub(crate) width: u32,
     pub(crate) height: u32,
+    /// Empty if the node does not decode the picture.
     pub(crate) thumbhash: Vec<u8>,
-    /// `None`: the picture itself is small.
+    /// `None`: the picture itself is small, or the node does not decode it.
     pub(crate) preview: Option<Preview>,
 }
 
-/// Whether this module can read pictures of this type.
-pub(crate) fn can_read(kind: &str) -> bool {
-    format_of(kind).is_some()
-}
-
-fn format_of(kind: &str) -> Option<ImageFormat> {
-    match kind {
-        "image/jpeg" => Some(ImageFormat::Jpeg),
-        "image/png" => Some(ImageFormat::Png),
-        "image/gif" => Some(ImageFormat::Gif),
-        "image/webp" => Some(ImageFormat::WebP),
-        _ => None,
+impl Picture {
+    /// A picture without a preview. `None` if it has too many pixels to be shown.
+    fn with_sides((width, height): (u32, u32)) -> Option<Self> {
+        let pixels = u64::from(width) * u64::from(height);
+        (1..=limits::SHOWN_PIXELS).contains(&pixels).then(|| Self {
+            width,
+            height,
+            ..Self::default()
+        })
     }
 }
 
-/// Reads a picture. `None` if it is damaged or has too many pixels.
-pub(crate) fn read(bytes: &Bytes, kind: &str) -> Option<Picture> {
-    let format = format_of(kind)?;
-    let bytes = metadata::without(bytes, format)?;
-    let mut decoder = ImageReader::with_format(Cursor::new(&bytes[..]), format)
-        .into_decoder()
-        .ok()?;
+/// Reads a picture without metadata. `None` if it has another type, is damaged or has too many
+/// pixels.
+///
+/// # Errors
+/// When the file cannot be read.
+pub(crate) fn read(path: &Path, kind: &str) -> io::Result<Option<Picture>> {
+    let mut file = File::open(path)?;
+    let format = match kind {
+        "image/jpeg" => ImageFormat::Jpeg,
+        "image/png" => ImageFormat::Png,
+        "image/gif" => ImageFormat::Gif,
+        "image/webp" => ImageFormat::WebP,
+        "image/avif" => {
+            return match heif::dimensions(&file) {
+                Err(error) if error.kind() == io::ErrorKind::InvalidData => Ok(None),
+                sides => sides.map(Picture::with_sides),
+            };
+        }
+        _ => return Ok(None),
+    };
+    let bytes = read_up_to(&mut file, limits::PICTURE_BYTES)?;
+    let is_whole = bytes.len() as u64 == file.metadata()?.len();
+    Ok(decode(&bytes, format, is_whole))
+}
+
+/// Of a picture that is too large to decode, this reads only the header.
+fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> {
+    let reader = ImageReader::with_format(Cursor::new(bytes), format);
+    let mut decoder = reader.into_decoder().ok()?;
     let (width, height) = decoder.dimensions();
-    if u64::from(width) * u64::from(height) > limits::PICTURE_PIXELS {
-        return None;
+    let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
+    let mut picture = Picture::with_sides(match orientation.to_exif() {
+        5.. => (height, width),
+        _ => (width, height),
+    })?;
+    let pixels_max = match format == ImageFormat::Jpeg && jpeg::has_one_scan(bytes) {
+        true => limits::PHOTO_PIXELS,
+        false => limits::PICTURE_PIXELS,
+    };
+    if !is_whole || u64::from(width) * u64::from(height) > pixels_max {
+        return Some(picture);
     }
     let mut memory = Limits::default();
-    memory.max_alloc = Some(limits::PICTURE_PIXELS * 8);
+    memory.max_alloc = Some((limits::PICTURE_PIXELS * 8).max(limits::PHOTO_PIXELS * 3));
     decoder.set_limits(memory).ok()?;
-    let orientation = decoder.orientation().ok()?;
-    let picture = DynamicImage::from_decoder(decoder).ok()?;
+    let profile = decoder.icc_profile().ok().flatten();
+    let mut shown = DynamicImage::from_decoder(decoder).ok()?;
     let is_small = width.max(height) <= PREVIEW_SIDE;
-    let mut shown = match is_small {
-        true => picture,
-        false => picture.thumbnail(PREVIEW_SIDE, PREVIEW_SIDE),
-    };
+    if !is_small {
+        shown = shown.thumbnail(PREVIEW_SIDE, PREVIEW_SIDE);
+    }
     shown.apply_orientation(orientation);
-    let is_turned = orientation.to_exif() >= 5;
-    let (width, height) = if is_turned {
-        (height, width)
-    } else {
-        (width, height)
-    };
     let tiny = shown
         .thumbnail(PLACEHOLDER_SIDE, PLACEHOLDER_SIDE)
         .to_rgba8();
     let (w, h) = (tiny.width() as usize, tiny.height() as usize);
-    let thumbhash = thumbhash::rgba_to_thumb_hash(w, h, tiny.as_raw());
-    let preview = match is_small && bytes.len() <= SMALL {
-        true => None,
-        false => Some(Preview {
-            bytes: jpeg(&shown)?,
+    picture.thumbhash = thumbhash::rgba_to_thumb_hash(w, h, tiny.as_raw());
+    if !is_small || bytes.len() > SMALL {
+        picture.preview = Some(Preview {
+            bytes: encode(&shown, profile)?,
             width: shown.width(),
             height: shown.height(),
-        }),
-    };
-    Some(Picture {
-        bytes,
-        width,
-        height,
-        thumbhash,
-        preview,
-    })
+        });
+    }
+    Some(picture)
 }
 
-/// Encodes a picture on a white background.
-fn jpeg(picture: &DynamicImage) -> Option<Bytes> {
+/// Encodes a picture as a JPEG, on a white background.
+fn encode(picture: &DynamicImage, profile: Option<Vec<u8>>) -> Option<Bytes> {
     let picture = picture.to_rgba8();
     let on_white = |x, y| {
         let [r, g, b, alpha] = picture.get_pixel(x, y).0;
@@ -115,7 +138,14 @@ fn jpeg(picture: &DynamicImage) -> Option<Bytes> {
     };
     let flat = RgbImage::from_fn(picture.width(), picture.height(), on_white);
     let mut bytes = Vec::new();
-    let encoder = JpegEncoder::new_with_quality(&mut bytes, QUALITY);
+    let mut encoder = JpegEncoder::new_with_quality(&mut bytes, QUALITY);
+    // A profile for grey or for printing ink does not fit the colours of the preview.
+    if let Some(profile) = profile
+        && profile.len() <= PROFILE_MAX
+        && profile.get(PROFILE_SPACE) == Some(&b"RGB "[..])
+    {
+        encoder.set_icc_profile(profile).ok()?;
+    }
     flat.write_with_encoder(encoder).ok()?;
     Some(bytes.into())
 }

@@ -1,0 +1,115 @@
+//! Searches the log of a group for the entries that name certain files.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use folkmoot_backend::LogRange;
+use folkmoot_backend::media::files_of;
+use folkmoot_wire::proto::{Content, SealedEntry};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
+use prost::Message;
+
+use crate::Media;
+
+/// Entries in one page of a log.
+const PAGE: u32 = 500;
+/// Bytes in one page.
+const PAGE_BYTES: usize = 512 * 1024;
+/// Pages that one search reads of a group. The next one continues there.
+const PAGES: usize = 200;
+/// How long a search waits for a copy of the log that is behind the home...
+const CATCH_UP_PAUSE: Duration = Duration::from_millis(250);
+/// ...and how often.
+const CATCH_UP_TRIES: usize = 20;
+
+/// The result of a search.
+#[derive(Debug, Default)]
+pub(crate) struct NamingEntries {
+    pub(crate) seqs: BTreeMap<ObjectId, Vec<u64>>,
+    /// The last entry that the search has read.
+    pub(crate) searched: u64,
+    /// Whether the search has reached the end of the log.
+    pub(crate) is_complete: bool,
+}
+
+fn unreadable(detail: &str) -> Fault {
+    Fault::new(Code::Unavailable, detail)
+}
+
+impl NamingEntries {
+    /// Looks into the next entry of the log.
+    ///
+    /// # Errors
+    /// When this is not the next entry. The missing one may name a file.
+    pub(crate) fn add(
+        &mut self,
+        entry: &SealedEntry,
+        wanted: &BTreeSet<ObjectId>,
+    ) -> Result<(), Fault> {
+        let seq = self.searched + 1;
+        if !entry.decode_header().is_ok_and(|header| header.seq == seq) {
+            return Err(unreadable("an entry of the log is missing or damaged"));
+        }
+        let mut files = files_of(entry);
+        if files.is_empty() && Content::decode(entry.body.clone()).is_err() {
+            // Another program may understand this body, so each id in it counts.
+            files.extend(wanted.iter().filter(|file| {
+                let id = file.to_bytes();
+                entry.body.windows(id.len()).any(|bytes| bytes == &id[..])
+            }));
+        }
+        for file in files.into_iter().filter(|file| wanted.contains(file)) {
+            self.seqs.entry(file).or_default().push(seq);
+        }
+        self.searched = seq;
+        Ok(())
+    }
+}
+
+impl Media {
+    /// Searches the entries behind `after`, up to the newest one at the home of the group.
+    ///
+    /// # Errors
+    /// When a part of the log cannot be read.
+    pub(crate) async fn naming_entries(
+        &self,
+        group: GroupId,
+        after: u64,
+        wanted: &BTreeSet<ObjectId>,
+    ) -> Result<NamingEntries, Fault> {
+        // The semaphore is never closed.
+        let _turn = self.log_searches.acquire().await;
+        let head = self.backend.home_head(group).await?;
+        let head = head.ok_or_else(|| unreadable("the home does not know the group"))?;
+        let mut found = NamingEntries {
+            // After a restored backup, the log can be shorter than it was.
+            searched: if after > head.seq { 0 } else { after },
+            ..NamingEntries::default()
+        };
+        let (mut pages, mut tries) = (0, 0);
+        while found.searched < head.seq && pages < PAGES {
+            let range = LogRange {
+                after: found.searched,
+                before: 0,
+                limit: PAGE,
+                max_bytes: PAGE_BYTES,
+                backward: false,
+                reader: None,
+            };
+            let page = self.backend.log(group, range).await?;
+            for entry in page.entries() {
+                found.add(entry, wanted)?;
+            }
+            if found.searched > range.after {
+                pages += 1;
+            } else if tries < CATCH_UP_TRIES {
+                tries += 1;
+                tokio::time::sleep(CATCH_UP_PAUSE).await;
+            } else {
+                return Err(unreadable("this copy of the log is behind the home"));
+            }
+        }
+        found.is_complete = found.searched >= head.seq;
+        Ok(found)
+    }
+}
