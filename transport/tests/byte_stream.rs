@@ -33,6 +33,8 @@ async fn frames_pings_and_the_reason_of_the_end_arrive() {
     assert_eq!(close[6..], *b"302 draining");
     drop((bytes, stream, connection));
     assert_eq!(outgoing.next().await, None);
+    // A client that polls can ask again after the end.
+    assert_eq!(outgoing.next().await, None);
 }
 
 #[tokio::test]
@@ -47,4 +49,16 @@ async fn the_end_of_the_bytes_ends_the_session() {
         }
         assert_eq!(stream.rx.recv().await.is_ok(), ends_well);
     }
+}
+
+#[tokio::test]
+async fn every_write_to_a_client_that_has_left_is_an_error() {
+    let remote = SocketAddr::from(([127, 0, 0, 1], 1));
+    let (connection, outgoing) = accept_bytes(stream::pending(), remote, &WsOptions::default());
+    let mut stream = connection.accept().await.unwrap().unwrap();
+    drop(outgoing);
+    for _ in 0..3 {
+        assert!(stream.tx.send(Bytes::from_static(b"late")).await.is_err());
+    }
+    assert!(stream.tx.finish().await.is_err());
 }

@@ -4,6 +4,7 @@
 //! Each frame has its length as 4 bytes before it. An empty one is a ping. A length with the highest
 //! bit set begins the close frame: a code (2 bytes) and a reason, as in a WebSocket.
 
+use std::future::ready;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -11,7 +12,7 @@ use bytes::{BufMut, Bytes, BytesMut};
 use futures_util::SinkExt;
 use futures_util::stream::{self, BoxStream, Stream, StreamExt};
 use tokio::sync::mpsc;
-use tokio_util::sync::PollSender;
+use tokio_util::sync::{PollSendError, PollSender};
 
 use super::WsOptions;
 use super::connection::{In, InStream, Out, WsConnection};
@@ -35,8 +36,8 @@ pub fn accept_bytes(
 ) -> (Arc<dyn Connection>, BoxStream<'static, Bytes>) {
     let max = options.frames.client;
     let (queue, waiting) = mpsc::channel(OUT_QUEUE);
-    let sink = PollSender::new(queue)
-        .sink_map_err(|_| TransportError::lost("the client no longer receives"));
+    // Not `sink_map_err`, which panics at the second error.
+    let sink = PollSender::new(queue).with(|out| ready(Ok::<Out, TransportError>(out)));
     let connection = WsConnection::new(
         PeerKind::Client,
         remote,
@@ -48,7 +49,13 @@ pub fn accept_bytes(
         let out = waiting.recv().await?;
         Some((encode(&out), waiting))
     });
-    (Arc::new(connection), outgoing.boxed())
+    (Arc::new(connection), outgoing.fuse().boxed())
+}
+
+impl<T> From<PollSendError<T>> for TransportError {
+    fn from(_: PollSendError<T>) -> Self {
+        Self::lost("the client no longer receives")
+    }
 }
 
 /// One frame, as the client receives it.
@@ -78,7 +85,7 @@ fn encode(out: &Out) -> Bytes {
 /// The messages in the bytes of a client. The end of the bytes closes the connection.
 fn messages(chunks: impl Stream<Item = Result<Bytes>> + Send + 'static, max: usize) -> InStream {
     let state = Some((chunks.boxed(), Deframer::new(max)));
-    Box::pin(stream::unfold(state, |state| async move {
+    let messages = stream::unfold(state, |state| async move {
         let (mut chunks, mut deframer) = state?;
         let message = loop {
             match deframer.next() {
@@ -95,5 +102,21 @@ fn messages(chunks: impl Stream<Item = Result<Bytes>> + Send + 'static, max: usi
             }
         };
         Some((message, Some((chunks, deframer))))
-    }))
+    });
+    // Each step of closing reads to the end, and `unfold` panics if it is read after that.
+    Box::pin(messages.fuse())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn the_messages_can_be_read_again_after_their_end() {
+        let mut messages = messages(stream::empty(), 100);
+        assert!(matches!(messages.next().await, Some(Ok(In::Close(None)))));
+        for _ in 0..2 {
+            assert!(messages.next().await.is_none());
+        }
+    }
 }
