@@ -134,6 +134,8 @@ pub(crate) struct Fanout {
     ended: mpsc::UnboundedSender<GroupSubscription>,
     presence: Arc<Presence>,
     delivered: AtomicU64,
+    /// Sessions whose self group was replaced, each with the version of it that the session had.
+    replaced_own: Mutex<BTreeMap<SessionId, (Arc<Recipient>, u64)>>,
     check_requested: Notify,
 }
 
@@ -149,6 +151,7 @@ impl Fanout {
             ended,
             presence,
             delivered: AtomicU64::new(0),
+            replaced_own: Mutex::default(),
             check_requested: Notify::new(),
         });
         let work = FanoutWork {

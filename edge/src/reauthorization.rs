@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{ContactValue, Head, MemberValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::fanout::{GroupInfo, MemberVersion, is_friend};
 use crate::outbound::recipient::Recipient;
@@ -132,8 +132,24 @@ impl Core {
     /// Checks the access of all suspended sessions. If a check fails, the session stays
     /// suspended until the next one.
     pub(crate) async fn check_suspended(&self) {
+        self.check_replaced_own().await;
         let check = |(group, recipients)| self.check_group(group, recipients);
         let all = self.fanout.begin_checks().into_iter().map(check);
+        let mut all = stream::iter(all).buffer_unordered(AT_ONCE);
+        while all.next().await.is_some() {}
+    }
+
+    /// Closes the sessions that may have missed a change of their user's list of groups or own
+    /// data when the node replaced its copy. Their clients connect again and read everything.
+    async fn check_replaced_own(&self) {
+        let deadline = Instant::now() + ACCESS_WAIT;
+        let check = |(recipient, version): (Arc<Recipient>, u64)| async move {
+            let head = timeout_at(deadline, self.backend.head(recipient.user.self_group())).await;
+            if !matches!(head, Ok(Ok(Some(head))) if head.version == version) {
+                recipient.outbound.fail(Code::Unavailable);
+            }
+        };
+        let all = self.fanout.take_replaced_own().into_iter().map(check);
         let mut all = stream::iter(all).buffer_unordered(AT_ONCE);
         while all.next().await.is_some() {}
     }

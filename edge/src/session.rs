@@ -120,6 +120,7 @@ impl Session {
             bumps: has("bumps"),
             tentative: has("tentative"),
             chat: has(version::CHAT),
+            own_version: 0.into(),
             groups: parking_lot::Mutex::new(SessionGroups::default()),
             name: parking_lot::Mutex::new(greeting.nick.clone()),
             signed_out_ms: greeting.signed_out_ms,

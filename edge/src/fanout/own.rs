@@ -1,5 +1,7 @@
 //! Applies changes of a user's own data to the user's sessions.
 
+use std::sync::atomic::Ordering;
+
 use folkmoot_wire::proto::{GroupPush, OwnState, OwnStates, OwnValue, row, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId};
@@ -10,6 +12,11 @@ use crate::frames::push;
 impl Fanout {
     pub(super) fn update_own(&self, user: UserId, changes: &GroupPush) {
         let head = changes.head.clone().unwrap_or_default();
+        for recipient in self.sessions_of(&user) {
+            recipient
+                .own_version
+                .fetch_max(head.version, Ordering::Relaxed);
+        }
         for row in &changes.rows {
             if let Some(row::Value::Person(person)) = &row.value {
                 for recipient in self.sessions_of(&user) {

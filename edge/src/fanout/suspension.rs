@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use folkmoot_wire::{Code, GroupId};
 
@@ -44,10 +45,21 @@ impl Fanout {
         let listed = users.keys().filter(|user| is_of(&user.self_group()));
         for user in sorted(listed) {
             for recipient in users.get(&user).into_iter().flat_map(BTreeMap::values) {
-                // The user's list of groups may have changed: the client has to reconnect.
-                recipient.outbound.fail(Code::Unavailable);
+                let version = recipient.own_version.load(Ordering::Relaxed);
+                let mut replaced = self.replaced_own.lock();
+                replaced
+                    .entry(recipient.id)
+                    .or_insert((Arc::clone(recipient), version));
+                self.check_requested.notify_one();
             }
         }
+    }
+
+    /// The sessions whose self group was replaced, each with the version of it that the session
+    /// had then. The caller closes those that have missed a change.
+    pub(crate) fn take_replaced_own(&self) -> Vec<(Arc<Recipient>, u64)> {
+        let replaced = std::mem::take(&mut *self.replaced_own.lock());
+        replaced.into_values().collect()
     }
 
     /// The suspended sessions whose access has to be checked, by group. The caller reports

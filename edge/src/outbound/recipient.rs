@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 
 use folkmoot_wire::proto::PersonValue;
 use folkmoot_wire::{Code, GroupId, UserId};
@@ -26,6 +27,8 @@ pub(crate) struct Recipient {
     /// Whether the client requested changed reactions.
     pub(crate) chat: bool,
     pub(crate) groups: Mutex<SessionGroups>,
+    /// The version up to which the session has the changes of the user's self group.
+    pub(crate) own_version: AtomicU64,
     /// The name of the user, for groups in which the user has no nick.
     pub(crate) name: Mutex<String>,
     /// When the application had last ended the sessions of the user before this one began, in

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -234,6 +235,8 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         fanout.add_passive(&session.recipient, one.group, head, count);
     }
     remove_unlisted(session, list, groups.iter().map(|one| one.group)).await?;
+    let own_version = &session.recipient.own_version;
+    own_version.fetch_max(list, Ordering::Relaxed);
     let mut before = Token::decode(since, &session.user);
     if let Some(token) = &mut before {
         token.forget_undone(&shards);

@@ -87,15 +87,20 @@ async fn replacing_the_local_copy_causes_a_check_of_all_sessions() {
     world.hold_pushes.store(true, Ordering::SeqCst);
     ann.say(group, "ann fetches this").await;
     ann.ban(group, bob.user()).await;
+    cat.create("milk", |_| {}).await;
+    tokio::time::sleep(Duration::from_secs(1)).await;
     drop_pushes(&world);
-    let cats = cat.user.unwrap().self_group();
-    world.edge().replaced(&|of| *of == group || *of == cats);
+    let [anns, cats] = [&ann, &cat].map(|client| client.user.unwrap().self_group());
+    // Ann's list of groups has not changed, so her session continues.
+    world
+        .edge()
+        .replaced(&|of| [group, anns, cats].contains(of));
     // No new entry is necessary for that.
     assert_eq!(loses(&mut bob).await, Code::Banned as u32);
     assert_eq!(ann.gap().await.seq, 4);
     ann.say(group, "and on").await;
     assert_eq!(ann.delivered(5, 5).await.len(), 1);
-    // The user's list of groups was replaced, too: the client has to reconnect.
+    // Cat has missed a change of her list of groups, and has to reconnect.
     let closed = cat.end.closed.wait_for(Option::is_some).await.unwrap();
     assert_eq!(closed.as_ref().unwrap().0, Code::Unavailable as u32);
 }
