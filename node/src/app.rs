@@ -76,5 +76,5 @@ impl App {
 
 /// The files of the app, and how to sign in to it.
 pub fn routes(app: &Arc<App>, reach: Reach) -> Router {
-    sign_in::routes(app, reach).merge(files::routes(&app.running.steering))
+    sign_in::routes(app, reach).merge(files::routes())
 }

@@ -1,17 +1,14 @@
 //! The files of the app, which are a part of this program.
 
-use std::net::SocketAddr;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::ConnectInfo;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use folkmoot_steering::Steering;
 use ring::digest;
 
-use super::policy;
+use super::policy::POLICY;
 
 const INDEX: &str = "index.html";
 /// The build puts a hash of this length into the names of files that never change.
@@ -27,18 +24,13 @@ struct File {
 
 const FILES: &[File] = include!(concat!(env!("OUT_DIR"), "/app_files.rs"));
 
-pub(super) fn routes(steering: &Arc<Steering>) -> Router {
+pub(super) fn routes() -> Router {
     let mut router = Router::new();
     for file in FILES {
         let digest = digest::digest(&digest::SHA256, file.plain);
         let tag: Arc<str> = format!("\"{}\"", hex::encode(&digest.as_ref()[..16])).into();
-        let steering = Arc::clone(steering);
-        let answer = get(
-            move |ConnectInfo(client): ConnectInfo<SocketAddr>, headers: HeaderMap| {
-                let policy = policy::policy(&steering, client);
-                std::future::ready(answer(file, &tag, &policy, &headers))
-            },
-        );
+        let answer =
+            get(move |headers: HeaderMap| std::future::ready(answer(file, &tag, &headers)));
         if file.name == INDEX {
             router = router.route("/", answer.clone());
         }
@@ -47,7 +39,7 @@ pub(super) fn routes(steering: &Arc<Steering>) -> Router {
     router
 }
 
-fn answer(file: &File, tag: &str, policy: &str, request: &HeaderMap) -> Response {
+fn answer(file: &File, tag: &str, request: &HeaderMap) -> Response {
     let asks = |name, text: &str| {
         let values = request.get_all(name).iter();
         let mut items = values.filter_map(|value| value.to_str().ok());
@@ -62,7 +54,7 @@ fn answer(file: &File, tag: &str, policy: &str, request: &HeaderMap) -> Response
         (header::ETAG, tag),
         (header::CACHE_CONTROL, lifetime),
         (header::VARY, "accept-encoding"),
-        (header::CONTENT_SECURITY_POLICY, policy),
+        (header::CONTENT_SECURITY_POLICY, POLICY),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
         (header::REFERRER_POLICY, "no-referrer"),
     ];
@@ -126,6 +118,22 @@ mod tests {
             "a-4YQ7KZ2.js",
         ] {
             assert!(!has_hash(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_kept_page_may_reach_nodes_that_join_later() {
+        let page = answer(&FILES[0], "tag", &HeaderMap::new());
+        let policy = page.headers()[header::CONTENT_SECURITY_POLICY]
+            .to_str()
+            .unwrap();
+        let rules: Vec<&str> = policy.split("; ").collect();
+        for rule in [
+            "connect-src 'self' blob: https: wss:",
+            "media-src 'self' blob: https:",
+            "script-src 'self'",
+        ] {
+            assert!(rules.contains(&rule), "{policy}");
         }
     }
 
