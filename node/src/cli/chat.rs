@@ -28,7 +28,8 @@ pub(super) fn command() -> Command {
         .about("Chat in a group; /me ACTION describes an action, /nick NICK changes your nick, /quit ends")
         .long_about(
             "Chat in a group. `/me ACTION` describes an action, `/nick NICK` changes your nick, and \
-             `/quit` or the end of the input ends the command. Before it ends, it waits until all \
+             `/quit` or the end of the input ends the command. Other lines with a slash run commands of \
+             bots, and `//text` sends `/text` as a message. Before it ends, it waits until all \
              messages are sent and shown. It fails if one was refused.",
         )
         .arg(groups::name())
@@ -156,6 +157,16 @@ impl Chat {
                 return Ok(true);
             }
             Input::Say(text) => SendOptions::text(text),
+            // The node gives a message to a bot only if the slash is its first character.
+            Input::SayWithSlash(text) if self.is_bot_command(&text).await? => {
+                SendOptions::text(format!(" {text}"))
+            }
+            Input::SayWithSlash(text) => SendOptions::text(text),
+            Input::BotCommand(line) if self.is_bot_command(&line).await? => SendOptions::text(line),
+            Input::BotCommand(_) => {
+                self.refuse(input::HELP);
+                return Ok(true);
+            }
             Input::Act(text) => SendOptions {
                 kind: Kind::Action,
                 ..SendOptions::text(text)
@@ -172,6 +183,14 @@ impl Chat {
         };
         self.unanswered.push(self.group.submit(message).await?);
         Ok(true)
+    }
+
+    /// Whether a bot of the group knows the command in a line that begins with a slash.
+    async fn is_bot_command(&self, line: &str) -> anyhow::Result<bool> {
+        let name = input::command_name(line);
+        let commands = self.group.commands().await;
+        let commands = commands.context("cannot read the commands of the group's bots")?;
+        Ok(commands.iter().any(|command| command.name == name))
     }
 
     fn refuse(&mut self, why: &str) {

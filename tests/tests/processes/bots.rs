@@ -295,6 +295,16 @@ fn bots_answer_commands() {
             assert_eq!(call["data"]["sub"], "bob");
         }
 
+        let chat = ["chat", "lounge", "--user", "ann"];
+        let output = super::scripts::run(&node, &chat, "//dice 3\n/dice 4\n");
+        assert!(output.status.success(), "{output:?}");
+        until("the answer to the terminal", || async {
+            let texts = messages(&shop, &group).await;
+            let has = |end: &str| texts.iter().any(|(_, text)| text.ends_with(end));
+            (has("/dice 3") && has(r#"rolls "4""#)).then_some(())
+        })
+        .await;
+
         for (command, text) in [
             ("whisper me", "rolls"),
             ("novel", "too long"),

@@ -12,7 +12,7 @@ fn node(folder: &tempfile::TempDir) -> Node {
 }
 
 /// Runs a command with this input, without `--json`.
-fn run(node: &Node, args: &[&str], input: &str) -> Output {
+pub fn run(node: &Node, args: &[&str], input: &str) -> Output {
     let mut child = command()
         .args(["--at-admin", &node.at.admin])
         .args(args)

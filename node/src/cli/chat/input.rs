@@ -11,10 +11,17 @@ const LINES: usize = 64;
 /// A terminal passes on this many bytes of a typed line, and drops the others.
 const TYPED_MAX: usize = 4_095;
 
+/// The answer to an unknown command.
+pub(super) const HELP: &str = "the commands are /me ACTION, /nick NICK, /quit and those of the group's bots; to send /text, type //text";
+
 /// The meaning of a line.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Input {
     Say(String),
+    /// Text that begins with a slash, and is no command.
+    SayWithSlash(String),
+    /// A line with a slash that is no command of this program. A bot may know it.
+    BotCommand(String),
     Act(String),
     Nick(String),
     Quit,
@@ -34,19 +41,25 @@ impl Input {
             };
         };
         if command.starts_with('/') {
-            return Self::Say(command.to_owned());
+            return Self::SayWithSlash(command.to_owned());
         }
         match command.split_once(' ').unwrap_or((command, "")) {
             ("me", what) if !what.is_empty() => Self::Act(what.to_owned()),
             ("nick", nick) if !nick.trim().is_empty() => Self::Nick(nick.trim().to_owned()),
             ("quit", _) => Self::Quit,
-            _ => {
-                let help =
-                    "the commands are /me ACTION, /nick NICK and /quit; to send /text, type //text";
-                Self::Unusable(help.into())
-            }
+            ("me" | "nick" | "", _) => Self::Unusable(HELP.into()),
+            _ => Self::BotCommand(line.to_owned()),
         }
     }
+}
+
+/// The name of the command in a line that begins with a slash, as the node reads it.
+pub(super) fn command_name(line: &str) -> String {
+    let line = line.strip_prefix('/').unwrap_or(line);
+    line.split(char::is_whitespace)
+        .next()
+        .unwrap_or_default()
+        .to_lowercase()
 }
 
 /// The lines of standard input. A separate thread reads them, because a read of the terminal
@@ -101,9 +114,11 @@ mod tests {
         assert_eq!(Input::of("/me waves\n"), Input::Act("waves".into()));
         assert_eq!(Input::of("/nick bob \r\n"), Input::Nick("bob".into()));
         assert_eq!(Input::of("/quit"), Input::Quit);
-        assert_eq!(Input::of("//me"), Input::Say("/me".into()));
+        assert_eq!(Input::of("//me"), Input::SayWithSlash("/me".into()));
+        assert_eq!(Input::of("/Dice 2\n"), Input::BotCommand("/Dice 2".into()));
+        assert_eq!(super::command_name("/Dice\t2"), "dice");
         assert_eq!(Input::of("  \n"), Input::Nothing);
-        for line in ["/me", "/nick ", "/x y", "/"] {
+        for line in ["/me", "/nick ", "/"] {
             assert!(matches!(Input::of(line), Input::Unusable(_)), "{line}");
         }
     }
