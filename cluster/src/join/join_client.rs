@@ -22,6 +22,8 @@ use crate::replica::meta_shard::MetaShard;
 use crate::write::router::Router;
 
 const PREFIX: &str = "fmj1_";
+/// The prefix, the fingerprint of the CA, `_` and the secret.
+const TOKEN_LENGTH: usize = PREFIX.len() + 43 + 1 + 32;
 const ATTEMPTS: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
 
@@ -96,11 +98,16 @@ impl FromStr for JoinToken {
     fn from_str(text: &str) -> anyhow::Result<Self> {
         let wrong = || {
             anyhow!(
-                "invalid join token: a token begins with {PREFIX}. Create one with `folkmoot token create`"
+                "the join token is incomplete or damaged: it has {} characters, and a token has {TOKEN_LENGTH}. Copy it again, or create one with `folkmoot token create`",
+                text.trim().chars().count()
             )
         };
+        let Some(rest) = text.trim().strip_prefix(PREFIX) else {
+            bail!(
+                "invalid join token: a token begins with {PREFIX}. Create one with `folkmoot token create`"
+            );
+        };
         // The base64url of the fingerprint can contain `_`, but its length is fixed.
-        let rest = text.trim().strip_prefix(PREFIX).ok_or_else(wrong)?;
         let (ca, secret) = rest.split_at_checked(43).ok_or_else(wrong)?;
         let secret = secret.strip_prefix('_').ok_or_else(wrong)?;
         let ca = URL_SAFE_NO_PAD.decode(ca).map_err(|_| wrong())?;
@@ -141,6 +148,8 @@ pub async fn ask(
                 }
             };
             for addr in addrs {
+                let attempt = attempt + 1;
+                tracing::info!("trying to join through {addr}: attempt {attempt} of {ATTEMPTS}");
                 match ask_one(dial, addr, ca, request).await {
                     Ok(reply) => match reply.error {
                         None => return Ok(reply),
@@ -151,6 +160,7 @@ pub async fn ask(
                     },
                     Err(error) => last = error.context(format!("joining through {name}")),
                 }
+                tracing::warn!("{last:#}");
             }
         }
     }
@@ -177,4 +187,27 @@ async fn ask_one(
     timeout(limits::PROPOSE_DEADLINE * 2, work)
         .await
         .context("no answer in time")?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ports::SystemRandom;
+
+    #[test]
+    fn a_token_that_is_cut_off_is_reported_as_incomplete() {
+        let token = JoinToken::generate(Fingerprint([7; 32]), &SystemRandom);
+        let text = token.to_string();
+        assert_eq!(text.len(), TOKEN_LENGTH);
+        assert_eq!(text.parse::<JoinToken>().unwrap(), token);
+        let error = |text: &str| text.parse::<JoinToken>().unwrap_err().to_string();
+        for length in PREFIX.len()..TOKEN_LENGTH {
+            let error = error(&text[..length]);
+            assert!(
+                error.contains(&format!("it has {length} characters")),
+                "{error}"
+            );
+        }
+        assert!(error(&text[1..]).contains("begins with"));
+    }
 }
