@@ -7,7 +7,7 @@
 # make upgrade      upgrades nine nodes of the released version under load
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make package      a Debian package, with the optimised build
-# make audit        known vulnerabilities of the dependencies (needs the network)
+# make audit        known vulnerabilities of the Rust and npm dependencies, where the network allows
 # make help         this
 
 SHELL := /bin/bash
@@ -60,7 +60,7 @@ upgrade: deps deps-chaos
 	@scripts/upgrade-test.sh $(CHAOS)
 
 # Missing tools are reported first, not after the long builds.
-test: deps deps-web deps-chaos fmt lint deny rust-tests web-tests
+test: deps deps-web deps-chaos fmt lint deny audit rust-tests web-tests
 
 deps:
 	@scripts/ensure-deps.sh build
@@ -90,10 +90,9 @@ DENY = "$$(scripts/ensure-tool.sh cargo-deny 0.20.2)"
 deny:
 	@$(DENY) check bans licenses sources
 
-# Advisories come from a database on a git host, which not every machine can
-# reach: a target of its own.
+# Passes with a notice where the databases of advisories cannot be reached.
 audit:
-	@$(DENY) check advisories
+	@scripts/audit.sh $(DENY)
 
 rust-tests: deps deps-chaos deps-brokers
 	@scripts/rust-tests.sh
