@@ -2,6 +2,7 @@
 //! reads use the local copy or the home.
 
 pub mod absent;
+mod disk_reserve;
 mod messages;
 mod read_states;
 mod reads;
@@ -176,15 +177,25 @@ impl Backend for NodeBackend {
     async fn propose_many(
         &self,
         group: GroupId,
-        ops: Vec<command::Op>,
+        mut ops: Vec<command::Op>,
         tentative: bool,
     ) -> Vec<Result<Outcome, Fault>> {
-        let count = ops.len();
-        if tentative {
-            return self.propose_or_accept(group, ops).await;
+        let mut refused = Vec::new();
+        if let Some((first, fault)) = self.first_without_space(&group, &ops) {
+            refused = vec![Err(fault); ops.len() - first];
+            ops.truncate(first);
         }
-        let results = self.propose_committed(group, ops).await;
-        results.unwrap_or_else(|fault| vec![Err(as_unavailable(fault)); count])
+        let count = ops.len();
+        let mut results = if count == 0 {
+            Vec::new()
+        } else if tentative {
+            self.propose_or_accept(group, ops).await
+        } else {
+            let results = self.propose_committed(group, ops).await;
+            results.unwrap_or_else(|fault| vec![Err(as_unavailable(fault)); count])
+        };
+        results.append(&mut refused);
+        results
     }
 
     fn tentative(&self, group: &GroupId) -> Vec<SealedEntry> {

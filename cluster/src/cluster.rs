@@ -25,7 +25,7 @@ use tokio_util::task::TaskTracker;
 
 use crate::backend::absent::AbsentUsers;
 use crate::backend::{BackendParts, NodeBackend};
-use crate::deps::{Parts, StartError, StatusSource};
+use crate::deps::{HttpSessions, Parts, StartError, StatusSource};
 use crate::follow::follow_stream::FollowStreams;
 use crate::follow::followers::Followers;
 use crate::health::clock_sync::{ClockSync, ClockWatcher};
@@ -76,6 +76,8 @@ pub struct Cluster {
     pub ledger: Arc<dyn Ledger>,
     /// Receive the events of the shards that this node leads.
     pub consumers: Arc<Consumers>,
+    /// Answers the requests that other nodes forward for sessions over plain HTTP.
+    pub http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
     pub keeper: Arc<StoreAndForward>,
     pub presences: Arc<PresenceTracker>,
     pub absent: Arc<AbsentUsers>,
@@ -352,6 +354,7 @@ impl Cluster {
             announcer: parts.announce.map(|record| AddressAnnouncer {
                 me: parts.me,
                 record,
+                peers: Arc::clone(&peers),
                 view: Arc::clone(&view),
                 router: Arc::clone(&router),
                 meta: Arc::clone(&meta),
@@ -383,6 +386,7 @@ impl Cluster {
             backend,
             ledger,
             consumers,
+            http_sessions: Arc::default(),
             keeper,
             presences,
             absent,
@@ -460,6 +464,7 @@ impl Cluster {
             presences: Arc::clone(&self.presences),
             meetings: Arc::clone(&self.backend.meetings),
             absent: Arc::clone(&self.absent),
+            http_sessions: Arc::clone(&self.http_sessions),
             frontend: Weak::clone(&frontend),
             vote_eligibility: Arc::clone(&self.vote_eligibility),
             stamps: Arc::clone(&self.stamps),

@@ -14,11 +14,21 @@ use folkmoot_replication::reconcile::RowSums;
 use folkmoot_storage::{Batch, Commit, Store, StoreError, Table, keys};
 use folkmoot_transport::Dial;
 use folkmoot_wire::proto::{
-    JoinReply, JoinRequest, MetaCommand, MetaState, NodeRecord, NodeStatus,
+    HttpSessionRequest, JoinReply, JoinRequest, MetaCommand, MetaState, NodeRecord, NodeStatus,
 };
 use folkmoot_wire::{Fault, NodeId};
 
 use crate::ports::{Blocking, Clock, Names, Random};
+
+/// The sessions over plain HTTP at this node. Their requests can arrive at other nodes too.
+#[async_trait]
+pub trait HttpSessions: Send + Sync {
+    /// Handles a request of a client, and returns the frames for the client.
+    ///
+    /// # Errors
+    /// `gone` when the session has ended.
+    async fn answer(&self, request: HttpSessionRequest) -> Result<Bytes, Fault>;
+}
 
 /// Admits new nodes. Implemented on a node that has the key of the CA.
 #[async_trait]

@@ -2,6 +2,7 @@
 //! reports, and the homes of groups that moved. The meta state is agreed on by consensus;
 //! gossip only gives hints.
 
+mod node_keys;
 #[cfg(test)]
 mod tests;
 
@@ -40,6 +41,8 @@ pub struct ClusterView {
     leaders: RwLock<BTreeMap<ShardId, NodeId>>,
     /// The QUIC addresses of nodes that advertise a name.
     resolved: RwLock<BTreeMap<NodeId, Vec<SocketAddr>>>,
+    /// Living nodes with less free disk space than their reserve.
+    short_of_disk: RwLock<Vec<NodeId>>,
     pub(crate) homes: Homes,
     changed: watch::Sender<u64>,
     /// Nodes that refuse connections because this node has left the cluster.
@@ -56,6 +59,7 @@ impl ClusterView {
             members: RwLock::default(),
             leaders: RwLock::default(),
             resolved: RwLock::default(),
+            short_of_disk: RwLock::default(),
             homes: Homes::default(),
             changed: watch::Sender::new(0),
             denied_by: Mutex::default(),
@@ -153,6 +157,17 @@ impl ClusterView {
     /// Replaces the addresses of the names that nodes advertise.
     pub(crate) fn set_resolved(&self, resolved: BTreeMap<NodeId, Vec<SocketAddr>>) {
         *self.resolved.write() = resolved;
+    }
+
+    /// The living nodes with less free disk space than their reserve.
+    #[must_use]
+    pub fn short_of_disk(&self) -> Vec<NodeId> {
+        self.short_of_disk.read().clone()
+    }
+
+    /// Replaces these nodes.
+    pub fn set_short_of_disk(&self, nodes: Vec<NodeId>) {
+        *self.short_of_disk.write() = nodes;
     }
 
     /// The region with this name in other capitals, if no region has exactly this name. Two such

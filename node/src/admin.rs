@@ -1,5 +1,5 @@
-//! The admin API, which the command line uses. It is plain HTTP without a login, and by default on
-//! loopback: every client that can reach it can control the cluster.
+//! The admin API, which the command line uses. It is plain HTTP, by default on loopback. Without
+//! `admin_login`, every client that can reach it can control the cluster.
 
 mod copies;
 mod groups;
@@ -7,6 +7,7 @@ mod holders;
 mod homes;
 mod hooks;
 mod keys;
+mod login;
 mod nodes;
 mod regions;
 mod shards;
@@ -24,6 +25,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use folkmoot_wire::{Code, Fault};
 
+pub use login::Login;
 pub use state::{Admin, Refusal};
 
 /// Serves the admin API on a non-blocking socket, until the task is aborted.
@@ -33,9 +35,16 @@ pub use state::{Admin, Refusal};
 pub fn serve(
     listener: std::net::TcpListener,
     admin: Arc<Admin>,
+    login: Option<Login>,
 ) -> anyhow::Result<tokio::task::JoinHandle<()>> {
     let listener = tokio::net::TcpListener::from_std(listener)?;
-    let app = router(admin);
+    let mut operations = operations();
+    if let Some(login) = login {
+        let check = middleware::from_fn_with_state(Arc::new(login), login::check);
+        operations = operations.route_layer(check);
+    }
+    let operations = operations.route_layer(middleware::from_fn(guard));
+    let app = operations.merge(monitoring()).with_state(admin);
     Ok(tokio::spawn(async move {
         if let Err(error) = axum::serve(listener, app).await {
             tracing::error!(%error, "the admin API stopped: restart the node to use commands and metrics again");
@@ -43,7 +52,7 @@ pub fn serve(
     }))
 }
 
-fn router(admin: Arc<Admin>) -> Router {
+fn operations() -> Router<Arc<Admin>> {
     Router::new()
         .route("/v1/status", get(views::status))
         .route("/v1/nodes", get(nodes::list))
@@ -67,11 +76,14 @@ fn router(admin: Arc<Admin>) -> Router {
         .route("/v1/keys/revoke", post(keys::revoke))
         .route("/v1/tokens", post(views::join_token))
         .route("/v1/client-token", post(views::client_token))
-        .route_layer(middleware::from_fn(guard))
+}
+
+/// The routes of the address `metrics`, which change nothing and need no key.
+pub fn monitoring() -> Router<Arc<Admin>> {
+    Router::new()
         .route("/livez", get(|| async { "ok" }))
         .route("/readyz", get(views::ready))
         .route("/metrics", get(views::metrics))
-        .with_state(admin)
 }
 
 /// Refuses requests of web pages that a browser on this machine shows. The browser adds an origin

@@ -6,6 +6,7 @@
 
 mod certificate;
 mod client_keys;
+mod development;
 mod joining;
 mod location_database;
 mod media;
@@ -43,6 +44,7 @@ use folkmoot_wire::{NodeId, limits};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::config::Config;
+use crate::disk_reserve::DiskReserve;
 use crate::edge_directory::DirectoryKeeper;
 use crate::node::{Node, NodeParts};
 use crate::shared_round_trips;
@@ -92,7 +94,7 @@ pub struct Running {
     _hooks: AbortOnDropHandle<()>,
     /// Keeps the keys for client tokens up to date.
     _client_keys: Option<AbortOnDropHandle<()>>,
-    /// Keeps the list of edges up to date, and answers DNS queries.
+    /// Keeps the list of edges up to date, watches the disk, and answers DNS queries.
     _finding: Vec<AbortOnDropHandle<()>>,
 }
 
@@ -136,10 +138,11 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
     } else if !joins.is_empty() {
         joining::join(config, &folder, &joins, &sockets.at).await?
     } else {
-        if !may_develop(config)? {
+        if let Some(reason) = development::obstacle(config)? {
             bail!(
-                "{} does not belong to a node yet. Create a cluster with `folkmoot init`, or join one with `folkmoot start --join ADDR --token TOKEN`. \
-                 Without either, `folkmoot start` creates a development cluster, which can only listen on loopback",
+                "{} does not belong to a node yet. If it did, mount its disk or restore it from a backup. \
+                 Otherwise create a cluster with `folkmoot init`, or join one with `folkmoot start --join ADDR --token TOKEN`. \
+                 Without either, `folkmoot start` creates a development cluster, which {reason}",
                 folder.path().display()
             );
         }
@@ -148,14 +151,6 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
     let (mut running, http) = open(config, &folder, identity, sockets, steering).await?;
     running._finding.extend(locations);
     Ok((running, http))
-}
-
-/// Whether a new node may create a development cluster. On other addresses than loopback, an empty
-/// folder is probably a mistake: a forgotten `init`, or a disk that is not mounted.
-fn may_develop(config: &Config) -> anyhow::Result<bool> {
-    let is_anywhere =
-        config.text("development") == "anywhere" && config.optional("advertise").is_none();
-    Ok(is_anywhere || config.addr("listen")?.ip().is_loopback())
 }
 
 /// Warns about keys that no longer have an effect.
@@ -215,10 +210,15 @@ async fn open(
             certificate::check_host(&certificate, &host);
         }
     }
+    let node_identity = Arc::new(folder.node_identity()?);
+    let announced = NodeRecord {
+        key_fingerprint: Bytes::copy_from_slice(&node_identity.key_fingerprint().0),
+        ..record(config, &identity, &at)
+    };
     let options = QuicConfig {
         bind: at.listen,
         edge: Some(certificate.clone()),
-        identity: Some(Arc::new(folder.node_identity()?)),
+        identity: Some(node_identity),
         trust: None,
         options: QuicOptions::default(),
     };
@@ -240,6 +240,8 @@ async fn open(
     let (auth, client_keys) = client_keys::auth(config, jwt_secret.as_deref())?;
     let replace_after = config.number("replace_after")?;
     let media = media::parts(config, folder, &identity, SystemClock.wall_ms())?;
+    let reserve = DiskReserve::new(folder.path(), config.reserve()?);
+    let reserve_for_media = reserve.on_disk_of(&media.0.folder);
     let networks = config.networks("outgoing_networks")?;
     let networks = networks.without(at.http_sockets());
     let commands = Arc::new(Commands::new(networks.clone())?);
@@ -254,7 +256,7 @@ async fn open(
             follow_all: follows_all(config),
             catch_up: limits::CATCH_UP_ENTRIES,
             replace_after: Duration::from_secs(replace_after.into()),
-            announce: Some(record(config, &identity, &at)),
+            announce: Some(announced),
             auto_rehome: config.text("follow_people") == "on",
             authority_lease: Duration::from_secs(config.number("authority_lease")?.into()),
             ledger: ledger(config)?,
@@ -289,6 +291,9 @@ async fn open(
     if identity.founder {
         folder.founded()?;
     }
+    if let Some((media, _)) = &node.media {
+        media.leave_free(reserve_for_media);
+    }
     let hooks = Hooks::new(
         Arc::clone(&node.cluster.backend) as Arc<dyn Backend>,
         Arc::clone(&node.cluster.consumers),
@@ -307,6 +312,9 @@ async fn open(
     let mut finding = vec![
         AbortOnDropHandle::new(tokio::spawn(keeper.run())),
         AbortOnDropHandle::new(tokio::spawn(sharing)),
+        AbortOnDropHandle::new(tokio::spawn(
+            reserve.watch(NodeId(identity.node), Arc::clone(&node)),
+        )),
     ];
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));

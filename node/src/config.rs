@@ -6,6 +6,7 @@ mod environment;
 mod error;
 mod keys;
 mod paths;
+mod syntax;
 #[cfg(test)]
 mod tests;
 
@@ -19,6 +20,7 @@ use std::time::Duration;
 use folkmoot_dns::{Zone, ZoneError};
 use folkmoot_outgoing::{InvalidNetwork, Networks};
 use folkmoot_steering::{Location, LocationError};
+use folkmoot_transport::pki::NodeName;
 use folkmoot_wire::proto::SurvivalGoal;
 
 use crate::survival;
@@ -32,6 +34,9 @@ pub use paths::expand_home;
 const WINDOW_MS_MAX: u32 = 1_000;
 /// Longest value of `app_title`, in characters.
 const APP_TITLE_MAX: usize = 64;
+/// Keys for which an empty text does not mean the default. With the default, a script that lacks a
+/// variable would use another folder or region, and users would become other users.
+const KEPT_EMPTY: [&str; 4] = ["data", "region", "issuer", "audience"];
 
 /// A value and the layer that set it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -107,7 +112,7 @@ impl Config {
             text.parse()
                 .map_err(|error: toml::de::Error| ConfigError::File {
                     path: origin.clone(),
-                    reason: describe(&text, &error),
+                    reason: syntax::describe(&text, &error),
                 })?;
         for (name, value) in table {
             let text = match value {
@@ -161,6 +166,10 @@ impl Config {
     }
 
     fn set(&mut self, key: &'static Key, text: String, origin: String) {
+        let (text, origin) = match text.is_empty() && !KEPT_EMPTY.contains(&key.name) {
+            true => (key.default.to_owned(), "default".to_owned()),
+            false => (text, origin),
+        };
         self.values.insert(key.name, Value { text, origin });
     }
 
@@ -180,9 +189,13 @@ impl Config {
                 return Err(self.invalid(name, expected));
             }
         }
-        if self.optional("dns").is_some() {
-            self.addr("dns")?;
+        for name in ["dns", "metrics"] {
+            if self.optional(name).is_some() {
+                self.addr(name)?;
+            }
         }
+        self.admin_login()?;
+        self.reserve()?;
         self.local_http()?;
         self.app()?;
         self.location()?;
@@ -277,11 +290,51 @@ impl Config {
         }
     }
 
+    /// The region of a new node.
+    ///
+    /// # Errors
+    /// When a certificate cannot contain the name.
+    pub fn new_region(&self) -> Result<&str, ConfigError> {
+        match self.text("region") {
+            region if NodeName::is_region(region) => Ok(region),
+            _ => Err(self.invalid(
+                "region",
+                "1 to 64 of the ASCII characters a-z A-Z 0-9 - _ .",
+            )),
+        }
+    }
+
+    /// Whether the admin API demands a key.
+    ///
+    /// # Errors
+    /// When the value is unknown, or turns the login off for other machines.
+    pub fn admin_login(&self) -> Result<bool, ConfigError> {
+        let is_local = self.addr("admin")?.ip().to_canonical().is_loopback();
+        match self.text("admin_login") {
+            "on" => Ok(true),
+            "off" if !is_local => Err(self.invalid(
+                "admin_login",
+                "`on`, because `admin` is not a loopback address",
+            )),
+            "off" | "" => Ok(false),
+            _ => Err(self.invalid("admin_login", "`on` or `off`")),
+        }
+    }
+
+    /// The configured reserve on the disk, in bytes.
+    ///
+    /// # Errors
+    /// When the value is not a whole number.
+    pub fn reserve(&self) -> Result<Option<u64>, ConfigError> {
+        let bytes = |_| Ok(u64::from(self.number("reserve_mb")?) * 1_000_000);
+        self.optional("reserve_mb").map(bytes).transpose()
+    }
+
     /// Checks the keys of the chat app.
     fn app(&self) -> Result<(), ConfigError> {
         self.one_of("app", &["on", "off"], "`on` or `off`")?;
         let title = self.text("app_title");
-        let is_short = (1..=APP_TITLE_MAX).contains(&title.chars().count());
+        let is_short = title.chars().count() <= APP_TITLE_MAX;
         if !is_short || title.chars().any(char::is_control) {
             return Err(self.invalid("app_title", "a text of at most 64 characters"));
         }
@@ -522,11 +575,4 @@ fn nearest(name: &str) -> Option<&'static str> {
         .filter(|(likeness, _)| *likeness > 0.7)
         .max_by(|a, b| a.0.total_cmp(&b.0))
         .map(|(_, name)| name)
-}
-
-/// The error and its line number. Leaves out the text of the line, which may be a secret.
-fn describe(text: &str, error: &toml::de::Error) -> String {
-    let before = error.span().and_then(|span| text.get(..span.start));
-    let line = before.map_or(1, |before| before.matches('\n').count() + 1);
-    format!("line {line}: {}", error.message())
 }

@@ -1,6 +1,7 @@
 //! The health of a node and its cluster: the one source of `/readyz`, `status` and the metrics.
 
 use crate::boot::Running;
+use crate::disk_reserve;
 
 /// What is wrong, in words.
 pub struct Health {
@@ -8,7 +9,7 @@ pub struct Health {
     pub unready: Vec<String>,
     /// The nodes, regions and majorities that this node does not reach.
     pub outage: Vec<String>,
-    /// What an operator should know, although everything works.
+    /// What an operator should know, although the node is ready.
     pub warnings: Vec<String>,
 }
 
@@ -19,10 +20,12 @@ impl Health {
         let node = &running.node;
         let mut unready = Vec::from_iter(running.store_failure());
         unready.extend(node.unready());
+        let mut warnings = Vec::from_iter(node.cluster.clock_sync.warning());
+        warnings.extend(disk_reserve::warning(node));
         Self {
             unready,
             outage: node.cluster.outage().problems(),
-            warnings: Vec::from_iter(node.cluster.clock_sync.warning()),
+            warnings,
         }
     }
 

@@ -82,12 +82,27 @@ where
         .http_builder()
         .http1()
         .timer(TokioTimer::new())
-        .header_read_timeout(limits::HANDSHAKE_WAIT);
+        .header_read_timeout(limits::HTTP_IDLE);
     let service = routes.into_make_service_with_connect_info::<SocketAddr>();
     Ok((handle, tokio::spawn(server.serve(service))))
 }
 
 impl Servers {
+    /// Serves further routes without TLS, with the same limits for connections.
+    ///
+    /// # Errors
+    /// When the socket cannot be used.
+    pub fn add_plain(
+        &mut self,
+        listener: TcpListener,
+        running: &Running,
+        routes: Router,
+    ) -> anyhow::Result<()> {
+        self.0
+            .push(spawn(listener, NoDelayAcceptor::new(), running, routes)?);
+        Ok(())
+    }
+
     /// Stops the servers. Drain the sessions first.
     pub async fn stop(self) {
         for (handle, task) in self.0 {

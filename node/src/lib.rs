@@ -11,6 +11,7 @@ pub mod app;
 pub mod boot;
 pub mod cli;
 pub mod config;
+mod disk_reserve;
 pub mod edge_directory;
 pub mod health;
 pub mod http;

@@ -1,9 +1,12 @@
 //! Client of a node's admin API.
 
 use std::net::SocketAddr;
+use std::path::Path;
 
 use anyhow::{Context, bail};
 use serde_json::Value;
+
+use crate::admin_key;
 
 /// A client of a node's admin API.
 #[derive(Clone)]
@@ -47,7 +50,35 @@ impl AdminClient {
             .await
     }
 
+    /// Sends a request. Repeats it with the key if a node on this machine demands one.
     async fn answer(&self, request: reqwest::RequestBuilder) -> anyhow::Result<Value> {
+        let again = request.try_clone();
+        let (mut failed, mut body) = self.send(request).await?;
+        if failed
+            && self.is_on_this_machine()
+            && let (Some(again), Some(file)) = (again, body["key_file"].as_str())
+        {
+            let key = admin_key::read(Path::new(file), self.addr)?;
+            (failed, body) = self.send(again.bearer_auth(key)).await?;
+        }
+        if failed {
+            bail!(
+                "{}",
+                body["error"]["message"]
+                    .as_str()
+                    .unwrap_or("the node refused the request without a reason")
+            );
+        }
+        Ok(body)
+    }
+
+    /// Whether the key would stay on this machine. A program can bind only addresses of its own.
+    fn is_on_this_machine(&self) -> bool {
+        std::net::UdpSocket::bind((self.addr.ip(), 0)).is_ok()
+    }
+
+    /// Returns whether the node refused the request, and the response.
+    async fn send(&self, request: reqwest::RequestBuilder) -> anyhow::Result<(bool, Value)> {
         let response = request.send().await.map_err(|error| {
             anyhow::anyhow!(
                 "no node answers at {} ({error}). Start one with `folkmoot start`, or give the address of another node's admin API with --at-admin",
@@ -61,14 +92,6 @@ impl AdminClient {
                 self.addr
             )
         })?;
-        if failed {
-            bail!(
-                "{}",
-                body["error"]["message"]
-                    .as_str()
-                    .unwrap_or("the node refused the request without a reason")
-            );
-        }
-        Ok(body)
+        Ok((failed, body))
     }
 }

@@ -2,6 +2,7 @@
 //! repair the data folder of a stopped node.
 
 mod admin_client;
+pub mod admin_key;
 pub mod data_folder;
 pub mod entry_line;
 mod groups;

@@ -391,5 +391,10 @@ fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, F
     held.name = node.name;
     held.left = node.left;
     held.follows_all = node.follows_all;
+    // The first key stays. Nodes announce one only when all replicas have this rule: see
+    // `APPLY_NODE_KEYS`.
+    if held.key_fingerprint.is_empty() {
+        held.key_fingerprint = node.key_fingerprint;
+    }
     Ok(held.id)
 }

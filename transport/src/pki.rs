@@ -7,7 +7,7 @@ mod name;
 #[cfg(test)]
 mod tests;
 
-pub use ca::{ClusterCa, NODE_CERTIFICATE_LIFE};
+pub use ca::{ClusterCa, NODE_CERTIFICATE_LIFE, edge_subject};
 pub(crate) use ca::{ends, self_signed};
 pub use identity::{NodeIdentity, NodeKey};
 pub use name::{ClusterId, Fingerprint, NodeName};

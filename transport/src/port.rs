@@ -144,6 +144,10 @@ impl std::fmt::Debug for FramedStream {
 pub trait Connection: Send + Sync + std::fmt::Debug {
     /// The peer.
     fn peer(&self) -> &PeerKind;
+    /// The fingerprint of the public key that the peer has proved, if the carrier has keys.
+    fn peer_key(&self) -> Option<Fingerprint> {
+        None
+    }
     /// The peer's address.
     fn remote(&self) -> SocketAddr;
     /// The carrier.

@@ -299,6 +299,12 @@ pub const HANDSHAKE_TIME: Duration = Duration::from_secs(5);
 /// request the list of edges or the health, or have not sent a request yet. Beyond it the
 /// oldest one is closed.
 pub const HTTP_SOCKETS: usize = 8_192;
+/// Time after which such a connection is closed if no further request arrives. It is longer than
+/// [`HEARTBEAT`], so that a session over plain HTTP keeps its connection.
+pub const HTTP_IDLE: Duration = Duration::from_secs(45);
+/// Maximum number of polls of sessions over plain HTTP that wait at other nodes. Further polls wait
+/// at this node, and fetch their frames a moment later.
+pub const FORWARDED_POLLS: usize = 128;
 /// Maximum number of sessions that an edge greets at the same time, from Hello to
 /// Welcome. High, because each takes seconds and few resources while a home is
 /// unreachable. Further ones wait...
@@ -367,6 +373,8 @@ pub const SEQUENCER_QUEUE: usize = 16_384;
 pub const SEQUENCER_QUEUE_BYTES: usize = 64 * 1024 * 1024;
 /// Time after which a client should retry after `busy`, in milliseconds.
 pub const BUSY_RETRY_MS: u64 = 200;
+/// The same while a node has less free disk space than its reserve.
+pub const DISK_RETRY_MS: u64 = 10_000;
 /// How long an edge tries to reach the home of a group before it answers `unavailable`.
 pub const PROPOSE_DEADLINE: Duration = Duration::from_secs(5);
 /// How long an edge tries to reach the home of a group before it stores a message as

@@ -67,6 +67,8 @@ pub const APPLY_CONTACTS: u32 = 13;
 pub const APPLY_INVITES: u32 = 13;
 /// From this apply version on, users keep drafts, hidden messages and private notices.
 pub const APPLY_OWN: u32 = 13;
+/// Builds with this version keep the keys of nodes in the meta shard.
+pub const APPLY_NODE_KEYS: u32 = 15;
 /// From this apply version on, shards keep the positions of the consumers of events.
 pub const APPLY_EVENTS: u32 = 14;
 /// From this apply version on, devices of users can receive push notifications.

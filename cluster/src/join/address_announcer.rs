@@ -1,15 +1,16 @@
-//! Records in the meta shard where other nodes reach this node, and whether it follows
+//! Records in the meta shard where other nodes reach this node, its key, and whether it follows
 //! all groups. Clients that ask for edges, and nodes that start, read this record: gossip
 //! knows an address sooner, but only while another node is alive.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::{MetaCommand, NodeRecord, UpdateNode, meta_command};
+use folkmoot_wire::{NodeId, version};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
+use crate::peers::rpc_client::{Class, RpcClient};
 use crate::ports::Stamps;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
@@ -26,6 +27,7 @@ pub struct AddressAnnouncer {
     pub(crate) me: NodeId,
     /// This node as it is now.
     pub(crate) record: NodeRecord,
+    pub(crate) peers: Arc<RpcClient>,
     pub(crate) view: Arc<ClusterView>,
     pub(crate) router: Arc<Router>,
     pub(crate) meta: Arc<MetaShard>,
@@ -41,30 +43,50 @@ impl AddressAnnouncer {
     async fn announce(&self) {
         let mut changed = self.view.watch();
         loop {
-            let placement = self.view.placement();
-            match placement
-                .node(self.me)
-                .map(|held| moved(held, &self.record))
+            let held = self.view.placement().node(self.me).cloned();
+            if let Some(record) = held.as_ref().and_then(|held| moved(held, &self.record)) {
+                self.record(record).await;
+            } else if held.is_some_and(|held| held.key_fingerprint.is_empty())
+                && !self.record.key_fingerprint.is_empty()
             {
-                Some(Some(record)) => {
-                    let command = MetaCommand {
-                        now_ms: self.stamps.wall_ms(),
-                        op: Some(meta_command::Op::UpdateNode(UpdateNode {
-                            node: Some(record),
-                        })),
-                    };
-                    let recorded = self.router.meta(&self.meta, command).await.is_ok();
-                    sleep(if recorded { RECORDED } else { AGAIN }).await;
-                }
-                // The record is current, or this node's copy of the meta shard does not contain
+                self.announce_key().await;
+            } else if changed.changed().await.is_err() {
+                // The record was current, or this node's copy of the meta shard did not contain
                 // the node yet.
-                Some(None) | None => {
-                    if changed.changed().await.is_err() {
-                        return;
-                    }
-                }
+                return;
             }
         }
+    }
+
+    /// Records the key once all replicas of the meta shard keep it. An older replica would drop
+    /// it, and differ from the others.
+    async fn announce_key(&self) {
+        for node in self.meta.may_vote() {
+            if node == self.me {
+                continue;
+            }
+            let status = self.peers.status_of(node, Class::Bulk).await;
+            if !status.is_ok_and(|status| status.apply_version >= version::APPLY_NODE_KEYS) {
+                return sleep(AGAIN).await;
+            }
+        }
+        let Some(mut record) = self.view.placement().node(self.me).cloned() else {
+            return;
+        };
+        record.key_fingerprint = self.record.key_fingerprint.clone();
+        self.record(record).await;
+    }
+
+    /// Proposes a record, and pauses.
+    async fn record(&self, record: NodeRecord) {
+        let command = MetaCommand {
+            now_ms: self.stamps.wall_ms(),
+            op: Some(meta_command::Op::UpdateNode(UpdateNode {
+                node: Some(record),
+            })),
+        };
+        let recorded = self.router.meta(&self.meta, command).await.is_ok();
+        sleep(if recorded { RECORDED } else { AGAIN }).await;
     }
 }
 

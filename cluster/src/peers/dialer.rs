@@ -116,7 +116,10 @@ impl Dialer {
         let (dial, view) = (Arc::clone(&self.dial), Arc::clone(&self.view));
         tokio::spawn(async move {
             let refused = |error: &TransportError| view.handle_close(to, error);
-            let connection = match dial_any(&*dial, to, &addrs, &refused).await {
+            let connection = match dial_any(&*dial, to, &addrs, &refused)
+                .await
+                .and_then(|connection| with_recorded_key(&view, to, connection))
+            {
                 Ok(connection) => connection,
                 Err(why) => {
                     let fault = unreachable(to, &why);
@@ -167,6 +170,23 @@ async fn dial_any(
             None => return Err(why),
         }
     }
+}
+
+/// Refuses a peer that answers with another key than the one that the node has announced.
+fn with_recorded_key(
+    view: &ClusterView,
+    to: NodeId,
+    connection: Arc<dyn Connection>,
+) -> Result<Arc<dyn Connection>, String> {
+    if !connection
+        .peer_key()
+        .is_some_and(|key| view.has_other_key(to, key))
+    {
+        return Ok(connection);
+    }
+    let why = "the cluster knows another key for this node";
+    connection.close(Code::WrongCluster as u32, why);
+    Err(format!("{} answered, but {why}", connection.remote()))
 }
 
 async fn dialled(to: NodeId, slot: &Slot) -> Result<Arc<dyn Connection>, Fault> {

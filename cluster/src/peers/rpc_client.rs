@@ -44,6 +44,8 @@ pub enum Class {
     Bulk,
     /// Uploaded files.
     Media,
+    /// Requests of clients whose session is at another node. They can wait long.
+    HttpSessions,
 }
 
 #[derive(Default)]

@@ -1,7 +1,7 @@
 //! Answers the requests of other nodes.
 
 use std::pin::pin;
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -22,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::backend::absent::AbsentUsers;
-use crate::deps::{Joins, StatusSource};
+use crate::deps::{HttpSessions, Joins, StatusSource};
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::join::join_server;
 use crate::meetings::MeetingKeeper;
@@ -68,6 +68,7 @@ pub struct RpcServer {
     pub meetings: Arc<MeetingKeeper>,
     pub absent: Arc<AbsentUsers>,
     pub frontend: Weak<dyn Frontend>,
+    pub http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
     pub vote_eligibility: Arc<VoteEligibility>,
     pub stamps: Arc<Stamps>,
     pub tunnels: TunnelServer,
@@ -75,6 +76,13 @@ pub struct RpcServer {
     pub tasks: TaskTracker,
     /// Ends all connections.
     pub stop: CancellationToken,
+}
+
+/// Closes the connection of a peer whose certificate does not prove that it is the node.
+fn refuse(node: NodeId, connection: &dyn Connection) {
+    let why = "this node does not know the peer's number, or knows another key for it";
+    tracing::warn!(node = node.0, from = %connection.remote(), "refused a connection: {why}");
+    connection.close(Code::WrongCluster as u32, why);
 }
 
 impl RpcServer {
@@ -96,6 +104,10 @@ impl RpcServer {
     /// Serves one connection until it ends, or until the other node has left the
     /// cluster, because its certificate is still valid.
     async fn connection(self: Arc<Self>, from: NodeId, connection: Arc<dyn Connection>) {
+        if !self.admits(from, &*connection).await {
+            return refuse(from, &*connection);
+        }
+        let mut distrusted = pin!(self.distrusted(from, &*connection));
         let mut left = pin!(self.left(from));
         loop {
             tokio::select! {
@@ -105,6 +117,7 @@ impl RpcServer {
                     let why = "this node has left the cluster";
                     return connection.close(Code::Forbidden as u32, why);
                 }
+                () = &mut distrusted => return refuse(from, &*connection),
                 stream = connection.accept() => match stream {
                     Ok(Some(stream)) => {
                         tokio::spawn(Arc::clone(&self).stream(from, stream));
@@ -112,6 +125,29 @@ impl RpcServer {
                     _ => return,
                 },
             }
+        }
+    }
+
+    /// Whether the key of a connection may speak for the node. Waits a moment before it says no,
+    /// because this node may not have heard of a new node yet.
+    async fn admits(&self, from: NodeId, connection: &dyn Connection) -> bool {
+        let Some(key) = connection.peer_key() else {
+            return true;
+        };
+        let accepted = self.view.wait_until_accepts(self.me, from, key, true);
+        let accepted = timeout(limits::RPC_DEADLINE, accepted);
+        matches!(self.stop.run_until_cancelled(accepted).await, Some(Ok(())))
+    }
+
+    /// Waits until the key of a connection may no longer speak for the node.
+    async fn distrusted(&self, from: NodeId, connection: &dyn Connection) {
+        match connection.peer_key() {
+            Some(key) => {
+                self.view
+                    .wait_until_accepts(self.me, from, key, false)
+                    .await
+            }
+            None => std::future::pending().await,
         }
     }
 
@@ -291,6 +327,13 @@ impl RpcServer {
                 let media = frontend.media().ok_or(Code::Unavailable)?;
                 let what = Some(media.answer(request).await?);
                 Ok(node_reply::Reply::Media(MediaReply { what }))
+            }
+            node_request::Request::HttpSession(request) => {
+                let sessions = self.http_sessions.get().and_then(Weak::upgrade);
+                let sessions = sessions.ok_or(Code::Gone)?;
+                Ok(node_reply::Reply::HttpSession(
+                    sessions.answer(request).await?,
+                ))
             }
             node_request::Request::FetchMeta(fetch) => {
                 Ok(node_reply::Reply::Meta(self.meta.answer(fetch).await))

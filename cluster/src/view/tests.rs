@@ -19,6 +19,37 @@ fn member(node: u32, state: MemberState) -> Member {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn only_the_recorded_key_speaks_for_a_node() {
+    use folkmoot_transport::Fingerprint;
+    use folkmoot_wire::proto::NodeRecord;
+    let (own, forged) = (Fingerprint([1; 32]), Fingerprint([2; 32]));
+    let record = |id, key: &[u8]| NodeRecord {
+        id,
+        key_fingerprint: key.to_vec().into(),
+        ..NodeRecord::default()
+    };
+    let view_of = |nodes| {
+        ClusterView::new(MetaState {
+            nodes,
+            ..MetaState::default()
+        })
+    };
+    let me = NodeId(1);
+    let alone = view_of(vec![record(1, &[])]);
+    assert!(!alone.accepts(me, NodeId(9), forged));
+    let view = view_of(vec![record(1, &[]), record(2, &own.0), record(3, &[])]);
+    assert!(view.accepts(me, NodeId(2), own));
+    assert!(!view.accepts(me, NodeId(2), forged));
+    assert!(view.accepts(me, NodeId(3), own), "an older version");
+    assert!(!view.accepts(me, NodeId(9), forged));
+    // Nodes 2 and 3 were replaced while this node was away.
+    view.set_members(&[1, 9].map(|node| member(node, MemberState::Alive)));
+    tokio::time::sleep(FIRST_REPORT).await;
+    assert!(view.accepts(me, NodeId(9), own));
+    assert!(!view.accepts(me, NodeId(2), forged));
+}
+
 /// Gossip forgets a dead node after five minutes. The node then seemed to be alive again, and
 /// edges followed only this node.
 #[tokio::test(start_paused = true)]

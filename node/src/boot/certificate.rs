@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use folkmoot_transport::EdgeCertificate;
+use folkmoot_transport::pki::edge_subject;
 use rustls::client::verify_server_name;
 use rustls::pki_types::ServerName;
 use rustls::server::ParsedCertificate;
@@ -127,6 +128,7 @@ fn self_signed(host: &str, now: Duration) -> anyhow::Result<(String, Zeroizing<S
         names.push(host.to_owned());
     }
     let mut params = rcgen::CertificateParams::new(names)?;
+    params.distinguished_name = edge_subject(&key);
     params.not_before = time(now.saturating_sub(DAY))?;
     params.not_after = time(now + LIFE)?;
     let certificate = params.self_signed(&key)?;

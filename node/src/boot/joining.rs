@@ -83,7 +83,7 @@ fn request(
     let unnamed = Identity {
         cluster: String::new(),
         node: 0,
-        region: config.text("region").to_owned(),
+        region: config.new_region()?.to_owned(),
         name: config.text("name").to_owned(),
         kind: Kind::Cluster,
         founder: false,

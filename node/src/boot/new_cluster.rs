@@ -20,7 +20,7 @@ pub(super) fn found(
 ) -> anyhow::Result<Identity> {
     let mut cluster = [0; 16];
     random.fill(&mut cluster);
-    let region = config.text("region").to_owned();
+    let region = config.new_region()?.to_owned();
     let ca = ClusterCa::generate(ClusterId(cluster), now)?;
     let key = NodeKey::generate()?;
     let request = key.request()?;

@@ -28,6 +28,7 @@ impl RunningFile {
             "listen": at.listen.to_string(),
             "gossip": at.gossip.addr.to_string(),
             "admin": at.admin.to_string(),
+            "metrics": at.metrics.map(|addr| addr.to_string()),
             "local_http": at.local_http.map(|addr| addr.to_string()),
         });
         folder.write(NAME, &serde_json::to_vec_pretty(&text)?)?;

@@ -42,6 +42,8 @@ pub struct HttpSockets {
     pub https: TcpListener,
     /// The socket of `admin`.
     pub admin: TcpListener,
+    /// The socket of `metrics`.
+    pub metrics: Option<TcpListener>,
     /// The socket of `local_http`.
     pub local: Option<TcpListener>,
 }
@@ -57,6 +59,8 @@ pub struct Addresses {
     pub gossip: Advertised,
     /// The address of the admin API.
     pub admin: SocketAddr,
+    /// The address of `metrics`, if it is set.
+    pub metrics: Option<SocketAddr>,
     /// The address of `local_http`; `None` if it is off.
     pub local_http: Option<SocketAddr>,
 }
@@ -103,7 +107,10 @@ impl Addresses {
     /// The sockets on which this node serves HTTP.
     pub(super) fn http_sockets(&self) -> impl Iterator<Item = SocketAddr> {
         let always = [self.listen, self.advertise.addr, self.admin];
-        always.into_iter().chain(self.local_http)
+        always
+            .into_iter()
+            .chain(self.local_http)
+            .chain(self.metrics)
     }
 
     /// Warns if other machines cannot reach this node.
@@ -143,6 +150,10 @@ impl Sockets {
             Some(_) => Some(dns(config.addr("dns")?)?),
             None => None,
         };
+        let metrics = match config.optional("metrics") {
+            Some(_) => Some(tcp("`metrics`", config.addr("metrics")?)?),
+            None => None,
+        };
         let local = local_http(config)?;
         let listen = https.local_addr()?;
         let public = config.optional("advertise");
@@ -158,6 +169,7 @@ impl Sockets {
             gossip: advertised("advertise_gossip", public_gossip.as_deref(), gossip.local())
                 .await?,
             admin: admin.local_addr()?,
+            metrics: metrics.as_ref().map(TcpListener::local_addr).transpose()?,
             local_http: local.as_ref().map(TcpListener::local_addr).transpose()?,
         };
         Ok(Self {
@@ -166,6 +178,7 @@ impl Sockets {
             http: HttpSockets {
                 https,
                 admin,
+                metrics,
                 local,
             },
             dns,

@@ -11,7 +11,7 @@ use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 use super::log_filter;
 use super::output::{note, print_without_waiting};
 use super::signals::StopSignals;
-use crate::admin::{self, Admin};
+use crate::admin::{self, Admin, Login};
 use crate::app::{App, Reach, link};
 use crate::boot;
 use crate::config::{Config, KEYS, Layers, expand_home};
@@ -107,11 +107,15 @@ pub(super) async fn start(args: &ArgMatches, signals: Option<StopSignals>) -> an
     };
     let running = Arc::new(running);
     let app = App::of(&config, &running);
-    let servers = http::serve(sockets.https, sockets.local, &running, app.as_ref())?;
-    let shared = Admin {
+    let mut servers = http::serve(sockets.https, sockets.local, &running, app.as_ref())?;
+    let shared = Arc::new(Admin {
         running: Arc::clone(&running),
-    };
-    let admin_task = admin::serve(sockets.admin, Arc::new(shared))?;
+    });
+    if let Some(listener) = sockets.metrics {
+        let routes = admin::monitoring().with_state(Arc::clone(&shared));
+        servers.add_plain(listener, &running, routes)?;
+    }
+    let admin_task = admin::serve(sockets.admin, shared, Login::of(&config)?)?;
     let file = running.file()?;
     tracing::info!(
         node = running.identity.node,

@@ -60,6 +60,17 @@ pub const KEYS: &[Key] = &[
         "address of the admin API and the metrics (HTTP); keep it on loopback",
     ),
     key(
+        "admin_login",
+        "",
+        "`on`: the admin API demands the key in the data folder, except for health, metrics and reading \
+         nodes, regions and shards; `off` works on loopback only; default: no login",
+    ),
+    key(
+        "metrics",
+        "",
+        "further address that serves only the metrics and the health checks (HTTP), such as `10.0.0.5:7446`",
+    ),
+    key(
         "local_http",
         "127.0.0.1:7080",
         "loopback address for clients on this machine (HTTP), or `off`; unless it is set, another \
@@ -110,8 +121,8 @@ pub const KEYS: &[Key] = &[
     key(
         "development",
         "loopback",
-        "where a new node without `join` may create a development cluster: `loopback`, or `anywhere` \
-         if `advertise` is not set",
+        "where a new node without `join` may create a development cluster: `loopback`, or `anywhere`; \
+         never if `advertise`, `advertise_gossip` or `certificate` is set",
     ),
     key(
         "follow",
@@ -146,6 +157,12 @@ pub const KEYS: &[Key] = &[
         "authority_lease",
         "86400",
         "seconds without contact to a group's home after which this node stops serving the group",
+    ),
+    key(
+        "reserve_mb",
+        "",
+        "free disk space, in MB, below which the cluster refuses new messages and groups that this node \
+         would store; default: 5% of the disk, 1 to 20 GB, at most a quarter",
     ),
     key(
         "purge_every",

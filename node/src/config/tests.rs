@@ -33,6 +33,58 @@ fn the_error_of_an_invalid_file_names_the_line_but_does_not_quote_it() {
 }
 
 #[test]
+fn the_error_of_an_invalid_file_names_a_character_that_editors_hide() {
+    for (line, expected) in [
+        ("region\u{a0}= 'eu'", "column 7: a no-break space (U+00A0)"),
+        ("region = 'eu'\u{200b}", "column 14: an invisible character"),
+        ("region = “eu”", "column 10: a typographic quote (U+201C)"),
+        ("region =\u{3000}'eu'", "column 9: a special space"),
+    ] {
+        let error = layers(&format!("name = 'a'\n{line}\n"), &[], &[]).expect_err("invalid");
+        let error = error.to_string();
+        assert!(error.contains(&format!("line 2, {expected}")), "{error}");
+    }
+    let error = layers("app_title = 'a\u{a0}b' x # \u{a0}", &[], &[]).expect_err("invalid");
+    assert!(!error.to_string().contains("U+00A0"), "{error}");
+}
+
+#[test]
+fn an_empty_text_is_the_default() {
+    let text = "app_title = ''\nlocal_http = ''\nshards = 8\njoin = 'a:1'\n";
+    let config = layers(text, &[], &[("shards", ""), ("join", "")]).expect("valid");
+    assert_eq!(config.text("app_title"), "Folkmoot");
+    assert_eq!(config.text("shards"), "4");
+    assert_eq!(config.optional("join"), None);
+    assert!(!config.is_set("local_http"));
+    layers("", &[], &[("app_title", &"ழ".repeat(64))]).expect("64 letters");
+}
+
+#[test]
+fn the_error_of_an_invalid_region_names_the_key() {
+    let config = layers("", &[], &[("region", "ｅｕ")]).expect("only new nodes use it");
+    let error = config.new_region().expect_err("not ASCII").to_string();
+    assert!(error.starts_with("--region: `region`"), "{error}");
+}
+
+#[test]
+fn the_admin_login_can_be_turned_off_only_on_loopback() {
+    let login =
+        |admin, login| layers("", &[], &[("admin", admin), ("admin_login", login)])?.admin_login();
+    assert!(!login("127.0.0.1:1", "off").expect("valid"));
+    assert!(login("0.0.0.0:1", "on").expect("valid"));
+    assert!(login("0.0.0.0:1", "off").is_err());
+    assert!(login("127.0.0.1:1", "yes").is_err());
+}
+
+#[test]
+fn the_packaged_configuration_has_a_login() {
+    let packaged = include_str!("../../../deploy/debian/folkmoot.toml");
+    let config = layers(packaged, &[], &[]).expect("valid");
+    assert!(config.admin_login().expect("valid"));
+    assert_eq!(config.text("log_format"), "json");
+}
+
+#[test]
 fn flags_override_the_environment_then_the_file_then_the_defaults() {
     let config = layers(
         "region = 'file'\nname = 'file'\nlog = 'file'\n",

@@ -1,4 +1,4 @@
-//! A stream that fails if the client does not send the beginning of a request in time.
+//! A stream that fails if the client does not send the head of its first request in time.
 //! It counts as an idle connection until it becomes a WebSocket.
 
 use std::future::Future;
@@ -12,9 +12,9 @@ use tokio::time::{Sleep, sleep};
 
 use super::idle_connections::IdleConnection;
 
-/// Bytes that the client must send in time. The HTTP server needs this many to tell
-/// HTTP/2 from HTTP/1; after them, its own time limits apply.
-const REQUEST_START: usize = 24;
+/// Line ends in a row that end the head of a request. After it, the time limits of the HTTP
+/// server apply.
+const HEAD_END: usize = 2;
 
 /// First bytes of an HTTP/2 connection. This server does not offer HTTP/2, because the
 /// HTTP library does not limit how long such a connection may send no request. A client
@@ -25,7 +25,7 @@ const HTTP2: [u8; 4] = *b"PRI ";
 /// the edge counts it as a session.
 const WEBSOCKET: &[u8] = b"HTTP/1.1 101";
 
-/// Reading fails if the first bytes do not arrive in time. Reading and writing fail when
+/// Reading fails if the first head does not arrive in time. Reading and writing fail when
 /// a newer connection takes the place of this one among the idle connections.
 pub(super) struct FirstByteTimeout<S> {
     inner: S,
@@ -33,6 +33,8 @@ pub(super) struct FirstByteTimeout<S> {
     first_bytes: [u8; HTTP2.len()],
     /// Number of bytes that the client sent.
     read: usize,
+    /// Number of line ends in a row at the end of these bytes, up to [`HEAD_END`].
+    line_ends: usize,
     /// `None`: the client has sent enough.
     deadline: Option<Pin<Box<Sleep>>>,
     /// `None`: the connection is a WebSocket.
@@ -45,6 +47,7 @@ impl<S> FirstByteTimeout<S> {
             inner,
             first_bytes: [0; HTTP2.len()],
             read: 0,
+            line_ends: 0,
             deadline: Some(Box::pin(sleep(within))),
             idle: Some(idle),
         }
@@ -87,11 +90,19 @@ impl<S: AsyncRead + Unpin> AsyncRead for FirstByteTimeout<S> {
                 *place = *byte;
             }
             this.read += 1;
+            match byte {
+                b'\n' => this.line_ends += 1,
+                b'\r' => {}
+                _ => this.line_ends = 0,
+            }
+            if this.line_ends == HEAD_END {
+                break;
+            }
         }
         if this.first_bytes == HTTP2 {
             return Poll::Ready(Err(io::ErrorKind::InvalidData.into()));
         }
-        if this.read >= REQUEST_START {
+        if this.line_ends == HEAD_END {
             this.deadline = None;
         } else if polled.is_pending() && deadline.as_mut().poll(cx).is_ready() {
             return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));

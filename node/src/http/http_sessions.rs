@@ -4,6 +4,9 @@
 //! client; the first one is the key of the session. The client sends frames in further POSTs, one
 //! after the other. Some proxies hold back a response that has not ended: there, the client opens
 //! the session with `?poll` and fetches the frames with GETs.
+//!
+//! One name can lead to several nodes, so a request can arrive at another node than its session.
+//! The key therefore begins with the number of the session's node, and other nodes forward to it.
 
 use std::collections::HashMap;
 use std::convert::Infallible;
@@ -11,6 +14,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use async_trait::async_trait;
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::extract::{ConnectInfo, Path, RawQuery, State};
@@ -18,15 +22,20 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use bytes::{Bytes, BytesMut};
+use folkmoot_backend::Backend;
+use folkmoot_cluster::deps::HttpSessions;
+use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_cluster::ports::{Random, SystemRandom};
 use folkmoot_transport::{WsOptions, ws};
-use folkmoot_wire::limits;
+use folkmoot_wire::proto::http_session_request::What;
+use folkmoot_wire::proto::{HttpSessionRequest, node_reply, node_request};
 use folkmoot_wire::version::HTTP_PATH;
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 use futures_util::future::FutureExt;
 use futures_util::stream::{self, BoxStream, StreamExt};
 use parking_lot::Mutex;
-use tokio::sync::{Mutex as AsyncMutex, mpsc};
-use tokio::time::{Instant, timeout};
+use tokio::sync::{Mutex as AsyncMutex, Semaphore, mpsc};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::node::Node;
 
@@ -38,14 +47,19 @@ const BODY_MAX: usize = limits::CLIENT_FRAME_MAX + 4;
 const PING_AFTER: Duration = Duration::from_secs(15);
 /// How long a poll waits for data.
 const POLL_WAIT: Duration = Duration::from_secs(25);
+/// Pause of a poll that may not wait at the node of its session.
+const POLL_PAUSE: Duration = Duration::from_secs(1);
+/// Hexadecimal digits of the node's number at the beginning of a key.
+const NODE_DIGITS: usize = 8;
 
 type Key = String;
 
 /// The open sessions by their keys.
-#[derive(Default)]
 struct Sessions {
     open: Mutex<HashMap<Key, Arc<Session>>>,
     options: WsOptions,
+    /// Permits for polls that wait at other nodes.
+    forwarded_polls: Semaphore,
 }
 
 struct Session {
@@ -71,7 +85,15 @@ impl Drop for Open {
 type Shared = (Arc<Node>, Arc<Sessions>);
 
 pub(super) fn routes(node: Arc<Node>) -> Router {
-    let shared: Shared = (node, Arc::default());
+    let sessions = Arc::new(Sessions {
+        open: Mutex::default(),
+        options: WsOptions::default(),
+        forwarded_polls: Semaphore::new(limits::FORWARDED_POLLS),
+    });
+    let service = Arc::clone(&sessions) as Arc<dyn HttpSessions>;
+    // A node creates its routes once.
+    let _ = node.cluster.http_sessions.set(Arc::downgrade(&service));
+    let shared: Shared = (node, sessions);
     Router::new()
         .route(HTTP_PATH, post(open))
         .route(&format!("{HTTP_PATH}/{{key}}"), post(receive).get(poll))
@@ -84,9 +106,10 @@ async fn open(
     ConnectInfo(remote): ConnectInfo<SocketAddr>,
     RawQuery(query): RawQuery,
 ) -> Response {
-    let mut random = [0; 16];
+    let mut random = [0; 12];
     SystemRandom.fill(&mut random);
-    let key: Key = hex::encode(random);
+    let me = node.cluster.backend.node().0;
+    let key: Key = format!("{me:0NODE_DIGITS$x}{}", hex::encode(random));
     let (incoming, requests) = mpsc::channel(IN_QUEUE);
     let requests = stream::unfold(requests, |mut requests| async move {
         Some((requests.recv().await?, requests))
@@ -116,51 +139,117 @@ async fn open(
     answer(Body::from_stream(all.map(Ok::<_, Infallible>)))
 }
 
-/// Takes frames of a client. Reads nothing from others.
+/// Takes frames of a client. Reads nothing for a key that cannot belong to a session.
 async fn receive(
-    State((_, sessions)): State<Shared>,
+    State((node, sessions)): State<Shared>,
     Path(key): Path<Key>,
     body: Body,
 ) -> Response {
-    let session = sessions.open.lock().get(&key).cloned();
-    let Some(session) = session else {
+    let elsewhere = other_node(&node, &key);
+    if elsewhere.is_none() && sessions.find(&key).is_err() {
         return gone();
-    };
+    }
     let Ok(frames) = to_bytes(body, BODY_MAX).await else {
         return StatusCode::PAYLOAD_TOO_LARGE.into_response();
     };
-    match session.incoming.send(Ok(frames)).await {
-        Ok(()) => answer(Body::empty()),
-        Err(_) => gone(),
-    }
+    respond(match elsewhere {
+        Some(owner) => forward(&node, owner, key, What::Frames(frames)).await,
+        None => sessions.receive(&key, frames).await,
+    })
 }
 
 /// Returns the waiting frames, or the next one.
-async fn poll(State((_, sessions)): State<Shared>, Path(key): Path<Key>) -> Response {
-    let session = sessions.open.lock().get(&key).cloned();
-    let Some(session) = session else {
-        return gone();
+async fn poll(State((node, sessions)): State<Shared>, Path(key): Path<Key>) -> Response {
+    let Some(owner) = other_node(&node, &key) else {
+        return respond(sessions.poll(&key, POLL_WAIT).await);
     };
-    *session.polled.lock() = Instant::now();
-    let mut outgoing = session.outgoing.lock().await;
-    let mut frames = BytesMut::new();
-    match timeout(POLL_WAIT, outgoing.next()).await {
-        Ok(Some(first)) => frames.extend_from_slice(&first),
-        Ok(None) => {
-            sessions.open.lock().remove(&key);
-            return gone();
-        }
-        Err(_) => {}
-    }
-    while frames.len() < limits::CLIENT_FRAME_MAX
-        && let Some(Some(next)) = outgoing.next().now_or_never()
+    // A node answers only a limited number of calls at once, and polls must leave room for frames.
+    let permit = sessions.forwarded_polls.try_acquire();
+    let wait_ms = if permit.is_ok() {
+        POLL_WAIT.as_millis() as u32
+    } else {
+        sleep(POLL_PAUSE).await;
+        0
+    };
+    respond(forward(&node, owner, key, What::PollMs(wait_ms)).await)
+}
+
+/// The node that a key names, if it is another member of the cluster.
+fn other_node(node: &Node, key: &str) -> Option<NodeId> {
+    let owner = NodeId(u32::from_str_radix(key.get(..NODE_DIGITS)?, 16).ok()?);
+    let placement = node.cluster.view.placement();
+    let is_member = placement.node(owner).is_some_and(|record| !record.left);
+    (is_member && owner != node.cluster.backend.node()).then_some(owner)
+}
+
+/// Passes a request on to the node of its session.
+async fn forward(node: &Node, owner: NodeId, key: Key, what: What) -> Result<Bytes, Fault> {
+    let what = Some(what);
+    let request = node_request::Request::HttpSession(HttpSessionRequest { key, what });
+    let deadline = POLL_WAIT + limits::RPC_DEADLINE;
+    let peers = &node.cluster.peers;
+    match peers
+        .call_living(owner, Class::HttpSessions, request, deadline)
+        .await?
     {
-        frames.extend_from_slice(&next);
+        node_reply::Reply::HttpSession(frames) => Ok(frames),
+        _ => Err(Code::Internal.into()),
     }
-    answer(Body::from(frames.freeze()))
+}
+
+#[async_trait]
+impl HttpSessions for Sessions {
+    async fn answer(&self, request: HttpSessionRequest) -> Result<Bytes, Fault> {
+        let key = &request.key;
+        let work = async {
+            match request.what.ok_or(Code::UnknownRequest)? {
+                What::Frames(frames) => self.receive(key, frames).await,
+                What::PollMs(ms) => {
+                    self.poll(key, POLL_WAIT.min(Duration::from_millis(ms.into())))
+                        .await
+                }
+            }
+        };
+        // The other node waits no longer.
+        let answered = timeout(POLL_WAIT + limits::RPC_DEADLINE, work).await;
+        answered.unwrap_or_else(|_| Err(Code::Deadline.into()))
+    }
 }
 
 impl Sessions {
+    fn find(&self, key: &str) -> Result<Arc<Session>, Fault> {
+        Ok(self.open.lock().get(key).cloned().ok_or(Code::Gone)?)
+    }
+
+    /// Gives frames to the edge. The response is empty.
+    async fn receive(&self, key: &str, frames: Bytes) -> Result<Bytes, Fault> {
+        let session = self.find(key)?;
+        let taken = session.incoming.send(Ok(frames)).await;
+        taken.map(|()| Bytes::new()).map_err(|_| Code::Gone.into())
+    }
+
+    /// Returns the waiting frames, or the next one that comes within `wait`.
+    async fn poll(&self, key: &str, wait: Duration) -> Result<Bytes, Fault> {
+        let session = self.find(key)?;
+        *session.polled.lock() = Instant::now();
+        let mut outgoing = session.outgoing.lock().await;
+        let mut frames = BytesMut::new();
+        match timeout(wait, outgoing.next()).await {
+            Ok(Some(first)) => frames.extend_from_slice(&first),
+            Ok(None) => {
+                self.open.lock().remove(key);
+                return Err(Code::Gone.into());
+            }
+            Err(_) => {}
+        }
+        while frames.len() < limits::CLIENT_FRAME_MAX
+            && let Some(Some(next)) = outgoing.next().now_or_never()
+        {
+            frames.extend_from_slice(&next);
+        }
+        Ok(frames.freeze())
+    }
+
     /// Adds a session. Removes those whose clients no longer poll.
     fn add(&self, key: Key, session: Session) {
         let is_polled = |session: &Session| session.polled.lock().elapsed() < limits::SESSION_IDLE;
@@ -168,6 +257,11 @@ impl Sessions {
         open.retain(|_, session| !session.incoming.is_closed() || is_polled(session));
         open.insert(key, Arc::new(session));
     }
+}
+
+/// Every failure ends the session, because frames may be lost.
+fn respond(frames: Result<Bytes, Fault>) -> Response {
+    frames.map_or_else(|_| gone(), |frames| answer(Body::from(frames)))
 }
 
 /// Web pages of every origin may use it: the token in `Hello` identifies the user.

@@ -239,6 +239,21 @@ fn settings_regions_and_addresses_change() {
 }
 
 #[test]
+fn a_node_keeps_its_first_key() {
+    let mut meta = Meta::default();
+    assert_eq!(meta.init(4, 1).code, 0);
+    for key in ["", "first", "second", ""] {
+        let node = Some(NodeRecord {
+            id: 1,
+            key_fingerprint: key.into(),
+            ..node("eu")
+        });
+        assert_eq!(meta.run(1, Op::UpdateNode(UpdateNode { node })).code, 0);
+    }
+    assert_eq!(meta.state.nodes[0].key_fingerprint, "first");
+}
+
+#[test]
 fn each_region_has_a_survival_goal() {
     let set = |region: &str, voters| {
         Op::SetGoal(SetGoal {

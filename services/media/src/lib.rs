@@ -107,6 +107,12 @@ impl Media {
         }))
     }
 
+    /// Makes uploads leave so many more bytes free, because the store needs them on the same disk.
+    pub fn leave_free(&self, bytes: u64) {
+        let reserve = &self.uploads.reserve;
+        reserve.store(bytes, std::sync::atomic::Ordering::Relaxed);
+    }
+
     /// Deletes files that nobody needs any longer, until the handle is dropped.
     pub fn keep_clean(self: &Arc<Self>) -> AbortOnDropHandle<()> {
         let media = Arc::clone(self);

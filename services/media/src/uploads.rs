@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use std::io::{self, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime};
 
 use bytes::Bytes;
@@ -33,6 +34,8 @@ const RECORD: &str = "about";
 pub(crate) struct Uploads {
     folder: PathBuf,
     turns: Mutex<HashMap<ObjectId, Turn>>,
+    /// Bytes of the disk that the node keeps for its store.
+    pub(crate) reserve: AtomicU64,
 }
 
 /// Lets one request at a time work on an upload.
@@ -47,6 +50,7 @@ struct Turn {
 pub(crate) struct Open {
     pub(crate) record: StoredUpload,
     pub(crate) path: PathBuf,
+    reserve: u64,
     stop: CancellationToken,
     _turn: OwnedMutexGuard<()>,
 }
@@ -76,6 +80,7 @@ impl Uploads {
         Ok(Self {
             folder,
             turns: Mutex::default(),
+            reserve: AtomicU64::new(0),
         })
     }
 
@@ -85,7 +90,8 @@ impl Uploads {
 
     /// Begins an upload.
     pub(crate) fn create(&self, file: &ObjectId, record: &StoredUpload) -> Result<(), Fault> {
-        if !has_room(&self.folder, record.size).map_err(io_fault)? {
+        let needed = record.size + self.reserve.load(Ordering::Relaxed);
+        if !has_room(&self.folder, needed).map_err(io_fault)? {
             tracing::warn!("the disk is almost full: this node takes no uploads");
             return Err(failed(&ObjectError::Full));
         }
@@ -121,6 +127,7 @@ impl Uploads {
         Ok(Open {
             record,
             path,
+            reserve: self.reserve.load(Ordering::Relaxed),
             stop: turn.stop,
             _turn: guard,
         })
@@ -174,7 +181,7 @@ impl Open {
             Ok(false) => Err(Fault::new(Code::TooLarge, "more data than `Upload-Length`")),
             Err(error) => {
                 let fault = io_fault(error);
-                if !has_room(&self.path, 0).unwrap_or(true) {
+                if !has_room(&self.path, self.reserve).unwrap_or(true) {
                     // The node needs the space. The client can begin again.
                     self.delete().await?;
                 }
@@ -200,7 +207,7 @@ impl Open {
                 break;
             };
             // Others use the same disk, so the check at the beginning is not enough.
-            if !has_room(&self.path, 0)? {
+            if !has_room(&self.path, self.reserve)? {
                 return Err(io::ErrorKind::StorageFull.into());
             }
             // The rest of a request that is too long is no part of the file.

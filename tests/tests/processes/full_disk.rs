@@ -1,14 +1,16 @@
-//! The disk for uploaded files is full.
+//! The disk for uploaded files is full, or that of the store is below its reserve.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use folkmoot_client::Carrier;
+use folkmoot_client::{Carrier, Code};
+use folkmoot_wire::proto::server_frame::Body;
 use reqwest::{Method, StatusCode};
 
 use super::media::{Web, has};
-use super::node::{Node, command};
+use super::node::{Cluster, Node, command, until};
 use super::people::{connect, make_group, runtime};
+use super::raw::{Raw, message};
 
 /// The node leaves 1 GiB of its disk free. Uploads can use 40 MiB of this one, which takes no
 /// memory for what is free.
@@ -64,4 +66,66 @@ fn a_full_disk_stops_uploads_and_nothing_else() {
         let file = web.upload(&group, &numbers, "numbers", "").await;
         assert_eq!(file["size"], numbers.len());
     });
+}
+
+#[test]
+fn below_the_reserve_users_can_read_and_recall_but_not_write() {
+    let mut cluster = Cluster::start(&["eu", "us"], &[]);
+    let [eu, us] = &mut cluster.nodes[..] else {
+        panic!("two nodes");
+    };
+    let (lounge, group) = make_group(eu, "lounge", "eu");
+    let (far, _) = make_group(us, "far", "us");
+    let runtime = runtime();
+    let ann = runtime.block_on(connect(us, "ann", Carrier::Quic));
+    let sent = runtime.block_on(async { ann.group(lounge).send("before").await });
+    let seq = sent.expect("committed").seq;
+    let wait_for_warning = |node: &Node, expected: bool| {
+        until("the line in /readyz", || {
+            let (status, text) = node.at.http("GET /readyz", "")?;
+            let warns = text.contains("short of disk space: node 1");
+            (status == 200 && warns == expected).then_some(())
+        });
+    };
+
+    eu.stop();
+    let more_than_any_disk = ["--reserve-mb=4000000000"];
+    *eu = Node::spawn_at(
+        eu.at.clone(),
+        command(),
+        &eu.data,
+        &["--swim=lan"],
+        &more_than_any_disk,
+    );
+    wait_for_warning(eu, true);
+    wait_for_warning(us, true);
+    let refused = us.ask(&["group", "create", "more", "--region", "eu"]);
+    assert!(has(&refused.stderr, "short of disk space"), "{refused:?}");
+    runtime.block_on(async {
+        let mut raw = Raw::hello(us, "ann", Carrier::Quic).await;
+        raw.ask(message(lounge, 1, "no room"))
+            .await
+            .expect("written");
+        let error = loop {
+            match raw.frame().await.expect("an answer") {
+                Body::Error(error) => break error,
+                Body::Sent(sent) => panic!("{sent:?}"),
+                _ => {}
+            }
+        };
+        assert_eq!(error.code, Code::Busy as u32, "{error:?}");
+        let size = [("upload-length", "1")];
+        let (web, to) = (Web::new(eu, "ann"), format!("/{group}"));
+        let (_, _, body) = web.ask(Method::POST, &to, &size, Vec::new()).await;
+        assert!(has(&body, "the disk for files is full"));
+        ann.group(lounge).info().await.expect("readable");
+        ann.group(lounge).recall(seq).await.expect("recalled");
+        ann.group(far).send("other disks").await.expect("committed");
+    });
+
+    eu.stop();
+    eu.again();
+    wait_for_warning(eu, false);
+    let sent = runtime.block_on(async { ann.group(lounge).send("after").await });
+    sent.expect("committed");
 }

@@ -1,5 +1,6 @@
 //! Tests of the whole product with real processes: nodes, sockets and disks.
 
+mod admin_login;
 mod api;
 mod app;
 mod bad_input;
@@ -19,6 +20,7 @@ mod health;
 mod hooks;
 mod hooks_brokers;
 mod http_server;
+mod http_sessions;
 mod invites;
 mod lease;
 mod leaving;
@@ -30,6 +32,7 @@ mod moving;
 mod nearest;
 mod networks;
 mod node;
+mod node_keys;
 mod offline;
 mod one_node;
 mod own;

@@ -182,11 +182,19 @@ pub(crate) fn self_signed(
 ) -> Result<(CertificateDer<'static>, Zeroizing<KeyPair>), PkiError> {
     let key = Zeroizing::new(KeyPair::generate().map_err(make)?);
     let mut params = CertificateParams::new(names).map_err(make)?;
-    params.distinguished_name = common_name("folkmoot edge".into());
+    params.distinguished_name = edge_subject(&key);
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
     valid(&mut params, now, life);
     let certificate = params.self_signed(&*key).map_err(make)?;
     Ok((certificate.der().clone(), key))
+}
+
+/// The subject of a self-signed certificate with this key. Each key has its own, because OpenSSL
+/// tries only the first trusted certificate with a subject.
+#[must_use]
+pub fn edge_subject(key: &KeyPair) -> DistinguishedName {
+    let fingerprint = Fingerprint::of_der(&key.subject_public_key_info()).to_string();
+    common_name(format!("folkmoot edge {}", &fingerprint[..16]))
 }
 
 /// The end of a certificate's validity, as time since 1970.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use zeroize::Zeroizing;
 
 use super::ca::make;
-use super::{ClusterId, NodeName, PkiError};
+use super::{ClusterId, Fingerprint, NodeName, PkiError};
 use crate::tls;
 
 /// The private key of a node. It is created on the node and never sent.
@@ -68,6 +68,7 @@ impl NodeKey {
 /// when it connects to other nodes.
 pub struct NodeIdentity {
     name: NodeName,
+    key_fingerprint: Fingerprint,
     ca: CertificateDer<'static>,
     certified: Arc<CertifiedKey>,
     reset_secret: Zeroizing<[u8; 32]>,
@@ -93,12 +94,14 @@ impl NodeIdentity {
         now: UnixTime,
     ) -> Result<Self, PkiError> {
         let name = NodeName::of(&certificate)?;
+        let key_fingerprint = Fingerprint::of_key(&certificate)?;
         tls::check_signed_by(&ca, &certificate, now)?;
         let der = PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(key.key.serialize_der()));
         let reset_secret = reset_secret(der.secret_der());
         let certified = tls::certified(vec![certificate, ca.clone()], der)?;
         Ok(Self {
             name,
+            key_fingerprint,
             ca,
             certified: Arc::new(certified),
             reset_secret,
@@ -109,6 +112,12 @@ impl NodeIdentity {
     #[must_use]
     pub fn name(&self) -> &NodeName {
         &self.name
+    }
+
+    /// The fingerprint of its public key.
+    #[must_use]
+    pub fn key_fingerprint(&self) -> Fingerprint {
+        self.key_fingerprint
     }
 
     /// Its cluster.

@@ -56,14 +56,28 @@ hex_bytes!(
     /// A cluster's id.
     ClusterId, 16, "cluster id");
 hex_bytes!(
-    /// SHA-256 of a certificate's DER form.
+    /// SHA-256 of the DER form of a certificate or of a public key.
     Fingerprint, 32, "certificate fingerprint");
 
 impl Fingerprint {
     /// The fingerprint of a certificate.
     #[must_use]
     pub fn of(certificate: &CertificateDer<'_>) -> Self {
-        let digest = ring::digest::digest(&ring::digest::SHA256, certificate.as_ref());
+        Self::of_der(certificate)
+    }
+
+    /// The fingerprint of the public key in a certificate.
+    ///
+    /// # Errors
+    /// If the certificate cannot be read.
+    pub fn of_key(certificate: &CertificateDer<'_>) -> Result<Self, PkiError> {
+        let (_, parsed) = X509Certificate::from_der(certificate.as_ref())
+            .map_err(|error| PkiError::Certificate(error.to_string()))?;
+        Ok(Self::of_der(parsed.public_key().raw))
+    }
+
+    pub(super) fn of_der(der: &[u8]) -> Self {
+        let digest = ring::digest::digest(&ring::digest::SHA256, der);
         let mut bytes = [0; 32];
         bytes.copy_from_slice(digest.as_ref());
         Self(bytes)
@@ -93,11 +107,10 @@ impl NodeName {
     /// If the node is 0, or the region does not consist of 1 to 64 ASCII letters, digits,
     /// `-`, `_` and `.`.
     pub fn new(cluster: ClusterId, node: NodeId, region: &str) -> Result<Self, PkiError> {
-        let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
         if node.0 == 0 {
             return Err(PkiError::Name("there is no node 0".into()));
         }
-        if region.is_empty() || region.len() > REGION_MAX || !region.chars().all(plain) {
+        if !Self::is_region(region) {
             return Err(PkiError::Name(format!(
                 "invalid region name {region:?}: use 1 to {REGION_MAX} of the characters a-z A-Z 0-9 - _ ."
             )));
@@ -107,6 +120,13 @@ impl NodeName {
             node,
             region: region.to_owned(),
         })
+    }
+
+    /// Whether a certificate can name this region.
+    #[must_use]
+    pub fn is_region(region: &str) -> bool {
+        let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+        (1..=REGION_MAX).contains(&region.len()) && region.chars().all(plain)
     }
 
     fn parse(uri: &str) -> Result<Self, PkiError> {

@@ -38,6 +38,16 @@ fn a_certificate_names_cluster_node_and_region() {
 }
 
 #[test]
+fn self_signed_certificates_have_different_subjects() {
+    let subject = || {
+        let (certificate, _) = super::self_signed(&["localhost".into()], NOW, DAY).unwrap();
+        let (_, parsed) = X509Certificate::from_der(&certificate).unwrap();
+        parsed.subject().to_string()
+    };
+    assert_ne!(subject(), subject());
+}
+
+#[test]
 fn keys_and_ca_survive_their_files() {
     let ca = ca();
     let loaded = ClusterCa::from_pem(ca.certificate_pem(), &ca.key_pem()).unwrap();

@@ -126,9 +126,14 @@ fn protocol(quic: &quinn::Connection) -> Vec<u8> {
 
 /// The name in the peer's certificate, if it presented one.
 pub(super) fn certificate_name(quic: &quinn::Connection) -> Option<Result<NodeName, PkiError>> {
+    certificate(quic).as_ref().map(NodeName::of)
+}
+
+/// The peer's certificate, if it presented one.
+pub(super) fn certificate(quic: &quinn::Connection) -> Option<CertificateDer<'static>> {
     let chain = quic
         .peer_identity()?
         .downcast::<Vec<CertificateDer<'static>>>()
         .ok()?;
-    chain.first().map(NodeName::of)
+    chain.into_iter().next()
 }

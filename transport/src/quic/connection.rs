@@ -7,10 +7,12 @@ use std::time::Duration;
 use async_trait::async_trait;
 use quinn::{ConnectionError, VarInt};
 
+use super::accept::certificate;
 use super::stream::{QuicRecv, QuicSend};
 use crate::counters::{ConnectionStats, Counters, Label, Measured, Meter};
 use crate::deframe::Deframer;
 use crate::error::{Result, TransportError};
+use crate::pki::Fingerprint;
 use crate::port::{Carrier, Connection, FrameRecv, FrameSend, FramedStream, PeerKind};
 
 /// The state that a connection shares with its streams. The connection is counted until
@@ -113,6 +115,10 @@ impl QuicConnection {
 impl Connection for QuicConnection {
     fn peer(&self) -> &PeerKind {
         &self.inner.peer
+    }
+
+    fn peer_key(&self) -> Option<Fingerprint> {
+        Fingerprint::of_key(&certificate(&self.inner.quic)?).ok()
     }
 
     fn remote(&self) -> SocketAddr {

@@ -145,6 +145,18 @@ async fn nodes_know_each_other_and_count_by_region() {
 }
 
 #[tokio::test]
+async fn nodes_learn_the_key_of_their_peer() {
+    let ca = ca(1);
+    let (first, second) = (identity(&ca, 1, "west"), identity(&ca, 2, "west"));
+    assert_ne!(first.key_fingerprint(), second.key_fingerprint());
+    let ours = node(&first, &Counters::new());
+    let theirs = node(&second, &Counters::new());
+    let [dialled, accepted] = meet(&ours, &theirs, 2).await;
+    assert_eq!(dialled.peer_key(), Some(second.key_fingerprint()));
+    assert_eq!(accepted.peer_key(), Some(first.key_fingerprint()));
+}
+
+#[tokio::test]
 async fn one_port_serves_clients_nodes_and_joiners() {
     let ca = ca(1);
     let server = node(&identity(&ca, 1, "west"), &Counters::new());

@@ -125,8 +125,9 @@ async fn a_client_that_accepts_no_response_can_be_replaced_too() {
 async fn a_request_that_does_not_start_in_time_fails() {
     let (mut client, mut server) = connection();
     let mut buf = [0; 64];
-    client.write_all(b"GET / HTTP/1").await.unwrap();
-    assert_eq!(server.read(&mut buf).await.unwrap(), 12);
+    let unfinished = b"GET / HTTP/1.1\r\nhost: chat.example.org\r\n";
+    client.write_all(unfinished).await.unwrap();
+    assert_eq!(server.read(&mut buf).await.unwrap(), unfinished.len());
     let error = server.read(&mut buf).await.unwrap_err();
     assert_eq!(error.kind(), io::ErrorKind::TimedOut);
 }

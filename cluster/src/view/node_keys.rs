@@ -1,0 +1,44 @@
+//! Which keys may speak for a node. A certificate alone is not enough, because whoever has the key
+//! of the CA can sign one for any number.
+
+use folkmoot_transport::Fingerprint;
+use folkmoot_wire::NodeId;
+
+use super::ClusterView;
+
+impl ClusterView {
+    /// Whether the node has announced another key than this one.
+    #[must_use]
+    pub fn has_other_key(&self, node: NodeId, key: Fingerprint) -> bool {
+        self.placement().node(node).is_some_and(|record| {
+            !record.key_fingerprint.is_empty() && record.key_fingerprint[..] != key.0
+        })
+    }
+
+    /// Whether the node `me` serves a peer with this number and key. The cluster must have
+    /// admitted the number. The exception is a node that has outlived all nodes that it knows,
+    /// such as one from an old backup: only newer nodes can tell it what has changed.
+    #[must_use]
+    pub fn accepts(&self, me: NodeId, peer: NodeId, key: Fingerprint) -> bool {
+        let placement = self.placement();
+        if placement.node(peer).is_some() {
+            return !self.has_other_key(peer, key);
+        }
+        let others = placement.nodes().map(|(id, _)| id).filter(|id| *id != me);
+        let mut others = others.peekable();
+        others.peek().is_some() && others.all(|id| !self.alive(id))
+    }
+
+    /// Waits until [`ClusterView::accepts`] gives the answer `expected`.
+    pub async fn wait_until_accepts(
+        &self,
+        me: NodeId,
+        peer: NodeId,
+        key: Fingerprint,
+        expected: bool,
+    ) {
+        let mut changed = self.watch();
+        // `changed` cannot fail: `self` holds the sender.
+        while self.accepts(me, peer, key) != expected && changed.changed().await.is_ok() {}
+    }
+}
