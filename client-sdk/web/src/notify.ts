@@ -1,0 +1,46 @@
+/** Which messages notify a user. The push service has the same rule: both read `test/notify_vectors.json`. */
+import { create } from "@bufbuild/protobuf";
+import type { Folkmoot } from "./client.ts";
+import { readEntry } from "./entry.ts";
+import { GetGroupSchema, GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { groupIdBytes } from "./ids.ts";
+import type { NotifyAbout } from "./settings.ts";
+
+/** Up to this number of members, all messages notify a user who has not chosen anything else. */
+export const NOTIFY_ALL_DEFAULT_MAX = 200;
+/** Beyond this number of members, only mentions notify. */
+const NOTIFY_ALL_MAX = 2_000;
+
+/** What the rule needs to know of a message and its reader. */
+export interface NotifyFacts {
+  readonly members: number;
+  readonly notify: NotifyAbout;
+  readonly muted: boolean;
+  /** `user`: the reader. */
+  readonly sender: "member" | "user" | "blocked";
+  readonly mentions: "user" | "all" | "nobody";
+}
+
+export function notifies({ members, notify, muted, sender, mentions }: NotifyFacts): boolean {
+  if (sender !== "member" || notify === "nothing") return false;
+  if (mentions === "user") return true;
+  if (muted) return false;
+  return mentions === "all" || (notify !== "mentions" && members <= (notify === "all" ? NOTIFY_ALL_MAX : NOTIFY_ALL_DEFAULT_MAX));
+}
+
+/**
+ * Reads what the list of conversations does not say about the messages after the seq `after` up to `last`, without
+ * opening the group: its size, and whether one of them mentions all members.
+ */
+export async function readNews(client: Folkmoot, id: string, after: number, last: number): Promise<{ members: number; mentionsAll: boolean }> {
+  const group = groupIdBytes(id);
+  const seqs = [after, last].filter((seq) => seq > 0).map(BigInt);
+  const [info, { entries }] = await Promise.all([
+    client.request({ case: "getGroup", value: create(GetGroupSchema, { group }) }, "group"),
+    client.request({ case: "getMessages", value: create(GetMessagesSchema, { group, seqs }) }, "messages"),
+  ]);
+  const ends = entries.map((sealed) => readEntry(sealed));
+  const [before, newest] = [after, last].map((seq) => ends.find((entry) => entry.seq === seq));
+  const mentionsAll = newest !== undefined && (newest.mentionsAll || newest.atAll > (before ?? newest).atAll);
+  return { members: info.value?.memberCount ?? 0, mentionsAll };
+}
