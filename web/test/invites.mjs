@@ -39,11 +39,10 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
   const open = (user, hash) => user.browser.value(`void (location.hash = ${JSON.stringify(hash)})`);
   let [first, bob, dot] = [];
 
-  await step("ann creates a closed group, and a link for one person", async () => {
+  await step("ann creates a group, which is closed, and a link for one person", async () => {
     await ann.press("New conversation", ".sidebar .empty");
     await ann.press("New group", "dialog");
     await ann.write("Tea house", "dialog .field");
-    await ann.click("dialog .check input");
     await ann.press("Create", "dialog");
     await ann.reads("Tea house", ".conversation-head");
     await ann.press("Invite people", ".above");
@@ -80,6 +79,7 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await bob.shot("invites-link-phone");
     await bob.press("Join", ".entrance");
     await bob.reads("bob joined", ".timeline");
+    await ann.sees(`!document.querySelector("${INVITE}").innerText.includes("used by 0 of 1")`, "that bob has used the link");
     await bob.say("Hello!");
     await ann.reads("Hello!", ".timeline");
   });

@@ -96,6 +96,19 @@ export class User {
     assert.deepEqual(found, [], what);
   }
 
+  /** Waits until a field has this text. */
+  holds(text, place = WRITE) {
+    return this.sees(`document.querySelector(${json(place)})?.value === ${json(text)}`, `${text} in ${place}`);
+  }
+
+  hasFocus(selector) {
+    return this.sees(`document.activeElement.matches(${json(selector)})`, `the focus on ${selector}`);
+  }
+
+  lacks(selector) {
+    return this.sees(`document.querySelector(${json(selector)}) === null`, `the end of ${selector}`);
+  }
+
   async shot(name) {
     if (shots === undefined) return;
     mkdirSync(shots, { recursive: true });
@@ -126,11 +139,33 @@ export async function annAndBob(t) {
   return { server, far, ann, bob };
 }
 
-/** Ann creates a group, and bob joins it with its id. */
+/** Starts a node with a group of Ann, Bob and these people, by their ids. `api` calls the HTTP API. */
+export async function office(t, others = {}, flags = []) {
+  const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback", ...flags] });
+  t.after(() => server.stop());
+  const headers = { authorization: `Bearer ${await server.node.key("users", "groups", "messages", "moderation")}`, "content-type": "application/json" };
+  const api = async (method, path, body) => {
+    const answer = await fetch(`http://${server.node.local}/v1/${path}`, { method, headers, body: body && json(body) });
+    const text = await answer.text();
+    if (answer.status === 429 || answer.status === 503) return new Promise((resolve) => setTimeout(resolve, 200)).then(() => api(method, path, body));
+    assert.ok(answer.ok, text);
+    return text === "" ? undefined : JSON.parse(text);
+  };
+  const ids = {};
+  for (const [sub, name] of Object.entries({ ann: "Ann", bob: "Bob", ...others })) ids[sub] = (await api("POST", "users", { sub, name })).id;
+  const newGroup = async (name, members) => (await api("POST", "groups", { name, owner: "sub:bob", members: members.map((sub) => `sub:${sub}`) })).id;
+  const group = await newGroup("Office", ["ann", ...Object.keys(others)]);
+  /** Bob writes. Returns the seq. */
+  const post = async (text, more = {}, into = group) => (await api("POST", `groups/${into}/messages?as=sub:bob`, { text, ...more })).seq;
+  return { server, api, ids, group, newGroup, post };
+}
+
+/** Ann creates an open group, and bob joins it with its id. */
 export async function makeGroup(ann, bob, name) {
   await ann.press("New conversation", ".sidebar .empty");
   await ann.press("New group", "dialog");
   await ann.write(name, "dialog .field");
+  await ann.click("dialog .check input");
   await ann.press("Create", "dialog");
   await ann.reads(name, ".conversation-head");
   const id = (await ann.browser.value("location.hash")).replace("#/", "");

@@ -21,6 +21,8 @@ const ACCOUNT = "folkmoot account";
 const CONFIG = "folkmoot app";
 /** What the address named before the user went to sign in. */
 const GOAL = "folkmoot goal";
+/** The random value that the operator's page gets, and returns with the token. */
+const STATE = "folkmoot state";
 /** A token that ends sooner than this is replaced, in milliseconds. */
 const MARGIN_MS = 30_000;
 const CONFIG_DEADLINE_MS = 5_000;
@@ -42,33 +44,55 @@ function write(key: string, value: unknown, storage: Storage = localStorage): vo
   }
 }
 
-/** The account that a token belongs to; undefined if it is no token. */
-export function accountOf(token: string): Account | undefined {
+function claimsOf(token: string): { sub?: unknown; iss?: unknown; exp?: unknown } {
   try {
     const claims = token.split(".")[1] ?? "";
     const bytes = Uint8Array.from(atob(claims.replace(/-/g, "+").replace(/_/g, "/")), (sign) => sign.charCodeAt(0));
-    const { sub, exp } = JSON.parse(new TextDecoder().decode(bytes)) as { sub?: unknown; exp?: unknown };
-    if (typeof sub !== "string" || sub === "") return undefined;
-    return { subject: sub, token, expiresAt: typeof exp === "number" ? exp * 1_000 : undefined };
+    return (JSON.parse(new TextDecoder().decode(bytes)) as object | null) ?? {};
   } catch {
-    return undefined;
+    return {};
   }
 }
 
+/** The account that a token belongs to; undefined if it is no token. */
+function accountOf(token: string): Account | undefined {
+  const { sub, exp } = claimsOf(token);
+  if (typeof sub !== "string" || sub === "") return undefined;
+  return { subject: sub, token, expiresAt: typeof exp === "number" ? exp * 1_000 : undefined };
+}
+
+/** An account that the address names. Anybody can write such an address. */
+export interface Offer {
+  readonly account: Account;
+  /** Whether the address has the `state` that this browser gave to the operator's page. That page may return none. */
+  readonly state: "right" | "wrong" | "missing";
+}
+
+export const namesAccount = (hash: string): boolean => /^#(?:state=[^&]*&)?(?:token|name)=/.test(hash);
+
 /** Takes `#token=…` or `#name=…` out of the address, and shows again what the user wanted before signing in. */
-export function takeFromAddress(): Account | undefined {
-  const found = /^#(token|name)=(.*)$/s.exec(location.hash);
-  if (found === null) return undefined;
+export function takeFromAddress(): Offer | undefined {
+  const { hash } = location;
+  if (!namesAccount(hash)) return undefined;
   history.replaceState(null, "", location.pathname + location.search + (read<string>(GOAL, sessionStorage) ?? ""));
   write(GOAL, undefined, sessionStorage);
-  let value = found[2] ?? "";
-  try {
-    value = decodeURIComponent(value);
-  } catch {
-    // A stray `%`: take it as it is.
-  }
-  if (value.trim() === "") return undefined;
-  return found[1] === "token" ? accountOf(value) : { subject: value.trim() };
+  // A name can have these signs.
+  const fields = new URLSearchParams(hash.startsWith("#name=") ? hash.slice(1).replace(/[+&]/g, encodeURIComponent) : hash.slice(1));
+  const [name, returned] = [fields.get("name")?.trim(), fields.get("state")];
+  const account = accountOf(fields.get("token") ?? "") ?? (name ? { subject: name } : undefined);
+  const state = !returned ? "missing" : returned === read<string>(STATE) ? "right" : "wrong";
+  if (state === "right") write(STATE, undefined);
+  return account && { account, state };
+}
+
+/** The account with which the app starts, and the one about which it first has to ask the user. */
+export function chooseAccount(current: Account | undefined, offer: Offer | undefined): { account?: Account | undefined; question?: Account } {
+  if (offer === undefined) return { account: current };
+  const { account, state } = offer;
+  if (current === undefined) return state === "wrong" ? { question: account } : { account };
+  const issuers = new Set([current, account].flatMap(({ token }) => (token === undefined ? [] : [claimsOf(token).iss])));
+  const isSameUser = current.subject === account.subject && issuers.size <= 1;
+  return isSameUser ? { account: { ...current, ...account } } : { account: current, question: account };
 }
 
 /** The user of this tab, or else the one who signed in last: several users can have a tab of the same browser. */
@@ -133,5 +157,9 @@ export function signInAddress(url: string): string {
   if (location.hash !== "") write(GOAL, location.hash, sessionStorage);
   const address = new URL(url, location.href);
   address.searchParams.set("return", location.origin + location.pathname);
+  // All tabs share it: the answer can arrive in a mail, whose link opens another tab.
+  const state = read<string>(STATE) ?? crypto.getRandomValues(new BigUint64Array(2)).join("");
+  write(STATE, state);
+  if (!address.searchParams.has("state")) address.searchParams.set("state", state);
   return address.href;
 }

@@ -9,6 +9,7 @@ import { Boundary } from "./parts/boundary.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { Notes } from "./parts/popover.tsx";
 import { t } from "./preferences.ts";
+import { useRemovals } from "./removals.ts";
 import { go, useRoute } from "./route.ts";
 import { Sidebar } from "./sidebar.tsx";
 import { useTitle } from "./title.ts";
@@ -25,6 +26,7 @@ export function App({ onSignOut }: { onSignOut: () => void }) {
   const [dialog, setDialog] = useState<"new" | "settings">();
   const [target, setTarget] = useState<{ group: string; seq: number }>();
   useNotifications();
+  useRemovals();
   useWatchedFriends("conversations", conversations.flatMap(({ peer }) => peer ?? []));
 
   const { config } = useChat();

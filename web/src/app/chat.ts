@@ -1,12 +1,15 @@
 /** The connected user: the client with its store, the groups that are open, and the names of people. */
 import { createContext, useContext } from "react";
 import { remember, renewed, SignInNeeded, type Account, type Config } from "./account.ts";
+import type { Draft } from "./composer/drafts.ts";
 import { useEvents } from "./hooks.ts";
+import { LocalValues } from "./local_values.ts";
 import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
 import { Names } from "./names.ts";
 import { endNotifications } from "./push_subscription.ts";
 import { BrowserStore, Folkmoot, type ConnectOptions, type Conversation, type Group } from "./sdk.ts";
+import type { ThreadMarks } from "./timeline/unread.ts";
 
 /** Groups that stay open after the user has left them, so that they show at once the next time. */
 const OPEN_GROUPS = 12;
@@ -14,6 +17,8 @@ const OPEN_GROUPS = 12;
 const INTRODUCE_MS = 3_000;
 /** Longest time that a command waits for its group. */
 const READY_MS = 10_000;
+/** The user's list of groups can be on another node, which learns of a departure this much later. */
+const LIST_LAG_MS = 3_000;
 /** Entries in memory for each group: enough to scroll far back. */
 const MAX_ENTRIES = 200_000;
 
@@ -24,13 +29,24 @@ export class Chat {
   readonly names: Names;
   readonly previews: Previews;
   readonly uploads: Uploads;
+  /** By `draftKey`. */
+  readonly drafts: LocalValues<Draft>;
+  /** By the id of the group. */
+  readonly threadMarks: LocalValues<ThreadMarks>;
+  /** The values of `useTyped`. */
+  readonly typed = new Map<string, unknown>();
+  /** The groups that the user has left on this page, until they have left the list too. */
+  readonly leaving = new Set<string>();
   #account: Account;
+  #isSignedOut = false;
   /** The ids of open groups; the last one is the latest. */
   #open: string[] = [];
   #shown: string | undefined;
   /** The user has to sign in again, because the token has ended. */
   signInNeeded = false;
   onSignInNeeded: () => void = () => {};
+  /** The user has sent a message from this page. */
+  onSent: () => void = () => {};
 
   /** Whether this page comes from a node, which also has the files of messages and the emoji. */
   readonly hasFiles: boolean;
@@ -54,6 +70,8 @@ export class Chat {
       ...connect,
     });
     this.names = new Names(this.client, this.store.name);
+    this.drafts = new LocalValues(`drafts in ${this.store.name}`);
+    this.threadMarks = new LocalValues(`threads in ${this.store.name}`);
     this.previews = new Previews(this.store.name);
     this.uploads = new Uploads(this.store.name, (id) => this.open(id));
     void this.uploads.restore();
@@ -80,6 +98,10 @@ export class Chat {
     }
   }
 
+  get account(): Account {
+    return this.#account;
+  }
+
   /** The user's id in the application. */
   get subject(): string {
     return this.#account.subject;
@@ -101,7 +123,7 @@ export class Chat {
       throw error;
     }
     this.signInNeeded = false;
-    remember(this.#account);
+    if (!this.#isSignedOut) remember(this.#account);
     return this.#account.token ?? "";
   }
 
@@ -121,6 +143,7 @@ export class Chat {
         if (change.kind === "recalled") void this.previews.drop(group.entries.find(({ seq }) => seq === change.seq)?.attachments ?? []);
       }
     });
+    if (isNew) group.on("error", () => this.#checkListed(id)); // the user may have been removed
     if (this.#open.length > OPEN_GROUPS) {
       // A group with unsent messages still has work to do.
       const old = this.#open.find((one) => one !== id && one !== this.#shown && this.client.group(one).outgoing.length === 0);
@@ -150,14 +173,34 @@ export class Chat {
     this.client.closeGroup(id);
   }
 
+  async leave(id: string): Promise<void> {
+    this.leaving.add(id);
+    try {
+      await this.client.leaveGroup(id);
+    } catch (error) {
+      this.leaving.delete(id);
+      throw error;
+    }
+    this.#checkListed(id);
+  }
+
+  /** Asks whether a group is still in the user's list. */
+  #checkListed(id: string): void {
+    this.client.conversations.touch(id);
+    setTimeout(() => this.client.conversations.touch(id), LIST_LAG_MS);
+  }
+
   /** Forgets the user on this device, with everything that the browser has stored for them. */
   async signOut(): Promise<void> {
+    this.#isSignedOut = true;
     remember(undefined);
     await endNotifications(this.client);
     const uploads = this.uploads.close();
     this.client.close();
     this.store.close();
     this.names.forget();
+    this.drafts.forget();
+    this.threadMarks.forget();
     await Promise.all([uploads, deleteDatabase(this.store.name), this.previews.forget()]);
   }
 

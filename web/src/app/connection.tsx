@@ -3,7 +3,7 @@ import { signInAddress } from "./account.ts";
 import { useChat } from "./chat.ts";
 import { useEvents } from "./hooks.ts";
 import { Icon } from "./parts/icon.tsx";
-import { t } from "./preferences.ts";
+import { reason, t } from "./preferences.ts";
 
 /** A short loss of the connection needs no sign, in milliseconds. */
 const PATIENCE_MS = 1_500;
@@ -29,7 +29,7 @@ export function Connection() {
       </div>
     );
   }
-  if (client.state === "refused") return <div className="connection is-bad" role="status"><Icon name="alert" size={18} /><span>{t.refused(client.error?.message ?? "")}</span></div>;
+  if (client.state === "refused") return <div className="connection is-bad" role="status"><Icon name="alert" size={18} /><span>{t.refused(reason(client.error))}</span></div>;
   if (!isLong) return null;
   return <div className="connection" role="status"><Icon name="offline" size={18} /><span><strong>{t.offline}.</strong> {t.offlineHelp}</span></div>;
 }

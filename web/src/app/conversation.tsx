@@ -2,6 +2,7 @@
 import { lazy, Suspense, useEffect, useMemo, useRef } from "react";
 import { useChat, useConversation, useConversations } from "./chat.ts";
 import { Composer, type ComposerHandle } from "./composer/composer.tsx";
+import { focusComposer, useTypingAnywhere } from "./composer/focus.ts";
 import { useConversationMenu } from "./conversation_menu.tsx";
 import { BlockedPeer } from "./friends/blocked.tsx";
 import { useContact, useContacts } from "./friends/contacts.ts";
@@ -43,10 +44,15 @@ export function Conversation({ id, route, target, onReached }: {
   const peer = conversation?.peer;
   const blockedPeer = useContact(peer ?? "").blocked ? peer : undefined;
   useWriters(group, me);
-  const isWide = matchMedia("(min-width: 721px)").matches;
+  const isOutside = conversation === undefined && group.entries.length === 0;
+  useTypingAnywhere();
   useEffect(() => {
-    if (isWide) composer.current?.focus();
-  }, [group, isWide]);
+    if (route.panel === undefined || route.panel === "thread") focusComposer();
+  }, [isOutside]);
+  useEffect(() => {
+    // A panel that closes takes the focus with it.
+    if (route.panel === "thread" || (route.panel === undefined && document.activeElement === document.body)) focusComposer();
+  }, [route.panel, route.thread]);
 
   useEffect(() => {
     if (target === undefined) return;
@@ -57,7 +63,6 @@ export function Conversation({ id, route, target, onReached }: {
     }));
   }, [group, target]);
 
-  const isOutside = conversation === undefined && group.entries.length === 0;
   return (
     <ActionsProvider value={actions}>
       <main className="conversation">
@@ -111,9 +116,9 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
 }
 
 function Dissolved({ group }: { group: Group }) {
-  const { client } = useChat();
+  const chat = useChat();
   const remove = (): void => {
-    client.leaveGroup(group.id).then(() => go({}), (error: unknown) => tell(t.somethingFailed(reason(error))));
+    chat.leave(group.id).then(() => go({}), (error: unknown) => tell(t.somethingFailed(reason(error))));
   };
   return <div className="composer-gone"><p>{t.group.dissolved}</p><button className="button is-quiet" onClick={remove}>{t.group.remove}</button></div>;
 }

@@ -43,7 +43,7 @@ function Leave({ conversation: { group: id }, title, onClose }: { conversation: 
   const role = useRole(group);
   const settings = useSettings(group);
   const leave = (): void => {
-    chat.client.leaveGroup(id).then(() => go({}), (error: unknown) => tell(t.somethingFailed(reason(error))));
+    chat.leave(id).then(() => go({}), (error: unknown) => tell(t.somethingFailed(reason(error))));
   };
   if (role === Role.OWNER && settings?.dissolved !== true) {
     return (

@@ -72,6 +72,18 @@ export function useMedia(query: string): boolean {
 export const PHONE = "(max-width: 720px)";
 export const TOUCH = "(hover: none) and (pointer: coarse)";
 
+/** Whether a field that gets the focus opens a keyboard, which covers half of the page. */
+export const hasScreenKeyboard = (): boolean => matchMedia(`${PHONE}, ${TOUCH}`).matches;
+
+/** Whether the user can see the page. */
+export function useVisible(): boolean {
+  const subscribe = useCallback((changed: () => void) => {
+    document.addEventListener("visibilitychange", changed);
+    return () => document.removeEventListener("visibilitychange", changed);
+  }, []);
+  return useSyncExternalStore(subscribe, () => document.visibilityState === "visible");
+}
+
 /** The current time, which changes at midnight: dates such as "yesterday" depend on it. */
 export function useToday(): number {
   const [today, set] = useState(() => new Date().setHours(0, 0, 0, 0));

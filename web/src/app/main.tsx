@@ -1,11 +1,13 @@
 /** Starts the app: signs the user in, connects, and keeps the app for visits without a connection. */
 import { useCallback, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
-import { readConfig, remember, remembered, rememberedConfig, takeFromAddress, type Account, type Config } from "./account.ts";
+import {
+  chooseAccount, namesAccount, readConfig, remember, remembered, rememberedConfig, takeFromAddress, type Account, type Config,
+} from "./account.ts";
 import { App } from "./app.tsx";
 import { Chat, ChatProvider } from "./chat.ts";
 import { Boundary } from "./parts/boundary.tsx";
-import { tell } from "./parts/popover.tsx";
+import { Confirm, tell } from "./parts/popover.tsx";
 import { t, usePreferences } from "./preferences.ts";
 import { SignIn } from "./sign_in.tsx";
 
@@ -14,6 +16,8 @@ const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
 /** Signs in, and connects with the rights of this account. */
 function connect(account: Account, config: Config): Chat {
   remember(account);
+  // Firefox asks the user about it, so it waits until there is something to keep.
+  void navigator.storage?.persist?.();
   const chat = new Chat(account, config);
   chat.client.on("state", (state) => {
     if (state !== "refused" || chat.client.error?.name !== "wrong_store") return;
@@ -27,8 +31,13 @@ function Start() {
   const [config, setConfig] = useState<Config>();
   const [chat, setChat] = useState<Chat>();
   const [isReady, setReady] = useState(false);
+  /** The account of a link, until the user has said whether they want it. */
+  const [offered, setOffered] = useState<Account>();
   const begin = useCallback(async () => {
-    const account = takeFromAddress() ?? remembered();
+    const [current, offer] = [remembered(), takeFromAddress()];
+    const { account, question } = chooseAccount(current, offer);
+    setOffered(question);
+    if (current === undefined && account?.token !== undefined && offer?.state === "missing") tell(t.signedInAs(account.subject));
     const answer = readConfig();
     // A user who was here before does not wait for the server.
     const known = (account && rememberedConfig()) ?? (await answer);
@@ -40,17 +49,31 @@ function Start() {
   // A link with another user in it, opened in this tab.
   useEffect(() => {
     const changed = (): void => {
-      if (/^#(token|name)=/.test(location.hash)) location.reload();
+      if (namesAccount(location.hash)) location.reload();
     };
     addEventListener("hashchange", changed);
     return () => removeEventListener("hashchange", changed);
   }, []);
   if (!isReady) return null;
-  if (chat === undefined) return <SignIn config={config} onRetry={() => void begin()} onSignedIn={(account) => setChat(connect(account, config ?? NO_CONFIG))} />;
+  const switchTo = async (account: Account): Promise<void> => {
+    await chat?.signOut();
+    remember(account);
+    location.replace(location.pathname);
+  };
   return (
-    <ChatProvider value={chat}>
-      <App key={language} onSignOut={() => void chat.signOut().then(() => location.replace(location.pathname))} />
-    </ChatProvider>
+    <>
+      {chat === undefined ? <SignIn config={config} onRetry={() => void begin()} onSignedIn={(account) => setChat(connect(account, config ?? NO_CONFIG))} /> : (
+        <ChatProvider value={chat}>
+          <App key={language} onSignOut={() => void chat.signOut().then(() => location.replace(location.pathname))} />
+        </ChatProvider>
+      )}
+      {offered !== undefined && (
+        <Confirm
+          title={t.switchSure(offered.subject)} help={chat === undefined ? t.switchHelp : `${t.switchHelp} ${t.switchSignsOut(chat.subject)}`}
+          action={t.switchAccount} onClose={() => setOffered(undefined)} onConfirm={() => void switchTo(offered)}
+        />
+      )}
+    </>
   );
 }
 
@@ -73,4 +96,3 @@ const place = document.getElementById("root");
 if (place !== null) createRoot(place).render(<Boundary><Start /></Boundary>);
 // Browsers refuse it where the certificate is not trusted. The app works without it.
 install().catch(() => {});
-void navigator.storage?.persist?.();

@@ -2,19 +2,12 @@
  * Shows the Markdown of messages. Its tokens become elements and never HTML, so nothing in a message can run. Links lead
  * only to web pages and mail addresses. Pictures are links: loading them would tell others who reads a message.
  */
-import MarkdownIt from "markdown-it";
 import { createElement, Fragment, memo, type ReactNode } from "react";
+import { mayHaveMarkup, parse, type Token } from "./markup.ts";
 
-type Token = ReturnType<InstanceType<typeof MarkdownIt>["parse"]>[number];
-
-const parser = new MarkdownIt({ html: false, linkify: true, breaks: true });
-/** Only names under these domains are links without `https://`: `notes.md` and `main.rs` are files. */
-parser.linkify.tlds(["com", "org", "net", "edu", "gov", "info", "io", "dev", "app", "eu", "de", "uk", "fr", "nl", "es", "it", "ch", "cn", "jp", "kr", "in", "br", "ca", "au"]);
 const TAGS = new Set([
-  "p", "strong", "em", "s", "ul", "ol", "li", "blockquote", "table", "thead", "tbody", "tr", "th", "td", "pre", "code",
+  "p", "strong", "em", "s", "ul", "ol", "blockquote", "table", "thead", "tbody", "tr", "th", "td", "pre", "code",
 ]);
-/** Most texts need no parser. */
-const MAY_HAVE_MARKUP = /[*_~`\[\]<>#|\\\n&]|^\s*(?:[-+=]|\d+[.)])|:\/\/|www\.|\w\.\w|@\w/;
 /** Only emoji, at most three of them. */
 const ONLY_EMOJI = /^(?:\p{Regional_Indicator}{2}|\p{Extended_Pictographic}(?:\ufe0f|\p{Emoji_Modifier}|\u200d\p{Extended_Pictographic})*){1,3}$/u;
 
@@ -31,9 +24,9 @@ const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\
 
 /** Emphasises the names of mentioned people in a text. */
 function withMentions(text: string, names: readonly string[], own: readonly string[]): ReactNode {
-  if (names.length === 0 || !text.includes("@")) return text;
+  if (names.length === 0 || !/[@＠]/.test(text)) return text;
   const longestFirst = [...names].sort((a, b) => b.length - a.length).map(escaped);
-  const parts = text.split(new RegExp(`(@(?:${longestFirst.join("|")}))`, "giu"));
+  const parts = text.split(new RegExp(`([@＠](?:${longestFirst.join("|")}))`, "giu"));
   return parts.map((part, at) => (at % 2 === 0 ? part : (
     <span key={at} className={own.includes(part.slice(1).toLowerCase()) ? "mention is-me" : "mention"}>{part}</span>
   )));
@@ -57,14 +50,12 @@ function elements(tokens: readonly Token[], text: (content: string) => ReactNode
         const href = safeAddress(String(token.attrGet("href") ?? ""));
         open((children) => (href === undefined ? children : <a href={href} target="_blank" rel="noopener noreferrer nofollow">{children}</a>));
       } else if (token.type === "heading_open") open((children) => <p className="heading"><strong>{children}</strong></p>);
-      else if (token.type === "ordered_list_open") {
-        const start = Number(token.attrGet("start") ?? 1);
-        open((children) => <ol start={start}>{children}</ol>);
-      } else if (token.hidden || !TAGS.has(token.tag)) open((children) => children);
+      else if (token.type === "list_item_open") open((children) => <li dir="auto" value={token.info || undefined}>{children}</li>);
+      else if (token.hidden || !TAGS.has(token.tag)) open((children) => children);
       else if (token.tag === "table") open((children) => <div className="table"><table>{children}</table></div>);
       else {
         const { tag } = token;
-        const props = tag === "p" || tag === "li" ? { dir: "auto" } : null;
+        const props = tag === "p" ? { dir: "auto" } : null;
         open((children) => createElement(tag, props, children));
       }
       continue;
@@ -77,7 +68,6 @@ function elements(tokens: readonly Token[], text: (content: string) => ReactNode
       case "code_block": add(<pre dir="ltr" tabIndex={0}><code>{token.content.replace(/\n$/, "")}</code></pre>); break;
       case "softbreak":
       case "hardbreak": add(<br />); break;
-      case "hr": add(<hr />); break;
       case "image": {
         const source = safeAddress(String(token.attrGet("src") ?? ""));
         const name = token.content || source;
@@ -106,22 +96,6 @@ export const Markdown = memo(function Markdown({ text, names, own }: {
 }) {
   const shown = (content: string): ReactNode => withMentions(content, lines(names), lines(own.toLowerCase()));
   if (ONLY_EMOJI.test(text.trim())) return <p className="only-emoji">{text.trim()}</p>;
-  if (!MAY_HAVE_MARKUP.test(text)) return <p dir="auto">{shown(text)}</p>;
-  return <>{elements(parser.parse(text, {}), shown)}</>;
+  if (!mayHaveMarkup(text)) return <p dir="auto">{shown(text)}</p>;
+  return <>{elements(parse(text), shown)}</>;
 });
-
-/** The text without its markup, for one line. */
-export function plain(text: string): string {
-  const parts: string[] = [];
-  const walk = (tokens: readonly Token[]): void => {
-    for (const token of tokens) {
-      if (token.children !== null && token.children.length > 0) walk(token.children);
-      else if (token.type.endsWith("break")) parts.push(" ");
-      else if (token.content !== "") parts.push(token.content);
-      if (token.block && token.nesting !== 1) parts.push(" ");
-    }
-  };
-  if (!MAY_HAVE_MARKUP.test(text)) return text;
-  walk(parser.parse(text.slice(0, 500), {}));
-  return parts.join("").replace(/\s+/g, " ").trim();
-}

@@ -2,9 +2,11 @@
 import { useSyncExternalStore } from "react";
 import { useChat } from "./chat.ts";
 import { t } from "./preferences.ts";
-import { userIdText, type Folkmoot, type Group } from "./sdk.ts";
+import { userIdText, type Folkmoot, type Group, type Member } from "./sdk.ts";
 
 const KEPT_MOST = 2_000;
+/** In larger groups, a search knows only the nicks, and the names that were on screen. */
+const ASKED_MEMBERS_MOST = 500;
 /** Time in which questions for several names are put into one request, in milliseconds. */
 const GATHER_MS = 50;
 
@@ -123,6 +125,22 @@ export function useNames(): Names {
 export function useNamesIn(group: Group): (user: string, nick?: string) => string {
   const names = useNames();
   return (user, nick = "") => names.get(user) || nick || group.members.get(user)?.nick || t.unknownPerson;
+}
+
+/** Programs have no user id, and can choose any name: also that of a member. */
+export const withBotLabel = (sender: string, name: string): string => (sender === "" && name !== "" ? `${name} (${t.bot})` : name);
+
+/** Returns a function for the name of a message's sender, where it stands in a line of text. */
+export function useSenderNames(group: Group): (message: { readonly sender: string; readonly nick: string }) => string {
+  const nameOf = useNamesIn(group);
+  return ({ sender, nick }) => withBotLabel(sender, nameOf(sender, nick));
+}
+
+/** Returns a function for all names by which the user may look for a member. */
+export function useAllNames(group: Group): (member: Member) => string[] {
+  const names = useNames();
+  const asksAll = group.members.size <= ASKED_MEMBERS_MOST;
+  return ({ user, nick }) => [nick, names.known(user), asksAll ? names.get(user) : undefined].filter((name) => name !== undefined);
 }
 
 /** The id of the connected user. */

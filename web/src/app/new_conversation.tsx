@@ -83,7 +83,7 @@ function NewGroup({ onDone }: { onDone: (group: string) => void }) {
   const { client } = useChat();
   const nick = useNick();
   const [name, setName] = useState("");
-  const [isOpen, setOpen] = useState(true);
+  const [isOpen, setOpen] = useState(false);
   const [isLarge, setLarge] = useState(false);
   const create = async (): Promise<void> => {
     onDone((await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap: isLarge ? LARGE : USUAL })).id);

@@ -1,39 +1,90 @@
 /** Tells the user about new messages: while the page is in the background, and while the app is closed. */
 import { useEffect } from "react";
-import { useChat } from "./chat.ts";
+import { useChat, type Chat } from "./chat.ts";
 import { lineOf } from "./media/files.ts";
+import { withBotLabel } from "./names.ts";
 import { tell } from "./parts/popover.tsx";
 import { preferencesNow, setPreferences, t } from "./preferences.ts";
 import { endNotifications, registration, subscribe } from "./push_subscription.ts";
 import { go } from "./route.ts";
-import type { Folkmoot } from "./sdk.ts";
+import { FolkmootError, hlcMillis, notifies, readNews, type Conversation, type LastLine } from "./sdk.ts";
+
+/** What the page knows of a conversation: its newest message, and the number of unread mentions. */
+interface Seen {
+  readonly seq: number;
+  readonly mentions: number;
+}
 
 export const canNotify = "Notification" in globalThis && "serviceWorker" in navigator;
 
 /** Phones show notifications only through the service worker, which then also receives the click. */
 async function show(title: string, body: string, group: string): Promise<void> {
-  await (await registration())?.showNotification(title, { body, tag: group, icon: "icon-192.png", data: { group } });
+  // Without `renotify`, a notification that replaces another one makes no sound.
+  const options = { body, tag: group, renotify: true, icon: "icon-192.png", data: { group } };
+  await (await registration())?.showNotification(title, options);
 }
 
 /** Turns notifications on or off. The browser asks the user first. */
-export async function setNotifications(client: Folkmoot, isWanted: boolean): Promise<void> {
+export async function setNotifications(chat: Chat, isWanted: boolean): Promise<void> {
   const isAllowed = isWanted && (await Notification.requestPermission()) === "granted";
   await setPreferences({ notifications: isAllowed });
-  if (!isWanted) return endNotifications(client);
+  if (!isWanted) return endNotifications(chat.client);
   if (!isAllowed) return tell(t.notificationsBlocked);
-  await subscribe(client).then(() => tell(t.saved), () => tell(t.notificationsOnlyOpen));
+  const isPushRefused = await subscribe(chat).then(() => false, () => true);
+  await setPreferences({ isPushRefused });
+  tell(isPushRefused ? t.notificationsOnlyOpen : t.saved);
+}
+
+/** Subscribes again: browsers and servers can lose a subscription. Returns whether another attempt would change nothing. */
+async function renew(chat: Chat): Promise<boolean> {
+  if (!preferencesNow().notifications || !canNotify) return true;
+  if (Notification.permission !== "granted") {
+    await setPreferences({ notifications: false });
+    tell(t.notificationsEnded, undefined, t.close);
+    return true;
+  }
+  try {
+    await subscribe(chat);
+    await setPreferences({ isPushRefused: false });
+    return true;
+  } catch (error) {
+    if (error instanceof FolkmootError && error.temporary) return false;
+    if (!preferencesNow().isPushRefused) tell(t.notificationsOnlyOpen, undefined, t.close);
+    await setPreferences({ isPushRefused: true });
+    return false;
+  }
+}
+
+/** Notifies about the newest message of a conversation, if the rule wants it. `before`: what the page knew until now. */
+async function notifyAbout({ client, me }: Chat, now: Conversation, last: LastLine, before: Seen | undefined): Promise<void> {
+  const { group, name, peer, notify, muted } = now;
+  const sender = last.sender === me ? "user" : client.people.contacts.get(last.sender).blocked ? "blocked" : "member";
+  const wants = (members: number, mentions: "user" | "all" | "nobody"): boolean => notifies({ members, notify, muted, sender, mentions });
+  const isMentioned = now.mentions > (before?.mentions ?? 0);
+  // Ask the server only if its answer can matter.
+  if (!wants(2, isMentioned ? "user" : "all")) return;
+  if (!isMentioned) {
+    const { members, mentionsAll } = peer === undefined ? await readNews(client, group, before?.seq ?? 0, last.seq) : { members: 2, mentionsAll: false };
+    if (!wants(members, mentionsAll ? "all" : "nobody")) return;
+  }
+  const author = withBotLabel(last.sender, last.nick);
+  await show(peer === undefined ? `${author} · ${name}` : author, lineOf(last.text), group);
 }
 
 /** Asks once, when the user waits for an answer. */
-function ask(client: Folkmoot): void {
+function ask(chat: Chat): void {
   const { notifications, askedToNotify } = preferencesNow();
   if (notifications || askedToNotify || !canNotify || Notification.permission !== "default") return;
   void setPreferences({ askedToNotify: true });
-  tell(t.askToNotify, { text: t.turnOn, run: () => void setNotifications(client, true) }, t.notNow);
+  tell(t.askToNotify, { text: t.turnOn, run: () => void setNotifications(chat, true) }, t.notNow);
 }
 
 export function useNotifications(): void {
-  const { client, names } = useChat();
+  const chat = useChat();
+  const { client } = chat;
+  useEffect(() => {
+    chat.onSent = () => ask(chat);
+  }, [chat]);
   useEffect(() => {
     const clicked = ({ data }: MessageEvent): void => {
       const { open } = (data ?? {}) as { open?: string };
@@ -53,32 +104,31 @@ export function useNotifications(): void {
     };
   }, []);
   useEffect(() => {
-    // Once for each start of the app: browsers and servers can lose a subscription.
-    const renew = (): void => {
-      stop();
-      if (preferencesNow().notifications) subscribe(client).catch(() => {});
+    let isRenewed = false;
+    const connected = async (): Promise<void> => {
+      isRenewed ||= await renew(chat);
     };
-    const stop = client.on("welcome", renew);
-    if (client.state === "online") renew();
-    return stop;
-  }, [client]);
+    if (client.state === "online") void connected();
+    return client.on("welcome", () => void connected());
+  }, [chat, client]);
   useEffect(() => {
-    /** The newest message of each group that the user knows about. */
-    const told = new Map<string, number>();
-    let isFirst = true;
-    return client.conversations.on("change", (list) => {
-      for (const { group, last, muted, notify, unread, mentions, name, peer } of list) {
-        const isNew = last !== undefined && last.seq > (told.get(group) ?? (isFirst ? Infinity : 0));
-        told.set(group, Math.max(told.get(group) ?? 0, last?.seq ?? 0));
-        if (isNew && last.sender === names.me) ask(client);
-        const isWanted = preferencesNow().notifications && document.visibilityState === "hidden"
-          && notify !== "nothing" && (mentions > 0 || (!muted && notify !== "mentions"));
-        if (!isNew || !isWanted || unread === 0 || last.sender === names.me || last.recalled) continue;
-        if (client.people.contacts.get(last.sender).blocked) continue;
-        const title = peer === undefined ? `${last.nick} · ${name}` : last.nick;
-        void show(title, lineOf(last.text), group);
-      }
-      if (list.length > 0) isFirst = false;
-    });
-  }, [client, names]);
+    const seen = new Map<string, Seen>();
+    /** The server's time at the first connection. The list arrives in parts, so only the time tells which messages are old. */
+    let since = client.welcome && hlcMillis(client.welcome.stamp);
+    const ends = [
+      client.on("welcome", ({ stamp }) => void (since ??= hlcMillis(stamp))),
+      client.conversations.on("change", (list) => {
+        const isWanted = preferencesNow().notifications && document.visibilityState === "hidden";
+        for (const conversation of list) {
+          const { group, last, unread, mentions } = conversation;
+          const before = seen.get(group);
+          seen.set(group, { seq: Math.max(before?.seq ?? 0, last?.seq ?? 0), mentions });
+          const isNew = last !== undefined && last.seq > (before?.seq ?? 0) && last.time >= (since ?? Infinity);
+          // Without a connection, the push service takes over.
+          if (isWanted && isNew && unread > 0 && !last.recalled) notifyAbout(chat, conversation, last, before).catch(() => {});
+        }
+      }),
+    ];
+    return () => ends.forEach((end) => end());
+  }, [chat, client]);
 }

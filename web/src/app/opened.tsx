@@ -1,16 +1,16 @@
 /** What the messages of a conversation open: an answer, a menu, a profile or a picture. */
 import { lazy, Suspense, useCallback, useMemo, useRef, useState, type ReactNode, type RefObject } from "react";
-import type { About } from "./composer/composer.tsx";
+import { useAbout, type About } from "./composer/drafts.ts";
 import type { Viewed } from "./media/viewer.tsx";
 import { MessageMenu, type Opened } from "./message_menu.tsx";
-import { ProfileCard } from "./panels/profile.tsx";
 import { tell, type Anchor } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import type { Group, Message } from "./sdk.ts";
 import type { Actions } from "./timeline/actions.ts";
 import type { TimelineHandle } from "./timeline/timeline.tsx";
 
-// Loaded when somebody opens it, so that the app starts sooner.
+// Loaded when somebody opens them, so that the app starts sooner.
+const ProfileCard = lazy(async () => ({ default: (await import("./panels/profile.tsx")).ProfileCard }));
 const Viewer = lazy(async () => ({ default: (await import("./media/viewer.tsx")).Viewer }));
 
 type Open =
@@ -27,7 +27,7 @@ export function useOpened(group: Group, openThread: (root: number) => void): {
   /** What is open. */
   shown: ReactNode;
 } {
-  const [about, setAbout] = useState<About>();
+  const [about, setAbout] = useAbout(group);
   const [open, setOpen] = useState<Open>();
   const [viewed, setViewed] = useState<Viewed>();
   const timeline = useRef<TimelineHandle | undefined>(undefined);
@@ -48,7 +48,7 @@ export function useOpened(group: Group, openThread: (root: number) => void): {
       group.react(message.seq, emoji, !isOwn).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
     },
     jump: (seq) => void timeline.current?.jump(seq),
-  }), [group]);
+  }), [group, setAbout]);
   const lastOwn = useCallback(
     () => group.view.messages.findLast((one) => one.sender === group.me && !one.recalled && one.thread === undefined && one.entry.kind === "message"),
     [group],
@@ -57,7 +57,7 @@ export function useOpened(group: Group, openThread: (root: number) => void): {
   const shown = (
     <>
       {viewed !== undefined && <Suspense><Viewer group={group} viewed={viewed} onView={setViewed} /></Suspense>}
-      {open?.kind === "profile" && <ProfileCard group={group} user={open.user} name={open.name} anchor={open.anchor} onClose={close} />}
+      {open?.kind === "profile" && <Suspense><ProfileCard group={group} user={open.user} name={open.name} anchor={open.anchor} onClose={close} /></Suspense>}
       {open !== undefined && open.kind !== "profile" && (
         <MessageMenu group={group} message={open.message} anchor={open.anchor} shows={open.kind} onClose={close} onOpen={(kind) => setOpen({ ...open, kind })} />
       )}

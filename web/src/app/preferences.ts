@@ -11,6 +11,8 @@ export interface Preferences {
   readonly notifications: boolean;
   /** The app has asked whether the user wants notifications. */
   readonly askedToNotify: boolean;
+  /** The browser or the server has refused notifications for the closed app. */
+  readonly isPushRefused: boolean;
 }
 
 const KEY = "folkmoot preferences";
@@ -28,7 +30,7 @@ const THEME_COLORS = { light: "#f5f6f4", dark: "#141917" };
 
 function restored(): Preferences {
   const language = navigator.language.startsWith("zh") ? "zh" : "en";
-  const start: Preferences = { theme: "system", language, notifications: false, askedToNotify: false };
+  const start: Preferences = { theme: "system", language, notifications: false, askedToNotify: false, isPushRefused: false };
   try {
     return { ...start, ...(JSON.parse(localStorage.getItem(KEY) ?? "{}") as Partial<Preferences>) };
   } catch {

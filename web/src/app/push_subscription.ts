@@ -1,5 +1,7 @@
 /** The subscription of this browser for notifications while the app is closed. */
+import type { Chat } from "./chat.ts";
 import { t } from "./preferences.ts";
+import { forgetRenewal, keepRenewal } from "./push_renewal.ts";
 import type { Folkmoot } from "./sdk.ts";
 
 /** Longest time that a user waits for the server when signing out, in milliseconds. */
@@ -8,14 +10,18 @@ const END_MS = 2_000;
 export const registration = (): Promise<ServiceWorkerRegistration | undefined> => navigator.serviceWorker?.getRegistration() ?? Promise.resolve(undefined);
 
 /** Lets this browser receive notifications while the app is closed. */
-export async function subscribe(client: Folkmoot): Promise<void> {
+export async function subscribe(chat: Chat): Promise<void> {
+  const { client, config } = chat;
   const worker = await registration();
   if (worker === undefined) throw new Error("no service worker");
   await client.push.subscribe(worker, { language: t.language });
+  // Without it, the next visit renews the subscription.
+  await keepRenewal({ account: chat.account, signIn: config.signIn, device: String(client.device), language: t.language }).catch(() => {});
 }
 
 /** Ends the notifications of this browser, so that its next user does not get them. */
 export async function endNotifications(client: Folkmoot): Promise<void> {
+  await forgetRenewal();
   const worker = await registration();
   if (!(await worker?.pushManager?.getSubscription())) return;
   const late = new Promise((resolve) => setTimeout(resolve, END_MS));

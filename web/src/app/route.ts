@@ -1,5 +1,5 @@
 /** What the app shows, kept in its address: so the back button works, and a reload shows the same. */
-import { useSyncExternalStore } from "react";
+import { useEffect, useRef, useSyncExternalStore } from "react";
 import { groupIdBytes } from "./sdk.ts";
 
 export interface Route {
@@ -60,18 +60,65 @@ export function addressOf({ page, group, link, panel, thread }: Route): string {
   return `#/${parts.join("/")}`;
 }
 
+/** What the app notes in an entry of the browser's history. */
+interface Visit {
+  /** The app showed something else before. */
+  readonly inside?: boolean | undefined;
+  /** The entry repeats the one before it, so that the back button has something to leave while an overlay is open. */
+  readonly isSpare?: boolean;
+  /** Entries before this one that it was meant to replace. */
+  readonly replaced?: number;
+}
+const visit = (): Visit => (history.state as Visit | null) ?? {};
+
+/** The functions that close the open menus, dialogs and pictures; the last one closes the topmost. */
+const overlays: { current: () => void }[] = [];
+/** The address of the current entry, if it is a spare one. */
+let spare = visit().isSpare === true ? location.hash : undefined;
+
+// A spare entry stays when its overlay closes in another way: `history.back()` works later, and would undo whatever the app
+// shows next. The next overlay or `go` uses the entry, or the back button skips it.
+function addSpare(): void {
+  if (visit().isSpare !== true) history.pushState({ ...visit(), isSpare: true }, "");
+  spare = location.hash;
+}
+
+addEventListener("popstate", () => {
+  const hasLeftSpare = spare === location.hash && visit().isSpare !== true;
+  spare = visit().isSpare === true ? location.hash : undefined;
+  if (!hasLeftSpare) return;
+  const topmost = overlays.at(-1);
+  if (topmost === undefined) return history.back();
+  if (overlays.length > 1) addSpare();
+  topmost.current();
+});
+
+/** While the component is shown, the back button calls `onClose` and changes nothing else. */
+export function useBackCloses(onClose: () => void): void {
+  const close = useRef(onClose);
+  close.current = onClose;
+  useEffect(() => {
+    overlays.push(close);
+    addSpare();
+    return () => void overlays.splice(overlays.indexOf(close), 1);
+  }, []);
+}
+
 /** Shows something else. A change of the panel or group can be undone with the back button. */
 export function go(to: Route, replace = false): void {
   const address = addressOf(to);
   if (address === location.hash) return;
-  if (replace) history.replaceState(history.state, "", address);
-  else history.pushState({ inside: true }, "", address);
+  const { inside, isSpare = false, replaced = 0 } = visit();
+  const next: Visit = replace ? { inside, replaced: replaced + Number(isSpare) } : { inside: true };
+  if (replace || isSpare) history.replaceState(next, "", address);
+  else history.pushState(next, "", address);
   dispatchEvent(new PopStateEvent("popstate"));
 }
 
 /** Goes back if the app was there before, otherwise to this place. */
 export function back(otherwise: Route): void {
-  const state = history.state as { inside?: boolean } | null;
-  if (state?.inside === true) history.back();
-  else go(otherwise, true);
+  const { inside, isSpare = false, replaced = 0 } = visit();
+  if (inside !== true) return go(otherwise, true);
+  spare = undefined;
+  history.go(-1 - replaced - Number(isSpare));
 }

@@ -1,25 +1,27 @@
 /** The user's own settings. */
-import { useEffect, useState, type FormEvent } from "react";
+import { useState, type FormEvent } from "react";
 import { useChat } from "./chat.ts";
 import { useMe, useName } from "./names.ts";
 import { canNotify, setNotifications } from "./notifications.ts";
 import { Avatar } from "./parts/avatar.tsx";
 import { Confirm, Dialog, tell } from "./parts/popover.tsx";
 import { reason, setPreferences, t, usePreferences, type Language, type Theme } from "./preferences.ts";
+import { useTyped } from "./typed.ts";
 
 export function Settings({ onClose, onSignOut }: { onClose: () => void; onSignOut: () => void }) {
-  const { client, names, subject, store } = useChat();
+  const chat = useChat();
+  const { client, names, subject, store } = chat;
   const me = useMe();
   const known = useName(me);
-  const { theme, language, notifications } = usePreferences();
-  const [name, setName] = useState(known ?? subject);
+  const { theme, language, notifications, isPushRefused } = usePreferences();
+  const [name, setName] = useTyped("own name", known ?? subject);
   const [asks, setAsks] = useState(false);
-  useEffect(() => setName(known ?? subject), [known, subject]);
   const save = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     try {
       await client.people.setCard({ name: name.trim() });
       if (me !== undefined) names.set(me, name.trim());
+      setName(undefined);
       tell(t.saved);
     } catch (error) {
       tell(t.somethingFailed(reason(error)));
@@ -35,7 +37,7 @@ export function Settings({ onClose, onSignOut }: { onClose: () => void; onSignOu
     </div>
   );
   return (
-    <Dialog title={t.settings} onClose={onClose}>
+    <Dialog title={t.settings} onClose={onClose} focusField={false}>
       <form className="own-name" onSubmit={(event) => void save(event)}>
         <Avatar id={me ?? subject} name={name} size={56} />
         <label>{t.name}<input className="field" value={name} maxLength={64} onChange={(event) => setName(event.target.value)} /></label>
@@ -45,7 +47,7 @@ export function Settings({ onClose, onSignOut }: { onClose: () => void; onSignOu
       {choice<Theme>(t.theme, theme, [["system", t.system], ["light", t.light], ["dark", t.dark]], (value) => setPreferences({ theme: value }))}
       {choice<Language>(t.languageLabel, language, [["en", "English"], ["zh", "中文"]], (value) => setPreferences({ language: value }))}
       {canNotify && (
-        <label className="check setting"><input type="checkbox" checked={notifications} onChange={(event) => void setNotifications(client, event.target.checked)} /><span>{t.notifications}<small>{t.notificationsHelp}</small></span></label>
+        <label className="check setting"><input type="checkbox" checked={notifications} onChange={(event) => void setNotifications(chat, event.target.checked)} /><span>{t.notifications}<small>{notifications && isPushRefused ? t.notificationsOnlyOpen : t.notificationsHelp}</small></span></label>
       )}
       {store.problem !== undefined && <p className="problem">{t.storeProblem}: {store.problem}</p>}
       <details className="shortcuts no-phone">

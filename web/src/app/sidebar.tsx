@@ -1,16 +1,19 @@
 /** The list of conversations, with a search over names and messages. */
 import { useVirtualizer } from "@tanstack/react-virtual";
-import { useEffect, useRef, useState, type MouseEvent } from "react";
+import { useEffect, useRef, useState, type KeyboardEvent as KeyEvent, type MouseEvent } from "react";
 import { useChat, useConversations } from "./chat.ts";
+import { focusComposer } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { useConversationMenu } from "./conversation_menu.tsx";
 import { useTitle } from "./title.ts";
 import { useContact, useContacts } from "./friends/contacts.ts";
 import { FriendsButton } from "./friends/button.tsx";
 import { PHONE, useEvents, useMedia } from "./hooks.ts";
-import { plain } from "./markdown.tsx";
-import { inWords, lineOf } from "./media/files.ts";
-import { useMe, useName } from "./names.ts";
+import { isComposing, moveFocus } from "./keys.ts";
+import { plain } from "./markup.ts";
+import { contains } from "./matching.ts";
+import { lineOf } from "./media/files.ts";
+import { useMe, useName, useNames, withBotLabel } from "./names.ts";
 import { Excerpt, useFound } from "./panels/search.tsx";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
@@ -26,7 +29,7 @@ const ENTRY_PX = 64;
 export function Sidebar({ current, onNew, onSettings, onFound }: {
   current: string | undefined; onNew: () => void; onSettings: () => void; onFound: (group: string, seq: number) => void;
 }) {
-  const { client, subject } = useChat();
+  const { client, config, subject } = useChat();
   const me = useMe();
   const name = useName(me) ?? subject;
   const conversations = useConversations();
@@ -48,6 +51,25 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
     addEventListener("keydown", keys);
     return () => removeEventListener("keydown", keys);
   }, []);
+  const sidebar = useRef<HTMLDivElement>(null);
+  /** The keys of the search field and of what it has found. */
+  const searchKeys = (event: KeyEvent): void => {
+    if (isComposing(event) || search.current === null) return;
+    const entries = [...(sidebar.current?.querySelectorAll<HTMLElement>(".entry") ?? [])];
+    moveFocus(event, [search.current, ...entries]);
+    if (event.key === "Enter" && event.target === search.current && text.trim() !== "") {
+      event.preventDefault(); // the composer gets the focus, and must not get this key
+      entries[0]?.click();
+    } else if (event.key === "Escape") {
+      setText("");
+      search.current.focus();
+    }
+  };
+  const opened = (): void => {
+    setText("");
+    search.current?.blur();
+    focusComposer(); // the conversation may have been open before
+  };
   const shown = conversations.filter((one) => !one.hidden || one.unread > 0);
   const hidden = conversations.filter((one) => one.hidden && one.unread === 0);
   const box = useRef<HTMLDivElement>(null);
@@ -56,7 +78,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
     <Entry conversation={one} isCurrent={one.group === current} me={me} onMenu={(anchor) => menu.open(one, anchor)} />
   );
   return (
-    <div className="sidebar" role={isAlone ? "main" : "navigation"} aria-label={t.conversations}>
+    <div ref={sidebar} className="sidebar" role={isAlone ? "main" : "navigation"} aria-label={t.conversations}>
       {current === undefined && <h1 className="unseen">{t.conversations}</h1>}
       {isAlone && <Connection />}
       <div className="sidebar-head">
@@ -67,14 +89,14 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
           <Icon name="search" size={18} />
           <input
             ref={search} type="search" value={text} placeholder={t.searchAll} aria-label={t.searchAll} onChange={(event) => setText(event.target.value)}
-            onKeyDown={(event) => event.key === "Escape" && setText("")}
+            onKeyDown={searchKeys}
           />
         </div>
         <FriendsButton />
         <IconButton icon="plus" label={t.newConversation} className="is-accent" onClick={onNew} />
       </div>
-      {text.trim() !== "" ? <Results text={text} conversations={conversations} current={current} onFound={onFound} onDone={() => setText("")} /> : (
-        <div ref={box} className="conversation-list">
+      {text.trim() !== "" ? <Results text={text} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
+        <div ref={box} className="conversation-list" onKeyDown={searchKeys}>
           <ul className="entries" style={{ height: virtualizer.getTotalSize() }}>
             {virtualizer.getVirtualItems().map(({ index, start }) => {
               const one = shown[index];
@@ -85,6 +107,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
             <div className="empty">
               <strong>{client.state === "online" ? t.noConversations : t.connecting}</strong>
               {client.state === "online" && <><p>{t.noConversationsHelp}</p><button className="button" onClick={onNew}>{t.newConversation}</button></>}
+              {client.state === "online" && config.signIn?.by === "name" && <p>{t.newName(subject)}</p>}
             </div>
           )}
           {hidden.length > 0 && <button className="link-button hidden-toggle" aria-expanded={showsHidden} onClick={() => setShowsHidden(!showsHidden)}>{t.hidden(hidden.length)}</button>}
@@ -104,7 +127,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
   const isOnline = useContacts().online.has(peer ?? "");
   const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
   // The first name leaves room for the text.
-  const sender = (useName(last?.sender) ?? last?.nick ?? "").split(" ")[0];
+  const sender = withBotLabel(last?.sender ?? "", (useName(last?.sender) ?? last?.nick ?? "").split(" ")[0] ?? "");
   const menu = (event: MouseEvent): void => {
     event.preventDefault();
     onMenu(pointOf(event));
@@ -126,7 +149,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
           <span className="last" dir="auto">
             {draft !== undefined && !isCurrent ? <><span className="draft">{t.draft}: </span>{plain(draft)}</>
               : last === undefined ? "" : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
-                : <>{(peer === undefined || last.sender === me) && sender !== "" && `${last.sender === me ? t.you : sender}: `}{lineOf(last.text)}</>}
+                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && `${last.sender === me ? t.you : sender}: `}{lineOf(last.text)}</>}
           </span>
           {applicants > 0 && <span className="badge is-mention" title={t.group.applicants(applicants)}>+{applicants}</span>}
           {mentions > 0 && <span className="badge is-mention" title={t.mentionCount(mentions)}>@</span>}
@@ -138,16 +161,16 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
   );
 }
 
-function Results({ text, conversations, current, onFound, onDone }: {
+function Results({ text, conversations, current, onFound, onDone, onKeyDown }: {
   text: string; conversations: readonly Conversation[]; current: string | undefined; onFound: (group: string, seq: number) => void; onDone: () => void;
+  onKeyDown: (event: KeyEvent) => void;
 }) {
-  const { names } = useChat();
+  const names = useNames();
   const found = useFound(text);
-  const wanted = text.trim().toLowerCase();
   const nameOf = (one: Conversation | undefined): string => (one?.peer === undefined ? one?.name : names.get(one.peer) ?? one.name) ?? "";
-  const named = conversations.filter((one) => nameOf(one).toLowerCase().includes(wanted));
+  const named = conversations.filter((one) => contains(nameOf(one), text));
   return (
-    <div className="conversation-list">
+    <div className="conversation-list" onKeyDown={onKeyDown}>
       <ul>
         {named.map((one) => (
           <li key={one.group}>
@@ -157,7 +180,7 @@ function Results({ text, conversations, current, onFound, onDone }: {
           </li>
         ))}
       </ul>
-      <p className="list-help" role="status">{found === undefined ? t.loading : found.length === 0 ? (named.length === 0 ? t.nothingFound : "") : t.found(found.length)}</p>
+      <p className="list-help" role="status">{found === undefined ? t.searching : found.length === 0 ? (named.length === 0 ? t.nothingFound : "") : t.found(found.length)}</p>
       <ul>
         {found?.map((message) => (
           <li key={`${message.group} ${message.seq}`}>
@@ -165,7 +188,7 @@ function Results({ text, conversations, current, onFound, onDone }: {
               <Avatar id={message.sender} name={message.nick} size={36} />
               <span className="two-lines">
                 <span className="line"><strong dir="auto">{nameOf(conversations.find((one) => one.group === message.group)) || t.noName}</strong><time>{short(message.time)}</time></span>
-                <span className="last" dir="auto">{message.nick}: <Excerpt text={inWords(message)} wanted={text} /></span>
+                <span className="last" dir="auto">{withBotLabel(message.sender, message.nick)}: <Excerpt message={message} wanted={text} /></span>
               </span>
             </button>
           </li>

@@ -28,7 +28,10 @@ export function SignIn({ config, onSignedIn, onRetry }: { config: Config | undef
       ) : signIn?.by === "name" ? (
         <form className="form" onSubmit={(event) => void submit(event)}>
           <p>{t.signInByName}</p>
-          <input className="field" autoFocus value={name} placeholder={t.yourName} aria-label={t.yourName} maxLength={64} autoComplete="username" onChange={(event) => setName(event.target.value)} />
+          <input
+            className="field" autoFocus value={name} placeholder={t.yourName} aria-label={t.yourName} maxLength={64} autoComplete="username"
+            autoCapitalize="none" autoCorrect="off" spellCheck={false} onChange={(event) => setName(event.target.value)}
+          />
           {problem !== "" && <p className="problem" role="alert">{problem}</p>}
           <button className="button" disabled={name.trim() === "" || isBusy}>{t.signIn}</button>
         </form>

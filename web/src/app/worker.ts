@@ -1,4 +1,8 @@
 /** The service worker: it keeps the files of the app, so that the app opens without a connection. */
+import { renewed } from "./account.ts";
+import { keptRenewal } from "./push_renewal.ts";
+import type { PushRegistration } from "./sdk.ts";
+
 declare const FILES: readonly string[];
 declare const VERSION: string;
 
@@ -17,15 +21,14 @@ interface Pushed extends Extendable {
   readonly data: { json(): unknown } | null;
 }
 interface Page {
-  readonly visibilityState: string;
   focus(): Promise<unknown>;
   postMessage(message: unknown): void;
 }
 interface Worker {
   skipWaiting(): Promise<void>;
-  clients: { claim(): Promise<void>; matchAll(of: { type: "window"; includeUncontrolled?: boolean }): Promise<Page[]>; openWindow(url: string): Promise<unknown> };
-  registration: { scope: string; showNotification(title: string, options: object): Promise<void> };
-  addEventListener(name: "install" | "activate", listener: (event: Extendable) => void): void;
+  clients: { claim(): Promise<void>; matchAll(of: { type: "window" }): Promise<Page[]>; openWindow(url: string): Promise<unknown> };
+  registration: PushRegistration & { scope: string; showNotification(title: string, options: object): Promise<void> };
+  addEventListener(name: "install" | "activate" | "pushsubscriptionchange", listener: (event: Extendable) => void): void;
   addEventListener(name: "fetch", listener: (event: Fetching) => void): void;
   addEventListener(name: "push", listener: (event: Pushed) => void): void;
   addEventListener(name: "notificationclick", listener: (event: Clicked) => void): void;
@@ -34,6 +37,8 @@ interface Worker {
 const worker = globalThis as unknown as Worker;
 
 const CACHE = `folkmoot ${VERSION}`;
+/** Longest time that the worker waits for a node, in milliseconds. Browsers end workers after half a minute. */
+const RENEW_MS = 20_000;
 /** Only loaded when the user opens the emoji. */
 const isLarge = (name: string): boolean => name.startsWith("emoji-") || name === "licenses.txt";
 
@@ -76,17 +81,33 @@ worker.addEventListener("fetch", (event) => {
   if (FILES.includes(name)) event.respondWith(answer(event.request, name));
 });
 
+// Each push shows a notification, also while the app is visible: Safari ends the subscription after three that do not.
 worker.addEventListener("push", (event) => {
   const { title, body, group } = event.data?.json() as { title: string; body: string; group: string | null };
-  const show = async (): Promise<void> => {
-    const pages = await worker.clients.matchAll({ type: "window", includeUncontrolled: true });
-    // The messages are on the screen.
-    if (pages.some((page) => page.visibilityState === "visible")) return;
-    // Each notification has the messages of the previous one, and replaces it.
-    await worker.registration.showNotification(title, { body, tag: "messages", icon: "icon-192.png", data: { group } });
-  };
-  event.waitUntil(show());
+  // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
+  event.waitUntil(worker.registration.showNotification(title, { body, tag: "messages", renotify: true, icon: "icon-192.png", data: { group } }));
 });
+
+/** Gives the server a new subscription. If the user's token has ended, this has to wait for their next visit. */
+async function renewSubscription(): Promise<void> {
+  const renewal = await keptRenewal();
+  if (renewal === undefined) return;
+  const { token = "" } = await renewed(renewal.account, renewal.signIn);
+  // The worker starts for each visit, and rarely needs the SDK.
+  const { Folkmoot } = await import("./sdk.ts");
+  const urls = [new URL("v1/ws", worker.registration.scope).href.replace(/^http/, "ws")];
+  const client = Folkmoot.connect({ urls, token, device: BigInt(renewal.device), carriers: ["websocket", "http"] });
+  const timer = setTimeout(() => client.close(), RENEW_MS);
+  try {
+    await client.ready;
+    await client.push.subscribe(worker.registration, { language: renewal.language });
+  } finally {
+    clearTimeout(timer);
+    client.close();
+  }
+}
+
+worker.addEventListener("pushsubscriptionchange", (event) => event.waitUntil(renewSubscription()));
 
 worker.addEventListener("notificationclick", (event) => {
   const { data: { group } } = event.notification;

@@ -4,6 +4,7 @@ import { ChatProvider, type Chat } from "../app/chat.ts";
 import { Composer, type ComposerHandle } from "../app/composer/composer.tsx";
 import { Typing } from "../app/conversation.tsx";
 import { useEvents } from "../app/hooks.ts";
+import { isComposing } from "../app/keys.ts";
 import { useMe } from "../app/names.ts";
 import { useOpened } from "../app/opened.tsx";
 import { Members } from "../app/panels/members.tsx";
@@ -102,7 +103,7 @@ const Talk = memo(function Talk({ group, name, region, beside, onBeside }: {
           />
         </div>
       ) : (
-        <aside className="panel" aria-label={`${title} in ${region}`} onKeyDown={(event) => event.key === "Escape" && close()}>
+        <aside className="panel" aria-label={`${title} in ${region}`} onKeyDown={(event) => event.key === "Escape" && !isComposing(event) && close()}>
           <header className="panel-head"><h3>{title}</h3><IconButton icon="close" label={t.close} onClick={close} /></header>
           {beside === "members" ? <Members group={group} conversation={undefined} title={name} /> : <Thread key={beside} group={group} root={beside} />}
         </aside>

@@ -1,19 +1,22 @@
 /** Where the user writes: with Markdown, emoji, mentions, and a draft that survives a reload. */
 import { lazy, Suspense, useEffect, useImperativeHandle, useLayoutEffect, useRef, useState, type KeyboardEvent, type Ref } from "react";
 import { useChat } from "../chat.ts";
+import { useMute } from "../group/muted.ts";
 import { TOUCH, useEvents, useMedia } from "../hooks.ts";
-import { plain } from "../markdown.tsx";
+import { isComposing } from "../keys.ts";
+import { plain } from "../markup.ts";
 import { ChosenFiles, useAddFiles, useDrop } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
 import { canRecord, Recorder } from "../media/recorder.tsx";
-import { useMe, useNamesIn } from "../names.ts";
+import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { anchorOf, Menu, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import type { Group, Member, Message, NewPoll, UploadOptions } from "../sdk.ts";
+import type { Group, Message, NewPoll, UploadOptions } from "../sdk.ts";
+import { draftKey, type About } from "./drafts.ts";
 import { EmojiPopover } from "./emoji.tsx";
-import { mentionedIn } from "./mentions.ts";
+import { afterEdit, mentionedIn } from "./mentions.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
@@ -25,9 +28,6 @@ const TYPING_MS = 4_000;
 /** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
 const TEXT_MOST = 60_000;
 const MENTIONS_MOST = 64;
-
-/** What the user writes about: an answer to a message, or the new text of one. */
-export type About = { readonly kind: "reply" | "edit"; readonly message: Message };
 
 export interface ComposerHandle {
   focus(): void;
@@ -46,21 +46,23 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   ref: Ref<ComposerHandle>;
 }) {
   const me = useMe();
-  const nameOf = useNamesIn(group);
-  const { client, hasFiles, names, uploads } = useChat();
+  const senderName = useSenderNames(group);
+  const chat = useChat();
+  const { client, drafts, hasFiles, names, uploads } = chat;
+  const mute = useMute(group);
   useEvents(uploads, "change", "progress");
   const hasTouch = useMedia(TOUCH);
   const area = useRef<HTMLTextAreaElement>(null);
-  // A thread has no draft of its own in the store.
+  const key = draftKey(group, thread);
+  // The SDK keeps the text for a group, and gives it to the user's other devices.
   const hasDraft = thread === undefined;
-  const [written, setWritten] = useState(hasDraft ? group.draft : "");
+  const [written, setWritten] = useState(hasDraft ? group.draft : drafts.get(key)?.text ?? "");
   const [edited, setEdited] = useState("");
   const [caret, setCaret] = useState(0);
   const [chosen, setChosen] = useState(0);
-  const [dismissed, setDismissed] = useState<number>();
+  const [isDismissed, setDismissed] = useState(false);
   const [emoji, setEmoji] = useState<Anchor>();
   const [isSaving, setSaving] = useState(false);
-  const picked = useRef(new Map<string, Member>());
   const typed = useRef(0);
   /** Where the caret belongs after the next change of the text. */
   const place = useRef<number>(undefined);
@@ -85,9 +87,13 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   // What the user writes on another device appears here too.
   useEffect(() => (hasDraft ? group.on("draft", setWritten) : undefined), [group, hasDraft]);
   useEffect(() => {
-    if (isEdit) setEdited(about.message.text);
+    if (isEdit) setEdited(drafts.get(key)?.edited ?? about.message.text);
     if (about !== undefined) area.current?.focus();
   }, [about, isEdit]);
+  // Browsers put the caret before the text with which a field begins.
+  useLayoutEffect(() => {
+    if (written !== "") area.current?.setSelectionRange(written.length, written.length);
+  }, []);
   useLayoutEffect(() => {
     const element = area.current;
     if (element === null) return;
@@ -104,20 +110,30 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     area.current?.setSelectionRange(at, at);
   }, [text]);
 
-  const write = (changed: string, at?: number): void => {
-    if (isEdit) setEdited(changed);
-    else {
-      setWritten(changed);
-      if (hasDraft) group.setDraft(changed);
+  /** `end`: the position behind what has changed. */
+  const write = (changed: string, end: number): void => {
+    setCaret(end);
+    setDismissed(false);
+    if (isEdit) {
+      setEdited(changed);
+      return drafts.update(key, { edited: changed });
     }
-    if (at === undefined) return;
-    setCaret(at);
-    if (changed === text) area.current?.focus();
-    else place.current = at;
+    setWritten(changed);
+    if (hasDraft) group.setDraft(changed);
+    const picked = drafts.get(key)?.picked;
+    drafts.update(key, { text: hasDraft || changed === "" ? undefined : changed, picked: picked && afterEdit(picked, text, changed, end) });
+  };
+  const replace = (from: number, to: number, addition: string): void => {
+    area.current?.focus();
+    area.current?.setSelectionRange(from, to);
+    // Only this way of changing a text can be undone with Ctrl+Z.
+    if (document.activeElement === area.current && document.execCommand("insertText", false, addition)) return;
+    place.current = from + addition.length;
+    write(text.slice(0, from) + addition + text.slice(to), place.current);
   };
   const insert = (addition: string): void => {
     const { selectionStart: from = text.length, selectionEnd: to = from } = area.current ?? {};
-    write(text.slice(0, from) + addition + text.slice(to), from + addition.length);
+    replace(from, to, addition);
   };
   const reportTyping = (): void => {
     if (Date.now() - typed.current < TYPING_MS || client.state !== "online") return;
@@ -130,11 +146,18 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     typed.current = 0;
   };
 
-  const suggested = useSuggestions(group, text, caret, me).filter((one) => one.start !== dismissed);
+  const suggested = useSuggestions(group, text, caret, me).filter(() => !isDismissed);
   const pick = ({ member, insert: addition, start }: Suggestion): void => {
-    if (member !== undefined) picked.current.set(member.user, member);
-    write(text.slice(0, start) + addition + text.slice(caret), start + addition.length);
+    replace(start, caret, addition);
     setChosen(0);
+    if (member === undefined || isEdit) return;
+    const picked = [...(drafts.get(key)?.picked ?? []), { user: member.user, nick: member.nick, at: start }];
+    drafts.update(key, { picked: picked.slice(-MENTIONS_MOST) });
+  };
+  const sent = (): void => {
+    onAbout(undefined);
+    onSent();
+    chat.onSent();
   };
 
   const send = async (): Promise<void> => {
@@ -154,12 +177,10 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       }
       return;
     }
-    const members = new Map(group.members);
-    for (const member of group.members.values()) members.set(`name of ${member.user}`, { ...member, nick: names.known(member.user) ?? "" });
-    for (const member of picked.current.values()) members.set(`picked ${member.user}`, member);
+    const members = [...group.members.values()].flatMap(({ user, nick }) => [{ user, nick }, { user, nick: names.known(user) ?? "" }]);
     const isAction = wanted.startsWith("/me ");
     const more = {
-      mentions: [...new Set(mentionedIn(wanted, members.values()))].slice(0, MENTIONS_MOST),
+      mentions: mentionedIn(text, members, drafts.get(key)?.picked ?? []).slice(0, MENTIONS_MOST),
       ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }),
     };
     try {
@@ -168,17 +189,16 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     } catch (error) {
       return tell(t.somethingFailed(reason(error)));
     }
-    picked.current.clear();
+    drafts.update(key, { picked: undefined });
     reportStopped();
     write("", 0);
-    onAbout(undefined);
-    onSent();
+    area.current?.focus();
+    sent();
   };
 
   const ask = (poll: NewPoll): void => {
     group.post({ poll, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
-    onAbout(undefined);
-    onSent();
+    sent();
   };
   const endRecording = (): void => {
     setRecording(false);
@@ -188,19 +208,20 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     endRecording();
     uploads.add(group, thread, [file], options);
     uploads.send(group, { ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
-    onAbout(undefined);
-    onSent();
+    sent();
   };
 
   const keys = (event: KeyboardEvent): void => {
-    if (event.nativeEvent.isComposing) return; // an input method uses these keys itself
-    const isComplete = event.key === "Enter" && suggested.some((one) => one.insert.trim().toLowerCase() === text.slice(one.start, caret).toLowerCase());
+    if (isComposing(event)) return;
+    // Enter sends a name that is written out, unless several members have it, or the user has moved to another one.
+    const writtenOut = suggested.filter((one) => one.insert.trim().toLowerCase() === text.slice(one.start, caret).toLowerCase());
+    const isComplete = event.key === "Enter" && writtenOut.length === 1 && (chosen === 0 || suggested[chosen] === writtenOut[0]);
     if (suggested.length > 0 && !isComplete) {
       const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
       const suggestion = suggested[Math.min(chosen, suggested.length - 1)];
       if (step !== undefined) setChosen((chosen + step + suggested.length) % suggested.length);
       else if ((event.key === "Enter" || event.key === "Tab") && suggestion !== undefined) pick(suggestion);
-      else if (event.key === "Escape") setDismissed(suggestion?.start);
+      else if (event.key === "Escape") setDismissed(true);
       if (step !== undefined || ["Enter", "Tab", "Escape"].includes(event.key)) {
         event.preventDefault();
         event.stopPropagation();
@@ -223,11 +244,12 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
 
   return (
     <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); void send(); }}>
+      {mute !== undefined && <p className="composer-muted" role="status"><Icon name="clock" size={16} />{mute}</p>}
       {about !== undefined && (
         <div className="about">
           <Icon name={isEdit ? "edit" : "reply"} size={18} />
           <div className="about-text">
-            <strong>{isEdit ? t.editing : t.replyTo(nameOf(about.message.sender, about.message.nick))}</strong>
+            <strong>{isEdit ? t.editing : t.replyTo(senderName(about.message))}</strong>
             <span dir="auto">{plain(inWords(about.message))}</span>
           </div>
           <IconButton icon="close" label={t.cancel} onClick={() => onAbout(undefined)} />
@@ -253,8 +275,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           aria-autocomplete="list" aria-controls={suggested.length > 0 ? "suggestions" : undefined}
           aria-activedescendant={suggested.length > 0 ? `suggestion-${Math.min(chosen, suggested.length - 1)}` : undefined}
           onChange={(event) => {
-            write(event.target.value);
-            setCaret(event.target.selectionStart);
+            write(event.target.value, event.target.selectionEnd);
+            setChosen(0);
             if (event.target.value === "") reportStopped();
             else if (!isEdit) reportTyping();
           }}
@@ -285,7 +307,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
         />
       )}
       {isGiving && <Suspense><NewPacketDialog group={group} onSent={onSent} onClose={() => setGiving(false)} /></Suspense>}
-      {isAsking && <Suspense><NewPollDialog onPost={ask} onClose={() => setAsking(false)} /></Suspense>}
+      {isAsking && <Suspense><NewPollDialog place={key} onPost={ask} onClose={() => setAsking(false)} /></Suspense>}
       {emoji !== undefined && <EmojiPopover anchor={emoji} onPick={(one) => { setEmoji(undefined); insert(one); }} onClose={() => setEmoji(undefined)} />}
     </form>
   );

@@ -1,5 +1,6 @@
 /** All emoji, with a search. The picker and its data are loaded when it opens for the first time. */
 import { useEffect, useRef } from "react";
+import { hasScreenKeyboard } from "../hooks.ts";
 import { Popover, type Anchor } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 
@@ -14,7 +15,7 @@ export function EmojiPopover({ anchor, onPick, onClose }: { anchor: Anchor; onPi
       const picker = makePicker(t.language, (emoji) => pick.current(emoji));
       place.current.replaceChildren(picker);
       // Its search field exists after it has drawn itself.
-      requestAnimationFrame(() => picker.shadowRoot?.querySelector<HTMLElement>("input")?.focus());
+      if (!hasScreenKeyboard()) requestAnimationFrame(() => picker.shadowRoot?.querySelector<HTMLElement>("input")?.focus());
     });
     return () => void (isOpen = false);
   }, []);

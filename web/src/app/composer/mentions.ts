@@ -1,60 +1,59 @@
-/** Suggests members while the user writes a name after an @. */
-import { useEffect, useState } from "react";
-import { useChat } from "../chat.ts";
-import type { Group, Member } from "../sdk.ts";
+/** The mentions in a text: the one that the user is writing, and whom the finished ones mean. */
+import { isInsideWord } from "../matching.ts";
 
-const SHOWN = 6;
-/** The names of all members of a large group would be too many. */
-const CONSIDERED = 100;
 const NAME_MOST = 64;
+
+/** A user with one of their names. */
+export interface Named {
+  readonly user: string;
+  readonly nick: string;
+}
+
+/** A member whom the user has chosen from the suggestions. */
+export interface Picked extends Named {
+  /** The position of the @ in the text; -1 after the user has deleted or moved the mention. */
+  readonly at: number;
+}
+
+/** The positions of the signs that begin a mention, but not of those in mail addresses. Chinese keyboards write ＠. */
+const signsIn = (text: string): number[] => [...text.matchAll(/[@＠]/g)].map(({ index }) => index).filter((at) => !isInsideWord(text[at - 1], "a"));
 
 /** The name that the user is writing: what stands between an @ and the caret. */
 export function mentionAt(text: string, caret: number): { start: number; prefix: string } | undefined {
-  const start = text.lastIndexOf("@", caret - 1);
-  if (start < 0 || (start > 0 && /[\p{L}\p{N}]/u.test(text[start - 1] ?? ""))) return undefined;
+  const start = signsIn(text.slice(0, caret)).at(-1);
+  if (start === undefined) return undefined;
   const prefix = text.slice(start + 1, caret);
-  return prefix.length > NAME_MOST || /[\n@]|\s\s/.test(prefix) ? undefined : { start, prefix };
+  return prefix.length > NAME_MOST || /^\s|[\n@＠]|\s\s/.test(prefix) ? undefined : { start, prefix };
 }
 
-/** The members that a text mentions by name. */
-export function mentionedIn(text: string, members: Iterable<Member>): string[] {
-  if (!text.includes("@")) return [];
-  const lower = text.toLowerCase();
-  const found: string[] = [];
-  for (const { user, nick } of members) {
-    const name = `@${nick.toLowerCase()}`;
-    for (let at = lower.indexOf(name); nick !== "" && at >= 0; at = lower.indexOf(name, at + 1)) {
-      // `@ann` is no mention of Ann in `@annabel`.
-      if (/[\p{L}\p{N}_]/u.test(lower[at + name.length] ?? "") && /[\p{L}\p{N}_]$/u.test(name) && !/\p{Script=Han}$/u.test(name)) continue;
-      found.push(user);
-      break;
-    }
-  }
-  return found;
+/** Moves the mentions with their text. `caret` stands behind what has changed. */
+export function afterEdit(picked: readonly Picked[], before: string, after: string, caret: number): Picked[] {
+  const shorter = Math.min(before.length, after.length);
+  let [sameStart, sameEnd] = [0, 0];
+  while (sameEnd < Math.min(shorter, after.length - caret) && before.at(-1 - sameEnd) === after.at(-1 - sameEnd)) sameEnd++;
+  while (sameStart < shorter - sameEnd && before[sameStart] === after[sameStart]) sameStart++;
+  return picked.map((mention) => {
+    if (mention.at < sameStart) return mention;
+    return { ...mention, at: mention.at >= before.length - sameEnd ? mention.at + after.length - before.length : -1 };
+  });
 }
 
-const beginsWith = (name: string, wanted: string): boolean => name.toLowerCase().startsWith(wanted);
-
-/** The members whose names begin so: from memory at once, from the server for large groups. */
-export function useMembers(group: Group, prefix: string | undefined, me: string | undefined): readonly Member[] {
-  const { names } = useChat();
-  const [page, setPage] = useState<{ prefix: string; members: readonly Member[] }>();
-  const isLarge = (group.memberCount ?? 0) > group.members.size;
-  useEffect(() => {
-    if (prefix === undefined || !isLarge) return;
-    let isCurrent = true;
-    const timer = setTimeout(() => {
-      group.findMembers({ prefix, limit: SHOWN + 1 }).then(({ members }) => isCurrent && setPage({ prefix, members }), () => {});
-    }, 120);
-    return () => {
-      isCurrent = false;
-      clearTimeout(timer);
+/** The users whom a text mentions. A name that the user has typed without choosing means all members who have it. */
+export function mentionedIn(text: string, members: readonly Named[], picked: readonly Picked[]): string[] {
+  const users = signsIn(text).flatMap((at) => {
+    const isHere = ({ nick }: Named): boolean => {
+      const end = at + 1 + nick.length;
+      // `@ann` is no mention of Ann in `@annabel` or `@ann_b`.
+      return nick !== "" && text.slice(at + 1, end).toLowerCase() === nick.toLowerCase() && !isInsideWord(nick.at(-1), text[end]?.replace("_", "a"));
     };
-  }, [group, prefix, isLarge]);
-  if (prefix === undefined) return [];
-  const wanted = prefix.toLowerCase();
-  const known = isLarge && page?.prefix === prefix ? page.members : [...group.members.values()];
-  const found = known.filter(({ user, nick }) => user !== me && (beginsWith(nick, wanted) || beginsWith(names.known(user) ?? "", wanted)));
-  return found.slice(0, CONSIDERED).map((one) => ({ ...one, nick: names.known(one.user) ?? one.nick }))
-    .sort((a, b) => a.nick.localeCompare(b.nick)).slice(0, SHOWN);
+    const chosen = picked.filter(isHere);
+    const exact = chosen.findLast((mention) => mention.at === at);
+    if (exact !== undefined) return [exact.user];
+    // `@Ann Lee` is no mention of Ann.
+    const named = [...members.filter(isHere), ...chosen];
+    const longest = Math.max(...named.map(({ nick }) => nick.length));
+    const earlier = chosen.findLast(({ nick }) => nick.length === longest);
+    return earlier === undefined ? named.filter(({ nick }) => nick.length === longest).map(({ user }) => user) : [earlier.user];
+  });
+  return [...new Set(users)];
 }

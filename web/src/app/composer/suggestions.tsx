@@ -1,9 +1,11 @@
 /** Completes what the user is writing: names after an @, emoji after a colon, and commands after a slash. */
 import { useEffect, useState, type ReactNode } from "react";
+import { wordStartIn } from "../matching.ts";
+import { useAllNames, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Member, SlashCommand } from "../sdk.ts";
-import { mentionAt, useMembers } from "./mentions.ts";
+import { mentionAt } from "./mentions.ts";
 
 export interface Suggestion {
   readonly key: string;
@@ -16,8 +18,36 @@ export interface Suggestion {
   readonly member?: Member;
 }
 
+const MEMBERS_SHOWN = 6;
 const EMOJI_SHOWN = 6;
 const COMMANDS_SHOWN = 8;
+/** Time after the last key until the server gets the question. */
+const WAIT_MS = 120;
+
+/** The members in whose names a word begins so. For those who are not in memory, the server compares the first word. */
+function useMembers(group: Group, prefix: string | undefined, me: string | undefined): readonly Member[] {
+  const names = useNames();
+  const namesOf = useAllNames(group);
+  const [page, setPage] = useState<readonly Member[]>([]);
+  const isLarge = (group.memberCount ?? 0) > group.members.size;
+  useEffect(() => {
+    if (prefix === undefined || !isLarge) return;
+    let isCurrent = true;
+    const timer = setTimeout(() => {
+      group.findMembers({ prefix, limit: MEMBERS_SHOWN + 1 }).then(({ members }) => isCurrent && setPage(members), () => {});
+    }, WAIT_MS);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [group, prefix, isLarge]);
+  if (prefix === undefined) return [];
+  const found = [...group.members.values(), ...page.filter(({ user }) => isLarge && !group.members.has(user))].flatMap((member) => {
+    const starts = member.user === me ? [] : namesOf(member).map((name) => wordStartIn(name, prefix)).filter((at) => at >= 0);
+    return starts.length === 0 ? [] : [{ ...member, nick: names.known(member.user) ?? member.nick, isFirstWord: starts.includes(0) }];
+  });
+  return found.sort((a, b) => Number(b.isFirstWord) - Number(a.isFirstWord) || a.nick.localeCompare(b.nick)).slice(0, MEMBERS_SHOWN);
+}
 
 /** The word after a colon that the caret follows. */
 function emojiWord(text: string, caret: number): { start: number; word: string } | undefined {

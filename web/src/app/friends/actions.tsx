@@ -5,6 +5,7 @@ import { useName } from "../names.ts";
 import { Confirm, Dialog, tell, type MenuItem } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { go } from "../route.ts";
+import { useTyped } from "../typed.ts";
 import { useContact, openDirect } from "./contacts.ts";
 
 /** In characters. */
@@ -51,23 +52,27 @@ export function useWriteTo(): (user: string) => void {
 export function AskForm({ user, name, onDone }: { user: string; name: string; onDone: () => void }) {
   const { client, subject, me } = useChat();
   const own = useName(me) ?? subject;
-  const [text, setText] = useState(t.friends.greeting(own));
+  const [text, setText] = useTyped(`greeting ${user}`, t.friends.greeting(own));
+  const [problem, setProblem] = useState("");
   const [isBusy, setBusy] = useState(false);
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     setBusy(true);
+    setProblem("");
     try {
       const { relation } = await client.people.ask(user, text.trim());
       tell(relation === "friend" ? t.friends.areFriends(name) : t.friends.sent(name));
+      setText(undefined);
       onDone();
     } catch (error) {
-      tell(t.somethingFailed(reason(error)));
+      setProblem(t.somethingFailed(reason(error)));
       setBusy(false);
     }
   };
   return (
     <form className="form" onSubmit={(event) => void send(event)}>
       <label>{t.friends.greetingLabel}<input className="field" value={text} maxLength={GREETING_MOST} onChange={(event) => setText(event.target.value)} /></label>
+      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
       <button className="button" disabled={isBusy}>{t.friends.send}</button>
     </form>
   );
@@ -79,11 +84,14 @@ function Ask({ user, name, onClose }: { user: string; name: string; onClose: () 
 
 function Remark({ user, onClose }: { user: string; onClose: () => void }) {
   const { client } = useChat();
-  const [text, setText] = useState(useContact(user).remark);
+  const [text, setText] = useTyped(`remark ${user}`, useContact(user).remark);
   const save = (event: FormEvent): void => {
     event.preventDefault();
     onClose();
-    attempt(() => client.people.remark(user, text.trim()));
+    attempt(async () => {
+      await client.people.remark(user, text.trim());
+      setText(undefined);
+    });
   };
   return (
     <Dialog title={t.friends.remark} onClose={onClose}>

@@ -1,5 +1,6 @@
 /** What stands in the place of messages from people whom the user has blocked. */
 import { useChat } from "../chat.ts";
+import { isDirect, muteInWords } from "../group/muted.ts";
 import { reason, t } from "../preferences.ts";
 import { Code, FolkmootError, type Group } from "../sdk.ts";
 import { attempt } from "./actions.tsx";
@@ -8,11 +9,11 @@ import { useContact } from "./contacts.ts";
 /** Direct chats are only opened to read them. */
 export const useIsCollapsed = (group: Group, sender: string): boolean => useContact(sender).blocked && !isDirect(group);
 
-const isDirect = (group: Group): boolean => group.id.startsWith("d");
-
-/** The reason in the user's words. In a direct chat, only the other person can mute the user. */
-export const whyNotSent = (group: Group, error: unknown): string =>
-  (isDirect(group) && error instanceof FolkmootError && error.code === Code.Muted ? t.friends.notAccepted : reason(error));
+/** The reason in the user's words. */
+export function whyNotSent(group: Group, error: unknown): string {
+  if (!(error instanceof FolkmootError) || error.code !== Code.Muted) return reason(error);
+  return isDirect(group) ? t.friends.notAccepted : muteInWords(group) ?? reason(error);
+}
 
 export function Collapsed({ onShow }: { onShow: () => void }) {
   return <p className="collapsed">{t.friends.collapsed}<button className="link-button" onClick={onShow}>{t.friends.showAnyway}</button></p>;

@@ -3,6 +3,7 @@ import { useVirtualizer } from "@tanstack/react-virtual";
 import { useRef, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { useName, useNames } from "../names.ts";
+import { contains } from "../matching.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -35,7 +36,7 @@ export function Friends() {
     kind: "person" as const, key: contact.user, contact, name: nameOf(contact), isOnline: online.has(contact.user),
   })).sort((a, b) => Number(b.isOnline) - Number(a.isOnline) || a.name.localeCompare(b.name));
   const friends = people.filter(({ contact }) => contact.relation === "friend");
-  const wanted = prefix.trim().toLowerCase();
+  const wanted = prefix.trim();
   const section = (key: string, text: string, members: typeof people): Row[] =>
     (members.length === 0 ? [] : [{ kind: "head", key, text, count: members.length }, ...members]);
   const invitations = people.flatMap(({ contact, name }) => contact.invitations.map((invitation) => (
@@ -44,7 +45,7 @@ export function Friends() {
   const rows: Row[] = [
     ...(invitations.length === 0 ? [] : [{ kind: "head" as const, key: "invitations", text: words().invitations, count: invitations.length }, ...invitations]),
     ...section("requests", t.friends.requests, people.filter(({ contact }) => isRequest(contact))),
-    ...section("friends", t.friends.title, wanted === "" ? friends : friends.filter(({ name }) => name.toLowerCase().includes(wanted))),
+    ...section("friends", t.friends.title, wanted === "" ? friends : friends.filter(({ name }) => contains(name, wanted))),
     ...section("sent", t.friends.sentRequests, people.filter(({ contact }) => contact.relation === "asked")),
     ...section("blocked", t.friends.blocked, people.filter(({ contact }) => contact.blocked)),
   ];

@@ -1,9 +1,9 @@
 /** What stands above the messages: a way to invite people, those who want to join, the announcement until the user closes it, and the latest pinned message. */
 import { useState } from "react";
 import { useLoaded } from "../hooks.ts";
-import { plain } from "../markdown.tsx";
+import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
-import { useNamesIn } from "../names.ts";
+import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Dialog } from "../parts/popover.tsx";
@@ -63,14 +63,14 @@ export function Above({ group }: { group: Group }) {
 
 function Pinned({ group, seq, count }: { group: Group; seq: number; count: number }) {
   const actions = useActions();
-  const nameOf = useNamesIn(group);
+  const senderName = useSenderNames(group);
   const message = useLoaded(() => group.message(seq), `${group.id} ${seq}`).value;
   if (message === undefined || message.recalled) return null;
   return (
     <div className="above">
       <button className="above-text" onClick={() => actions.jump(seq)}>
         <Icon name="pin" size={18} /><span className="unseen">{t.group.onePinned}: </span>
-        <span className="above-line" dir="auto"><strong>{nameOf(message.sender, message.nick)}</strong> {plain(inWords(message))}</span>
+        <span className="above-line" dir="auto"><strong>{senderName(message)}</strong> {plain(inWords(message))}</span>
       </button>
       {count > 1 && <button className="above-more" aria-label={`${t.group.pinned}: ${count}`} onClick={() => go({ group: group.id, panel: "pins" })}>{count}</button>}
     </div>

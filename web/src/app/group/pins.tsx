@@ -1,8 +1,8 @@
 /** The pinned messages of a group, the latest first. */
 import { PHONE, useLoaded } from "../hooks.ts";
-import { plain } from "../markdown.tsx";
+import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
-import { useNamesIn } from "../names.ts";
+import { useNamesIn, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/popover.tsx";
@@ -36,7 +36,7 @@ export function Pins({ group }: { group: Group }) {
           <button className="found-item" onClick={() => jump(message.seq)}>
             <Avatar id={message.sender} name={nameOf(message.sender, message.nick)} size={32} />
             <span className="two-lines">
-              <span className="line"><strong dir="auto">{nameOf(message.sender, message.nick)}</strong><time>{short(message.time)}</time></span>
+              <span className="line"><strong dir="auto">{withBotLabel(message.sender, nameOf(message.sender, message.nick))}</strong><time>{short(message.time)}</time></span>
               <span className="excerpt" dir="auto">{plain(inWords(message))}</span>
             </span>
           </button>

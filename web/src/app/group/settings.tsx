@@ -5,6 +5,7 @@ import { Avatar } from "../parts/avatar.tsx";
 import { Confirm, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { FolkmootError, Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
+import { useTyped } from "../typed.ts";
 import { WebhooksAndBots } from "./bots.tsx";
 import { useRole, useSettings } from "./live.ts";
 
@@ -39,7 +40,7 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
     <div className="group-settings">
       {settings.dissolved ? <p className="quiet">{t.group.dissolved}</p> : !isAdmin && <p className="quiet">{t.group.onlyAdmins}</p>}
       <GroupPicture group={group} title={title} settings={settings} isAdmin={isAdmin} set={set} />
-      <About settings={settings} isAdmin={isAdmin} set={set} />
+      <About group={group} settings={settings} isAdmin={isAdmin} set={set} />
       {isAdmin && <WebhooksAndBots group={group} />}
       {isAdmin && !isOwner && <p className="quiet">{t.group.onlyOwner}</p>}
       <WhoMay settings={settings} isOwner={isOwner} set={set} />
@@ -93,15 +94,15 @@ function GroupPicture({ group, title, settings: { picture }, isAdmin, set }: Par
 type Texts = Pick<GroupSettings, "name" | "topic" | "announcement">;
 
 /** Name, topic and announcement. What others change meanwhile shows, except in fields that the user has edited. */
-function About({ settings, isAdmin, set }: Part & { isAdmin: boolean }) {
-  const [edited, setEdited] = useState<Partial<Texts>>({});
+function About({ group, settings, isAdmin, set }: Part & { group: Group; isAdmin: boolean }) {
+  const [edited, setEdited] = useTyped<Partial<Texts>>(`about ${group.id}`, {});
   /** The settings from which the user began to edit. */
-  const [since, setSince] = useState<GroupSettings>();
+  const [since, setSince] = useTyped<GroupSettings | undefined>(`about since ${group.id}`, undefined);
   const [isBusy, setBusy] = useState(false);
   const shown = { ...settings, ...edited };
   const write = (field: keyof Texts) => (event: { target: { value: string } }): void => {
-    setSince((now) => now ?? settings);
-    setEdited((now) => ({ ...now, [field]: event.target.value }));
+    setSince(since ?? settings);
+    setEdited({ ...edited, [field]: event.target.value });
   };
   const isChanged = (["name", "topic", "announcement"] as const).some((field) => shown[field].trim() !== settings[field].trim());
   const save = async (event: FormEvent): Promise<void> => {
@@ -111,7 +112,7 @@ function About({ settings, isAdmin, set }: Part & { isAdmin: boolean }) {
     const isSaved = await set({ name: name?.trim(), topic: topic?.trim(), announcement: announcement?.trim(), since });
     setBusy(false);
     if (!isSaved) return;
-    setEdited({});
+    setEdited(undefined);
     setSince(undefined);
     tell(t.saved);
   };

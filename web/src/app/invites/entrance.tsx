@@ -9,6 +9,7 @@ import { Icon } from "../parts/icon.tsx";
 import { reason as inWords, t } from "../preferences.ts";
 import { back, go } from "../route.ts";
 import { Code, FolkmootError } from "../sdk.ts";
+import { useTyped } from "../typed.ts";
 import { words } from "./texts.ts";
 
 /** In characters. */
@@ -43,15 +44,16 @@ export function Entrance({ link }: { link: string }) {
   const [turn, setTurn] = useState(0);
   const { value: found, error } = useLoaded(async () => (isOnline ? client.preview(link) : undefined), `${link} ${isOnline} ${turn}`);
   const nick = useName(useMe()) ?? subject;
-  const [reason, setReason] = useState("");
+  const [reason, setReason] = useTyped(`reason ${link}`, "");
   const [problem, setProblem] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [group = "", secret] = link.split(".");
   const isListed = useConversations().some((one) => one.group === group);
   const isMember = isListed || found?.member === true;
   useEffect(() => {
-    if (isMember) go({ group }, true);
-  }, [isMember, group]);
+    // Without a secret, the address already names the group, and maybe a thread in it.
+    if (isMember && secret !== undefined) go({ group }, true);
+  }, [isMember, group, secret]);
   const join = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     setBusy(true);

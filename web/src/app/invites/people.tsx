@@ -26,16 +26,24 @@ export function InvitePeople({ group }: { group: Group }) {
   const [turn, again] = useReducer((turn: number) => turn + 1, 0);
   const settings = useSettings(group);
   const role = useRole(group);
-  const { value: invitations } = useLoaded(() => group.invites.list(), turn);
+  // Somebody who joins or asks may have used an invitation.
+  const { value: invitations } = useLoaded(() => group.invites.list(), `${turn} ${group.memberCount} ${settings?.applicants}`);
   const w = words();
   const isAdmin = role >= Role.ADMIN;
-  const mayInvite = isAdmin || settings?.open === true || settings?.rules.membersAdd === true;
+  const isOpen = settings?.open === true;
+  const mayInvite = isAdmin || isOpen || settings?.rules.membersAdd === true;
   return (
     <div className="group-settings">
       {isAdmin && <Applicants group={group} count={settings?.applicants ?? 0} />}
       {!mayInvite ? <p className="quiet">{w.notAllowed}</p> : (
         <>
-          <Links group={group} links={invitations?.filter((one) => one.link !== undefined) ?? []} onChange={again} />
+          {isOpen && (
+            <section className="open-group">
+              <p>{w.openHelp}</p>
+              {role === Role.OWNER ? <button className="button" onClick={() => attempt(() => group.set({ open: false }))}>{w.closeGroup}</button> : <p>{w.ownerCloses}</p>}
+            </section>
+          )}
+          <Links group={group} isOpen={isOpen} links={invitations?.filter((one) => one.link !== undefined) ?? []} onChange={again} />
           <Friends group={group} invited={new Set(invitations?.flatMap((one) => one.user ?? []))} onChange={again} />
         </>
       )}
@@ -78,7 +86,7 @@ function Applicants({ group, count }: { group: Group; count: number }) {
 
 const webAddress = (link: string): string => new URL(addressOf({ link }), location.origin + location.pathname).href;
 
-function Links({ group, links, onChange }: { group: Group; links: readonly Invitation[]; onChange: () => void }) {
+function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boolean; links: readonly Invitation[]; onChange: () => void }) {
   const w = words();
   const [days, setDays] = useState(7);
   const [uses, setUses] = useState(0);
@@ -139,7 +147,7 @@ function Links({ group, links, onChange }: { group: Group; links: readonly Invit
         <button className="button" disabled={isBusy}>{w.create}</button>
       </form>
       {shown !== undefined && <Suspense><QrDialog address={shown} onClose={() => setShown(undefined)} /></Suspense>}
-      {leaving !== undefined && <Confirm title={w.withdrawSure} help={w.withdrawHelp} action={w.withdraw} onClose={() => setLeaving(undefined)} onConfirm={() => withdraw(leaving)} />}
+      {leaving !== undefined && <Confirm title={w.withdrawSure} help={isOpen ? w.withdrawOpenHelp : w.withdrawHelp} action={w.withdraw} onClose={() => setLeaving(undefined)} onConfirm={() => withdraw(leaving)} />}
     </section>
   );
 }

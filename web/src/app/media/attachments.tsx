@@ -51,9 +51,11 @@ export function Preview({ group, file }: { group: Group; file: Attachment }) {
   const { value } = useLoaded(async () => object && previews.load(group, object), `${object} ${client.state === "online"}`);
   const behind = useMemo(() => placeholder(file), [file]);
   const address = (object && previews.known(object)) ?? value;
+  // The blurred picture would shine through transparent parts.
+  const [isSharp, setSharp] = useState(false);
   return (
-    <span className="preview" style={{ backgroundImage: behind }}>
-      {address !== undefined && <img src={address} alt="" draggable={false} />}
+    <span className={isSharp ? "preview is-sharp" : "preview"} style={{ backgroundImage: isSharp ? undefined : behind }}>
+      {address !== undefined && <img src={address} alt="" draggable={false} onLoad={() => setSharp(true)} />}
     </span>
   );
 }

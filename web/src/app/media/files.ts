@@ -1,5 +1,5 @@
 /** Files that are not pictures: their addresses, and downloads. */
-import { plain } from "../markdown.tsx";
+import { plain } from "../markup.ts";
 import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Attachment, Group, Message } from "../sdk.ts";

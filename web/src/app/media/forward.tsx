@@ -1,6 +1,8 @@
 /** Sends a message on to other conversations. */
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
+import { hasScreenKeyboard } from "../hooks.ts";
+import { contains } from "../matching.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
@@ -18,8 +20,7 @@ export function Forward({ group, message, onClose }: { group: Group; message: Me
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string>();
   const most = message.forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
-  const wanted = text.trim().toLowerCase();
-  const found = conversations.filter(({ name, peer }) => `${peer === undefined ? name : chat.names.known(peer) ?? name}`.toLowerCase().includes(wanted));
+  const found = conversations.filter(({ name, peer }) => contains(peer === undefined ? name : chat.names.known(peer) ?? name, text));
   const send = async (): Promise<void> => {
     setBusy(true);
     try {
@@ -33,7 +34,7 @@ export function Forward({ group, message, onClose }: { group: Group; message: Me
     }
   };
   return (
-    <Dialog title={t.forwardTo} onClose={onClose}>
+    <Dialog title={t.forwardTo} onClose={onClose} focusField={!hasScreenKeyboard()}>
       <form className="form" onSubmit={(event) => { event.preventDefault(); void send(); }}>
         <input className="field" type="search" value={text} placeholder={t.search} aria-label={t.search} onChange={(event) => setText(event.target.value)} />
         <ul className="targets">

@@ -1,10 +1,11 @@
 /** Shows the pictures of a conversation in full size, one at a time. */
-import { useEffect, useRef, useState, type KeyboardEvent } from "react";
+import { useEffect, useState, type KeyboardEvent } from "react";
 import { createPortal } from "react-dom";
 import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
-import { useNamesIn } from "../names.ts";
+import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
+import { useModal } from "../parts/popover.tsx";
 import { moment, reason, t } from "../preferences.ts";
 import type { Attachment, Group, Message } from "../sdk.ts";
 import { Preview } from "./attachments.tsx";
@@ -19,19 +20,14 @@ export interface Viewed {
 
 export function Viewer({ group, viewed, onView }: { group: Group; viewed: Viewed; onView: (viewed: Viewed | undefined) => void }) {
   useEvents(group.view, "change");
-  const nameOf = useNamesIn(group);
-  const dialog = useRef<HTMLDialogElement>(null);
+  const senderName = useSenderNames(group);
+  const dialog = useModal(() => onView(undefined));
   const loaded = group.view.messages;
   const messages = loaded.some((one) => one.seq === viewed.message.seq) ? loaded : [viewed.message];
   const all = messages.flatMap((message) => message.attachments.filter(isPicture).map((file) => ({ message, file, object: file.object })));
   const at = all.findIndex((one) => one.object === viewed.object);
   const shown = all[at];
   const isGone = shown === undefined; // somebody has deleted the message
-  useEffect(() => {
-    const element = dialog.current;
-    element?.showModal();
-    return () => element?.close();
-  }, []);
   useEffect(() => {
     if (isGone) onView(undefined);
   }, [isGone, onView]);
@@ -50,7 +46,7 @@ export function Viewer({ group, viewed, onView }: { group: Group; viewed: Viewed
       {shown !== undefined && (
         <>
           <header>
-            <span className="two-lines grow"><strong dir="auto">{nameOf(shown.message.sender, shown.message.nick)}</strong><small>{moment(shown.message.time)}</small></span>
+            <span className="two-lines grow"><strong dir="auto">{senderName(shown.message)}</strong><small>{moment(shown.message.time)}</small></span>
             <small aria-live="polite">{t.photoOf(at + 1, all.length)}</small>
             <IconButton icon="download" label={t.download} onClick={() => void download(group, shown.file)} />
             <IconButton icon="close" label={t.close} onClick={() => onView(undefined)} />

@@ -5,6 +5,7 @@ import { attempt } from "../friends/actions.tsx";
 import { Confirm, Dialog, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
+import { useTyped } from "../typed.ts";
 
 /** Most characters of a private notice. */
 const NOTICE_MOST = 300;
@@ -49,7 +50,7 @@ export function Clear({ group: id, title, onClose }: { group: string; title: str
 
 export function WriteNotice({ group, user, name, onClose }: { group: Group; user: string; name: string; onClose: () => void }) {
   const own = texts();
-  const [text, setText] = useState("");
+  const [text, setText] = useTyped(`notice ${group.id} ${user}`, "");
   const [isBusy, setBusy] = useState(false);
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -57,6 +58,7 @@ export function WriteNotice({ group, user, name, onClose }: { group: Group; user
     setBusy(true);
     try {
       await group.tell(user, text.trim());
+      setText(undefined);
       tell(own.sent);
       onClose();
     } catch (error) {

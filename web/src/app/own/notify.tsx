@@ -4,7 +4,7 @@ import { useChat } from "../chat.ts";
 import { attempt } from "../friends/actions.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
-import type { Conversation, NotifyAbout } from "../sdk.ts";
+import { NOTIFY_ALL_DEFAULT_MAX, type Conversation, type NotifyAbout } from "../sdk.ts";
 
 const en = {
   all: "All messages",
@@ -21,13 +21,10 @@ const zh: typeof en = {
   nothing: "不通知",
 };
 
-/** Without a choice, small groups notify about everything. */
-const SMALL_GROUP = 200;
-
 export function Notify({ conversation: { group: id, notify }, onClose }: { conversation: Conversation; onClose: () => void }) {
   const chat = useChat();
   const texts = t.language === "zh" ? zh : en;
-  const isSmall = (chat.client.group(id).memberCount ?? 0) <= SMALL_GROUP;
+  const isSmall = (chat.client.group(id).memberCount ?? 0) <= NOTIFY_ALL_DEFAULT_MAX;
   const [chosen, setChosen] = useState<NotifyAbout>(notify === "default" ? (isSmall ? "all" : "mentions") : notify);
   const choose = (level: NotifyAbout): void => {
     setChosen(level);

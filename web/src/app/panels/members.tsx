@@ -4,7 +4,8 @@ import { useCallback, useEffect, useRef, useState, type FormEvent } from "react"
 import { useChat } from "../chat.ts";
 import { useRole, useSettings } from "../group/live.ts";
 import { useEvents } from "../hooks.ts";
-import { useMe, useNamesIn } from "../names.ts";
+import { contains } from "../matching.ts";
+import { useAllNames, useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -24,9 +25,9 @@ const AGAIN_MS = 1_000;
 export const roleName = (role: number): string =>
   ({ [Role.OWNER]: t.owner, [Role.ADMIN]: t.admin, [Role.READ_ONLY]: t.readOnly })[role] ?? "";
 
-/** The members whose names begin so, one page after the other. */
+/** The members in memory whose names contain this, and from the server those whose nicks begin so, page by page. */
 function usePages(group: Group, prefix: string) {
-  const [state, setState] = useState<{ members: readonly Member[]; next: Uint8Array | undefined; isDone: boolean }>();
+  const [state, setState] = useState<{ prefix: string; members: readonly Member[]; next: Uint8Array | undefined; isDone: boolean }>();
   const turn = useRef(0);
   const isBusy = useRef(false);
   const load = useCallback(async (page?: Uint8Array) => {
@@ -37,7 +38,7 @@ function usePages(group: Group, prefix: string) {
       const found = await group.findMembers({ prefix, limit: PAGE, ...(page === undefined ? {} : { page }) });
       if (own !== turn.current) return;
       setState((now) => ({
-        members: [...(page === undefined ? [] : now?.members ?? []), ...found.members], next: found.next, isDone: found.next === undefined,
+        prefix, members: [...(page === undefined ? [] : now?.members ?? []), ...found.members], next: found.next, isDone: found.next === undefined,
       }));
     } catch {
       // Without a connection, the members in memory are shown.
@@ -63,10 +64,17 @@ function usePages(group: Group, prefix: string) {
     }, AGAIN_MS);
   }, [again, version]);
   useEffect(() => () => clearTimeout(again.timer), [again]);
-  const known = [...group.members.values()].filter(({ nick }) => nick.toLowerCase().startsWith(prefix.toLowerCase()));
+  const namesOf = useAllNames(group);
+  const fromServer = state?.prefix === prefix ? state.members : undefined;
+  const found = (): readonly Member[] => {
+    const known = [...group.members.values()].filter((member) => prefix === "" || namesOf(member).some((name) => contains(name, prefix)));
+    const byUser = new Map([...known, ...(fromServer ?? [])].map((member) => [member.user, member]));
+    return [...byUser.values()].sort((a, b) => a.nick.localeCompare(b.nick));
+  };
+  const members = prefix === "" ? fromServer ?? found() : found();
   return {
-    members: state?.members ?? known.sort((a, b) => a.nick.localeCompare(b.nick)), isLoading: state === undefined && known.length === 0,
-    more: () => state?.next !== undefined && void load(state.next),
+    members, isLoading: fromServer === undefined && members.length === 0,
+    more: () => fromServer !== undefined && state?.next !== undefined && void load(state.next),
   };
 }
 
@@ -161,7 +169,7 @@ function AddMember({ group }: { group: Group }) {
   };
   return (
     <form className="inline-form" onSubmit={(event) => void add(event)}>
-      <input className="field" value={name} placeholder={t.addMember} aria-label={t.addMember} title={t.addMemberHelp} onChange={(event) => setName(event.target.value)} />
+      <input className="field" value={name} autoCapitalize="none" spellCheck={false} placeholder={t.addMember} aria-label={t.addMember} title={t.addMemberHelp} onChange={(event) => setName(event.target.value)} />
       <IconButton type="submit" icon="plus" label={t.add} disabled={name.trim() === ""} />
     </form>
   );

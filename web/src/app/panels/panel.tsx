@@ -4,12 +4,12 @@ import { IconButton } from "../parts/button.tsx";
 import { t } from "../preferences.ts";
 import { back, type Route } from "../route.ts";
 import type { Conversation, Group } from "../sdk.ts";
-import { Members } from "./members.tsx";
 import { Search } from "./search.tsx";
 import { Thread } from "./thread.tsx";
 
 // The app loads these only when somebody opens them.
 const InvitePeople = lazy(async () => ({ default: (await import("../invites/people.tsx")).InvitePeople }));
+const Members = lazy(async () => ({ default: (await import("./members.tsx")).Members }));
 const Pins = lazy(async () => ({ default: (await import("../group/pins.tsx")).Pins }));
 const GroupSettingsForm = lazy(async () => ({ default: (await import("../group/settings.tsx")).GroupSettingsForm }));
 

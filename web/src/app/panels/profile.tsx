@@ -41,7 +41,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
     const pass = (): void => void attempt(() => group.moderation.setRole(user, Role.OWNER))();
     return <Confirm title={t.group.makeOwnerSure(shown)} help={t.group.makeOwnerHelp} action={t.group.makeOwner} onClose={onClose} onConfirm={pass} />;
   }
-  if (asks === "remove") return <Confirm title={t.removeSure(shown)} action={t.removeMember} onClose={onClose} onConfirm={() => void attempt(() => group.moderation.remove(user))()} />;
+  if (asks === "remove") return <Confirm title={t.removeSure(shown)} help={group.knownSettings?.open === true ? t.removeFromOpen : undefined} action={t.removeMember} onClose={onClose} onConfirm={() => void attempt(() => group.moderation.remove(user))()} />;
   return (
     <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}>
       <Avatar id={user} name={shown} size={72} online={user === me || group.presence.people.has(user)} />

@@ -1,23 +1,27 @@
 /** A thread: its first message, the replies, and a place to write another one. */
 import { useCallback, useEffect, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
-import { Composer, type About, type ComposerHandle } from "../composer/composer.tsx";
-import { useEvents, useLoaded } from "../hooks.ts";
+import { Composer, type ComposerHandle } from "../composer/composer.tsx";
+import { useAbout } from "../composer/drafts.ts";
+import { useEvents, useLoaded, useVisible } from "../hooks.ts";
 import { useMe } from "../names.ts";
 import { t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
 import { ActionsProvider, useActions } from "../timeline/actions.ts";
 import { MessageRow, OutgoingRow, WaitingRow } from "../timeline/message.tsx";
+import { useReaders } from "../timeline/readers.ts";
 import { continues, Rows } from "../timeline/rows.ts";
+import { markRepliesSeen } from "../timeline/threads.tsx";
 
 export function Thread({ group, root }: { group: Group; root: number }) {
-  useEvents(group, "outbox", "presence", "members");
+  useEvents(group, "outbox", "presence", "members", "cursors");
   useEvents(group.view, "change");
-  const { uploads } = useChat();
+  const chat = useChat();
+  const { uploads } = chat;
   useEvents(uploads, "change");
   const me = useMe();
   const outer = useActions();
-  const [about, setAbout] = useState<About>();
+  const [about, setAbout] = useAbout(group, root);
   const composer = useRef<ComposerHandle>(null);
   const end = useRef<HTMLDivElement>(null);
   const rows = useRef(new Rows()).current;
@@ -40,6 +44,13 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const all = rows.of(replies, group.outgoing, root, uploads.waiting(group));
   const start = group.view.get(root) ?? first;
   useEffect(() => void end.current?.scrollIntoView({ block: "end" }), [all.length]);
+  const isVisible = useVisible();
+  const latest = replies.at(-1);
+  useEffect(() => {
+    if (isVisible && latest !== undefined) markRepliesSeen(chat, group, [latest]);
+  }, [chat, group, isVisible, latest]);
+  const countReaders = useReaders(group, me, [start, ...replies].flatMap((message) => (message !== undefined && message.sender === me ? [message.seq] : [])));
+  const readersOf = ({ sender, seq }: Message): number | undefined => (sender === me ? countReaders(seq) : undefined);
 
   const actions = {
     ...outer,
@@ -50,7 +61,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   return (
     <ActionsProvider value={actions}>
       <div className="thread">
-        {start !== undefined && <MessageRow group={group} message={start} isContinued={false} quoted={undefined} inThread />}
+        {start !== undefined && <MessageRow group={group} message={start} isContinued={false} quoted={undefined} readers={readersOf(start)} inThread />}
         <div className="thread-count">{replies.length === 0 ? t.threadEmpty : t.replies(Math.max(replies.length, start?.replies ?? 0))}</div>
         {older.more && <button className="link-button" onClick={() => void load(replies[0]?.seq)}>{t.more}</button>}
         {all.map((row, at) => {
@@ -59,7 +70,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
           if (row.kind === "waiting") return <WaitingRow key={row.key} group={group} waiting={row.waiting} isContinued={isContinued} quoted={quotedBy({ replyTo: row.waiting.post.replyTo })} />;
           return row.kind === "outgoing"
             ? <OutgoingRow key={row.key} group={group} outgoing={row.outgoing} time={row.time} isContinued={isContinued} quoted={quotedBy(row.outgoing)} />
-            : <MessageRow key={row.key} group={group} message={row.message} isContinued={isContinued} quoted={quotedBy(row.message)} inThread />;
+            : <MessageRow key={row.key} group={group} message={row.message} isContinued={isContinued} quoted={quotedBy(row.message)} readers={readersOf(row.message)} inThread />;
         })}
         <div ref={end} />
       </div>

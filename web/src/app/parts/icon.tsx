@@ -2,6 +2,7 @@
 const PATHS = {
   back: "M15 5l-7 7 7 7",
   down: "M6 9l6 6 6-6",
+  up: "M6 15l6-6 6 6",
   close: "M6 6l12 12M18 6L6 18",
   plus: "M12 5v14M5 12h14",
   check: "M5 12.5l4.5 4.5L19 7.5",

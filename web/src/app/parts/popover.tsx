@@ -1,9 +1,11 @@
 /** Things that open above the page: menus, the emoji, dialogs, and short notes. */
 import {
-  useEffect, useLayoutEffect, useRef, useState, useSyncExternalStore, type KeyboardEvent, type ReactNode,
+  useEffect, useLayoutEffect, useRef, useState, useSyncExternalStore, type KeyboardEvent, type ReactNode, type RefObject,
 } from "react";
 import { createPortal } from "react-dom";
+import { isComposing, moveFocus } from "../keys.ts";
 import { reason, t } from "../preferences.ts";
+import { useBackCloses } from "../route.ts";
 import { Icon, type IconName } from "./icon.tsx";
 
 /** Where something opens: beside an element, or at a point. */
@@ -19,7 +21,7 @@ export const pointOf = (event: { clientX: number; clientY: number }): Anchor =>
 
 const EDGE = 8;
 
-/** Shows its children beside the anchor, and closes with Escape or a click elsewhere. */
+/** Shows its children beside the anchor, and closes with Escape, the back button or a click elsewhere. */
 export function Popover({ anchor, onClose, children, className = "", label }: {
   anchor: Anchor; onClose: () => void; children: ReactNode; className?: string; label?: string;
 }) {
@@ -41,17 +43,21 @@ export function Popover({ anchor, onClose, children, className = "", label }: {
     watch.observe(element);
     return () => watch.disconnect();
   }, [anchor]);
+  useBackCloses(onClose);
   const isPlaced = place !== undefined;
   useEffect(() => {
     if (!isPlaced) return; // what is hidden takes no focus
     const before = document.activeElement as HTMLElement | null;
-    box.current?.querySelector<HTMLElement>("[data-first], button, input")?.focus({ preventScroll: true });
+    (box.current?.querySelector<HTMLElement>("[data-first], button, input") ?? box.current)?.focus({ preventScroll: true });
     return () => {
       // The focus returns to where it was, unless the user has moved it.
       if (document.activeElement === document.body || document.activeElement === null) before?.focus({ preventScroll: true });
     };
   }, [isPlaced]);
   const keys = (event: KeyboardEvent): void => {
+    // React also passes on the keys of a dialog that the popover has opened.
+    if (isComposing(event) || !event.currentTarget.contains(event.target as Node)) return;
+    moveFocus(event, [...event.currentTarget.querySelectorAll<HTMLElement>(".menu-item")]);
     if (event.key !== "Escape") return;
     event.stopPropagation();
     onClose();
@@ -59,7 +65,7 @@ export function Popover({ anchor, onClose, children, className = "", label }: {
   return createPortal(
     <div className="popover-back" onPointerDown={(event) => event.target === event.currentTarget && onClose()} onContextMenu={(event) => event.preventDefault()}>
       <div
-        ref={box} className={`popover ${className}`} onKeyDown={keys} role={label === undefined ? undefined : "dialog"} aria-label={label}
+        ref={box} className={`popover ${className}`} tabIndex={-1} onKeyDown={keys} role={label === undefined ? undefined : "dialog"} aria-label={label}
         style={{ left: place?.left ?? 0, top: place?.top ?? 0, visibility: place === undefined ? "hidden" : undefined }}
       >
         {children}
@@ -80,19 +86,10 @@ export interface MenuItem {
 export function Menu({ anchor, items, onClose, head, label }: {
   anchor: Anchor; items: readonly (MenuItem | false | undefined)[]; onClose: () => void; head?: ReactNode; label: string;
 }) {
-  const list = useRef<HTMLDivElement>(null);
-  const keys = (event: KeyboardEvent): void => {
-    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (step === undefined) return;
-    event.preventDefault();
-    const buttons = [...(list.current?.querySelectorAll("button") ?? [])];
-    const now = buttons.indexOf(document.activeElement as HTMLButtonElement);
-    buttons.at((now + step) % buttons.length)?.focus();
-  };
   return (
     <Popover anchor={anchor} onClose={onClose} className="menu" label={label}>
       {head}
-      <div ref={list} role="menu" aria-label={label} onKeyDown={keys}>
+      <div role="menu" aria-label={label}>
         {items.map((item) => item && (
           <button
             key={item.text} role="menuitem" className={item.danger ? "menu-item is-danger" : "menu-item"}
@@ -106,16 +103,30 @@ export function Menu({ anchor, items, onClose, head, label }: {
   );
 }
 
-/** A dialog in the middle of the page; on phones, it comes from below. */
-export function Dialog({ title, onClose, children, wide = false }: {
-  title: string; onClose: () => void; children: ReactNode; wide?: boolean;
-}) {
+/** Opens a `<dialog>` while the component is shown. Afterwards, the focus returns to where it was. */
+export function useModal(onClose: () => void): RefObject<HTMLDialogElement | null> {
   const dialog = useRef<HTMLDialogElement>(null);
+  useBackCloses(onClose);
   useEffect(() => {
-    const element = dialog.current;
+    const [element, before] = [dialog.current, document.activeElement as HTMLElement | null];
     element?.showModal();
-    element?.querySelector<HTMLElement>("input.field")?.focus();
-    return () => element?.close();
+    return () => {
+      element?.close();
+      if (document.activeElement === document.body) before?.focus({ preventScroll: true });
+    };
+  }, []);
+  return dialog;
+}
+
+/** A dialog in the middle of the page; on phones, it comes from below. */
+export function Dialog({ title, onClose, children, wide = false, focusField = true }: {
+  title: string; onClose: () => void; children: ReactNode; wide?: boolean;
+  /** Gives the first field the focus, which opens the keyboard of a phone. */
+  focusField?: boolean;
+}) {
+  const dialog = useModal(onClose);
+  useEffect(() => {
+    if (focusField) dialog.current?.querySelector<HTMLElement>("input.field")?.focus();
   }, []);
   return createPortal(
     <dialog
@@ -154,7 +165,7 @@ interface Note {
   readonly key: number;
   readonly text: string;
   readonly action?: { text: string; run: () => void } | undefined;
-  /** The words for a second button, which only closes the note. */
+  /** The words for a button which only closes the note. */
   readonly otherwise?: string | undefined;
 }
 let notes: readonly Note[] = [];
@@ -167,11 +178,11 @@ const show = (changed: readonly Note[]): void => {
 const close = (key: number): void => show(notes.filter((note) => note.key !== key));
 const NOTE_MS = 5_000;
 
-/** Tells the user something for a few seconds; with an action, until they choose. */
+/** Tells the user something for a few seconds; with a button, until they choose. */
 export function tell(text: string, action?: Note["action"], otherwise?: string): void {
   const key = nextKey++;
   show([...notes.filter((note) => note.text !== text), { key, text, action, otherwise }]);
-  if (action === undefined) setTimeout(() => close(key), NOTE_MS);
+  if (action === undefined && otherwise === undefined) setTimeout(() => close(key), NOTE_MS);
 }
 
 export async function copy(text: string): Promise<void> {

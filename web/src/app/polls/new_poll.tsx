@@ -3,6 +3,7 @@ import { useState, type FormEvent } from "react";
 import { Dialog } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { POLL_OPTIONS_MAX, POLL_OPTIONS_MIN, type NewPoll } from "../sdk.ts";
+import { useTyped } from "../typed.ts";
 
 /** In characters. The servers allow more. */
 const QUESTION_MOST = 250;
@@ -11,9 +12,10 @@ const OPTION_MOST = 100;
 /** The local time as the browser's field for dates writes it. */
 const written = (time: number): string => new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 
-export function NewPollDialog({ onPost, onClose }: { onPost: (poll: NewPoll) => void; onClose: () => void }) {
-  const [question, setQuestion] = useState("");
-  const [texts, setTexts] = useState<readonly string[]>(["", ""]);
+/** `place`: the key of the group or thread. */
+export function NewPollDialog({ place, onPost, onClose }: { place: string; onPost: (poll: NewPoll) => void; onClose: () => void }) {
+  const [question, setQuestion] = useTyped(`question ${place}`, "");
+  const [texts, setTexts] = useTyped<readonly string[]>(`options ${place}`, ["", ""]);
   const [several, setSeveral] = useState(false);
   const [anonymous, setAnonymous] = useState(false);
   const [end, setEnd] = useState("");
@@ -34,6 +36,8 @@ export function NewPollDialog({ onPost, onClose }: { onPost: (poll: NewPoll) => 
     if (closesAt !== undefined && closesAt <= Date.now()) return setProblem(t.timeHasPassed);
     try {
       onPost({ question: question.trim(), options, several, anonymous, closesAt });
+      setQuestion(undefined);
+      setTexts(undefined);
       onClose();
     } catch (error) {
       setProblem(reason(error));

@@ -1,4 +1,5 @@
 /** The English texts. */
+import { errorsEn } from "./errors.ts";
 import { groupEn } from "./group.ts";
 
 const people = (count: number): string => (count === 1 ? "1 person" : `${count.toLocaleString("en")} people`);
@@ -16,6 +17,11 @@ export const en = {
   tryAgain: "Try again",
   signInAgain: "Your sign-in has ended. You can read here; sign in again to send and receive.",
   refused: (why: string) => `The server refused the connection: ${why}`,
+  newName: (name: string) => `“${name}” is new here. Have you been here before? Capital letters count: sign out, and write your name exactly as you did then.`,
+  switchSure: (name: string) => `Sign in as “${name}”?`,
+  switchHelp: "The link that you have opened leads into this account. Continue only if it is yours: its owner can read everything that you write there.",
+  switchSignsOut: (name: string) => `This signs out “${name}” and deletes their messages on this device, also those that were not sent.`,
+  switchAccount: "Use this account",
   // The connection
   connecting: "Connecting…",
   offline: "No connection",
@@ -69,13 +75,16 @@ export const en = {
   join: "Join",
   notHere: "This conversation shows as soon as there is a connection.",
   lost: "You are no longer a member of this group.",
+  removedFrom: (name: string) => `You are no longer a member of “${name}”.`,
   // Messages
+  bot: "bot",
   messages: "Messages",
   today: "Today",
   yesterday: "Yesterday",
   newMessages: "New",
   loading: "Loading…",
   jumpDown: "Go to the newest message",
+  toFirstUnread: (count: number) => `Go to the first of ${count.toLocaleString("en")} unread`,
   nothingYet: "No messages yet. Say hello!",
   edited: "edited",
   recalled: "This message was deleted.",
@@ -83,6 +92,8 @@ export const en = {
   originalGone: "This message cannot be shown.",
   replyTo: (name: string) => `Reply to ${name}`,
   replies: (count: number) => (count === 1 ? "1 reply" : `${count} replies`),
+  newReplies: (count: number) => (count === 1 ? "New reply in a thread" : `${count} new replies in a thread`),
+  markThreadsRead: "Mark all threads as read",
   lastReply: (when: string) => `last ${when}`,
   waiting: "Waiting to be sent",
   accepted: "Stored nearby. The group's home region cannot be reached, so others may not see it yet.",
@@ -125,6 +136,9 @@ export const en = {
   editing: "Edit the message",
   suggestions: "Suggestions",
   tooLong: "This message is too long.",
+  mutedUntil: (time: string) => `You are muted. You can write again at ${time}.`,
+  mutedUntilDay: (day: string, time: string) => `You are muted. You can write again on ${day} at ${time}.`,
+  mutedWithoutEnd: "You are muted. You can write again when an admin allows it.",
   // Files
   photo: "Photo",
   photos: (count: number) => (count === 1 ? "Photo" : `${count} photos`),
@@ -156,7 +170,7 @@ export const en = {
   tooManyFiles: (most: number) => `A message can have at most ${most} files.`,
   emptyFile: (name: string) => `${name} is empty.`,
   noFolders: "Only files can be attached, not folders.",
-  fileErrors: {} as Readonly<Record<string, string>>,
+  fileErrors: { too_large: "The file is too large", too_many_requests: "You have reached today's limit for uploads" } as Readonly<Record<string, string>>,
   removeFailed: "Remove the files that were refused, then send.",
   // Polls
   poll: "Poll",
@@ -229,6 +243,7 @@ export const en = {
   makeMember: "Make member",
   removeMember: "Remove from the group",
   removeSure: (name: string) => `Remove ${name} from the group?`,
+  removeFromOpen: "The group is open, so they can join again. The owner can close it in the group settings.",
   profile: "Profile",
   writeDirect: "Send a message",
   groupIdLabel: "Group id",
@@ -239,6 +254,7 @@ export const en = {
   searchAll: "Search",
   searchHelp: "Finds the messages that this device has.",
   found: (count: number) => (count === 1 ? "1 message" : `${count} messages`),
+  searching: "Searching…",
   nothingFound: "Nothing found",
   clear: "Clear",
   // Settings
@@ -257,6 +273,7 @@ export const en = {
   turnOn: "Turn on",
   notNow: "Not now",
   notificationsBlocked: "The browser blocks them. Allow notifications for this site first.",
+  notificationsEnded: "The browser has ended the notifications. You can turn them on again in the settings.",
   saved: "Saved",
   signOut: "Sign out",
   signOutHelp: "Deletes the messages on this device. Messages that were not sent are lost.",
@@ -276,7 +293,7 @@ export const en = {
   cancel: "Cancel",
   somethingFailed: (why: string) => `That did not work: ${why}`,
   needsConnection: "This needs a connection.",
-  errors: {} as Readonly<Record<string, string>>,
+  errors: errorsEn,
   group: groupEn,
   friends: {
     title: "Friends",
@@ -332,8 +349,10 @@ export const en = {
     removed: (who: string, by: string) => `${by} removed ${who}`,
     rename: (who: string, to: string) => `${who} is now called ${to}`,
     create: (who: string) => `${who} created the group`,
+    createDirect: (who: string) => `${who} began the conversation`,
     role: (who: string, by: string) => `${by} changed the role of ${who}`,
     mute: (who: string, by: string) => `${by} muted ${who}`,
+    unmute: (who: string, by: string) => `${by} unmuted ${who}`,
     ban: (who: string, by: string) => `${by} banned ${who}`,
     unban: (who: string, by: string) => `${by} ended the ban of ${who}`,
     profile: (who: string) => `${who} changed the group's profile`,

@@ -1,6 +1,7 @@
 /** What happened in a group, in one line: joins, departures, new roles. */
 import { memo } from "react";
 import { changeInWords } from "../group/events.ts";
+import { isDirect } from "../group/muted.ts";
 import { useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
@@ -39,9 +40,9 @@ function EventText({ group, message: { entry, nick } }: { group: Group; message:
     case "join": return subject === undefined || entry.sender === "" ? events.join(who) : events.added(who, by);
     case "leave": return subject === undefined || entry.sender === "" ? events.leave(who) : events.removed(who, by);
     case "rename": return events.rename(who, entry.text);
-    case "create": return events.create(by);
+    case "create": return isDirect(group) ? events.createDirect(by) : events.create(by);
     case "role": return events.role(who, by);
-    case "mute": return events.mute(who, by);
+    case "mute": return (entry.mutedUntil ?? Infinity) > entry.time ? events.mute(who, by) : events.unmute(who, by);
     case "ban": return events.ban(who, by);
     case "unban": return events.unban(who, by);
     case "profile": return changeInWords(by, entry.settings);

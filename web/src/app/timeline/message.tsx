@@ -3,12 +3,13 @@ import { memo, useState, type MouseEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { Collapsed, useIsCollapsed, whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH, useLoaded } from "../hooks.ts";
-import { Markdown, plain } from "../markdown.tsx";
+import { Markdown } from "../markdown.tsx";
+import { plain } from "../markup.ts";
 import { Attachments } from "../media/attachments.tsx";
 import { ChosenFiles } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
 import type { Waiting } from "../media/uploads.ts";
-import { useMe, useNames, useNamesIn } from "../names.ts";
+import { useMe, useNames, useNamesIn, useSenderNames, withBotLabel } from "../names.ts";
 import { PacketCard } from "../packets/packet.tsx";
 import { Avatar, colorOf } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
@@ -64,9 +65,11 @@ function ShownMessage(props: MessageProps) {
   };
   return (
     <article
-      className={classes.filter(Boolean).join(" ")} tabIndex={-1} data-seq={seq} aria-label={`${nick}, ${clock(time)}`}
+      className={classes.filter(Boolean).join(" ")} tabIndex={-1} data-seq={seq} aria-label={`${withBotLabel(sender, nick)}, ${clock(time)}`}
       onPointerEnter={(event) => event.pointerType === "mouse" && setPointed(true)} onPointerLeave={() => setPointed(false)}
-      onFocus={() => setPointed(true)} onBlur={(event) => !event.currentTarget.contains(event.relatedTarget) && setPointed(false)}
+      // A tap gives the focus too, but phones have the menu instead of the toolbar.
+      onFocus={(event) => event.target.matches(":focus-visible") && setPointed(true)}
+      onBlur={(event) => !event.currentTarget.contains(event.relatedTarget) && setPointed(false)}
       onClick={openMenu} onContextMenu={openMenu}
       onKeyDown={(event) => {
         if (event.key !== "Enter" || event.target !== event.currentTarget) return;
@@ -83,7 +86,7 @@ function ShownMessage(props: MessageProps) {
         </button>
       </Side>
       <div className="message-main">
-        {!isContinued && <Head id={sender} name={nick} time={time} />}
+        {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
         {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
         {forwarded > 0 && <Forwarded />}
         <Attachments group={group} files={attachments} message={message} />
@@ -133,10 +136,11 @@ function Side({ isContinued, time, children }: { isContinued: boolean; time: num
   return <div className="message-side">{isContinued ? <time className="side-time">{clock(time)}</time> : children}</div>;
 }
 
-function Head({ id, name, time }: { id: string; name: string; time: number }) {
+function Head({ id, name, time, isBot = false }: { id: string; name: string; time: number; isBot?: boolean }) {
   return (
     <header className="message-head">
       <span className={`name ink-${colorOf(id)}`} dir="auto">{name}</span>
+      {isBot && <span className="bot-label">{t.bot}</span>}
       <time dateTime={new Date(time).toISOString()} title={moment(time)}>{clock(time)}</time>
     </header>
   );
@@ -159,12 +163,12 @@ function Status({ icon, label, isGood = false, count = 0 }: { icon: IconName; la
 /** The message that another one answers. Those that are not loaded come from the server. */
 function Quote({ group, seq, known }: { group: Group; seq: number; known: Message | undefined }) {
   const actions = useActions();
-  const nameOf = useNamesIn(group);
+  const senderName = useSenderNames(group);
   const { value } = useLoaded(async () => known ?? group.message(seq), known ?? seq);
   const message = known ?? value;
   return (
     <button className={`quote ink-${colorOf(message?.sender ?? "")}`} onClick={() => actions.jump(seq)} title={t.original}>
-      <span className="quote-name" dir="auto">{message === undefined ? "…" : nameOf(message.sender, message.nick)}</span>
+      <span className="quote-name" dir="auto">{message === undefined ? "…" : senderName(message)}</span>
       <span className="quote-text" dir="auto">{message === undefined ? t.original : message.recalled ? t.recalled : plain(inWords(message))}</span>
     </button>
   );
@@ -219,7 +223,7 @@ export function TentativeRow({ group, entry, isContinued }: { group: Group; entr
     <article className={`message is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${t.tentative}`}>
       <Side isContinued={isContinued} time={time}><Avatar id={sender} name={nick} /></Side>
       <div className="message-main">
-        {!isContinued && <Head id={sender} name={nick} time={time} />}
+        {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
         <div className="text"><Text group={group} text={text} mentions={mentions} /></div>
       </div>
       <Status icon="clock" label={t.tentative} />

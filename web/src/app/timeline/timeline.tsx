@@ -2,10 +2,11 @@
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useCallback, useEffect, useMemo, useRef, useState, type KeyboardEvent } from "react";
 import { useChat } from "../chat.ts";
-import { useEvents } from "../hooks.ts";
-import { plain } from "../markdown.tsx";
+import { useEvents, useVisible } from "../hooks.ts";
+import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
-import { useMe, useNamesIn } from "../names.ts";
+import { useMe, useSenderNames } from "../names.ts";
+import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/popover.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { day, isSameDay, t } from "../preferences.ts";
@@ -16,17 +17,19 @@ import { EventsRow, NoticeRow } from "./events.tsx";
 import { MessageRow, OutgoingRow, TentativeRow, WaitingRow } from "./message.tsx";
 import { useReaders } from "./readers.ts";
 import { continues, firstUnread, Rows, sizeOf } from "./rows.ts";
+import { UnreadThreads, useUnreadReplies } from "./threads.tsx";
+import { readOrJoined } from "./unread.ts";
 
 /** Older messages are loaded when fewer rows than this are above the screen. */
 const AHEAD = 40;
 /** Entries that are loaded at once while the user scrolls back. */
 const PAGE = 200;
 const LARGE_PAGE = 500;
-/** Large pages that are loaded to reach the first unread message. If it is further back, the user begins at the end. */
+/** Large pages that are loaded to reach the first unread message. If it is further back, the user begins at the end, and a button leads there. */
 const UNREAD_PAGES = 4;
 /** So many unread messages fit on the screen. */
 const FEW = 8;
-/** Large pages that are loaded to reach a quoted message. */
+/** Large pages that are loaded to reach a message that the user has asked for. */
 const JUMP_PAGES = 50;
 /** A message that was on screen for this time is read. In a busy group, the server hears of it as often. */
 const SEEN_MS = 400;
@@ -46,7 +49,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const { client, uploads } = useChat();
   const { openThread } = useActions();
   const me = useMe();
-  const nameOf = useNamesIn(group);
+  const senderName = useSenderNames(group);
   useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "presence", "notices");
   useEvents(group.view, "change");
   useEvents(client, "state");
@@ -84,45 +87,50 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   // Up to where the user had read before. The position arrives with the first answer of the server.
   const read = group.readTo;
   const [before, setBefore] = useState<number>();
-  const isSeeking = useRef(false);
+  /** While the timeline is on its way to the first unread message: `loading`, then `loaded`. */
+  const [search, setSearch] = useState<"loading" | "loaded">();
   /** What arrives later is not marked as new: the user sees it arrive. */
-  const head = useRef(0);
+  const head = useRef<number>(undefined);
+  const seek = async (from: number, pagesMost: number): Promise<void> => {
+    setSearch("loading");
+    const start = (): number => readOrJoined(from, group.members.get(me ?? "")?.joined ?? 0, group.entries, me);
+    const isLoaded = (): boolean => group.complete || (group.entries[0]?.seq ?? 0) <= start() + 1;
+    // The row of this member may know a later start.
+    if (pagesMost > 0 && !isLoaded() && !group.members.has(me ?? "")) await group.info().catch(() => {});
+    for (let pages = 0; pages < pagesMost && !isLoaded(); pages++) {
+      if (!(await group.loadOlder(LARGE_PAGE).catch(() => false))) break;
+    }
+    setBefore(start());
+    setSearch("loaded");
+  };
   useEffect(() => {
-    if (isSeeking.current || all.length === 0 || read === undefined) return;
-    isSeeking.current = true;
+    if (head.current !== undefined || all.length === 0 || read === undefined) return;
     head.current = group.head.seq;
-    const seek = async (): Promise<void> => {
-      for (let pages = 0; !isReplay && pages < UNREAD_PAGES && !group.complete && (group.entries[0]?.seq ?? 0) > read + 1; pages++) {
-        if (!(await group.loadOlder(LARGE_PAGE).catch(() => false))) break;
-      }
-      setBefore(read);
-    };
-    void seek();
+    void seek(read, isReplay ? 0 : UNREAD_PAGES);
   }, [group, all, read]);
   const isReached = !isReplay && (group.complete || (group.entries[0]?.seq ?? Infinity) <= (before ?? 0) + 1);
-  const unread = useMemo(() => (before === undefined || !isReached ? undefined : firstUnread(all, before, head.current, me)), [all, before, isReached, me]);
-  const wasPlaced = useRef(false);
+  const unread = useMemo(() => (before === undefined || !isReached ? undefined : firstUnread(all, before, head.current ?? 0, me)), [all, before, isReached, me]);
+  const [isSkipped, setSkipped] = useState(false);
+  const isFarBehind = !isReplay && !isReached && !isSkipped && before !== undefined && (read ?? 0) <= before && group.unread > 0;
   const looksSince = useRef(Infinity);
   useEffect(() => {
-    if (before === undefined || wasPlaced.current) return;
-    wasPlaced.current = true;
+    if (search !== "loaded") return;
+    setSearch(undefined);
     looksSince.current = Date.now();
     const at = all.findIndex((row) => row.key === unread);
     // With few unread messages, the end shows all of them.
     if (at < 0 || all.length - at <= FEW) return;
     follows.current = false;
     virtualizer.scrollToIndex(Math.max(0, at - 1), { align: "start" });
-  }, [all, before, unread, virtualizer, follows]);
+  }, [all, search, unread, virtualizer, follows]);
 
-  // What the user sees is read.
-  const [isVisible, setVisible] = useState(() => document.visibilityState === "visible");
-  useEffect(() => {
-    const changed = (): void => setVisible(document.visibilityState === "visible");
-    document.addEventListener("visibilitychange", changed);
-    return () => document.removeEventListener("visibilitychange", changed);
-  }, []);
+  // What the user sees is read. The read position stays before a reply until its thread was open.
+  const isVisible = useVisible();
+  const replies = useUnreadReplies(group, isReplay || before === undefined ? undefined : Math.max(before, read ?? 0));
+  const firstReply = replies.find(({ seq }) => seq > (read ?? 0))?.seq ?? Infinity;
   const last = all[virtualizer.range?.endIndex ?? -1];
-  const seen = isAtEnd ? group.tip?.seq ?? 0 : last?.kind === "message" ? last.message.seq : 0;
+  const onScreen = isAtEnd ? group.tip?.seq ?? 0 : last?.kind === "message" ? last.message.seq : 0;
+  const seen = Math.max(before ?? 0, isFarBehind || search !== undefined ? 0 : Math.min(onScreen, firstReply - 1));
   const latestSeen = useRef(seen);
   latestSeen.current = seen;
   const reported = useRef({ seq: 0, isBusy: false }).current;
@@ -197,7 +205,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   if (start.current === Infinity && newest !== undefined) start.current = newest.seq;
   const quotedBy = ({ replyTo }: { replyTo: number | undefined }) => (replyTo === undefined ? undefined : group.view.get(replyTo));
   const unreadBelow = isAtEnd ? 0 : group.unread;
-  return (
+  const frame = (
     <div className="timeline-frame">
       <div ref={box} className="timeline" role="region" aria-label={t.messages} tabIndex={0} onKeyDown={keys}>
         {isLoading && hasOlder && first < 5 && <div className="timeline-loading">{t.loading}</div>}
@@ -232,7 +240,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
           })}
         </div>
       </div>
-      <div className="unseen" aria-live="polite">{isNew && `${nameOf(newest.sender, newest.nick)}: ${plain(inWords(newest))}`}</div>
+      <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
       {all.length === 0 && <div className="timeline-empty">{group.complete ? t.nothingYet : t.loading}</div>}
       {!isAtEnd && all.length > 0 && (
         <button className="jump-down" onClick={toEnd} aria-label={t.jumpDown} title={t.jumpDown}>
@@ -240,5 +248,19 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
         </button>
       )}
     </div>
+  );
+  return (
+    <>
+      {isFarBehind && (
+        <div className="above">
+          <button className="above-text" disabled={search !== undefined} onClick={() => void seek(before, JUMP_PAGES)}>
+            <Icon name="up" size={18} /><strong>{search === undefined ? t.toFirstUnread(group.unread) : t.loading}</strong>
+          </button>
+          <IconButton icon="check" label={t.markRead} onClick={() => setSkipped(true)} />
+        </div>
+      )}
+      {frame}
+      <UnreadThreads group={group} replies={replies} />
+    </>
   );
 }

@@ -1,0 +1,17 @@
+/** What keys mean in all parts of the app. */
+import type { KeyboardEvent } from "react";
+
+/**
+ * Whether the key belongs to an input method, such as one for Chinese. Safari ends the composition before the key that
+ * confirms it arrives: only the key code 229 shows it then.
+ */
+export const isComposing = ({ nativeEvent }: KeyboardEvent): boolean => nativeEvent.isComposing || nativeEvent.keyCode === 229;
+
+/** Moves the focus through these elements with the keys up and down. */
+export function moveFocus(event: KeyboardEvent, elements: readonly HTMLElement[]): void {
+  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+  if (step === undefined || event.altKey || elements.length === 0) return;
+  event.preventDefault();
+  const now = elements.indexOf(document.activeElement as HTMLElement);
+  elements.at(now < 0 ? Math.min(0, step) : (now + step) % elements.length)?.focus();
+}

@@ -1,0 +1,58 @@
+/** Keeps small values on this device. */
+import { Emitter } from "./sdk.ts";
+
+/** Values that the device keeps. Beyond this number, it forgets the one that has not changed for the longest time. */
+const KEPT_MOST = 200;
+
+/** Small values of one user that survive a reload, by a key. A value without fields takes no room. */
+export class LocalValues<T extends object> extends Emitter<{ change: undefined }> {
+  readonly #name: string;
+  #values = new Map<string, T>();
+  /** The browser has everything that this page has, and maybe more from other tabs. */
+  #isSaved = true;
+
+  constructor(name: string) {
+    super();
+    this.#name = name;
+    this.#read();
+  }
+
+  get(key: string): T | undefined {
+    return this.#values.get(key);
+  }
+
+  /** Changes some fields. Undefined removes a field. */
+  update(key: string, change: T): void {
+    const merged = (): string => JSON.stringify({ ...this.#values.get(key), ...change });
+    if (merged() === JSON.stringify(this.#values.get(key) ?? {})) return;
+    if (this.#isSaved) this.#read();
+    const value = merged();
+    this.#values.delete(key);
+    if (value !== "{}") this.#values.set(key, JSON.parse(value) as T);
+    this.#values = new Map([...this.#values].slice(-KEPT_MOST));
+    try {
+      localStorage.setItem(this.#name, JSON.stringify([...this.#values]));
+      this.#isSaved = true;
+    } catch {
+      this.#isSaved = false; // they last until the page is closed
+    }
+    this.emit("change", undefined);
+  }
+
+  forget(): void {
+    this.#values.clear();
+    try {
+      localStorage.removeItem(this.#name);
+    } catch {
+      // Then there is nothing to forget.
+    }
+  }
+
+  #read(): void {
+    try {
+      this.#values = new Map(JSON.parse(localStorage.getItem(this.#name) ?? "[]") as [string, T][]);
+    } catch {
+      // The browser keeps nothing, or something else.
+    }
+  }
+}

@@ -1,0 +1,37 @@
+/** Compares names and words as people do: capital letters and accents make no difference. */
+
+/** The scripts that have no spaces between words, for a character class of a regular expression. */
+export const UNSPACED = "\\p{scx=Han}\\p{scx=Hiragana}\\p{scx=Katakana}\\p{Script=Hangul}\\p{Script=Thai}";
+const SPACED_LETTER = new RegExp(`^(?![${UNSPACED}])[\\p{L}\\p{N}]`, "u");
+
+/** Whether a word continues from one character to the next. */
+export const isInsideWord = (before: string | undefined, after: string | undefined): boolean =>
+  SPACED_LETTER.test(before ?? "") && SPACED_LETTER.test(after ?? "");
+
+const fold = (text: string): string => text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toLowerCase().replaceAll("ς", "σ");
+
+export const contains = (text: string, wanted: string): boolean => fold(text).includes(fold(wanted.trim()));
+
+/** Where a text has these words: the start and the end. */
+export function findIn(text: string, wanted: string): readonly [number, number] | undefined {
+  const words = fold(wanted.trim());
+  const start = fold(text).indexOf(words);
+  if (start < 0 || words === "") return undefined;
+  let [from, to, folded] = [0, 0, 0];
+  for (const character of text) {
+    const { length } = fold(character);
+    if (folded >= start + words.length && length > 0) break;
+    if (folded <= start) from = to;
+    folded += length;
+    to += character.length;
+  }
+  return [from, to];
+}
+
+/** Where the first word of a name is that begins so; -1 if there is none. */
+export function wordStartIn(name: string, prefix: string): number {
+  const [folded, wanted] = [fold(name), fold(prefix)];
+  let at = folded.indexOf(wanted);
+  while (at > 0 && isInsideWord(folded[at - 1], folded[at])) at = folded.indexOf(wanted, at + 1);
+  return at;
+}

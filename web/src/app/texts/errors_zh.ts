@@ -1,0 +1,30 @@
+/** The errors in Chinese. */
+import { byName, INTERRUPTED, MISUNDERSTOOD, NOT_SIGNED_IN, OF_NODES, UNREACHABLE } from "./errors.ts";
+
+export const errorsZh = byName([
+  [MISUNDERSTOOD, "应用与服务器无法正常通信，请重新加载页面。"],
+  [INTERRUPTED, "连接已中断，请重试。"],
+  [NOT_SIGNED_IN, "服务器不接受你的登录，请重新登录。"],
+  [UNREACHABLE, "暂时无法连接相关服务器，请稍后再试。"],
+  [OF_NODES, "服务器配置有误，请联系服务器管理员。"],
+  ["token_expired", "登录已过期，请重新登录。"],
+  ["token_not_yet_valid clock_drift", "服务器时间有误，请稍后再试。"],
+  ["user_disabled", "你的账号已被停用。"],
+  ["too_many_requests", "操作太频繁，请稍等。"],
+  ["queue_full", "等待发送的消息太多。"],
+  ["not_found", "群组不存在，或你不是成员。"],
+  ["forbidden", "你没有权限执行此操作。"],
+  ["banned", "你已被禁止加入此群组。"],
+  ["muted", "你当时已被管理员禁言。"],
+  ["dissolved", "群组已解散。"],
+  ["group_full", "群组人数已满。"],
+  ["slow_mode", "群组处于慢速模式，请稍后再发。"],
+  ["invalid not_utf8 cursor_ahead", "服务器不接受此内容。"],
+  ["too_large frame_too_large", "内容太长或太大。"],
+  ["conflict expired", "服务器未能接收，请重新发送。"],
+  ["already_exists", "已经存在。"],
+  ["gone target_not_found", "这条消息已不存在。"],
+  ["busy", "服务器繁忙，请稍后再试。"],
+  ["deadline", "服务器没有及时响应。"],
+  ["internal storage_failed", "服务器出错，请稍后再试。"],
+]);
