@@ -9,6 +9,9 @@ export const require = createRequire(join(sdk, "package.json"));
 export const dist = join(here, "../dist");
 
 export const fakeDemo = () => bundled(join(here, "fake_demo.ts"));
+/** Imports a module of the app that needs no browser. */
+export const appModule = (name) => bundled(join(here, "../src/app", name));
+export const sdkModule = (name) => bundled(join(sdk, "src", name));
 export const realNode = () => bundled(join(sdk, "test/support/real_node.ts"));
 
 /** Returns a script for a page, as text. */

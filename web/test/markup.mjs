@@ -1,0 +1,65 @@
+// Which signs of a message are marks, and which stay as they were written.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { appModule } from "./bundle.mjs";
+
+const { parse, plain } = await appModule("markup.ts");
+const flat = (tokens) => tokens.flatMap((token) => (token.type === "inline" ? flat(token.children) : [token]));
+/** The elements of a text, without its paragraphs. */
+const tags = (text) => flat(parse(text)).filter(({ tag, nesting }) => nesting >= 0 && !["", "p", "br"].includes(tag)).map(({ tag }) => tag).join(" ");
+const links = (text) => flat(parse(text)).filter(({ type }) => type === "link_open").map((token) => token.attrGet("href"));
+
+test("signs that nobody meant as marks stay", () => {
+  for (const text of [
+    String.raw`\\server\share\_docs\2026`, String.raw`C:\Users\*\.config\[old]\#1`, String.raw`¯\_(ツ)_/¯ ¯\_(ツ)_/¯`, String.raw`C:\_a_\_b_`,
+    String.raw`grep '\.\*\(a\|b\)'`, String.raw`a \* b`, String.raw`\_docs`, "C:\\temp\\\nnext",
+    "2*3*4=24", "2 * 3 * 4", "2**3**4", "a*b + c*d", "(a+b)*(c+d)*(e+f)", "长*宽*高", "好的~~谢谢~~", "f**k and s**t", "*.txt and *.md", "*.*", "*_*", "-_- ^_^ ^_^",
+    "__init__.py", "call __init__()", "obj.__class__", "snake_case_name", "src/**/a/**/b.ts", "it`s Bob`s",
+    "Title\n---", "Title\n===", "***", "- - -", "* * *", "-", "- 5", "+ 49 170 123", "#", "# 1 fan", "# C #", ">_<", ">5 people", "> 100 euros", ">= 3", ">",
+    "1500.\n2700.", "1500. 2700.", "5.", "24. 12. 2026 party", "2024. A good year", "007. Bond", "3) third\n9) ninth", "Floors:\n3. Kitchen\n9. Archive",
+    "[1]: notes", "list[0](x)", "[link](javascript:alert(1))", "~~~ party ~~~", "```never closed\ntext", "a|b\n-|-\n1|2|3",
+  ]) {
+    assert.equal(tags(text), "", text);
+    assert.equal(plain(text), text.replace(/\s+/g, " "));
+  }
+});
+
+test("marks around whole words work", () => {
+  for (const [text, elements, line] of [
+    ["**bold**, *slanted*. (_this_) ~~gone~~!", "strong em em s", "bold, slanted. (this) gone!"],
+    ["***both*** **_too_**", "em strong strong em", "both too"],
+    ["**Note:** it is **Ann**'s", "strong strong", "Note: it is Ann's"],
+    ["这是**重点**内容，*斜体*。", "strong em", "这是重点内容，斜体。"],
+    ["*2*3*4*", "em", "2*3*4"],
+    ["`a\\*b\\*`s", "code", "a\\*b\\*s"],
+    ["[*here*](https://example.org)", "a em", "here"],
+    ["# Title", "h1", "Title"],
+    ["> one\n>\n> two", "blockquote", "one two"],
+    ["- tea\n- 2 eggs", "ul li li", "- tea - 2 eggs"],
+    ["```sh\n# 1\n+ 2\n\\- x\n```\n+ 3", "code", "# 1 + 2 \\- x + 3"],
+    ["a\n\n    + 2", "code", "a + 2"],
+    ["a|b\n-|-\n1|2", "table thead tr th th tbody tr td td", "a b 1 2"],
+  ]) assert.deepEqual([tags(text), plain(text)], [elements, line], text);
+});
+
+test("a backslash disappears only where it switches off a mark", () => {
+  for (const text of ["\\*not slanted\\*", "a \\*\\*b\\*\\*.", "\\_a_", "\\`code\\`", "\\# Title", "\\- tea", "\\> quote", "1\\. tea", "\\&copy;"]) {
+    assert.deepEqual([tags(text), plain(text)], ["", text.replaceAll("\\", "")], text);
+  }
+});
+
+test("the items of a list keep their numbers", () => {
+  const text = "3. Kitchen\n9. Archive\n12.";
+  assert.deepEqual(parse(text).filter(({ type }) => type === "list_item_open").map(({ info }) => info), ["3", "9"]);
+  assert.equal(plain(text), "3. Kitchen 9. Archive 12.");
+});
+
+test("addresses are links as they were written, and names of files are not", () => {
+  const text = "www.example.org, example.org/a_b_c www.example.ru/x. https://example.org/a%20b ann@example.org notes.md main.rs www.a ftp://example.test";
+  assert.deepEqual(links(text), ["http://www.example.org", "http://example.org/a_b_c", "http://www.example.ru/x", "https://example.org/a%20b", "mailto:ann@example.org"]);
+  assert.equal(plain(text), text);
+});
+
+test("nothing is lost in a text that is nested very deeply", () => {
+  for (const mark of ["> ", "- ", "1. a\n"]) assert.ok(flat(parse(`${mark.repeat(4_000)}end`)).some(({ content }) => content.endsWith("end")), mark);
+});

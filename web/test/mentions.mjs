@@ -1,0 +1,52 @@
+// Mentions, and how names are compared.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { appModule } from "./bundle.mjs";
+
+const { afterEdit, mentionAt, mentionedIn } = await appModule("composer/mentions.ts");
+const { contains, findIn, wordStartIn } = await appModule("matching.ts");
+const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
+const daniel = (user, at) => ({ user, nick: "Daniel", at });
+
+test("a mention begins after a space or Chinese text, but not inside a mail address", () => {
+  const prefix = (text) => mentionAt(text, text.length)?.prefix;
+  assert.deepEqual(["@", "hi @b", "你好@b", "你好＠李", "(@ann l"].map(prefix), ["", "b", "b", "李", "ann l"]);
+  for (const text of ["ann@b", "meet @ noon", "@a\nb"]) assert.equal(prefix(text), undefined, text);
+  assert.equal(mentionAt("@ann", 0), undefined);
+});
+
+test("a typed name means the members who have all of it", () => {
+  for (const [text, users] of [
+    ["@ann!", ["ann"]], ["@Ann Lee hi", ["lee"]], ["@annabel @ann_b bob@ann.org", []], ["你好＠李明在吗@ann在吗", ["li", "ann"]], ["@Daniel", ["d1", "d2"]],
+  ]) assert.deepEqual(mentionedIn(text, members, []), users, text);
+});
+
+test("a chosen name means the chosen member", () => {
+  assert.deepEqual(mentionedIn("@Daniel hi", members, [daniel("d2", 0)]), ["d2"]);
+  assert.deepEqual(mentionedIn("@Daniel @Daniel", members, [daniel("d2", 0), daniel("d1", 8)]), ["d2", "d1"]);
+  assert.deepEqual(mentionedIn("@Ann Lee called", members, [{ user: "ann", nick: "Ann", at: 0 }]), ["ann"]);
+  assert.deepEqual(mentionedIn("hi", members, [daniel("d2", 0)]), []);
+});
+
+test("the choice follows its mention through changes of the text", () => {
+  const both = "@Daniel @Daniel ";
+  const after = (text, caret) => mentionedIn(text, members, afterEdit([daniel("d1", 0), daniel("d2", 8)], both, text, caret));
+  assert.deepEqual(after(`Hi ${both}`, 3), ["d1", "d2"]);
+  assert.deepEqual(after("@Daniel ", 0), ["d2"]);
+  assert.deepEqual(after("@Daniel ", 8), ["d1"]);
+  const cut = afterEdit([daniel("d2", 0)], "@Daniel hi", "hi", 0);
+  assert.deepEqual(mentionedIn("hi @Daniel", members, afterEdit(cut, "hi", "hi @Daniel", 10)), ["d2"]);
+});
+
+test("names are found by any word, without regard to capitals and accents", () => {
+  assert.deepEqual([["Anna Meyer", "mey"], ["Zoë", "ZOE"], ["王小明", "小明"], ["Anna-Lena", "lena"], ["Jacobo", "bo"]].map((pair) => wordStartIn(...pair)), [5, 0, 1, 5, -1]);
+  assert.ok(contains("Obermeyer", " Meyer "));
+  assert.ok(!contains("か", "が"));
+});
+
+test("a search marks the characters that it has found", () => {
+  const marked = (text, wanted) => text.slice(...findIn(text, wanted));
+  assert.equal(marked("😀 Un Café noir", "cafe"), "Café");
+  assert.equal(marked("un e\u0301te\u0301 chaud", "été"), "e\u0301te\u0301");
+  assert.equal(findIn("tea", "coffee"), undefined);
+});

@@ -1,0 +1,110 @@
+// What the app shows as new, what counts as read, and what notifies. FOLKMOOT is the path of the program.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { Browser } from "./browser.mjs";
+import { office, step, User } from "./user.mjs";
+
+/** More messages than the timeline loads by itself. */
+const MANY = 2_400;
+
+test("ann reads", { timeout: 600_000 }, async (t) => {
+  const { server, api, ids, group, newGroup, post } = await office(t);
+  const fill = async (into, count) => {
+    let next = 0;
+    await Promise.all(Array.from({ length: 20 }, async () => {
+      while (next < count) await post(`Line ${next++}`, {}, into);
+    }));
+  };
+  const root = await post("Where do we meet?");
+  const ann = await User.start(t, Browser, `${server.url}#name=ann`, 390, 780, true);
+  const { browser } = ann;
+  const hasUnread = `document.title.startsWith("(")`;
+  const leave = () => ann.press("Back", ".conversation-head");
+
+  await step("a program cannot pass for a member, and numbers stay as they are", async () => {
+    await ann.choose(".entry", "Office");
+    await api("POST", `groups/${group}/messages`, { text: "3. Kitchen\n9. Archive" });
+    await ann.reads("Archive", ".message:has(.bot-label)");
+    assert.equal(await browser.value(`document.querySelectorAll(".bot-label").length + " " + [...document.querySelectorAll(".text li")].map((item) => item.value)`), "1 3,9");
+    await ann.sees(`!${hasUnread}`, "that all is read");
+  });
+
+  await step("a reply is unread until its thread was open", async () => {
+    await post("At the gate", { thread: root });
+    await ann.reads("Bob: At the gate", ".unread-thread");
+    await ann.audit("a new reply");
+    await ann.shot("unread-thread");
+    // The timeline reports what was read within a second.
+    await new Promise((resolve) => setTimeout(resolve, 1_500));
+    await ann.sees(hasUnread, "that the group is still unread");
+    await ann.click(".unread-thread .above-text");
+    await ann.reads("At the gate", ".panel");
+    await ann.press("Back", ".panel");
+    await ann.lacks(".unread-thread");
+    await ann.sees(`!${hasUnread}`, "that all is read");
+  });
+
+  await step("an own message does not hide a reply", async () => {
+    await post("Or at the door", { thread: root });
+    await ann.reads("Or at the door", ".unread-thread");
+    await ann.say("Good morning");
+    await ann.reads("Good morning", ".message:not(.is-pending)");
+    await ann.reload();
+    await ann.reads("Or at the door", ".unread-thread");
+    await ann.press("Mark all threads as read", ".unread-thread");
+    await ann.lacks(".unread-thread");
+    await leave();
+  });
+
+  await step("a new member begins at the end, and is told of her removal", async () => {
+    const old = await newGroup("Old hands", []);
+    await fill(old, 80);
+    await api("POST", `groups/${old}/members`, { users: ["sub:ann"] });
+    await ann.choose(".entry", "Old hands");
+    await ann.sees(`!${hasUnread}`, "that nothing is unread");
+    await ann.reads("Ann", ".timeline .event");
+    await ann.lacks(".unread-divider, .jump-down");
+    await leave();
+    await api("DELETE", `groups/${old}/members/sub:ann`);
+    await ann.reads("no longer a member of “Old hands”", ".notes");
+    await ann.press("Close", ".notes");
+  });
+
+  await step("a button leads to the first of very many unread messages", async () => {
+    await ann.reload(); // an open group would receive all of them
+    await post("The first of many");
+    await fill(group, MANY);
+    await ann.choose(".entry", "Office");
+    await ann.reads("Go to the first of 2,401", ".above");
+    await ann.shot("far-behind");
+    await ann.choose(".above-text", "Go to the first");
+    await ann.reads("The first of many", ".timeline-row:has(.unread-divider)");
+    await leave();
+    await ann.sees(hasUnread, "that the rest is unread");
+  });
+
+  await step("in the background, a large group notifies only about mentions", async () => {
+    const large = await newGroup("Large", ["ann"]);
+    for (const part of [0, 1]) {
+      const guests = await Promise.all(Array.from({ length: 100 }, (_, at) => api("POST", "users", { sub: `guest-${part}-${at}`, name: "Guest" })));
+      await api("POST", `groups/${large}/members`, { users: guests.map(({ id }) => id) });
+    }
+    await post("Old news", { mentions: [ids.ann] }, large);
+    await browser.call("Browser.grantPermissions", { permissions: ["notifications"] });
+    await browser.call("Page.addScriptToEvaluateOnNewDocument", { source: `
+      localStorage.setItem("folkmoot preferences", '{"notifications":true,"isPushRefused":true}');
+      Object.defineProperty(document, "visibilityState", { value: "hidden" });
+      window.shown = [];
+      ServiceWorkerRegistration.prototype.showNotification = async (title, { body }) => void shown.push(body);
+    ` });
+    await ann.reload();
+    await ann.sees("document.querySelector('.sidebar-head .online-dot')", "the connection");
+    for (const [text, more, into] of [["Small talk", {}, large], ["For Ann", { mentions: [ids.ann] }, large], ["More talk", {}, large], ["In the office", {}, group]]) {
+      await post(text, more, into);
+      await ann.reads(text, ".entry");
+    }
+    await ann.sees(`shown.includes("In the office")`, "the last notification");
+    assert.deepEqual(await browser.value("shown"), ["For Ann", "In the office"]);
+  });
+  assert.deepEqual(ann.faults, []);
+});

@@ -1,0 +1,43 @@
+// Decisions of the app that need no browser: notifications, accounts, what is unread, and the texts of errors.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import test from "node:test";
+import { appModule, sdkModule } from "./bundle.mjs";
+
+test("the app notifies about the same messages as the push service", async () => {
+  const { notifies } = await sdkModule("notify.ts");
+  const { usual, cases } = JSON.parse(readFileSync(new URL("../../client-sdk/web/test/notify_vectors.json", import.meta.url), "utf8"));
+  assert.ok(cases.length > 0);
+  for (const { name, notifies: expected, ...facts } of cases) assert.equal(notifies({ ...usual, ...facts }), expected, name);
+});
+
+test("an address changes the account only after a question", async () => {
+  const { chooseAccount } = await appModule("account.ts");
+  const account = (sub, iss, exp = 1) => ({ subject: sub, token: `e30.${Buffer.from(JSON.stringify({ sub, iss, exp })).toString("base64url")}.x` });
+  const [ann, eve] = [{ ...account("ann", "shop"), generation: 2 }, account("eve", "shop")];
+  for (const state of ["right", "missing", "wrong"]) {
+    for (const other of [eve, { subject: "eve" }, account("ann", "elsewhere")]) {
+      assert.deepEqual(chooseAccount(ann, { account: other, state }), { account: ann, question: other });
+    }
+  }
+  const renewed = account("ann", "shop", 2);
+  assert.deepEqual(chooseAccount(ann, { account: renewed, state: "missing" }), { account: { ...renewed, generation: 2 } });
+  assert.deepEqual(chooseAccount(ann, { account: { subject: "ann" }, state: "missing" }), { account: ann });
+  for (const state of ["right", "missing"]) assert.deepEqual(chooseAccount(undefined, { account: eve, state }), { account: eve });
+  assert.deepEqual(chooseAccount(undefined, { account: eve, state: "wrong" }), { question: eve });
+});
+
+test("nothing before a join is unread, and a reply is unread until its thread was open", async () => {
+  const { readOrJoined, unreadReplies } = await appModule("timeline/unread.ts");
+  const entries = [{ seq: 7, kind: "message" }, { seq: 8, kind: "join", sender: "bob", subject: "ann" }, { seq: 9, kind: "join", sender: "ann", subject: "cat" }];
+  assert.deepEqual([readOrJoined(0, 0, entries, "ann"), readOrJoined(9, 0, entries, "ann"), readOrJoined(0, 3, entries, "dot"), readOrJoined(0, 0, entries, "bob")], [8, 9, 3, 0]);
+  const messages = [{ seq: 3, thread: 1 }, { seq: 4, thread: 1 }, { seq: 5, thread: 2 }, { seq: 6 }, { seq: 7, thread: 2, recalled: true }, { seq: 8, thread: 1, sender: "ann" }];
+  const unread = (seen) => unreadReplies(messages, 3, seen, "ann").map(({ seq }) => seq);
+  assert.deepEqual([unread(undefined), unread({ 1: 8 }), unread({ 1: 3, 2: 5 })], [[4, 5], [5], [4]]);
+});
+
+test("each error code has a text in both languages", async () => {
+  const { CODES } = await sdkModule("gen/codes.ts");
+  const [{ errorsEn }, { errorsZh }] = [await appModule("texts/errors.ts"), await appModule("texts/errors_zh.ts")];
+  assert.deepEqual(Object.values(CODES).map(({ name }) => name).filter((name) => !errorsEn[name] || !errorsZh[name]), []);
+});

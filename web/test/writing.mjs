@@ -1,0 +1,110 @@
+// The composer keeps what the user writes, and means whom the user means. FOLKMOOT is the path of the program.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { Browser } from "./browser.mjs";
+import { office, step, User, WRITE } from "./user.mjs";
+
+const REPLY = ".panel .composer textarea";
+
+test("ann writes", { timeout: 300_000 }, async (t) => {
+  const { server, api, ids, group, newGroup, post } = await office(t, { d1: "Daniel", d2: "Daniel", eva: "Eva Meyer" });
+  await newGroup("Kitchen", ["ann"]);
+  const question = await post("Who has the key?");
+  const ann = await User.start(t, Browser, `${server.url}#name=ann`, 1280, 800);
+  const { browser } = ann;
+  const open = async (name) => {
+    await ann.choose(".entry", name);
+    await ann.reads(name, ".conversation-head");
+    await ann.hasFocus(WRITE);
+  };
+  const sent = async (text) => {
+    await browser.press("Enter");
+    await ann.reads(text, ".message:not(.is-pending)");
+    return (await api("GET", `groups/${group}/messages`)).entries.find((entry) => entry.text?.includes(text));
+  };
+  await open("Office");
+
+  await step("the key that confirms Chinese input in Safari sends nothing", async () => {
+    await ann.write("日本");
+    await browser.value(`void document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", keyCode: 229, bubbles: true, cancelable: true }))`);
+    await browser.insert("語");
+    await sent("日本語");
+  });
+
+  await step("an answer keeps its reference, its caret and the chosen one of two Daniels", async () => {
+    await ann.menu(".message", "Who has the key?");
+    await ann.press("Reply", ".menu");
+    await ann.write("你好＠Dan");
+    await ann.sees("document.querySelectorAll('.suggestion').length === 2", "both Daniels");
+    await browser.press("Enter");
+    await ann.holds("你好@Daniel ");
+    await open("Kitchen");
+    await open("Office");
+    await ann.reads("Reply to Bob", ".about");
+    await browser.insert("has it");
+    const { mentions, reply_to } = await sent("你好@Daniel has it");
+    assert.equal(reply_to, question);
+    assert.ok(mentions.length === 1 && [ids.d1, ids.d2].includes(mentions[0]), String(mentions));
+  });
+
+  await step("a last name finds a member, also after Escape, and the completion can be undone", async () => {
+    await ann.write("@me");
+    await ann.reads("Eva Meyer", ".suggestions");
+    await browser.press("Escape");
+    await ann.lacks(".suggestions");
+    await browser.insert("y");
+    await ann.reads("Eva Meyer", ".suggestions");
+    await browser.press("Tab");
+    await ann.holds("@Eva Meyer ");
+    await browser.value(`void document.execCommand("undo")`);
+    await ann.holds("@mey");
+    await ann.write("");
+    await ann.press("Members", ".conversation-head");
+    await ann.write("meyer", ".panel > .field");
+    await ann.sees(`document.querySelector(".member-list").innerText.trim() === "Eva Meyer"`, "only Eva");
+    await ann.press("Close", ".panel");
+  });
+
+  await step("a reply in a thread survives its panel and a reload", async () => {
+    await ann.menu(".message", "Who has the key?");
+    await ann.press("Reply in a thread", ".menu");
+    await ann.hasFocus(REPLY);
+    await browser.insert("Under");
+    await ann.press("Close", ".panel");
+    await ann.hasFocus(WRITE);
+    await browser.value("history.forward()");
+    await ann.holds("Under", REPLY);
+    await ann.reload();
+    await ann.hasFocus(REPLY);
+    await browser.insert(" the mat");
+    await sent("Under the mat");
+    await ann.holds("", REPLY);
+    await ann.press("Close", ".panel");
+  });
+
+  await step("a poll survives its dialog", async () => {
+    const begin = async () => {
+      await ann.press("Files and polls", ".conversation");
+      await ann.press("New poll", ".menu");
+    };
+    await begin();
+    await ann.write("Lunch?", "dialog .field");
+    await ann.press("Close", "dialog");
+    await begin();
+    await ann.holds("Lunch?", "dialog .field");
+    await ann.press("Close", "dialog");
+  });
+
+  await step("a muted user reads when she can write again", async () => {
+    await api("PUT", `groups/${group}/members/sub:ann/mute`, { seconds: 600 });
+    await ann.reads("You can write again", ".composer");
+    await ann.say("But");
+    await ann.reads("You can write again", ".failure");
+    await ann.audit("a muted user");
+    await ann.shot("muted");
+    await api("DELETE", `groups/${group}/members/sub:ann/mute`);
+    await ann.reads("unmuted Ann", ".timeline");
+    await ann.lacks(".composer-muted");
+  });
+  assert.deepEqual(ann.faults, []);
+});
