@@ -52,6 +52,7 @@ test("ann finds her way", { timeout: 300_000 }, async (t) => {
   await step("an open group says that the limits of links do not hold, and can be closed", async () => {
     const { id } = await api("POST", "groups", { name: "Market", owner: "sub:ann", open: true });
     await browser.value(`void (location.hash = "#/${id}/invite")`);
+    await ann.reads("Market", ".conversation-head");
     await ann.reads("work only in a closed group", ".panel");
     await ann.audit("invitations into an open group");
     await ann.shot("invites-open");

@@ -70,6 +70,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
     search.current?.blur();
     focusComposer(); // the conversation may have been open before
   };
+  const isKnown = client.state === "online" && client.conversations.loaded;
   const shown = conversations.filter((one) => !one.hidden || one.unread > 0);
   const hidden = conversations.filter((one) => one.hidden && one.unread === 0);
   const box = useRef<HTMLDivElement>(null);
@@ -105,9 +106,9 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
           </ul>
           {conversations.length === 0 && (
             <div className="empty">
-              <strong>{client.state === "online" ? t.noConversations : t.connecting}</strong>
-              {client.state === "online" && <><p>{t.noConversationsHelp}</p><button className="button" onClick={onNew}>{t.newConversation}</button></>}
-              {client.state === "online" && config.signIn?.by === "name" && <p>{t.newName(subject)}</p>}
+              <strong>{isKnown ? t.noConversations : t.connecting}</strong>
+              {isKnown && <><p>{t.noConversationsHelp}</p><button className="button" onClick={onNew}>{t.newConversation}</button></>}
+              {isKnown && config.signIn?.by === "name" && <p>{t.newName(subject)}</p>}
             </div>
           )}
           {hidden.length > 0 && <button className="link-button hidden-toggle" aria-expanded={showsHidden} onClick={() => setShowsHidden(!showsHidden)}>{t.hidden(hidden.length)}</button>}

@@ -24,7 +24,7 @@ const COMMANDS_SHOWN = 8;
 /** Time after the last key until the server gets the question. */
 const WAIT_MS = 120;
 
-/** The members in whose names a word begins so. For those who are not in memory, the server compares the first word. */
+/** The members in whose names a word begins so. The server finds those who are not in memory. */
 function useMembers(group: Group, prefix: string | undefined, me: string | undefined): readonly Member[] {
   const names = useNames();
   const namesOf = useAllNames(group);

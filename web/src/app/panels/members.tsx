@@ -25,7 +25,7 @@ const AGAIN_MS = 1_000;
 export const roleName = (role: number): string =>
   ({ [Role.OWNER]: t.owner, [Role.ADMIN]: t.admin, [Role.READ_ONLY]: t.readOnly })[role] ?? "";
 
-/** The members in memory whose names contain this, and from the server those whose nicks begin so, page by page. */
+/** The members in memory whose names contain this, and those that the server finds, page by page. */
 function usePages(group: Group, prefix: string) {
   const [state, setState] = useState<{ prefix: string; members: readonly Member[]; next: Uint8Array | undefined; isDone: boolean }>();
   const turn = useRef(0);
