@@ -167,17 +167,17 @@ var decimalFrom1e7WithLeadingZeros = (digit1e7) => {
   const partial = String(digit1e7);
   return "0000000".slice(partial.length) + partial;
 };
-function varint32write(value, bytes2) {
-  if (value >= 0) {
-    while (value > 127) {
-      bytes2.push(value & 127 | 128);
-      value = value >>> 7;
+function varint32write(value2, bytes2) {
+  if (value2 >= 0) {
+    while (value2 > 127) {
+      bytes2.push(value2 & 127 | 128);
+      value2 = value2 >>> 7;
     }
-    bytes2.push(value);
+    bytes2.push(value2);
   } else {
     for (let i = 0; i < 9; i++) {
-      bytes2.push(value & 127 | 128);
-      value = value >> 7;
+      bytes2.push(value2 & 127 | 128);
+      value2 = value2 >> 7;
     }
     bytes2.push(1);
   }
@@ -230,29 +230,29 @@ function makeInt64Support() {
     return {
       zero: BigInt(0),
       supported: true,
-      parse(value) {
-        const bi = typeof value == "bigint" ? value : BigInt(value);
+      parse(value2) {
+        const bi = typeof value2 == "bigint" ? value2 : BigInt(value2);
         if (bi > MAX || bi < MIN) {
-          throw new Error(`invalid int64: ${value}`);
+          throw new Error(`invalid int64: ${value2}`);
         }
         return bi;
       },
-      uParse(value) {
-        const bi = typeof value == "bigint" ? value : BigInt(value);
+      uParse(value2) {
+        const bi = typeof value2 == "bigint" ? value2 : BigInt(value2);
         if (bi > UMAX || bi < UMIN) {
-          throw new Error(`invalid uint64: ${value}`);
+          throw new Error(`invalid uint64: ${value2}`);
         }
         return bi;
       },
-      enc(value) {
-        dv.setBigInt64(0, this.parse(value), true);
+      enc(value2) {
+        dv.setBigInt64(0, this.parse(value2), true);
         return {
           lo: dv.getInt32(0, true),
           hi: dv.getInt32(4, true)
         };
       },
-      uEnc(value) {
-        dv.setBigInt64(0, this.uParse(value), true);
+      uEnc(value2) {
+        dv.setBigInt64(0, this.uParse(value2), true);
         return {
           lo: dv.getInt32(0, true),
           hi: dv.getInt32(4, true)
@@ -273,33 +273,33 @@ function makeInt64Support() {
   return {
     zero: "0",
     supported: false,
-    parse(value) {
-      if (typeof value != "string") {
-        value = value.toString();
+    parse(value2) {
+      if (typeof value2 != "string") {
+        value2 = value2.toString();
       }
-      assertInt64String(value);
-      return value;
+      assertInt64String(value2);
+      return value2;
     },
-    uParse(value) {
-      if (typeof value != "string") {
-        value = value.toString();
+    uParse(value2) {
+      if (typeof value2 != "string") {
+        value2 = value2.toString();
       }
-      assertUInt64String(value);
-      return value;
+      assertUInt64String(value2);
+      return value2;
     },
-    enc(value) {
-      if (typeof value != "string") {
-        value = value.toString();
+    enc(value2) {
+      if (typeof value2 != "string") {
+        value2 = value2.toString();
       }
-      assertInt64String(value);
-      return int64FromString(value);
+      assertInt64String(value2);
+      return int64FromString(value2);
     },
-    uEnc(value) {
-      if (typeof value != "string") {
-        value = value.toString();
+    uEnc(value2) {
+      if (typeof value2 != "string") {
+        value2 = value2.toString();
       }
-      assertUInt64String(value);
-      return int64FromString(value);
+      assertUInt64String(value2);
+      return int64FromString(value2);
     },
     dec(lo, hi) {
       return int64ToString(lo, hi);
@@ -309,14 +309,14 @@ function makeInt64Support() {
     }
   };
 }
-function assertInt64String(value) {
-  if (!/^-?[0-9]+$/.test(value)) {
-    throw new Error("invalid int64: " + value);
+function assertInt64String(value2) {
+  if (!/^-?[0-9]+$/.test(value2)) {
+    throw new Error("invalid int64: " + value2);
   }
 }
-function assertUInt64String(value) {
-  if (!/^[0-9]+$/.test(value)) {
-    throw new Error("invalid uint64: " + value);
+function assertUInt64String(value2) {
+  if (!/^[0-9]+$/.test(value2)) {
+    throw new Error("invalid uint64: " + value2);
   }
 }
 
@@ -342,16 +342,16 @@ function scalarZeroValue(type, longAsString) {
       return 0;
   }
 }
-function isScalarZeroValue(type, value) {
+function isScalarZeroValue(type, value2) {
   switch (type) {
     case ScalarType.BOOL:
-      return value === false;
+      return value2 === false;
     case ScalarType.STRING:
-      return value === "";
+      return value2 === "";
     case ScalarType.BYTES:
-      return value instanceof Uint8Array && !value.byteLength;
+      return value2 instanceof Uint8Array && !value2.byteLength;
     default:
-      return value == 0;
+      return value2 == 0;
   }
 }
 
@@ -398,14 +398,14 @@ function unsafeGet(target, field) {
   }
   return target[field.localName];
 }
-function unsafeSet(target, field, value) {
+function unsafeSet(target, field, value2) {
   if (field.oneof) {
     target[field.oneof.localName] = {
       case: field.localName,
-      value
+      value: value2
     };
   } else {
-    target[field.localName] = value;
+    target[field.localName] = value2;
   }
 }
 function unsafeClear(target, field) {
@@ -504,8 +504,8 @@ function create(schema, init) {
 }
 function initMessage(messageDesc2, message, init) {
   for (const member of messageDesc2.members) {
-    let value = init[member.localName];
-    if (value == null) {
+    let value2 = init[member.localName];
+    if (value2 == null) {
       continue;
     }
     let field;
@@ -515,72 +515,72 @@ function initMessage(messageDesc2, message, init) {
         continue;
       }
       field = oneofField;
-      value = unsafeGet(init, oneofField);
+      value2 = unsafeGet(init, oneofField);
     } else {
       field = member;
     }
     switch (field.fieldKind) {
       case "message":
-        value = toMessage(field, value);
+        value2 = toMessage(field, value2);
         break;
       case "scalar":
-        value = initScalar(field, value);
+        value2 = initScalar(field, value2);
         break;
       case "list":
-        value = initList(field, value);
+        value2 = initList(field, value2);
         break;
       case "map":
-        value = initMap(field, value);
+        value2 = initMap(field, value2);
         break;
     }
-    unsafeSet(message, field, value);
+    unsafeSet(message, field, value2);
   }
   return message;
 }
-function initScalar(field, value) {
+function initScalar(field, value2) {
   if (field.scalar == ScalarType.BYTES) {
-    return toU8Arr(value);
+    return toU8Arr(value2);
   }
-  return value;
+  return value2;
 }
-function initMap(field, value) {
-  if (isObject(value)) {
+function initMap(field, value2) {
+  if (isObject(value2)) {
     if (field.scalar == ScalarType.BYTES) {
-      return convertObjectValues(value, toU8Arr);
+      return convertObjectValues(value2, toU8Arr);
     }
     if (field.mapKind == "message") {
-      return convertObjectValues(value, (val) => toMessage(field, val));
+      return convertObjectValues(value2, (val) => toMessage(field, val));
     }
   }
-  return value;
+  return value2;
 }
-function initList(field, value) {
-  if (Array.isArray(value)) {
+function initList(field, value2) {
+  if (Array.isArray(value2)) {
     if (field.scalar == ScalarType.BYTES) {
-      return value.map(toU8Arr);
+      return value2.map(toU8Arr);
     }
     if (field.listKind == "message") {
-      return value.map((item) => toMessage(field, item));
+      return value2.map((item) => toMessage(field, item));
     }
   }
-  return value;
+  return value2;
 }
-function toMessage(field, value) {
+function toMessage(field, value2) {
   if (field.fieldKind == "message" && !field.oneof && isWrapperDesc(field.message)) {
-    return initScalar(field.message.fields[0], value);
+    return initScalar(field.message.fields[0], value2);
   }
-  if (isObject(value)) {
+  if (isObject(value2)) {
     if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName !== "google.protobuf.Value") {
-      return value;
+      return value2;
     }
-    if (!isMessage(value, field.message)) {
-      return create(field.message, value);
+    if (!isMessage(value2, field.message)) {
+      return create(field.message, value2);
     }
   }
-  return value;
+  return value2;
 }
-function toU8Arr(value) {
-  return Array.isArray(value) ? new Uint8Array(value) : value;
+function toU8Arr(value2) {
+  return Array.isArray(value2) ? new Uint8Array(value2) : value2;
 }
 function convertObjectValues(obj, fn) {
   const ret = {};
@@ -804,94 +804,94 @@ var BinaryWriter = class {
   /**
    * Write a `uint32` value, an unsigned 32 bit varint.
    */
-  uint32(value) {
-    assertUInt32(value);
-    while (value > 127) {
-      this.buf.push(value & 127 | 128);
-      value = value >>> 7;
+  uint32(value2) {
+    assertUInt32(value2);
+    while (value2 > 127) {
+      this.buf.push(value2 & 127 | 128);
+      value2 = value2 >>> 7;
     }
-    this.buf.push(value);
+    this.buf.push(value2);
     return this;
   }
   /**
    * Write a `int32` value, a signed 32 bit varint.
    */
-  int32(value) {
-    assertInt32(value);
-    varint32write(value, this.buf);
+  int32(value2) {
+    assertInt32(value2);
+    varint32write(value2, this.buf);
     return this;
   }
   /**
    * Write a `bool` value, a variant.
    */
-  bool(value) {
-    this.buf.push(value ? 1 : 0);
+  bool(value2) {
+    this.buf.push(value2 ? 1 : 0);
     return this;
   }
   /**
    * Write a `bytes` value, length-delimited arbitrary data.
    */
-  bytes(value) {
-    this.uint32(value.byteLength);
-    return this.raw(value);
+  bytes(value2) {
+    this.uint32(value2.byteLength);
+    return this.raw(value2);
   }
   /**
    * Write a `string` value, length-delimited data converted to UTF-8 text.
    */
-  string(value) {
-    let chunk = this.encodeUtf8(value);
+  string(value2) {
+    let chunk = this.encodeUtf8(value2);
     this.uint32(chunk.byteLength);
     return this.raw(chunk);
   }
   /**
    * Write a `float` value, 32-bit floating point number.
    */
-  float(value) {
-    assertFloat32(value);
+  float(value2) {
+    assertFloat32(value2);
     let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setFloat32(0, value, true);
+    new DataView(chunk.buffer).setFloat32(0, value2, true);
     return this.raw(chunk);
   }
   /**
    * Write a `double` value, a 64-bit floating point number.
    */
-  double(value) {
+  double(value2) {
     let chunk = new Uint8Array(8);
-    new DataView(chunk.buffer).setFloat64(0, value, true);
+    new DataView(chunk.buffer).setFloat64(0, value2, true);
     return this.raw(chunk);
   }
   /**
    * Write a `fixed32` value, an unsigned, fixed-length 32-bit integer.
    */
-  fixed32(value) {
-    assertUInt32(value);
+  fixed32(value2) {
+    assertUInt32(value2);
     let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setUint32(0, value, true);
+    new DataView(chunk.buffer).setUint32(0, value2, true);
     return this.raw(chunk);
   }
   /**
    * Write a `sfixed32` value, a signed, fixed-length 32-bit integer.
    */
-  sfixed32(value) {
-    assertInt32(value);
+  sfixed32(value2) {
+    assertInt32(value2);
     let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setInt32(0, value, true);
+    new DataView(chunk.buffer).setInt32(0, value2, true);
     return this.raw(chunk);
   }
   /**
    * Write a `sint32` value, a signed, zigzag-encoded 32-bit varint.
    */
-  sint32(value) {
-    assertInt32(value);
-    value = (value << 1 ^ value >> 31) >>> 0;
-    varint32write(value, this.buf);
+  sint32(value2) {
+    assertInt32(value2);
+    value2 = (value2 << 1 ^ value2 >> 31) >>> 0;
+    varint32write(value2, this.buf);
     return this;
   }
   /**
    * Write a `fixed64` value, a signed, fixed-length 64-bit integer.
    */
-  sfixed64(value) {
-    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value);
+  sfixed64(value2) {
+    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value2);
     view.setInt32(0, tc.lo, true);
     view.setInt32(4, tc.hi, true);
     return this.raw(chunk);
@@ -899,8 +899,8 @@ var BinaryWriter = class {
   /**
    * Write a `fixed64` value, an unsigned, fixed-length 64 bit integer.
    */
-  fixed64(value) {
-    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value);
+  fixed64(value2) {
+    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value2);
     view.setInt32(0, tc.lo, true);
     view.setInt32(4, tc.hi, true);
     return this.raw(chunk);
@@ -908,24 +908,24 @@ var BinaryWriter = class {
   /**
    * Write a `int64` value, a signed 64-bit varint.
    */
-  int64(value) {
-    let tc = protoInt64.enc(value);
+  int64(value2) {
+    let tc = protoInt64.enc(value2);
     varint64write(tc.lo, tc.hi, this.buf);
     return this;
   }
   /**
    * Write a `sint64` value, a signed, zig-zag-encoded 64-bit varint.
    */
-  sint64(value) {
-    const tc = protoInt64.enc(value), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
+  sint64(value2) {
+    const tc = protoInt64.enc(value2), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
     varint64write(lo, hi, this.buf);
     return this;
   }
   /**
    * Write a `uint64` value, an unsigned 64-bit varint.
    */
-  uint64(value) {
-    const tc = protoInt64.uEnc(value);
+  uint64(value2) {
+    const tc = protoInt64.uEnc(value2);
     varint64write(tc.lo, tc.hi, this.buf);
     return this;
   }
@@ -1124,118 +1124,118 @@ function assertFloat32(arg) {
 }
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
-function checkField(field, value) {
-  const check = field.fieldKind == "list" ? isReflectList(value, field) : field.fieldKind == "map" ? isReflectMap(value, field) : checkSingular(field, value);
+function checkField(field, value2) {
+  const check = field.fieldKind == "list" ? isReflectList(value2, field) : field.fieldKind == "map" ? isReflectMap(value2, field) : checkSingular(field, value2);
   if (check === true) {
     return void 0;
   }
   let reason;
   switch (field.fieldKind) {
     case "list":
-      reason = `expected ${formatReflectList(field)}, got ${formatVal(value)}`;
+      reason = `expected ${formatReflectList(field)}, got ${formatVal(value2)}`;
       break;
     case "map":
-      reason = `expected ${formatReflectMap(field)}, got ${formatVal(value)}`;
+      reason = `expected ${formatReflectMap(field)}, got ${formatVal(value2)}`;
       break;
     default: {
-      reason = reasonSingular(field, value, check);
+      reason = reasonSingular(field, value2, check);
     }
   }
   return new FieldError(field, reason);
 }
-function checkListItem(field, index, value) {
-  const check = checkSingular(field, value);
+function checkListItem(field, index, value2) {
+  const check = checkSingular(field, value2);
   if (check !== true) {
-    return new FieldError(field, `list item #${index + 1}: ${reasonSingular(field, value, check)}`);
+    return new FieldError(field, `list item #${index + 1}: ${reasonSingular(field, value2, check)}`);
   }
   return void 0;
 }
-function checkMapEntry(field, key, value) {
+function checkMapEntry(field, key, value2) {
   const checkKey = checkScalarValue(key, field.mapKey);
   if (checkKey !== true) {
     return new FieldError(field, `invalid map key: ${reasonSingular({ scalar: field.mapKey }, key, checkKey)}`);
   }
-  const checkVal = checkSingular(field, value);
+  const checkVal = checkSingular(field, value2);
   if (checkVal !== true) {
-    return new FieldError(field, `map entry ${formatVal(key)}: ${reasonSingular(field, value, checkVal)}`);
+    return new FieldError(field, `map entry ${formatVal(key)}: ${reasonSingular(field, value2, checkVal)}`);
   }
   return void 0;
 }
-function checkSingular(field, value) {
+function checkSingular(field, value2) {
   if (field.scalar !== void 0) {
-    return checkScalarValue(value, field.scalar);
+    return checkScalarValue(value2, field.scalar);
   }
   if (field.enum !== void 0) {
     if (field.enum.open) {
-      return Number.isInteger(value);
+      return Number.isInteger(value2);
     }
-    return field.enum.values.some((v) => v.number === value);
+    return field.enum.values.some((v) => v.number === value2);
   }
-  return isReflectMessage(value, field.message);
+  return isReflectMessage(value2, field.message);
 }
-function checkScalarValue(value, scalar) {
+function checkScalarValue(value2, scalar) {
   switch (scalar) {
     case ScalarType.DOUBLE:
-      return typeof value == "number";
+      return typeof value2 == "number";
     case ScalarType.FLOAT:
-      if (typeof value != "number") {
+      if (typeof value2 != "number") {
         return false;
       }
-      if (Number.isNaN(value) || !Number.isFinite(value)) {
+      if (Number.isNaN(value2) || !Number.isFinite(value2)) {
         return true;
       }
-      if (value > FLOAT32_MAX || value < FLOAT32_MIN) {
-        return `${value.toFixed()} out of range`;
+      if (value2 > FLOAT32_MAX || value2 < FLOAT32_MIN) {
+        return `${value2.toFixed()} out of range`;
       }
       return true;
     case ScalarType.INT32:
     case ScalarType.SFIXED32:
     case ScalarType.SINT32:
-      if (typeof value !== "number" || !Number.isInteger(value)) {
+      if (typeof value2 !== "number" || !Number.isInteger(value2)) {
         return false;
       }
-      if (value > INT32_MAX || value < INT32_MIN) {
-        return `${value.toFixed()} out of range`;
+      if (value2 > INT32_MAX || value2 < INT32_MIN) {
+        return `${value2.toFixed()} out of range`;
       }
       return true;
     case ScalarType.FIXED32:
     case ScalarType.UINT32:
-      if (typeof value !== "number" || !Number.isInteger(value)) {
+      if (typeof value2 !== "number" || !Number.isInteger(value2)) {
         return false;
       }
-      if (value > UINT32_MAX || value < 0) {
-        return `${value.toFixed()} out of range`;
+      if (value2 > UINT32_MAX || value2 < 0) {
+        return `${value2.toFixed()} out of range`;
       }
       return true;
     case ScalarType.BOOL:
-      return typeof value == "boolean";
+      return typeof value2 == "boolean";
     case ScalarType.STRING:
-      if (typeof value != "string") {
+      if (typeof value2 != "string") {
         return false;
       }
-      return getTextEncoding().checkUtf8(value) || "invalid UTF8";
+      return getTextEncoding().checkUtf8(value2) || "invalid UTF8";
     case ScalarType.BYTES:
-      return value instanceof Uint8Array;
+      return value2 instanceof Uint8Array;
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
-      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
+      if (typeof value2 == "bigint" || typeof value2 == "number" || typeof value2 == "string" && value2.length > 0) {
         try {
-          protoInt64.parse(value);
+          protoInt64.parse(value2);
           return true;
         } catch (_) {
-          return `${value} out of range`;
+          return `${value2} out of range`;
         }
       }
       return false;
     case ScalarType.FIXED64:
     case ScalarType.UINT64:
-      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
+      if (typeof value2 == "bigint" || typeof value2 == "number" || typeof value2 == "string" && value2.length > 0) {
         try {
-          protoInt64.uParse(value);
+          protoInt64.uParse(value2);
           return true;
         } catch (_) {
-          return `${value} out of range`;
+          return `${value2} out of range`;
         }
       }
       return false;
@@ -1385,59 +1385,59 @@ var ReflectMessageImpl = class {
   }
   get(field) {
     assertOwn(this.message, field);
-    const value = unsafeGet(this.message, field);
+    const value2 = unsafeGet(this.message, field);
     switch (field.fieldKind) {
       case "list":
         let list = this.lists.get(field);
-        if (!list || list[unsafeLocal] !== value) {
+        if (!list || list[unsafeLocal] !== value2) {
           this.lists.set(
             field,
             // biome-ignore lint/suspicious/noAssignInExpressions: no
-            list = new ReflectListImpl(field, value, this.check)
+            list = new ReflectListImpl(field, value2, this.check)
           );
         }
         return list;
       case "map":
         let map = this.maps.get(field);
-        if (!map || map[unsafeLocal] !== value) {
+        if (!map || map[unsafeLocal] !== value2) {
           this.maps.set(
             field,
             // biome-ignore lint/suspicious/noAssignInExpressions: no
-            map = new ReflectMapImpl(field, value, this.check)
+            map = new ReflectMapImpl(field, value2, this.check)
           );
         }
         return map;
       case "message":
-        return messageToReflect(field, value, this.check);
+        return messageToReflect(field, value2, this.check);
       case "scalar":
-        return value === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value);
+        return value2 === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value2);
       case "enum":
-        return value !== null && value !== void 0 ? value : field.enum.values[0].number;
+        return value2 !== null && value2 !== void 0 ? value2 : field.enum.values[0].number;
     }
   }
-  set(field, value) {
+  set(field, value2) {
     assertOwn(this.message, field);
     if (this.check) {
-      const err = checkField(field, value);
+      const err = checkField(field, value2);
       if (err) {
         throw err;
       }
     }
     let local;
     if (field.fieldKind == "message") {
-      local = messageToLocal(field, value);
-    } else if (isReflectMap(value) || isReflectList(value)) {
-      local = value[unsafeLocal];
+      local = messageToLocal(field, value2);
+    } else if (isReflectMap(value2) || isReflectList(value2)) {
+      local = value2[unsafeLocal];
     } else {
-      local = longToLocal(field, value);
+      local = longToLocal(field, value2);
     }
     unsafeSet(this.message, field, local);
   }
   getUnknown() {
     return this.message.$unknown;
   }
-  setUnknown(value) {
-    this.message.$unknown = value;
+  setUnknown(value2) {
+    this.message.$unknown = value2;
   }
 };
 function assertOwn(owner, member) {
@@ -1512,14 +1512,14 @@ var ReflectMapImpl = class {
   field() {
     return this._field;
   }
-  set(key, value) {
+  set(key, value2) {
     if (this.check) {
-      const err = checkMapEntry(this._field, key, value);
+      const err = checkMapEntry(this._field, key, value2);
       if (err) {
         throw err;
       }
     }
-    this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value);
+    this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value2);
     return this;
   }
   delete(key) {
@@ -1575,54 +1575,54 @@ var ReflectMapImpl = class {
     }
   }
 };
-function messageToLocal(field, value) {
-  if (!isReflectMessage(value)) {
-    return value;
+function messageToLocal(field, value2) {
+  if (!isReflectMessage(value2)) {
+    return value2;
   }
-  if (isWrapper(value.message) && !field.oneof && field.fieldKind == "message") {
-    return value.message.value;
+  if (isWrapper(value2.message) && !field.oneof && field.fieldKind == "message") {
+    return value2.message.value;
   }
-  if (value.desc.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value") {
-    return wktStructToLocal(value.message);
+  if (value2.desc.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value") {
+    return wktStructToLocal(value2.message);
   }
-  return value.message;
+  return value2.message;
 }
-function messageToReflect(field, value, check) {
-  if (value !== void 0) {
+function messageToReflect(field, value2, check) {
+  if (value2 !== void 0) {
     if (isWrapperDesc(field.message) && !field.oneof && field.fieldKind == "message") {
-      value = {
+      value2 = {
         $typeName: field.message.typeName,
-        value: longToReflect(field.message.fields[0], value)
+        value: longToReflect(field.message.fields[0], value2)
       };
-    } else if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value" && isObject(value)) {
-      value = wktStructToReflect(value);
+    } else if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value" && isObject(value2)) {
+      value2 = wktStructToReflect(value2);
     }
   }
-  return new ReflectMessageImpl(field.message, value, check);
+  return new ReflectMessageImpl(field.message, value2, check);
 }
-function listItemToLocal(field, value) {
+function listItemToLocal(field, value2) {
   if (field.listKind == "message") {
-    return messageToLocal(field, value);
+    return messageToLocal(field, value2);
   }
-  return longToLocal(field, value);
+  return longToLocal(field, value2);
 }
-function listItemToReflect(field, value, check) {
+function listItemToReflect(field, value2, check) {
   if (field.listKind == "message") {
-    return messageToReflect(field, value, check);
+    return messageToReflect(field, value2, check);
   }
-  return longToReflect(field, value);
+  return longToReflect(field, value2);
 }
-function mapValueToLocal(field, value) {
+function mapValueToLocal(field, value2) {
   if (field.mapKind == "message") {
-    return messageToLocal(field, value);
+    return messageToLocal(field, value2);
   }
-  return longToLocal(field, value);
+  return longToLocal(field, value2);
 }
-function mapValueToReflect(field, value, check) {
+function mapValueToReflect(field, value2, check) {
   if (field.mapKind == "message") {
-    return messageToReflect(field, value, check);
+    return messageToReflect(field, value2, check);
   }
-  return value;
+  return value2;
 }
 function mapKeyToLocal(key) {
   return typeof key == "string" || typeof key == "number" ? key : String(key);
@@ -1666,45 +1666,45 @@ function mapKeyToReflect(key, type) {
   }
   return key;
 }
-function longToReflect(field, value) {
+function longToReflect(field, value2) {
   switch (field.scalar) {
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
-      if ("longAsString" in field && field.longAsString && typeof value == "string") {
-        value = protoInt64.parse(value);
+      if ("longAsString" in field && field.longAsString && typeof value2 == "string") {
+        value2 = protoInt64.parse(value2);
       }
       break;
     case ScalarType.FIXED64:
     case ScalarType.UINT64:
-      if ("longAsString" in field && field.longAsString && typeof value == "string") {
-        value = protoInt64.uParse(value);
+      if ("longAsString" in field && field.longAsString && typeof value2 == "string") {
+        value2 = protoInt64.uParse(value2);
       }
       break;
   }
-  return value;
+  return value2;
 }
-function longToLocal(field, value) {
+function longToLocal(field, value2) {
   switch (field.scalar) {
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
       if ("longAsString" in field && field.longAsString) {
-        value = String(value);
-      } else if (typeof value == "string" || typeof value == "number") {
-        value = protoInt64.parse(value);
+        value2 = String(value2);
+      } else if (typeof value2 == "string" || typeof value2 == "number") {
+        value2 = protoInt64.parse(value2);
       }
       break;
     case ScalarType.FIXED64:
     case ScalarType.UINT64:
       if ("longAsString" in field && field.longAsString) {
-        value = String(value);
-      } else if (typeof value == "string" || typeof value == "number") {
-        value = protoInt64.uParse(value);
+        value2 = String(value2);
+      } else if (typeof value2 == "string" || typeof value2 == "number") {
+        value2 = protoInt64.uParse(value2);
       }
       break;
   }
-  return value;
+  return value2;
 }
 function wktStructToReflect(json) {
   const struct = {
@@ -1739,24 +1739,24 @@ function wktValueToLocal(val) {
   }
 }
 function wktValueToReflect(json) {
-  const value = {
+  const value2 = {
     $typeName: "google.protobuf.Value",
     kind: { case: void 0 }
   };
   switch (typeof json) {
     case "number":
-      value.kind = { case: "numberValue", value: json };
+      value2.kind = { case: "numberValue", value: json };
       break;
     case "string":
-      value.kind = { case: "stringValue", value: json };
+      value2.kind = { case: "stringValue", value: json };
       break;
     case "boolean":
-      value.kind = { case: "boolValue", value: json };
+      value2.kind = { case: "boolValue", value: json };
       break;
     case "object":
       if (json === null) {
         const nullValue = 0;
-        value.kind = { case: "nullValue", value: nullValue };
+        value2.kind = { case: "nullValue", value: nullValue };
       } else if (Array.isArray(json)) {
         const listValue = {
           $typeName: "google.protobuf.ListValue",
@@ -1767,19 +1767,19 @@ function wktValueToReflect(json) {
             listValue.values.push(wktValueToReflect(e));
           }
         }
-        value.kind = {
+        value2.kind = {
           case: "listValue",
           value: listValue
         };
       } else {
-        value.kind = {
+        value2.kind = {
           case: "structValue",
           value: wktStructToReflect(json)
         };
       }
       break;
   }
-  return value;
+  return value2;
 }
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
@@ -1915,34 +1915,34 @@ function restoreJsonNames(message) {
 }
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
-function parseTextFormatEnumValue(descEnum, value) {
-  const enumValue = descEnum.values.find((v) => v.name === value);
+function parseTextFormatEnumValue(descEnum, value2) {
+  const enumValue = descEnum.values.find((v) => v.name === value2);
   if (!enumValue) {
-    throw new Error(`cannot parse ${descEnum} default value: ${value}`);
+    throw new Error(`cannot parse ${descEnum} default value: ${value2}`);
   }
   return enumValue.number;
 }
-function parseTextFormatScalarValue(type, value) {
+function parseTextFormatScalarValue(type, value2) {
   switch (type) {
     case ScalarType.STRING:
-      return value;
+      return value2;
     case ScalarType.BYTES: {
-      const u = unescapeBytesDefaultValue(value);
+      const u = unescapeBytesDefaultValue(value2);
       if (u === false) {
-        throw new Error(`cannot parse ${ScalarType[type]} default value: ${value}`);
+        throw new Error(`cannot parse ${ScalarType[type]} default value: ${value2}`);
       }
       return u;
     }
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
-      return protoInt64.parse(value);
+      return protoInt64.parse(value2);
     case ScalarType.UINT64:
     case ScalarType.FIXED64:
-      return protoInt64.uParse(value);
+      return protoInt64.uParse(value2);
     case ScalarType.DOUBLE:
     case ScalarType.FLOAT:
-      switch (value) {
+      switch (value2) {
         case "inf":
           return Number.POSITIVE_INFINITY;
         case "-inf":
@@ -1950,16 +1950,16 @@ function parseTextFormatScalarValue(type, value) {
         case "nan":
           return Number.NaN;
         default:
-          return parseFloat(value);
+          return parseFloat(value2);
       }
     case ScalarType.BOOL:
-      return value === "true";
+      return value2 === "true";
     case ScalarType.INT32:
     case ScalarType.UINT32:
     case ScalarType.SINT32:
     case ScalarType.FIXED32:
     case ScalarType.SFIXED32:
-      return parseInt(value, 10);
+      return parseInt(value2, 10);
   }
 }
 function unescapeBytesDefaultValue(str) {
@@ -2609,13 +2609,13 @@ function newField(proto, parentOrFile, reg, oneof, mapEntries) {
     const mapEntry = type == TYPE_MESSAGE ? mapEntries === null || mapEntries === void 0 ? void 0 : mapEntries.get(trimLeadingDot(proto.typeName)) : void 0;
     if (mapEntry) {
       field.fieldKind = "map";
-      const { key, value } = findMapEntryFields(mapEntry);
+      const { key, value: value2 } = findMapEntryFields(mapEntry);
       field.mapKey = key.scalar;
-      field.mapKind = value.fieldKind;
-      field.message = value.message;
+      field.mapKind = value2.fieldKind;
+      field.message = value2.message;
       field.delimitedEncoding = false;
-      field.enum = value.enum;
-      field.scalar = value.scalar;
+      field.enum = value2.enum;
+      field.scalar = value2.scalar;
       return field;
     }
     field.fieldKind = "list";
@@ -2699,11 +2699,11 @@ function findFileDependencies(proto, reg) {
 }
 function findEnumSharedPrefix(enumName, values) {
   const prefix = camelToSnakeCase(enumName) + "_";
-  for (const value of values) {
-    if (!value.name.toLowerCase().startsWith(prefix)) {
+  for (const value2 of values) {
+    if (!value2.name.toLowerCase().startsWith(prefix)) {
       return void 0;
     }
-    const shortName = value.name.substring(prefix.length);
+    const shortName = value2.name.substring(prefix.length);
     if (shortName.length == 0) {
       return void 0;
     }
@@ -2782,9 +2782,9 @@ function isPackedField(proto, parent) {
 }
 function findMapEntryFields(mapEntry) {
   const key = mapEntry.fields.find((f) => f.number === 1);
-  const value = mapEntry.fields.find((f) => f.number === 2);
-  assert(key && key.fieldKind == "scalar" && key.scalar != ScalarType.BYTES && key.scalar != ScalarType.FLOAT && key.scalar != ScalarType.DOUBLE && value && value.fieldKind != "list" && value.fieldKind != "map");
-  return { key, value };
+  const value2 = mapEntry.fields.find((f) => f.number === 2);
+  assert(key && key.fieldKind == "scalar" && key.scalar != ScalarType.BYTES && key.scalar != ScalarType.FLOAT && key.scalar != ScalarType.DOUBLE && value2 && value2.fieldKind != "list" && value2.fieldKind != "map");
+  return { key, value: value2 };
 }
 function isEnumOpen(desc) {
   var _a;
@@ -3307,8 +3307,8 @@ function writeField(writer, opts, msg, field) {
       break;
   }
 }
-function writeScalar(writer, msgName, fieldName, scalarType, fieldNo, value) {
-  writeScalarValue(writer.tag(fieldNo, writeTypeOfScalar(scalarType)), msgName, fieldName, scalarType, value);
+function writeScalar(writer, msgName, fieldName, scalarType, fieldNo, value2) {
+  writeScalarValue(writer.tag(fieldNo, writeTypeOfScalar(scalarType)), msgName, fieldName, scalarType, value2);
 }
 function writeMessageField(writer, opts, field, message) {
   if (field.delimitedEncoding) {
@@ -3341,68 +3341,68 @@ function writeListField(writer, opts, field, list) {
     writeScalar(writer, field.parent.typeName, field.name, scalarType, field.number, item);
   }
 }
-function writeMapEntry(writer, opts, field, key, value) {
+function writeMapEntry(writer, opts, field, key, value2) {
   var _a;
   writer.tag(field.number, WireType.LengthDelimited).fork();
   writeScalar(writer, field.parent.typeName, field.name, field.mapKey, 1, key);
   switch (field.mapKind) {
     case "scalar":
     case "enum":
-      writeScalar(writer, field.parent.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, 2, value);
+      writeScalar(writer, field.parent.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, 2, value2);
       break;
     case "message":
-      writeFields(writer.tag(2, WireType.LengthDelimited).fork(), opts, value).join();
+      writeFields(writer.tag(2, WireType.LengthDelimited).fork(), opts, value2).join();
       break;
   }
   writer.join();
 }
-function writeScalarValue(writer, msgName, fieldName, type, value) {
+function writeScalarValue(writer, msgName, fieldName, type, value2) {
   try {
     switch (type) {
       case ScalarType.STRING:
-        writer.string(value);
+        writer.string(value2);
         break;
       case ScalarType.BOOL:
-        writer.bool(value);
+        writer.bool(value2);
         break;
       case ScalarType.DOUBLE:
-        writer.double(value);
+        writer.double(value2);
         break;
       case ScalarType.FLOAT:
-        writer.float(value);
+        writer.float(value2);
         break;
       case ScalarType.INT32:
-        writer.int32(value);
+        writer.int32(value2);
         break;
       case ScalarType.INT64:
-        writer.int64(value);
+        writer.int64(value2);
         break;
       case ScalarType.UINT64:
-        writer.uint64(value);
+        writer.uint64(value2);
         break;
       case ScalarType.FIXED64:
-        writer.fixed64(value);
+        writer.fixed64(value2);
         break;
       case ScalarType.BYTES:
-        writer.bytes(value);
+        writer.bytes(value2);
         break;
       case ScalarType.FIXED32:
-        writer.fixed32(value);
+        writer.fixed32(value2);
         break;
       case ScalarType.SFIXED32:
-        writer.sfixed32(value);
+        writer.sfixed32(value2);
         break;
       case ScalarType.SFIXED64:
-        writer.sfixed64(value);
+        writer.sfixed64(value2);
         break;
       case ScalarType.SINT64:
-        writer.sint64(value);
+        writer.sint64(value2);
         break;
       case ScalarType.UINT32:
-        writer.uint32(value);
+        writer.uint32(value2);
         break;
       case ScalarType.SINT32:
-        writer.sint32(value);
+        writer.sint32(value2);
         break;
     }
   } catch (e) {
@@ -3431,12 +3431,12 @@ function writeTypeOfScalar(type) {
 }
 
 // src/gen/folkmoot/v1/push_pb.ts
-var file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSKpAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIQgkKB3NlcnZpY2UiOAoHV2ViUHVzaBIQCghlbmRwb2ludBgBIAEoCRILCgNrZXkYAiABKAwSDgoGc2VjcmV0GAMgASgMIisKCU90aGVyUHVzaBIPCgdzZXJ2aWNlGAEgASgJEg0KBXRva2VuGAIgASgJIgkKB0dldFB1c2giQgoJUHVzaE9mZmVyEgsKA2tleRgBIAEoDBIMCgRhcG5zGAIgASgIEgsKA2ZjbRgDIAEoCBINCgVvdGhlchgEIAEoCCIyCgdTZXRQdXNoEicKBnRhcmdldBgBIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQiRgoJUHVzaFZhbHVlEg8KB2NoYW5nZWQYASABKAYSKAoHZGV2aWNlcxgCIAMoCzIXLmZvbGttb290LnYxLlB1c2hEZXZpY2UiRQoKUHVzaERldmljZRIOCgZkZXZpY2UYASABKAYSJwoGdGFyZ2V0GAIgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJUCgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwiVwoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDGIGcHJvdG8z");
+var file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSKpAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIQgkKB3NlcnZpY2UiOAoHV2ViUHVzaBIQCghlbmRwb2ludBgBIAEoCRILCgNrZXkYAiABKAwSDgoGc2VjcmV0GAMgASgMIisKCU90aGVyUHVzaBIPCgdzZXJ2aWNlGAEgASgJEg0KBXRva2VuGAIgASgJIgkKB0dldFB1c2giQgoJUHVzaE9mZmVyEgsKA2tleRgBIAEoDBIMCgRhcG5zGAIgASgIEgsKA2ZjbRgDIAEoCBINCgVvdGhlchgEIAEoCCIyCgdTZXRQdXNoEicKBnRhcmdldBgBIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQiRgoJUHVzaFZhbHVlEg8KB2NoYW5nZWQYASABKAYSKAoHZGV2aWNlcxgCIAMoCzIXLmZvbGttb290LnYxLlB1c2hEZXZpY2UiVgoKUHVzaERldmljZRIOCgZkZXZpY2UYASABKAYSJwoGdGFyZ2V0GAIgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldBIPCgdjbGFpbWVkGAMgASgIImUKCkNoYW5nZVB1c2gSDgoGZGV2aWNlGAEgASgGEicKBnRhcmdldBgCIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQSDQoFZW5kZWQYAyABKAgSDwoHY2xhaW1lZBgEIAEoCCJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwiVwoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDGIGcHJvdG8z");
 var GetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 3);
 var SetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 5);
 
 // src/gen/folkmoot/v1/entry_pb.ts
-var file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIqQDCgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GBQgASgMEg0KBWhvbGRzGBYgASgNIikKCE1lbnRpb25zEg0KBW5hbWVkGAEgAygMEg4KBnRvX2FsbBgCIAMoDCJbCgtTZWFsZWRFbnRyeRIOCgZoZWFkZXIYASABKAwSDAoEc2FsdBgCIAEoDBIMCgRib2R5GAMgASgMEhEKCWJvZHlfaGFzaBgEIAEoDBINCgVjaGFpbhgFIAEoDCKwAQoHQ29udGVudBIMCgR0ZXh0GAEgASgJEhAKCGZhbGxiYWNrGAIgASgIEiwKC2F0dGFjaG1lbnRzGAMgAygLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCglmb3J3YXJkZWQYBCABKA0SHwoEcG9sbBgFIAEoCzIRLmZvbGttb290LnYxLlBvbGwSIwoGcGFja2V0GAYgASgLMhMuZm9sa21vb3QudjEuUGFja2V0IkgKBlBhY2tldBIQCghncmVldGluZxgBIAEoCRINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgiWwoLUGFja2V0UnVsZXMSCgoCaWQYASABKAwSDQoFY2VudHMYAiABKAQSDgoGc2hhcmVzGAMgASgNEg0KBWVxdWFsGAQgASgIEhIKCmVuZHNfYXRfbXMYBSABKAQiYwoEUG9sbBIQCghxdWVzdGlvbhgBIAEoCRIPCgdvcHRpb25zGAIgAygJEg8KB3NldmVyYWwYAyABKAgSEQoJYW5vbnltb3VzGAQgASgIEhQKDGNsb3Nlc19hdF9tcxgFIAEoBCJWCglQb2xsUnVsZXMSDwoHb3B0aW9ucxgBIAEoDRIPCgdzZXZlcmFsGAIgASgIEhEKCWFub255bW91cxgDIAEoCBIUCgxjbG9zZXNfYXRfbXMYBCABKAQisgEKCkF0dGFjaG1lbnQSDgoGb2JqZWN0GAEgASgMEgwKBHR5cGUYAiABKAkSDAoEbmFtZRgDIAEoCRIMCgRzaXplGAQgASgEEg0KBXdpZHRoGAUgASgNEg4KBmhlaWdodBgGIAEoDRIRCgl0aHVtYmhhc2gYByABKAwSEwoLZHVyYXRpb25fbXMYCCABKA0SEAoId2F2ZWZvcm0YCSABKAwSEQoJdGh1bWJuYWlsGAogASgMIiYKCEpvaW5Cb2R5EgwKBG5pY2sYASABKAkSDAoEcm9sZRgCIAEoDSImCgpSZW5hbWVCb2R5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkiiwEKCkNyZWF0ZUJvZHkSJAoEa2luZBgBIAEoDjIWLmZvbGttb290LnYxLkdyb3VwS2luZBIMCgRuYW1lGAIgASgJEhIKCm1lbWJlcl9jYXAYAyABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBCABKAgSDAoEbmljaxgFIAEoCRIMCgRvcGVuGAYgASgIIhgKCFJvbGVCb2R5EgwKBHJvbGUYASABKA0iHAoITXV0ZUJvZHkSEAoIdW50aWxfbXMYASABKAQiHwoIU2xvd0JvZHkSEwoLaW50ZXJ2YWxfbXMYASABKAQiTQoLUHJvZmlsZUJvZHkSDwoHY2hhbmdlcxgBIAMoDBItCghzZXR0aW5ncxgCIAEoCzIbLmZvbGttb290LnYxLlNldHRpbmdzQ2hhbmdlIsYCCg5TZXR0aW5nc0NoYW5nZRIRCgRuYW1lGAEgASgJSACIAQESEgoFdG9waWMYAiABKAlIAYgBARIZCgxhbm5vdW5jZW1lbnQYAyABKAlIAogBARIcChRhbm5vdW5jZW1lbnRfdmVyc2lvbhgEIAEoDBILCgNwaW4YBSABKAQSDQoFdW5waW4YBiABKAQSKAoHcGljdHVyZRgKIAEoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoEb3BlbhgHIAEoCEgDiAEBEhcKCm1lbWJlcl9jYXAYCCABKA1IBIgBARImCgVydWxlcxgJIAEoCzIXLmZvbGttb290LnYxLkdyb3VwUnVsZXNCBwoFX25hbWVCCAoGX3RvcGljQg8KDV9hbm5vdW5jZW1lbnRCBwoFX29wZW5CDQoLX21lbWJlcl9jYXAiaAoKR3JvdXBSdWxlcxITCgthZG1pbnNfcG9zdBgBIAEoCBITCgttZW1iZXJzX2FkZBgCIAEoCBIWCg5lZGl0X3dpdGhpbl9tcxgDIAEoBBIYChByZWNhbGxfd2l0aGluX21zGAQgASgEInEKCkxpc3RlZEJvZHkSDQoFZ3JvdXAYASABKAwSDgoGbGlzdGVkGAIgASgIEhIKCnNvdXJjZV9zZXEYAyABKAQSDAoEbmFtZRgEIAEoCRIUCgxzb3VyY2VfcXVpZXQYBSABKAQSDAoEcGVlchgGIAEoDCIiCgZDb3ZlcnMSDAoEZnJvbRgBIAEoBBIKCgJ0bxgCIAEoBCIyCgVGbG9vchILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDQoFY2hhaW4YAyABKAwihQIKBEhlYWQSCwoDc2VxGAEgASgEEgsKA2hsYxgCIAEoBhINCgVjaGFpbhgDIAEoDBINCgVjb3VudBgEIAEoBBIOCgZhdF9hbGwYBSABKAQSIQoFZXBvY2gYBiABKAsyEi5mb2xrbW9vdC52MS5FcG9jaBIhCgVmbG9vchgHIAEoCzISLmZvbGttb290LnYxLkZsb29yEg8KB3ZlcnNpb24YCCABKAQSEwoLcm93c19kaWdlc3QYCSABKAwSEgoKcm93c19jb3VudBgKIAEoBBISCgp0b21ic3RvbmVzGAsgASgEEiEKBXN0YXJ0GAwgASgLMhIuZm9sa21vb3QudjEuRmxvb3IiOQoLQ3Vyc29yVmFsdWUSCwoDc2VxGAEgASgEEg0KBWNvdW50GAIgASgEEg4KBmF0X2FsbBgDIAEoBCL4AQoPTWVtYmVyQXV0aG9yaXR5EgsKA3NlcRgBIAEoBBIpCgZzdGF0dXMYAiABKA4yGS5mb2xrbW9vdC52MS5NZW1iZXJTdGF0dXMSHwoEcm9sZRgDIAEoDjIRLmZvbGttb290LnYxLlJvbGUSFgoObXV0ZWRfdW50aWxfbXMYBCABKAQSFAoMdmlzaWJsZV9mcm9tGAUgASgEEg0KBXF1aWV0GAYgASgEEhMKC2N1cnNvcl9iYXNlGAcgASgEEhEKCXBvc3RlZF9tcxgIIAEoBBITCgtjaGFuZ2VkX3NlcRgJIAEoBBISCgpvbmx5X2FkZGVkGAogASgIIo4BCgpNZW1iZXJTZWxmEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5pY2sYAyABKAkSDQoFbXV0ZWQYBCABKAgSDgoGcGlubmVkGAUgASgIEg4KBmhpZGRlbhgGIAEoCBIoCgZub3RpZnkYByABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dCJlCgtNZW1iZXJWYWx1ZRIvCglhdXRob3JpdHkYASABKAsyHC5mb2xrbW9vdC52MS5NZW1iZXJBdXRob3JpdHkSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYirwIKCkdyb3VwVmFsdWUSCwoDc2VxGAEgASgEEiQKBGtpbmQYAiABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSEQoJZGlzc29sdmVkGAMgASgIEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIUCgxtZW1iZXJfY291bnQYByABKA0SDAoEbmFtZRgIIAEoCRINCgVvd25lchgJIAEoDBINCgVxdWlldBgKIAEoBBIPCgdzbG93X21zGAsgASgEEiYKBXJ1bGVzGAwgASgLMhcuZm9sa21vb3QudjEuR3JvdXBSdWxlcxIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0iRAoMSW52aXRlc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIkCgdpbnZpdGVzGAIgAygLMhMuZm9sa21vb3QudjEuSW52aXRlInIKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgiWQoJQm90c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIuCgh3ZWJob29rcxgCIAMoCzIcLmZvbGttb290LnYxLkluY29taW5nV2ViaG9vaxIMCgRib3RzGAMgAygJIk0KD0luY29taW5nV2ViaG9vaxIMCgRoYXNoGAEgASgMEgwKBG5hbWUYAiABKAkSCgoCYnkYAyABKAwSEgoKY3JlYXRlZF9tcxgEIAEoBCJrCg5BcHBsaWNhbnRWYWx1ZRILCgNzZXEYASABKAQSDQoFcXVpZXQYAiABKAQSDQoFd2FpdHMYAyABKAgSDAoEbmFtZRgEIAEoCRIOCgZyZWFzb24YBSABKAkSEAoIYXNrZWRfbXMYBiABKAQiVQoLTGlzdGVkVmFsdWUSEgoKc291cmNlX3NlcRgBIAEoBBIOCgZsaXN0ZWQYAiABKAgSDAoEbmFtZRgDIAEoCRIUCgxzb3VyY2VfcXVpZXQYBCABKAQilwEKC1BlcnNvblZhbHVlEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5hbWUYAyABKAkSDgoGY2hvc2VuGAQgASgIEhAKCHVubGlzdGVkGAUgASgIEhQKDGZyaWVuZHNfb25seRgGIAEoCBIQCghkaXNhYmxlZBgHIAEoCBIVCg1zaWduZWRfb3V0X21zGAggASgEIoACCgxDb250YWN0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhImCgRtaW5lGAIgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSKAoGdGhlaXJzGAMgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSEAoIYW5zd2VyZWQYBCABKAYSDgoGcmVtYXJrGAUgASgJEhIKCnJlbWFya19obGMYBiABKAYSDwoHYmxvY2tlZBgHIAEoCBITCgtibG9ja2VkX2hsYxgIIAEoBhIxCgtpbnZpdGF0aW9ucxgJIAMoCzIcLmZvbGttb290LnYxLkludml0YXRpb25WYWx1ZSJQCg9JbnZpdGF0aW9uVmFsdWUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBBIOCgZjaGFuZ2UYBCABKAQiVAoLQ29udGFjdEhhbGYSCwoDaGxjGAEgASgGEg0KBXdhbnRzGAIgASgIEgwKBHRleHQYAyABKAkSDAoEbmFtZRgEIAEoCRINCgVlbmRlZBgFIAEoBiK9AQoIT3duVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhINCgVkcmFmdBgCIAEoCRIPCgdkcmFmdGVkGAMgASgGEigKBmhpZGRlbhgEIAMoCzIYLmZvbGttb290LnYxLkhpZGRlblJhbmdlEisKB25vdGljZXMYBSADKAsyGi5mb2xrbW9vdC52MS5Qcml2YXRlTm90aWNlEhYKDm11dGVkX3VudGlsX21zGAYgASgEEhEKCW11dGVkX2hsYxgHIAEoBiJKCgtIaWRkZW5SYW5nZRIMCgRmcm9tGAEgASgEEgwKBG1vcmUYAiABKAQSDgoGYmVmb3JlGAMgASgEEg8KB2NvdW50ZWQYBCABKAQidwoNUHJpdmF0ZU5vdGljZRIKCgJpZBgBIAEoDBIOCgZzZW5kZXIYAiABKAwSDAoEdGV4dBgDIAEoCRIOCgZiZWhpbmQYBCABKAQSDQoFYXRfbXMYBSABKAQSEAoIdW50aWxfbXMYBiABKAQSCwoDYm90GAcgASgJIqwBCg5SZWFjdGlvbnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIOCgZjbG9zZWQYAyABKAgSJAoEcG9sbBgEIAEoCzIWLmZvbGttb290LnYxLlBvbGxWYWx1ZRIoCgZwYWNrZXQYBSABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSKbAQoLUGFja2V0VmFsdWUSJwoFcnVsZXMYASABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRSdWxlcxInCgVzdGF0ZRgCIAEoDjIYLmZvbGttb290LnYxLlBhY2tldFN0YXRlEg0KBXRha2VuGAMgASgNEhMKC3Rha2VuX2NlbnRzGAQgASgEEhYKDnJldHVybmVkX2NlbnRzGAUgASgEImEKCVBvbGxWYWx1ZRIlCgVydWxlcxgBIAEoCzIWLmZvbGttb290LnYxLlBvbGxSdWxlcxINCgV2b3RlcxgCIAMoBBIOCgZ2b3RlcnMYAyABKAQSDgoGY2xvc2VkGAQgASgIIkAKBVRha2VuEg0KBWNlbnRzGAEgASgEEigKBnBhY2tldBgCIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIi0KDVJlYWN0aW9uQ291bnQSDQoFZW1vamkYASABKAkSDQoFY291bnQYAiABKAQilwEKDVJlYWN0aW9uVmFsdWUSDgoGY2hhbmdlGAEgASgEEigKCXJlYWN0aW9ucxgCIAMoCzIVLmZvbGttb290LnYxLlJlYWN0aW9uEg8KB2Nob2ljZXMYAyADKA0SEQoJdm90ZWRfaGxjGAQgASgGEhMKC3NoYXJlX2NlbnRzGAUgASgEEhMKC3NoYXJlX2F0X21zGAYgASgEIk8KDEFjY291bnRWYWx1ZRIOCgZjaGFuZ2UYASABKAQSDQoFY2VudHMYAiABKAQSIAoFaG9sZHMYAyADKAsyES5mb2xrbW9vdC52MS5Ib2xkIjkKBEhvbGQSDgoGcGFja2V0GAEgASgMEg0KBWNlbnRzGAIgASgEEhIKCmVuZHNfYXRfbXMYAyABKAQiLAoMUGF5bWVudFZhbHVlEg0KBWNlbnRzGAEgASgEEg0KBWF0X21zGAIgASgEIjcKCFJlYWN0aW9uEg0KBWVtb2ppGAEgASgJEgsKA2hsYxgCIAEoBhIPCgdyZW1vdmVkGAMgASgIIsoFCgNSb3cSCwoDa2V5GAEgASgMEigKBWdyb3VwGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZUgAEioKBm1lbWJlchgDIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlSAASKgoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWVIABIRCgdwcm9maWxlGAUgASgMSAASKgoGbGlzdGVkGAYgASgLMhguZm9sa21vb3QudjEuTGlzdGVkVmFsdWVIABIqCgZwZXJzb24YByABKAsyGC5mb2xrbW9vdC52MS5QZXJzb25WYWx1ZUgAEiwKB2NvbnRhY3QYCCABKAsyGS5mb2xrbW9vdC52MS5Db250YWN0VmFsdWVIABIkCgNvd24YCSABKAsyFS5mb2xrbW9vdC52MS5Pd25WYWx1ZUgAEjAKCXJlYWN0aW9ucxgKIAEoCzIbLmZvbGttb290LnYxLlJlYWN0aW9uc1ZhbHVlSAASLgoIcmVhY3Rpb24YCyABKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvblZhbHVlSAASLAoHYWNjb3VudBgMIAEoCzIZLmZvbGttb290LnYxLkFjY291bnRWYWx1ZUgAEiwKB3BheW1lbnQYDSABKAsyGS5mb2xrbW9vdC52MS5QYXltZW50VmFsdWVIABIsCgdpbnZpdGVzGA4gASgLMhkuZm9sa21vb3QudjEuSW52aXRlc1ZhbHVlSAASMAoJYXBwbGljYW50GA8gASgLMhsuZm9sa21vb3QudjEuQXBwbGljYW50VmFsdWVIABImCgRwdXNoGBAgASgLMhYuZm9sa21vb3QudjEuUHVzaFZhbHVlSAASJgoEYm90cxgRIAEoCzIWLmZvbGttb290LnYxLkJvdHNWYWx1ZUgAQgcKBXZhbHVlIjQKCVRvbWJzdG9uZRILCgNrZXkYASABKAwSCwoDc2VxGAIgASgEEg0KBXF1aWV0GAMgASgEKsQCCgRLaW5kEhQKEEtJTkRfVU5TUEVDSUZJRUQQABIQCgxLSU5EX01FU1NBR0UQARIPCgtLSU5EX0FDVElPThACEg0KCUtJTkRfSk9JThADEg4KCktJTkRfTEVBVkUQBBIPCgtLSU5EX1JFTkFNRRAFEg8KC0tJTkRfTk9USUNFEAYSDwoLS0lORF9DUkVBVEUQBxINCglLSU5EX1JPTEUQCBINCglLSU5EX01VVEUQCRIMCghLSU5EX0JBThAKEg4KCktJTkRfVU5CQU4QCxIQCgxLSU5EX1BST0ZJTEUQDBINCglLSU5EX0VESVQQDRIPCgtLSU5EX1JFQ0FMTBAOEhEKDUtJTkRfRElTU09MVkUQDxIPCgtLSU5EX0xJU1RFRBAQEg0KCUtJTkRfU0xPVxARIgQIEhASIgQIExATIgQIGRAZKikKBkNpcGhlchIPCgtDSVBIRVJfTk9ORRAAEg4KCkNJUEhFUl9NTFMQASppCglHcm91cEtpbmQSGgoWR1JPVVBfS0lORF9VTlNQRUNJRklFRBAAEhQKEEdST1VQX0tJTkRfR1JPVVAQARIVChFHUk9VUF9LSU5EX0RJUkVDVBACEhMKD0dST1VQX0tJTkRfU0VMRhADKnIKDE1lbWJlclN0YXR1cxIWChJNRU1CRVJfU1RBVFVTX05PTkUQABIYChRNRU1CRVJfU1RBVFVTX01FTUJFUhABEhYKEk1FTUJFUl9TVEFUVVNfTEVGVBACEhgKFE1FTUJFUl9TVEFUVVNfQkFOTkVEEAMqWgoEUm9sZRINCglST0xFX05PTkUQABISCg5ST0xFX1JFQURfT05MWRABEg8KC1JPTEVfTUVNQkVSEAISDgoKUk9MRV9BRE1JThADEg4KClJPTEVfT1dORVIQBCpyCgtOb3RpZnlBYm91dBIYChROT1RJRllfQUJPVVRfREVGQVVMVBAAEhQKEE5PVElGWV9BQk9VVF9BTEwQARIZChVOT1RJRllfQUJPVVRfTUVOVElPTlMQAhIYChROT1RJRllfQUJPVVRfTk9USElORxADKm8KC1BhY2tldFN0YXRlEhgKFFBBQ0tFVF9TVEFURV9XQUlUSU5HEAASFQoRUEFDS0VUX1NUQVRFX09QRU4QARIWChJQQUNLRVRfU1RBVEVfRU5ERUQQAhIXChNQQUNLRVRfU1RBVEVfVU5QQUlEEANiBnByb3RvMw", [file_folkmoot_v1_push]);
+var file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIswDCgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GBQgASgMEg0KBWhvbGRzGBYgASgNEhAKCGtleV9uYW1lGBcgASgJEhQKDHdlYmhvb2tfbmFtZRgYIAEoCSIpCghNZW50aW9ucxINCgVuYW1lZBgBIAMoDBIOCgZ0b19hbGwYAiADKAwiWwoLU2VhbGVkRW50cnkSDgoGaGVhZGVyGAEgASgMEgwKBHNhbHQYAiABKAwSDAoEYm9keRgDIAEoDBIRCglib2R5X2hhc2gYBCABKAwSDQoFY2hhaW4YBSABKAwisAEKB0NvbnRlbnQSDAoEdGV4dBgBIAEoCRIQCghmYWxsYmFjaxgCIAEoCBIsCgthdHRhY2htZW50cxgDIAMoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoJZm9yd2FyZGVkGAQgASgNEh8KBHBvbGwYBSABKAsyES5mb2xrbW9vdC52MS5Qb2xsEiMKBnBhY2tldBgGIAEoCzITLmZvbGttb290LnYxLlBhY2tldCJICgZQYWNrZXQSEAoIZ3JlZXRpbmcYASABKAkSDQoFY2VudHMYAiABKAQSDgoGc2hhcmVzGAMgASgNEg0KBWVxdWFsGAQgASgIIlsKC1BhY2tldFJ1bGVzEgoKAmlkGAEgASgMEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCBISCgplbmRzX2F0X21zGAUgASgEImMKBFBvbGwSEAoIcXVlc3Rpb24YASABKAkSDwoHb3B0aW9ucxgCIAMoCRIPCgdzZXZlcmFsGAMgASgIEhEKCWFub255bW91cxgEIAEoCBIUCgxjbG9zZXNfYXRfbXMYBSABKAQiVgoJUG9sbFJ1bGVzEg8KB29wdGlvbnMYASABKA0SDwoHc2V2ZXJhbBgCIAEoCBIRCglhbm9ueW1vdXMYAyABKAgSFAoMY2xvc2VzX2F0X21zGAQgASgEIrIBCgpBdHRhY2htZW50Eg4KBm9iamVjdBgBIAEoDBIMCgR0eXBlGAIgASgJEgwKBG5hbWUYAyABKAkSDAoEc2l6ZRgEIAEoBBINCgV3aWR0aBgFIAEoDRIOCgZoZWlnaHQYBiABKA0SEQoJdGh1bWJoYXNoGAcgASgMEhMKC2R1cmF0aW9uX21zGAggASgNEhAKCHdhdmVmb3JtGAkgASgMEhEKCXRodW1ibmFpbBgKIAEoDCImCghKb2luQm9keRIMCgRuaWNrGAEgASgJEgwKBHJvbGUYAiABKA0iJgoKUmVuYW1lQm9keRIMCgRmcm9tGAEgASgJEgoKAnRvGAIgASgJIosBCgpDcmVhdGVCb2R5EiQKBGtpbmQYASABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSDAoEbmFtZRgCIAEoCRISCgptZW1iZXJfY2FwGAMgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAQgASgIEgwKBG5pY2sYBSABKAkSDAoEb3BlbhgGIAEoCCIYCghSb2xlQm9keRIMCgRyb2xlGAEgASgNIhwKCE11dGVCb2R5EhAKCHVudGlsX21zGAEgASgEIh8KCFNsb3dCb2R5EhMKC2ludGVydmFsX21zGAEgASgEIk0KC1Byb2ZpbGVCb2R5Eg8KB2NoYW5nZXMYASADKAwSLQoIc2V0dGluZ3MYAiABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZSLGAgoOU2V0dGluZ3NDaGFuZ2USEQoEbmFtZRgBIAEoCUgAiAEBEhIKBXRvcGljGAIgASgJSAGIAQESGQoMYW5ub3VuY2VtZW50GAMgASgJSAKIAQESHAoUYW5ub3VuY2VtZW50X3ZlcnNpb24YBCABKAwSCwoDcGluGAUgASgEEg0KBXVucGluGAYgASgEEigKB3BpY3R1cmUYCiABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKBG9wZW4YByABKAhIA4gBARIXCgptZW1iZXJfY2FwGAggASgNSASIAQESJgoFcnVsZXMYCSABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzQgcKBV9uYW1lQggKBl90b3BpY0IPCg1fYW5ub3VuY2VtZW50QgcKBV9vcGVuQg0KC19tZW1iZXJfY2FwImgKCkdyb3VwUnVsZXMSEwoLYWRtaW5zX3Bvc3QYASABKAgSEwoLbWVtYmVyc19hZGQYAiABKAgSFgoOZWRpdF93aXRoaW5fbXMYAyABKAQSGAoQcmVjYWxsX3dpdGhpbl9tcxgEIAEoBCJxCgpMaXN0ZWRCb2R5Eg0KBWdyb3VwGAEgASgMEg4KBmxpc3RlZBgCIAEoCBISCgpzb3VyY2Vfc2VxGAMgASgEEgwKBG5hbWUYBCABKAkSFAoMc291cmNlX3F1aWV0GAUgASgEEgwKBHBlZXIYBiABKAwiIgoGQ292ZXJzEgwKBGZyb20YASABKAQSCgoCdG8YAiABKAQiMgoFRmxvb3ISCwoDc2VxGAEgASgEEg0KBWNvdW50GAIgASgEEg0KBWNoYWluGAMgASgMIoUCCgRIZWFkEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSDQoFY2hhaW4YAyABKAwSDQoFY291bnQYBCABKAQSDgoGYXRfYWxsGAUgASgEEiEKBWVwb2NoGAYgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSIQoFZmxvb3IYByABKAsyEi5mb2xrbW9vdC52MS5GbG9vchIPCgd2ZXJzaW9uGAggASgEEhMKC3Jvd3NfZGlnZXN0GAkgASgMEhIKCnJvd3NfY291bnQYCiABKAQSEgoKdG9tYnN0b25lcxgLIAEoBBIhCgVzdGFydBgMIAEoCzISLmZvbGttb290LnYxLkZsb29yIjkKC0N1cnNvclZhbHVlEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBIOCgZhdF9hbGwYAyABKAQi+AEKD01lbWJlckF1dGhvcml0eRILCgNzZXEYASABKAQSKQoGc3RhdHVzGAIgASgOMhkuZm9sa21vb3QudjEuTWVtYmVyU3RhdHVzEh8KBHJvbGUYAyABKA4yES5mb2xrbW9vdC52MS5Sb2xlEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDHZpc2libGVfZnJvbRgFIAEoBBINCgVxdWlldBgGIAEoBBITCgtjdXJzb3JfYmFzZRgHIAEoBBIRCglwb3N0ZWRfbXMYCCABKAQSEwoLY2hhbmdlZF9zZXEYCSABKAQSEgoKb25seV9hZGRlZBgKIAEoCCKOAQoKTWVtYmVyU2VsZhILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuaWNrGAMgASgJEg0KBW11dGVkGAQgASgIEg4KBnBpbm5lZBgFIAEoCBIOCgZoaWRkZW4YBiABKAgSKAoGbm90aWZ5GAcgASgOMhguZm9sa21vb3QudjEuTm90aWZ5QWJvdXQiZQoLTWVtYmVyVmFsdWUSLwoJYXV0aG9yaXR5GAEgASgLMhwuZm9sa21vb3QudjEuTWVtYmVyQXV0aG9yaXR5EiUKBHNlbGYYAiABKAsyFy5mb2xrbW9vdC52MS5NZW1iZXJTZWxmIq8CCgpHcm91cFZhbHVlEgsKA3NlcRgBIAEoBBIkCgRraW5kGAIgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEhEKCWRpc3NvbHZlZBgDIAEoCBISCgptZW1iZXJfY2FwGAQgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAUgASgIEgwKBG9wZW4YBiABKAgSFAoMbWVtYmVyX2NvdW50GAcgASgNEgwKBG5hbWUYCCABKAkSDQoFb3duZXIYCSABKAwSDQoFcXVpZXQYCiABKAQSDwoHc2xvd19tcxgLIAEoBBImCgVydWxlcxgMIAEoCzIXLmZvbGttb290LnYxLkdyb3VwUnVsZXMSDwoHcGljdHVyZRgNIAEoDBISCgphcHBsaWNhbnRzGA4gASgNIkQKDEludml0ZXNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJAoHaW52aXRlcxgCIAMoCzITLmZvbGttb290LnYxLkludml0ZSJyCgZJbnZpdGUSDgoGc2VjcmV0GAEgASgMEgwKBHVzZXIYAiABKAwSCgoCYnkYAyABKAwSEAoIdW50aWxfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIMCgR1c2VkGAYgASgNEhAKCGFwcHJvdmFsGAcgASgIIlkKCUJvdHNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSLgoId2ViaG9va3MYAiADKAsyHC5mb2xrbW9vdC52MS5JbmNvbWluZ1dlYmhvb2sSDAoEYm90cxgDIAMoCSJNCg9JbmNvbWluZ1dlYmhvb2sSDAoEaGFzaBgBIAEoDBIMCgRuYW1lGAIgASgJEgoKAmJ5GAMgASgMEhIKCmNyZWF0ZWRfbXMYBCABKAQiawoOQXBwbGljYW50VmFsdWUSCwoDc2VxGAEgASgEEg0KBXF1aWV0GAIgASgEEg0KBXdhaXRzGAMgASgIEgwKBG5hbWUYBCABKAkSDgoGcmVhc29uGAUgASgJEhAKCGFza2VkX21zGAYgASgEIlUKC0xpc3RlZFZhbHVlEhIKCnNvdXJjZV9zZXEYASABKAQSDgoGbGlzdGVkGAIgASgIEgwKBG5hbWUYAyABKAkSFAoMc291cmNlX3F1aWV0GAQgASgEIqQBCgtQZXJzb25WYWx1ZRILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuYW1lGAMgASgJEg4KBmNob3NlbhgEIAEoCBIQCgh1bmxpc3RlZBgFIAEoCBIUCgxmcmllbmRzX29ubHkYBiABKAgSEAoIZGlzYWJsZWQYByABKAgSFQoNc2lnbmVkX291dF9tcxgIIAEoBBILCgNzdWIYCSABKAkigAIKDENvbnRhY3RWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiYKBG1pbmUYAiABKAsyGC5mb2xrbW9vdC52MS5Db250YWN0SGFsZhIoCgZ0aGVpcnMYAyABKAsyGC5mb2xrbW9vdC52MS5Db250YWN0SGFsZhIQCghhbnN3ZXJlZBgEIAEoBhIOCgZyZW1hcmsYBSABKAkSEgoKcmVtYXJrX2hsYxgGIAEoBhIPCgdibG9ja2VkGAcgASgIEhMKC2Jsb2NrZWRfaGxjGAggASgGEjEKC2ludml0YXRpb25zGAkgAygLMhwuZm9sa21vb3QudjEuSW52aXRhdGlvblZhbHVlIlAKD0ludml0YXRpb25WYWx1ZRINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEhAKCHVudGlsX21zGAMgASgEEg4KBmNoYW5nZRgEIAEoBCJUCgtDb250YWN0SGFsZhILCgNobGMYASABKAYSDQoFd2FudHMYAiABKAgSDAoEdGV4dBgDIAEoCRIMCgRuYW1lGAQgASgJEg0KBWVuZGVkGAUgASgGIr0BCghPd25WYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBWRyYWZ0GAIgASgJEg8KB2RyYWZ0ZWQYAyABKAYSKAoGaGlkZGVuGAQgAygLMhguZm9sa21vb3QudjEuSGlkZGVuUmFuZ2USKwoHbm90aWNlcxgFIAMoCzIaLmZvbGttb290LnYxLlByaXZhdGVOb3RpY2USFgoObXV0ZWRfdW50aWxfbXMYBiABKAQSEQoJbXV0ZWRfaGxjGAcgASgGIkoKC0hpZGRlblJhbmdlEgwKBGZyb20YASABKAQSDAoEbW9yZRgCIAEoBBIOCgZiZWZvcmUYAyABKAQSDwoHY291bnRlZBgEIAEoBCJ3Cg1Qcml2YXRlTm90aWNlEgoKAmlkGAEgASgMEg4KBnNlbmRlchgCIAEoDBIMCgR0ZXh0GAMgASgJEg4KBmJlaGluZBgEIAEoBBINCgVhdF9tcxgFIAEoBBIQCgh1bnRpbF9tcxgGIAEoBBILCgNib3QYByABKAkirAEKDlJlYWN0aW9uc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIqCgZjb3VudHMYAiADKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvbkNvdW50Eg4KBmNsb3NlZBgDIAEoCBIkCgRwb2xsGAQgASgLMhYuZm9sa21vb3QudjEuUG9sbFZhbHVlEigKBnBhY2tldBgFIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIpsBCgtQYWNrZXRWYWx1ZRInCgVydWxlcxgBIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFJ1bGVzEicKBXN0YXRlGAIgASgOMhguZm9sa21vb3QudjEuUGFja2V0U3RhdGUSDQoFdGFrZW4YAyABKA0SEwoLdGFrZW5fY2VudHMYBCABKAQSFgoOcmV0dXJuZWRfY2VudHMYBSABKAQiYQoJUG9sbFZhbHVlEiUKBXJ1bGVzGAEgASgLMhYuZm9sa21vb3QudjEuUG9sbFJ1bGVzEg0KBXZvdGVzGAIgAygEEg4KBnZvdGVycxgDIAEoBBIOCgZjbG9zZWQYBCABKAgiQAoFVGFrZW4SDQoFY2VudHMYASABKAQSKAoGcGFja2V0GAIgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUiLQoNUmVhY3Rpb25Db3VudBINCgVlbW9qaRgBIAEoCRINCgVjb3VudBgCIAEoBCKXAQoNUmVhY3Rpb25WYWx1ZRIOCgZjaGFuZ2UYASABKAQSKAoJcmVhY3Rpb25zGAIgAygLMhUuZm9sa21vb3QudjEuUmVhY3Rpb24SDwoHY2hvaWNlcxgDIAMoDRIRCgl2b3RlZF9obGMYBCABKAYSEwoLc2hhcmVfY2VudHMYBSABKAQSEwoLc2hhcmVfYXRfbXMYBiABKAQiTwoMQWNjb3VudFZhbHVlEg4KBmNoYW5nZRgBIAEoBBINCgVjZW50cxgCIAEoBBIgCgVob2xkcxgDIAMoCzIRLmZvbGttb290LnYxLkhvbGQiOQoESG9sZBIOCgZwYWNrZXQYASABKAwSDQoFY2VudHMYAiABKAQSEgoKZW5kc19hdF9tcxgDIAEoBCIsCgxQYXltZW50VmFsdWUSDQoFY2VudHMYASABKAQSDQoFYXRfbXMYAiABKAQiNwoIUmVhY3Rpb24SDQoFZW1vamkYASABKAkSCwoDaGxjGAIgASgGEg8KB3JlbW92ZWQYAyABKAgiygUKA1JvdxILCgNrZXkYASABKAwSKAoFZ3JvdXAYAiABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFZhbHVlSAASKgoGbWVtYmVyGAMgASgLMhguZm9sa21vb3QudjEuTWVtYmVyVmFsdWVIABIqCgZjdXJzb3IYBCABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZUgAEhEKB3Byb2ZpbGUYBSABKAxIABIqCgZsaXN0ZWQYBiABKAsyGC5mb2xrbW9vdC52MS5MaXN0ZWRWYWx1ZUgAEioKBnBlcnNvbhgHIAEoCzIYLmZvbGttb290LnYxLlBlcnNvblZhbHVlSAASLAoHY29udGFjdBgIIAEoCzIZLmZvbGttb290LnYxLkNvbnRhY3RWYWx1ZUgAEiQKA293bhgJIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlSAASMAoJcmVhY3Rpb25zGAogASgLMhsuZm9sa21vb3QudjEuUmVhY3Rpb25zVmFsdWVIABIuCghyZWFjdGlvbhgLIAEoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uVmFsdWVIABIsCgdhY2NvdW50GAwgASgLMhkuZm9sa21vb3QudjEuQWNjb3VudFZhbHVlSAASLAoHcGF5bWVudBgNIAEoCzIZLmZvbGttb290LnYxLlBheW1lbnRWYWx1ZUgAEiwKB2ludml0ZXMYDiABKAsyGS5mb2xrbW9vdC52MS5JbnZpdGVzVmFsdWVIABIwCglhcHBsaWNhbnQYDyABKAsyGy5mb2xrbW9vdC52MS5BcHBsaWNhbnRWYWx1ZUgAEiYKBHB1c2gYECABKAsyFi5mb2xrbW9vdC52MS5QdXNoVmFsdWVIABImCgRib3RzGBEgASgLMhYuZm9sa21vb3QudjEuQm90c1ZhbHVlSABCBwoFdmFsdWUiNAoJVG9tYnN0b25lEgsKA2tleRgBIAEoDBILCgNzZXEYAiABKAQSDQoFcXVpZXQYAyABKAQqxAIKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEhAKDEtJTkRfTUVTU0FHRRABEg8KC0tJTkRfQUNUSU9OEAISDQoJS0lORF9KT0lOEAMSDgoKS0lORF9MRUFWRRAEEg8KC0tJTkRfUkVOQU1FEAUSDwoLS0lORF9OT1RJQ0UQBhIPCgtLSU5EX0NSRUFURRAHEg0KCUtJTkRfUk9MRRAIEg0KCUtJTkRfTVVURRAJEgwKCEtJTkRfQkFOEAoSDgoKS0lORF9VTkJBThALEhAKDEtJTkRfUFJPRklMRRAMEg0KCUtJTkRfRURJVBANEg8KC0tJTkRfUkVDQUxMEA4SEQoNS0lORF9ESVNTT0xWRRAPEg8KC0tJTkRfTElTVEVEEBASDQoJS0lORF9TTE9XEBEiBAgSEBIiBAgTEBMiBAgZEBkqKQoGQ2lwaGVyEg8KC0NJUEhFUl9OT05FEAASDgoKQ0lQSEVSX01MUxABKmkKCUdyb3VwS2luZBIaChZHUk9VUF9LSU5EX1VOU1BFQ0lGSUVEEAASFAoQR1JPVVBfS0lORF9HUk9VUBABEhUKEUdST1VQX0tJTkRfRElSRUNUEAISEwoPR1JPVVBfS0lORF9TRUxGEAMqcgoMTWVtYmVyU3RhdHVzEhYKEk1FTUJFUl9TVEFUVVNfTk9ORRAAEhgKFE1FTUJFUl9TVEFUVVNfTUVNQkVSEAESFgoSTUVNQkVSX1NUQVRVU19MRUZUEAISGAoUTUVNQkVSX1NUQVRVU19CQU5ORUQQAypaCgRSb2xlEg0KCVJPTEVfTk9ORRAAEhIKDlJPTEVfUkVBRF9PTkxZEAESDwoLUk9MRV9NRU1CRVIQAhIOCgpST0xFX0FETUlOEAMSDgoKUk9MRV9PV05FUhAEKnIKC05vdGlmeUFib3V0EhgKFE5PVElGWV9BQk9VVF9ERUZBVUxUEAASFAoQTk9USUZZX0FCT1VUX0FMTBABEhkKFU5PVElGWV9BQk9VVF9NRU5USU9OUxACEhgKFE5PVElGWV9BQk9VVF9OT1RISU5HEAMqbwoLUGFja2V0U3RhdGUSGAoUUEFDS0VUX1NUQVRFX1dBSVRJTkcQABIVChFQQUNLRVRfU1RBVEVfT1BFThABEhYKElBBQ0tFVF9TVEFURV9FTkRFRBACEhcKE1BBQ0tFVF9TVEFURV9VTlBBSUQQA2IGcHJvdG8z", [file_folkmoot_v1_push]);
 var EntryHeaderSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 1);
 var SealedEntrySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 3);
 var ContentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 4);
@@ -3559,9 +3559,9 @@ function base32Decode(text, length) {
   let bits = 0;
   let at = 0;
   for (const c of text) {
-    const value = ALPHABET.indexOf(c);
-    if (value < 0) return void 0;
-    window = (window << 5 | value) & 4095;
+    const value2 = ALPHABET.indexOf(c);
+    if (value2 < 0) return void 0;
+    window = (window << 5 | value2) & 4095;
     bits += 5;
     if (bits >= 8) {
       bits -= 8;
@@ -3645,7 +3645,7 @@ function sameBytes(a, b) {
 
 // src/act.ts
 async function act(session, group, kind, what = {}) {
-  const value = create(SendSchema, {
+  const value2 = create(SendSchema, {
     group,
     clientMsgId: newClientMsgId(session.stamp),
     kind,
@@ -3653,7 +3653,7 @@ async function act(session, group, kind, what = {}) {
     subject: what.user === void 0 ? new Uint8Array() : userIdBytes(what.user),
     body: what.body ?? new Uint8Array()
   });
-  const sent = await session.request({ case: "send", value }, "sent");
+  const sent = await session.request({ case: "send", value: value2 }, "sent");
   return Number(sent.seq);
 }
 
@@ -3689,6 +3689,10 @@ var TENTATIVE_MAX = 1e3;
 var STORE_BYTES = 5e8;
 var STORE_AGE_MS = 365 * 24 * 36e5;
 var STORE_CHECK_EVERY = 1e3;
+var STORE_SHARES = [0.1, 0.2, 0.4, 0.7, 1];
+var STORE_FULL_PAUSE_MS = 6e4;
+var STORE_RETRY_MS = 5e3;
+var TAB_ANSWER_MS = 3e3;
 var STORE_SCAN = 500;
 var REACT_MS = 3e4;
 var KEEP_RESPONSES_MS = 500;
@@ -3893,6 +3897,13 @@ function onReturn(check) {
   platform.addEventListener?.("online", check, { signal });
   return () => ended.abort();
 }
+function onFreeze(freeze, resume) {
+  const page = globalThis.document;
+  const ended = new AbortController();
+  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
+  page?.addEventListener?.("resume", resume, { signal: ended.signal });
+  return () => ended.abort();
+}
 function remember(key, list) {
   try {
     globalThis.localStorage?.setItem(key, JSON.stringify(list));
@@ -3914,30 +3925,14 @@ function locks() {
 function liveAs(name) {
   let release = () => {
   };
-  void locks()?.request(name, () => new Promise((resolve) => release = resolve));
-  return () => release();
+  const released = new Promise((resolve) => release = resolve);
+  locks()?.request(name, () => released).catch(() => {
+  });
+  return release;
 }
 async function livingTabs() {
   const state = await locks()?.query();
   return (state?.held ?? []).map((lock) => lock.name ?? "");
-}
-async function leadAs(name, lead) {
-  const manager = locks();
-  if (manager === void 0) return { leads: true, leave: () => {
-  } };
-  let leave = () => {
-  };
-  const left = new Promise((resolve) => leave = resolve);
-  const waits = new AbortController();
-  const leads = await new Promise((resolve) => {
-    void manager.request(name, { ifAvailable: true }, (lock) => {
-      resolve(lock !== null);
-      return lock === null ? void 0 : left;
-    });
-  });
-  if (!leads) manager.request(name, { signal: waits.signal }, () => (lead(), left)).catch(() => {
-  });
-  return { leads, leave: () => (waits.abort(), leave()) };
 }
 function pause() {
   const { scheduler } = globalThis;
@@ -3988,9 +3983,9 @@ var ByteSocket = class {
   async receiveAll(stream) {
     const reader = stream.getReader();
     for (; ; ) {
-      const { value, done: done2 } = await reader.read();
+      const { value: value2, done: done2 } = await reader.read();
       if (done2 || this.#ended) return;
-      this.receive(value);
+      this.receive(value2);
     }
   }
   end(code, reason) {
@@ -4067,9 +4062,9 @@ var HttpSocket = class extends ByteSocket {
       const response = await this.#fetch("", { method: "POST", signal: held.signal });
       const reader = response.body.getReader();
       for (; ; ) {
-        const { value, done: done2 } = await reader.read();
+        const { value: value2, done: done2 } = await reader.read();
         if (done2 || this.ended) return;
-        this.receive(value);
+        this.receive(value2);
         if (this.#session !== void 0) clearTimeout(timer);
       }
     } catch (error) {
@@ -4086,7 +4081,10 @@ var HttpSocket = class extends ByteSocket {
     while (!this.ended) this.receive(await bytes2(await this.#fetch(`/${this.#session}`, { signal })));
   }
   async #fetch(path, options) {
-    const response = await fetch(this.#url + path, { ...options, cache: "no-store" });
+    const response = await fetch(this.#url + path, { ...options, cache: "no-store" }).catch((error) => {
+      const { cause } = error;
+      throw cause instanceof Error && cause.message !== "" ? cause : error;
+    });
     if (!response.ok) throw new Error(`${response.status} ${response.statusText}`.trim());
     return response;
   }
@@ -4264,8 +4262,8 @@ async function shortest(node, measure) {
   return create(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
 }
 async function find(session, roundTrips) {
-  const value = create(FindEdgesSchema, { roundTrips });
-  return session.request({ case: "findEdges", value }, "edges").catch(() => void 0);
+  const value2 = create(FindEdgesSchema, { roundTrips });
+  return session.request({ case: "findEdges", value: value2 }, "edges").catch(() => void 0);
 }
 async function pause2(session, ms, until) {
   let timer;
@@ -4379,10 +4377,10 @@ var PresenceWatch = class {
   async #ask() {
     const [session, users] = [this.#session, this.#users];
     if (session === void 0) return;
-    const value = create(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
+    const value2 = create(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
     for (let attempt2 = 0; this.#session === session && this.#users === users; attempt2++) {
       try {
-        const answer = await session.request({ case: "watchPresence", value }, "presences");
+        const answer = await session.request({ case: "watchPresence", value: value2 }, "presences");
         if (this.#session === session && this.#users === users) this.told(answer);
         return;
       } catch (thrown) {
@@ -4395,12 +4393,13 @@ var PresenceWatch = class {
   }
   async #type(stopped) {
     if (this.#session === void 0) throw disconnected("not connected now");
-    const value = create(TypingSchema, { group: this.#group, stopped });
-    await this.#session.request({ case: "typing", value }, "ok");
+    const value2 = create(TypingSchema, { group: this.#group, stopped });
+    await this.#session.request({ case: "typing", value: value2 }, "ok");
   }
 };
 
 // src/contacts.ts
+var DOUBTED = hlcText(0n);
 var RELATIONS = {
   [0 /* NONE */]: "none",
   [1 /* FRIEND */]: "friend",
@@ -4435,6 +4434,8 @@ var Contacts = class extends Emitter {
   #asking = false;
   /** Changes may have been missed. */
   #stale = true;
+  /** The server may have lost changes. */
+  #isDoubted = false;
   /** `Folkmoot` makes it. */
   constructor(store, random) {
     super();
@@ -4471,6 +4472,12 @@ var Contacts = class extends Emitter {
   refresh() {
     this.#stale = true;
     if (this.#restored !== void 0) void this.#ask();
+  }
+  /** @internal Replaces the contacts with those that the server has, even with older ones. */
+  readAgain() {
+    this.#isDoubted = true;
+    if (this.#store !== void 0) this.#use();
+    this.refresh();
   }
   /** @internal A session began. */
   attach(session) {
@@ -4542,10 +4549,15 @@ var Contacts = class extends Emitter {
     }
   }
   async #askAll(session) {
+    if (this.#isDoubted) {
+      this.#isDoubted = false;
+      this.#since = 0n;
+      for (const [user, known] of this.#known) this.#known.set(user, { ...known, changed: DOUBTED });
+    }
     let [page, latest] = [new Uint8Array(), this.#since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const value = create(GetContactsSchema, { since: this.#since, page });
-      const answer = await session.request({ case: "getContacts", value }, "contacts");
+      const value2 = create(GetContactsSchema, { since: this.#since, page });
+      const answer = await session.request({ case: "getContacts", value: value2 }, "contacts");
       if (answer.card !== void 0) {
         const { name, unlisted = false, friendsOnly = false } = answer.card;
         this.#card = { name, unlisted, friendsOnly };
@@ -4555,6 +4567,9 @@ var Contacts = class extends Emitter {
       page = answer.next;
       if (page.length === 0) break;
     }
+    const lost = [...this.#known].filter(([, { changed: changed2 }]) => changed2 === DOUBTED);
+    for (const [user] of lost) this.#known.delete(user);
+    if (lost.length > 0) this.#update([]);
     this.#since = latest;
     this.#keep();
   }
@@ -4575,9 +4590,10 @@ var Contacts = class extends Emitter {
 
 // src/own_values.ts
 var NOTHING = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
-function keptOf({ group, value }) {
-  const hidden = (value?.hidden ?? []).map(({ from, more, before, counted: counted2 }) => ({ from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted2) }));
-  const notices = (value?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
+var DOUBTED2 = hlcText(0n);
+function keptOf({ group, value: value2 }) {
+  const hidden = (value2?.hidden ?? []).map(({ from, more, before, counted: counted2 }) => ({ from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted2) }));
+  const notices = (value2?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
     id: hex(id),
     text,
     sender: sender.length === 0 ? "" : userIdText(sender),
@@ -4586,7 +4602,7 @@ function keptOf({ group, value }) {
     until: Number(untilMs),
     ...bot === "" ? {} : { bot }
   }));
-  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n } = value ?? {};
+  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n } = value2 ?? {};
   return [groupIdText(group), { changed: hlcText(changed2), drafted: hlcText(drafted), draft, hidden, notices, mutedUntil: Number(mutedUntilMs) }];
 }
 var isHidden = ({ hidden }, seq) => hidden.some(({ from, to }) => from <= seq && seq <= to);
@@ -4631,6 +4647,14 @@ var OwnValues = class {
     const text = this.draft(group);
     this.#unsaved.set(group, { text, sent: text });
     return text;
+  }
+  /** From now on, each state of the server replaces the known one, even an older state. */
+  doubt() {
+    for (const [group, kept] of this.groups) this.groups.set(group, { ...kept, changed: DOUBTED2 });
+  }
+  /** Empty states for the groups of which the server has sent none since `doubt`. */
+  get unconfirmed() {
+    return [...this.groups].filter(([, { changed: changed2 }]) => changed2 === DOUBTED2).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
   }
   /** Takes a state of the server. Returns false if this client knows it, or a later one. */
   take(group, now) {
@@ -4677,8 +4701,8 @@ var Settings = class {
   }
   /** Takes changed rows of the group. `user` is the id of this user. */
   rows(rows, user) {
-    for (const { key, value } of rows) {
-      if (value.case === "member" && key.length === 17 && userIdText(key.subarray(1)) === user) this.saw(value.value.self);
+    for (const { key, value: value2 } of rows) {
+      if (value2.case === "member" && key.length === 17 && userIdText(key.subarray(1)) === user) this.saw(value2.value.self);
     }
   }
   async #set(wanted) {
@@ -4764,6 +4788,7 @@ var Conversations = class extends Emitter {
   #stale = /* @__PURE__ */ new Set();
   #allStale = true;
   #running = false;
+  #loaded = false;
   /** `Folkmoot` makes it. */
   constructor(session, store, own) {
     super();
@@ -4775,6 +4800,17 @@ var Conversations = class extends Emitter {
   /** The conversations: the pinned ones first, and then the one with the newest message. */
   get list() {
     return this.#list;
+  }
+  /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
+  get loaded() {
+    return this.#loaded;
+  }
+  /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
+  replaced(group) {
+    this.#read.delete(group);
+    const known = this.#groups.get(group);
+    if (known !== void 0) this.#groups.set(group, { ...known, shown: { ...known.shown, last: void 0 } });
+    this.touch(group);
   }
   /** @internal Asks for the whole list again, because changes may have been missed. */
   refresh() {
@@ -4809,7 +4845,8 @@ var Conversations = class extends Emitter {
   }
   async #restore() {
     const kept = await this.#store?.groups();
-    if (kept === void 0 || this.#groups.size > 0) return;
+    if (kept === void 0 || this.#loaded || this.#groups.size > 0) return;
+    this.#loaded = true;
     for (const known of JSON.parse(kept)) this.#groups.set(known.shown.group, known);
     this.#show();
   }
@@ -4853,7 +4890,8 @@ var Conversations = class extends Emitter {
       this.#allStale = true;
       throw error;
     }
-    if (gone.size === 0) return;
+    if (gone.size === 0 && this.#loaded) return;
+    this.#loaded = true;
     for (const group of gone) this.#groups.delete(group);
     this.#show();
   }
@@ -4875,8 +4913,8 @@ var Conversations = class extends Emitter {
     }
   }
   #ask(session, page, groups) {
-    const value = create(ListGroupsSchema, { page, groups, lastMessages: true });
-    return session.request({ case: "listGroups", value }, "groups");
+    const value2 = create(ListGroupsSchema, { page, groups, lastMessages: true });
+    return session.request({ case: "listGroups", value: value2 }, "groups");
   }
   /**
    * Adds groups. If a group's home is unreachable, its last message and the user's settings are missing, and those from
@@ -5003,8 +5041,8 @@ var Bots = class {
    * knows the URL can post, and nobody can read it again. Only admins can do this.
    */
   async createWebhook(name) {
-    const value = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN), name });
-    const { path } = await this.#session().request({ case: "createWebhook", value }, "newWebhook");
+    const value2 = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN), name });
+    const { path } = await this.#session().request({ case: "createWebhook", value: value2 }, "newWebhook");
     return this.#url(path);
   }
   /** The webhooks that post into this group. Empty if this user is no admin. */
@@ -5014,8 +5052,8 @@ var Bots = class {
   }
   /** Revokes a webhook: nobody can post with its URL any longer. */
   async revokeWebhook(id) {
-    const value = create(RevokeWebhookSchema, { group: this.#group, hash: base32Decode(id, HASH_LEN) ?? new Uint8Array() });
-    await this.#session().request({ case: "revokeWebhook", value }, "ok");
+    const value2 = create(RevokeWebhookSchema, { group: this.#group, hash: base32Decode(id, HASH_LEN) ?? new Uint8Array() });
+    await this.#session().request({ case: "revokeWebhook", value: value2 }, "ok");
   }
   /** The commands of the bots that serve this group. */
   async commands() {
@@ -5043,14 +5081,14 @@ function anumber(n, title = "") {
     throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
   return n;
 }
-function abytes(value, length, title = "") {
-  if (isBytes(value) && (length === void 0 || value.length === length))
-    return value;
+function abytes(value2, length, title = "") {
+  if (isBytes(value2) && (length === void 0 || value2.length === length))
+    return value2;
   if (length !== void 0)
     anumber(length, "length");
-  const bytes2 = isBytes(value);
+  const bytes2 = isBytes(value2);
   const ofLen = length !== void 0 ? ` of length ${length}` : "";
-  const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
+  const got = bytes2 ? `length=${value2.length}` : `type=${typeof value2}`;
   const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
   if (!bytes2)
     throw new TypeError(message);
@@ -5059,16 +5097,16 @@ function abytes(value, length, title = "") {
 function copyBytes(bytes2) {
   return Uint8Array.from(abytes(bytes2));
 }
-var aobject = (value, label) => {
-  if (value === null || typeof value !== "object" || Array.isArray(value))
-    throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value);
+var aobject = (value2, label) => {
+  if (value2 === null || typeof value2 !== "object" || Array.isArray(value2))
+    throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value2);
 };
-var aopts = (value, label) => {
-  aobject(value, label);
-  const proto = Object.getPrototypeOf(value);
+var aopts = (value2, label) => {
+  aobject(value2, label);
+  const proto = Object.getPrototypeOf(value2);
   if (proto !== Object.prototype && proto !== null)
     throw new TypeError(`"${label}" expected plain object`);
-  if (Object.hasOwn(value, "__proto__"))
+  if (Object.hasOwn(value2, "__proto__"))
     throw new TypeError(`"${label}.__proto__" is not allowed`);
 };
 function aexists(instance, checkFinished = true) {
@@ -5540,7 +5578,7 @@ var rulesOf = (rules) => ({
   recallWithin: Number(rules?.recallWithinMs ?? 0n)
 });
 function changeToWire({ since, pin, unpin, rules, picture, ...texts }) {
-  const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
+  const given = Object.fromEntries(Object.entries(texts).filter(([, value2]) => value2 !== void 0));
   return create(SettingsChangeSchema, {
     ...given,
     announcementVersion: since?.version ?? new Uint8Array(),
@@ -5585,34 +5623,38 @@ var LiveSettings = class {
   }
   /** The settings, as far as this client has read them. */
   get known() {
-    const [value, profile] = [this.#value, this.#profile];
-    if (value === void 0 || profile === void 0) return void 0;
+    const [value2, profile] = [this.#value, this.#profile];
+    if (value2 === void 0 || profile === void 0) return void 0;
     return {
-      name: profile.name || value.name,
+      name: profile.name || value2.name,
       topic: profile.topic,
       announcement: profile.announcement,
       pins: profile.pins.map(Number),
-      open: value.open,
-      memberCap: value.memberCap,
-      members: value.memberCount,
-      applicants: value.applicants,
-      rules: rulesOf(value.rules),
-      picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
-      dissolved: value.dissolved,
-      direct: value.kind === 2 /* DIRECT */,
+      open: value2.open,
+      memberCap: value2.memberCap,
+      members: value2.memberCount,
+      applicants: value2.applicants,
+      rules: rulesOf(value2.rules),
+      picture: value2.picture.length === 0 ? void 0 : objectIdText(value2.picture),
+      dissolved: value2.dissolved,
+      direct: value2.kind === 2 /* DIRECT */,
       version: profile.version
     };
   }
   async read(session) {
     this.#pushed = void 0;
-    const value = create(GetSettingsSchema, { group: this.#group });
-    const answer = await session.request({ case: "getSettings", value }, "settings");
+    const value2 = create(GetSettingsSchema, { group: this.#group });
+    const answer = await session.request({ case: "getSettings", value: value2 }, "settings");
     if (answer.value !== void 0 && !(this.#value && isOlder(answer.value, this.#value))) this.#value = answer.value;
     this.#profile = this.#pushed ?? answer.profile;
     const { known } = this;
     if (known === void 0) throw FolkmootError.of(Code.NotFound);
     this.#changed(known);
     return known;
+  }
+  /** Lets the next row of the group replace the known one, even if its version is earlier. */
+  forgetVersion() {
+    if (this.#value !== void 0) this.#value = { ...this.#value, seq: 0n, quiet: 0n };
   }
   /** Takes a changed profile from the server. */
   profile(profile) {
@@ -5623,9 +5665,9 @@ var LiveSettings = class {
   }
   /** Takes changed rows of the group. */
   rows(rows) {
-    for (const { value } of rows) {
-      if (value.case !== "group" || this.#value === void 0 || isOlder(value.value, this.#value)) continue;
-      this.#value = value.value;
+    for (const { value: value2 } of rows) {
+      if (value2.case !== "group" || this.#value === void 0 || isOlder(value2.value, this.#value)) continue;
+      this.#value = value2.value;
       this.#tell();
     }
   }
@@ -5730,6 +5772,8 @@ function readBody(kind, body, holds) {
       return { ...EMPTY, text: fromBinary(JoinBodySchema, body).nick };
     case "rename":
       return { ...EMPTY, text: fromBinary(RenameBodySchema, body).to };
+    case "mute":
+      return { ...EMPTY, mutedUntil: Number(fromBinary(MuteBodySchema, body).untilMs) };
     case "profile": {
       const { settings } = fromBinary(ProfileBodySchema, body);
       return { ...EMPTY, settings: settings && changeFromWire(settings) };
@@ -5804,7 +5848,7 @@ function sendWithProgress(url, { method, headers, body, signal, progress }) {
     const abort = () => request.abort();
     request.open(method, url);
     request.responseType = "blob";
-    for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
+    for (const [name, value2] of Object.entries(headers ?? {})) request.setRequestHeader(name, value2);
     request.upload.onprogress = ({ loaded }) => progress?.(loaded);
     request.onload = () => {
       const answer = request.response;
@@ -6117,8 +6161,131 @@ async function keepResponses(store, group, view) {
   });
 }
 
+// src/roster.ts
+var ROW_GROUP = 1;
+var ROW_MEMBER = 3;
+var ROW_CURSOR = 4;
+var NOWHERE = { seq: 0, quiet: 0 };
+function placeOf(value2) {
+  return value2 === void 0 ? NOWHERE : { seq: Number(value2.seq), quiet: Number(value2.quiet) };
+}
+var stateOf = (authority) => ({ role: authority?.role ?? 0, mutedUntil: Number(authority?.mutedUntilMs ?? 0), joined: Number(authority?.cursorBase ?? 0) });
+function isBefore(one, other) {
+  return one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
+}
+var Roster = class {
+  cursors = /* @__PURE__ */ new Map();
+  members = /* @__PURE__ */ new Map();
+  #count;
+  /** The version of the group's row from which `#count` comes. */
+  #countPlace = NOWHERE;
+  #authority = /* @__PURE__ */ new Map();
+  /** Number of members: from the group's row and the later entries. */
+  get count() {
+    return this.#count;
+  }
+  /** Forgets everything, so that earlier versions count again. */
+  clear() {
+    this.cursors.clear();
+    this.members.clear();
+    this.#authority.clear();
+    this.#count = void 0;
+    this.#countPlace = NOWHERE;
+  }
+  /** Takes the row of the group. */
+  group(value2) {
+    if (value2 === void 0) return;
+    const place = placeOf(value2);
+    if (this.#count !== void 0 && isBefore(place, this.#countPlace)) return;
+    this.#count = value2.memberCount;
+    this.#countPlace = place;
+  }
+  /** Counts an entry with which a member joined or left, unless the group's row already includes it. */
+  #counts(seq, change) {
+    if (this.#count === void 0 || seq <= this.#countPlace.seq) return;
+    this.#count += change;
+    this.#countPlace = { seq, quiet: 0 };
+  }
+  /** Merges a cursor: the greater seq wins. Returns whether the cursor moved. */
+  cursor(user, value2) {
+    if (value2 === void 0) return false;
+    const seq = Number(value2.seq);
+    if (seq <= (this.cursors.get(user)?.seq ?? 0)) return false;
+    this.cursors.set(user, { seq, count: Number(value2.count), atAll: Number(value2.atAll) });
+    return true;
+  }
+  /** Removes the members who have left: those known `before` the member list was read, and not in the list. */
+  gone(before, listed) {
+    for (const [user, member] of before) {
+      if (!listed.has(user) && this.members.get(user) === member) this.members.delete(user);
+    }
+  }
+  /** Merges the row of a member: the later version wins. Returns whether it changed. */
+  member(user, value2) {
+    if (value2 === void 0) return false;
+    const place = placeOf(value2.authority);
+    if (isBefore(place, this.#authority.get(user) ?? NOWHERE)) return false;
+    this.#set(user, place, value2.authority?.status === 1 /* MEMBER */ ? { user, nick: value2.self?.nick || this.members.get(user)?.nick || "", ...stateOf(value2.authority) } : void 0);
+    return true;
+  }
+  /** Applies an entry to the members. Returns whether they changed. */
+  entry(entry) {
+    const known = this.members.get(entry.subject || entry.sender);
+    const user = entry.subject || entry.sender;
+    if (entry.seq <= (this.#authority.get(user) ?? NOWHERE).seq) return false;
+    const place = { seq: entry.seq, quiet: 0 };
+    switch (entry.kind) {
+      case "join":
+        this.#counts(entry.seq, 1);
+        this.#set(user, place, { user, nick: entry.text || entry.nick, role: known?.role ?? 2, mutedUntil: known?.mutedUntil, joined: entry.seq });
+        return true;
+      case "leave":
+      case "ban":
+        if (entry.kind === "leave" || known !== void 0) this.#counts(entry.seq, -1);
+        this.#set(user, place, void 0);
+        return true;
+      case "rename":
+        if (known === void 0) return false;
+        this.members.set(user, { ...known, nick: entry.text });
+        return true;
+      case "mute":
+        if (known === void 0) return false;
+        this.members.set(user, { ...known, mutedUntil: entry.mutedUntil });
+        return true;
+      default:
+        return false;
+    }
+  }
+  /** Takes changed rows. Rows of unknown kinds are ignored. */
+  rows(rows) {
+    const changed2 = { cursors: false, members: false };
+    for (const row of rows) {
+      const kind = row.key[0];
+      if (kind === ROW_GROUP && row.value.case === "group") {
+        this.group(row.value.value);
+        changed2.members = true;
+      } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
+        changed2.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed2.cursors;
+      } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
+        changed2.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed2.members;
+      }
+    }
+    return changed2;
+  }
+  #set(user, place, member) {
+    const had = this.members.has(user);
+    this.#authority.set(user, place);
+    if (member === void 0) this.members.delete(user);
+    else if (had || this.members.size < MEMBERS_MAX) this.members.set(user, member);
+    if (this.#authority.size > MEMBERS_MAX * 2) {
+      const oldest = this.#authority.keys().next().value;
+      if (oldest !== void 0) this.#authority.delete(oldest);
+    }
+  }
+};
+
 // src/members.ts
-var membersOf = (rows) => rows.map(({ user, value }) => ({ user: userIdText(user), nick: value?.self?.nick ?? "", role: value?.authority?.role ?? 0 }));
+var membersOf = (rows) => rows.map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", ...stateOf(value2?.authority) }));
 var nextOf = (next) => next.length === 0 ? void 0 : next;
 var readersPage = (answer) => ({ members: membersOf(answer.members), next: nextOf(answer.next) });
 function memberPage(answer) {
@@ -6133,11 +6300,11 @@ async function readMembers(session, group, roster) {
   const listed = /* @__PURE__ */ new Set();
   let page = new Uint8Array();
   for (let read = 0; read < MEMBERS_MAX; ) {
-    const value = create(GetMembersSchema, { group, page, limit: 500 });
-    const answer = await session.request({ case: "getMembers", value }, "members");
-    for (const { user, value: value2 } of answer.members) {
+    const value2 = create(GetMembersSchema, { group, page, limit: 500 });
+    const answer = await session.request({ case: "getMembers", value: value2 }, "members");
+    for (const { user, value: value3 } of answer.members) {
       listed.add(userIdText(user));
-      roster.member(userIdText(user), value2);
+      roster.member(userIdText(user), value3);
     }
     read += Math.max(1, answer.members.length);
     page = answer.next;
@@ -6145,28 +6312,28 @@ async function readMembers(session, group, roster) {
   }
 }
 async function findMembers(session, group, wanted) {
-  const value = create(GetMembersSchema, {
+  const value2 = create(GetMembersSchema, {
     group,
     page: wanted.page ?? new Uint8Array(),
     limit: wanted.limit ?? 100,
     ...wanted.role === void 0 ? { order: 2 /* NICK */, prefix: wanted.prefix ?? "" } : { order: 1 /* ROLE */, role: wanted.role }
   });
-  return memberPage(await session.request({ case: "getMembers", value }, "members"));
+  return memberPage(await session.request({ case: "getMembers", value: value2 }, "members"));
 }
 async function readReceipts(session, group, seqs) {
-  const value = create(GetReceiptsSchema, { group, seqs: seqs.map(BigInt) });
-  const answer = await session.request({ case: "getReceipts", value }, "receipts");
+  const value2 = create(GetReceiptsSchema, { group, seqs: seqs.map(BigInt) });
+  const answer = await session.request({ case: "getReceipts", value: value2 }, "receipts");
   const readers = answer.readers.map((number, at) => [seqs[at] ?? 0, Number(number)]);
   return { readers: new Map(readers), members: Number(answer.members) };
 }
 async function findReaders(session, group, seq, wanted) {
   const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
-  const value = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
-  return readersPage(await session.request({ case: "getReaders", value }, "readers"));
+  const value2 = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
+  return readersPage(await session.request({ case: "getReaders", value: value2 }, "readers"));
 }
 async function findReactors(session, group, seq, { emoji = "", page = new Uint8Array() }) {
-  const value = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
-  const answer = await session.request({ case: "getReactors", value }, "reactors");
+  const value2 = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
+  const answer = await session.request({ case: "getReactors", value: value2 }, "reactors");
   const reactors = answer.reactors.map(({ user, emoji: emoji2, choices, shareCents, shareAtMs }) => ({
     user: userIdText(user),
     emoji: emoji2,
@@ -6191,9 +6358,9 @@ var Latest = class {
   get(seq) {
     return this.#values.get(seq)?.value;
   }
-  put(seq, value, moment) {
-    if (value === void 0 || value.change <= (this.get(seq)?.change ?? -1n)) return;
-    this.#values.set(seq, { value, moment });
+  put(seq, value2, moment) {
+    if (value2 === void 0 || value2.change <= (this.get(seq)?.change ?? -1n)) return;
+    this.#values.set(seq, { value: value2, moment });
   }
   /** Removes what an answer leaves out, unless it arrived after the request. Returns the messages. */
   leaveOut({ from, to, since }, told) {
@@ -6307,6 +6474,7 @@ var shown = ({ text, fallback }) => fallback ? "" : text;
 function messageOf(entry) {
   return {
     seq: entry.seq,
+    kind: entry.kind,
     sender: entry.sender,
     nick: entry.nick,
     time: entry.time,
@@ -6341,12 +6509,29 @@ var View = class _View extends Emitter {
   #isHidden;
   /** The messages that the user has not deleted, and all of them. */
   #shown;
+  #unsent = [];
+  #isUnsentNew = false;
   /** The messages, oldest first. Unchanged messages are the same objects as before. */
   get messages() {
     const [all, isHidden3] = [this.#messages, this.#isHidden];
     if (isHidden3 === void 0) return all;
     if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden3(seq)) };
     return this.#shown.messages;
+  }
+  /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+  get unsent() {
+    return this.#unsent;
+  }
+  /** @internal Listeners learn it a moment later, when a message that has left the outbox is in `messages`. */
+  showUnsent(unsent) {
+    if (unsent.length === 0 && this.#unsent.length === 0) return;
+    this.#unsent = [...unsent];
+    if (this.#isUnsentNew) return;
+    this.#isUnsentNew = true;
+    queueMicrotask(() => {
+      this.#isUnsentNew = false;
+      this.emit("change", [{ kind: "unsent" }]);
+    });
   }
   /** @internal Leaves out the messages that the user has deleted. */
   hide(isHidden3) {
@@ -6477,13 +6662,13 @@ function messagesOf({ entries, changes }) {
   return view.messages;
 }
 async function readThread(session, group, thread, { before = 0, limit = 0 }) {
-  const value = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
-  const answer = await session.request({ case: "getMessages", value }, "messages");
+  const value2 = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
+  const answer = await session.request({ case: "getMessages", value: value2 }, "messages");
   return { messages: messagesOf(answer), more: answer.more };
 }
 async function readMessages(session, group, seqs) {
-  const value = create(GetMessagesSchema, { group, seqs: seqs.map(BigInt) });
-  return messagesOf(await session.request({ case: "getMessages", value }, "messages"));
+  const value2 = create(GetMessagesSchema, { group, seqs: seqs.map(BigInt) });
+  return messagesOf(await session.request({ case: "getMessages", value: value2 }, "messages"));
 }
 
 // src/invites.ts
@@ -6503,8 +6688,8 @@ async function previewGroup(session, link2, media) {
   return { group: id, name, members, approval, member, asked, picture: url && `${url}&invite=${base32Encode(secret)}` };
 }
 async function joinBy(session, link2, nick, reason) {
-  const value = create(JoinBySchema, { ...partsOf(link2), nick, reason });
-  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
+  const value2 = create(JoinBySchema, { ...partsOf(link2), nick, reason });
+  const { group, asked } = await session.request({ case: "joinBy", value: value2 }, "joined");
   return { group: groupIdText(group), asked };
 }
 var Invites = class {
@@ -6556,17 +6741,17 @@ var Invites = class {
    * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
    */
   async answer(user, add) {
-    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
-    await this.#session().request({ case: "answerApplicant", value }, "ok");
+    const value2 = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
+    await this.#session().request({ case: "answerApplicant", value: value2 }, "ok");
     this.#changed();
   }
   async #change(change) {
-    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
-    await this.#session().request({ case: "changeInvite", value }, "invites");
+    const value2 = create(ChangeInviteSchema, { ...change, group: this.#group });
+    await this.#session().request({ case: "changeInvite", value: value2 }, "invites");
   }
   #read(page) {
-    const value = create(GetInvitesSchema, { group: this.#group, page });
-    return this.#session().request({ case: "getInvites", value }, "invites");
+    const value2 = create(GetInvitesSchema, { group: this.#group, page });
+    return this.#session().request({ case: "getInvites", value: value2 }, "invites");
   }
   #text(secret) {
     return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
@@ -6657,6 +6842,8 @@ var Outbox = class {
   #items = [];
   /** Number of messages from an earlier visit, which come first. */
   #restored = 0;
+  /** Messages that failed because the outbox was full. `retry` adds them. */
+  #overflow = /* @__PURE__ */ new WeakSet();
   #next = 1;
   #running = false;
   #closed;
@@ -6668,12 +6855,8 @@ var Outbox = class {
   get items() {
     return this.#items;
   }
-  /** Queues a message. Throws `queue_full` if too many messages are waiting. */
+  /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
   add(text, action, mentions, replyTo, thread, extras = NO_EXTRAS) {
-    if (this.#closed !== void 0) throw this.#closed;
-    if (this.#items.length >= OUTBOX_MAX) {
-      throw new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages are already waiting`, true);
-    }
     const item = {
       key: this.#next++,
       text,
@@ -6690,8 +6873,15 @@ var Outbox = class {
       became: void 0,
       ...outcome()
     };
+    if (this.#items.length >= OUTBOX_MAX) {
+      const full = new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages are already waiting`, true);
+      this.#fail(item, this.#closed ?? full, false);
+      this.#overflow.add(item);
+      return item;
+    }
     this.#items.push(item);
-    void this.#hooks.keep(item.id, item);
+    if (this.#closed === void 0) void this.#hooks.keep(item.id, item);
+    else this.#fail(item, this.#closed, this.#closed.code !== LocalCode.Closed);
     this.#hooks.changed();
     this.kick();
     return item;
@@ -6722,6 +6912,7 @@ var Outbox = class {
   }
   /** Sends a failed message again. */
   retry(outgoing) {
+    if (this.#items.length < OUTBOX_MAX && this.#overflow.delete(outgoing)) this.#items.push(outgoing);
     const item = this.#items.find((i) => i.key === outgoing.key);
     if (item === void 0 || item.state !== "failed" || this.#closed !== void 0) return;
     const code = item.error?.code ?? 0;
@@ -6729,6 +6920,7 @@ var Outbox = class {
     item.state = "sending";
     item.error = item.became = void 0;
     Object.assign(item, outcome());
+    void this.#hooks.keep(item.id, item);
     this.#hooks.changed();
     this.kick();
   }
@@ -6777,7 +6969,7 @@ var Outbox = class {
     this.#items = left;
     this.#hooks.changed();
   }
-  /** Fails the remaining messages. Further calls of `add` throw `why`. */
+  /** Fails the remaining messages. Further ones fail with `why` too. */
   close(why) {
     this.#closed = why;
     clearTimeout(this.#ask);
@@ -6879,8 +7071,8 @@ var Reacting = class {
   }
   /** A repeated attempt has the same `clientMsgId`, so the user pays once. */
   sendPacket({ cents, shares, equal = false, greeting = "", seconds = 0 }, clientMsgId) {
-    const value = create(SendPacketSchema, { group: this.#group, clientMsgId, greeting, cents: BigInt(cents), shares, equal, seconds });
-    return this.#queue({ case: "sendPacket", value }, "sent");
+    const value2 = create(SendPacketSchema, { group: this.#group, clientMsgId, greeting, cents: BigInt(cents), shares, equal, seconds });
+    return this.#queue({ case: "sendPacket", value: value2 }, "sent");
   }
   take(seq) {
     return this.#queue({ case: "takeShare", value: create(TakeShareSchema, { group: this.#group, seq: BigInt(seq) }) }, "taken");
@@ -6981,6 +7173,10 @@ var Reading = class {
   detach() {
     this.#session = void 0;
   }
+  /** Gives up the position that waits: in another history, its seq names another entry. */
+  discard() {
+    this.#settle();
+  }
   /** Fails the open request, and all further ones. */
   close(why) {
     this.#closed = why;
@@ -7003,8 +7199,8 @@ var Reading = class {
         const [session, seq] = [this.#session, this.#seq];
         if (session === void 0) return;
         try {
-          const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
-          await session.request({ case: "markRead", value }, "ok");
+          const value2 = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
+          await session.request({ case: "markRead", value: value2 }, "ok");
           attempt2 = 0;
           if (this.#seq === seq) this.#settle();
         } catch (thrown) {
@@ -7067,9 +7263,9 @@ var ResponseRequests = class {
         const [session, range, view] = [this.#session, this.#ranges[0], this.#view()];
         if (session === void 0 || range === void 0 || view === void 0) return;
         const asked = { ...range, since: view.moment };
-        const value = create(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
+        const value2 = create(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
         try {
-          const answer = await session.request({ case: "getResponses", value }, "responses");
+          const answer = await session.request({ case: "getResponses", value: value2 }, "responses");
           attempt2 = 0;
           this.#ranges = this.#ranges.filter((one) => one !== range);
           view.respond(answer, asked);
@@ -7089,116 +7285,6 @@ var ResponseRequests = class {
       }
     } finally {
       this.#running = false;
-    }
-  }
-};
-
-// src/roster.ts
-var ROW_GROUP = 1;
-var ROW_MEMBER = 3;
-var ROW_CURSOR = 4;
-var NOWHERE = { seq: 0, quiet: 0 };
-function placeOf(value) {
-  return value === void 0 ? NOWHERE : { seq: Number(value.seq), quiet: Number(value.quiet) };
-}
-function isBefore(one, other) {
-  return one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
-}
-var Roster = class {
-  cursors = /* @__PURE__ */ new Map();
-  members = /* @__PURE__ */ new Map();
-  #count;
-  /** The version of the group's row from which `#count` comes. */
-  #countPlace = NOWHERE;
-  #authority = /* @__PURE__ */ new Map();
-  /** Number of members: from the group's row and the later entries. */
-  get count() {
-    return this.#count;
-  }
-  /** Takes the row of the group. */
-  group(value) {
-    if (value === void 0) return;
-    const place = placeOf(value);
-    if (this.#count !== void 0 && isBefore(place, this.#countPlace)) return;
-    this.#count = value.memberCount;
-    this.#countPlace = place;
-  }
-  /** Counts an entry with which a member joined or left, unless the group's row already includes it. */
-  #counts(seq, change) {
-    if (this.#count === void 0 || seq <= this.#countPlace.seq) return;
-    this.#count += change;
-    this.#countPlace = { seq, quiet: 0 };
-  }
-  /** Merges a cursor: the greater seq wins. Returns whether the cursor moved. */
-  cursor(user, value) {
-    if (value === void 0) return false;
-    const seq = Number(value.seq);
-    if (seq <= (this.cursors.get(user)?.seq ?? 0)) return false;
-    this.cursors.set(user, { seq, count: Number(value.count), atAll: Number(value.atAll) });
-    return true;
-  }
-  /** Removes the members who have left: those known `before` the member list was read, and not in the list. */
-  gone(before, listed) {
-    for (const [user, member] of before) {
-      if (!listed.has(user) && this.members.get(user) === member) this.members.delete(user);
-    }
-  }
-  /** Merges the row of a member: the later version wins. Returns whether it changed. */
-  member(user, value) {
-    if (value === void 0) return false;
-    const place = placeOf(value.authority);
-    if (isBefore(place, this.#authority.get(user) ?? NOWHERE)) return false;
-    this.#set(user, place, value.authority?.status === 1 /* MEMBER */ ? { user, nick: value.self?.nick || this.members.get(user)?.nick || "", role: value.authority.role } : void 0);
-    return true;
-  }
-  /** Applies an entry to the members. Returns whether they changed. */
-  entry(entry) {
-    const known = this.members.get(entry.subject || entry.sender);
-    const user = entry.subject || entry.sender;
-    if (entry.seq <= (this.#authority.get(user) ?? NOWHERE).seq) return false;
-    const place = { seq: entry.seq, quiet: 0 };
-    switch (entry.kind) {
-      case "join":
-        this.#counts(entry.seq, 1);
-        this.#set(user, place, { user, nick: entry.text || entry.nick, role: known?.role ?? 2 });
-        return true;
-      case "leave":
-      case "ban":
-        if (entry.kind === "leave" || known !== void 0) this.#counts(entry.seq, -1);
-        this.#set(user, place, void 0);
-        return true;
-      case "rename":
-        if (known === void 0) return false;
-        this.members.set(user, { ...known, nick: entry.text });
-        return true;
-      default:
-        return false;
-    }
-  }
-  /** Takes changed rows. Rows of unknown kinds are ignored. */
-  rows(rows) {
-    const changed2 = { cursors: false, members: false };
-    for (const row of rows) {
-      const kind = row.key[0];
-      if (kind === ROW_GROUP && row.value.case === "group") {
-        this.group(row.value.value);
-        changed2.members = true;
-      } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
-        changed2.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed2.cursors;
-      } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
-        changed2.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed2.members;
-      }
-    }
-    return changed2;
-  }
-  #set(user, place, member) {
-    const had = this.members.has(user);
-    this.#authority.set(user, place);
-    if (member === void 0) this.members.delete(user);
-    else if (had || this.members.size < MEMBERS_MAX) this.members.set(user, member);
-    if (this.#authority.size > MEMBERS_MAX * 2) {
-      const oldest = this.#authority.keys().next().value;
-      if (oldest !== void 0) this.#authority.delete(oldest);
     }
   }
 };
@@ -7407,7 +7493,12 @@ var Sync = class {
   /** Takes the server's position in the log. The server also sends it when it has lost the position of this client. */
   activated(activated) {
     if (activated.error !== void 0) return this.#hooks.error(FolkmootError.fromWire(activated.error));
-    if (!activated.resumed && this.timeline.resume !== void 0) this.#reset();
+    if (!activated.resumed && this.timeline.resume !== void 0) {
+      this.#target = this.#floor = 0;
+      this.#ahead = [];
+      this.#hooks.replaced();
+      this.#reset();
+    }
     this.#visibleFrom = Number(activated.visibleFrom);
     this.#see(activated.head);
     this.#want(Number(activated.liveFrom));
@@ -7557,14 +7648,14 @@ var Sync = class {
     this.#hooks.appended(entries);
   }
   async #history(session, ask) {
-    const value = create(HistorySchema, {
+    const value2 = create(HistorySchema, {
       group: this.#group,
       after: BigInt(ask.after ?? 0),
       before: BigInt(ask.before ?? 0),
       limit: ask.limit,
       backward: ask.backward ?? false
     });
-    const slice = await session.request({ case: "history", value }, "log");
+    const slice = await session.request({ case: "history", value: value2 }, "log");
     this.#see(slice.head);
     return slice;
   }
@@ -7620,6 +7711,8 @@ var Group = class extends Emitter {
   /** The server does not send the entries of this group in this session. */
   #outside = false;
   #knowsRead = false;
+  /** How often the server has replaced the history. */
+  #histories = 0;
   /** Use `Folkmoot.group` instead. */
   constructor(bytes2, options) {
     super();
@@ -7645,6 +7738,10 @@ var Group = class extends Emitter {
         this.#view?.restart();
         this.emit("reset", void 0);
       },
+      replaced: () => {
+        this.#forgetHistory();
+        options.replaced();
+      },
       head: (head) => this.#sawHead(head),
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => await this.#store?.page(this.id, before, limit) ?? [],
@@ -7659,7 +7756,10 @@ var Group = class extends Emitter {
     this.#outbox = new Outbox({
       newId: () => this.#session === void 0 ? void 0 : newClientMsgId(this.#session.stamp),
       transmit: (item) => this.#transmit(item),
-      changed: () => this.emit("outbox", this.#outbox.items),
+      changed: () => {
+        this.#view?.showUnsent(this.#outbox.items);
+        this.emit("outbox", this.#outbox.items);
+      },
       keep: async (id, { text, action, mentions, replyTo, thread, attachments, forwarded, poll, clientMsgId, error }) => {
         const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
         await this.#store?.keepMessage({
@@ -7693,6 +7793,7 @@ var Group = class extends Emitter {
       this.#view = new View();
       if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) this.#hide(this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
+      this.#view.showUnsent(this.#outbox.items);
       if (this.#store !== void 0) void this.#keepResponses(this.#store, this.#view);
       this.#askResponses();
     }
@@ -7762,7 +7863,8 @@ var Group = class extends Emitter {
   }
   /**
    * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
-   * the message that this one answers, and `thread` that of the first message of its thread.
+   * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
+   * or too many messages wait, the result has the state `failed`.
    */
   send(text, options = {}) {
     return this.#outbox.add(text, options.action ?? false, options.mentions ?? [], options.replyTo, options.thread);
@@ -7831,7 +7933,7 @@ var Group = class extends Emitter {
     this.#own.take(await this.#reacting.keep({ clearTo: BigInt(this.#head.seq) }));
   }
   /**
-   * Shows a line of at most 300 bytes to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
+   * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
    * user id.
    */
   async tell(user, text) {
@@ -7948,16 +8050,17 @@ var Group = class extends Emitter {
    */
   async markRead(seq = this.tip?.seq ?? 0) {
     if (seq === 0 || (this.#roster.cursors.get(this.me ?? "")?.seq ?? 0) >= seq) return;
+    const history = this.#histories;
     await this.#reading.upTo(seq);
     this.#changed();
     const [me, entry] = [this.me, this.entries.findLast((e) => e.seq <= seq)];
-    if (me === void 0 || entry === void 0) return;
+    if (me === void 0 || entry === void 0 || history !== this.#histories) return;
     if (this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.emit("cursors", this.cursors);
   }
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
   async refreshCursors(users = []) {
-    const value = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
-    const answer = await this.#need().request({ case: "getCursors", value }, "cursors");
+    const value2 = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
+    const answer = await this.#need().request({ case: "getCursors", value: value2 }, "cursors");
     let moved = false;
     for (const { user, cursor } of answer.cursors) {
       moved = this.#roster.cursor(userIdText(user), cursor) || moved;
@@ -7989,8 +8092,8 @@ var Group = class extends Emitter {
   }
   /** Reads the name, kind, number of members and home region of the group. */
   async info() {
-    const value = create(GetGroupSchema, { group: this.#bytes });
-    const info = await this.#need().request({ case: "getGroup", value }, "group");
+    const value2 = create(GetGroupSchema, { group: this.#bytes });
+    const info = await this.#need().request({ case: "getGroup", value: value2 }, "group");
     this.#roster.group(info.value);
     if (this.me !== void 0) this.#roster.member(this.me, info.me);
     this.#settings.saw(info.me?.self);
@@ -8016,6 +8119,16 @@ var Group = class extends Emitter {
       void this.#store.forget(this.id);
     }
   }
+  /** Forgets all positions in the log: the server's log may be shorter, and each of them only grows. */
+  #forgetHistory() {
+    void this.#store?.forget(this.id);
+    this.#histories++;
+    this.#head = { seq: 0, count: 0, atAll: 0 };
+    this.#knowsRead = false;
+    this.#roster.clear();
+    this.#reading.discard();
+    this.#live.forgetVersion();
+  }
   /** The kept reactions need their messages first. */
   async #keepResponses(store, view) {
     await this.restored;
@@ -8034,14 +8147,17 @@ var Group = class extends Emitter {
     if (this.#store !== void 0) await this.restored;
     this.#session = session;
     this.#outside = false;
-    this.#reading.attach(session);
     this.#reacting.attach(session);
     this.#tentative.clear();
     this.#outbox.again();
     const answer = await this.#sync.attach(session, activated);
     if (this.#session !== session) return;
+    this.#reading.attach(session);
     this.#outside = answer === void 0;
-    if (answer === void 0) return;
+    if (answer !== void 0) await this.#readState(session, answer);
+  }
+  /** Reads what the log does not contain, after the server has activated the group. */
+  async #readState(session, answer) {
     this.#lost = void 0;
     this.presence.attach(session);
     this.#askResponses();
@@ -8070,8 +8186,12 @@ var Group = class extends Emitter {
   /** @internal Handles a message that the server sent for this group without a request. */
   push(body) {
     switch (body.case) {
-      case "activated":
-        return this.#sync.activated(body.value);
+      case "activated": {
+        const answer = body.value;
+        this.#sync.activated(answer);
+        if (!answer.resumed && answer.error === void 0 && this.#session !== void 0) void this.#readState(this.#session, answer);
+        return;
+      }
       case "deliver":
         return this.#sync.deliver(body.value);
       case "gap":
@@ -8115,7 +8235,7 @@ var Group = class extends Emitter {
     return this.#session;
   }
   async #transmit(item) {
-    const value = create(SendSchema, {
+    const value2 = create(SendSchema, {
       group: this.#bytes,
       clientMsgId: item.clientMsgId ?? new Uint8Array(),
       kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
@@ -8125,7 +8245,7 @@ var Group = class extends Emitter {
       thread: BigInt(item.thread ?? 0)
     });
     try {
-      const sent = await this.#need().request({ case: "send", value }, "sent");
+      const sent = await this.#need().request({ case: "send", value: value2 }, "sent");
       queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
       return sent;
     } catch (thrown) {
@@ -8196,6 +8316,30 @@ var Group = class extends Emitter {
   }
 };
 
+// src/group_lists.ts
+async function allPages(read) {
+  const pages = [];
+  while (pages.length < LIST_PAGES) {
+    const page = await read(pages.at(-1)?.next ?? new Uint8Array());
+    pages.push(page);
+    if (page.next.length === 0) return pages;
+  }
+  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+}
+var countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
+async function readUnread(server) {
+  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
+  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
+}
+async function readUnreadCounts(server) {
+  const { groups, unknown } = await readUnread(server);
+  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
+}
+async function readGroups(server) {
+  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
+  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
+}
+
 // src/meetings.ts
 var Meeting = class _Meeting extends Emitter {
   /** The others, up to 100, in the order in which they came. */
@@ -8240,8 +8384,8 @@ var Meeting = class _Meeting extends Emitter {
     }
   }
   async #enter() {
-    const value = create(EnterMeetingSchema, this.#where);
-    const { group } = await this.#host.session().request({ case: "enterMeeting", value }, "groupCreated");
+    const value2 = create(EnterMeetingSchema, this.#where);
+    const { group } = await this.#host.session().request({ case: "enterMeeting", value: value2 }, "groupCreated");
     this.#stop();
     return this.#host.open(groupIdText(group));
   }
@@ -8249,16 +8393,16 @@ var Meeting = class _Meeting extends Emitter {
   leave() {
     if (this.over) return;
     this.#stop();
-    const value = create(LeaveMeetingSchema, this.#where);
+    const value2 = create(LeaveMeetingSchema, this.#where);
     try {
-      this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {
+      this.#host.session().request({ case: "leaveMeeting", value: value2 }, "ok").catch(() => {
       });
     } catch {
     }
   }
   async #ask() {
-    const value = create(MeetSchema, this.#where);
-    const { people, count } = await this.#host.session().request({ case: "meet", value }, "meeting");
+    const value2 = create(MeetSchema, this.#where);
+    const { people, count } = await this.#host.session().request({ case: "meet", value: value2 }, "meeting");
     this.people = people.map(({ user, name, entered }) => ({ user: userIdText(user), name, entered }));
     this.count = count;
   }
@@ -8304,6 +8448,8 @@ var Own = class {
   #asking = false;
   /** Changes may have been missed. */
   #stale = false;
+  /** The server may have lost changes. */
+  #isDoubted = false;
   #timer;
   #saved = Promise.resolve();
   /** `Folkmoot` makes it. */
@@ -8336,8 +8482,16 @@ var Own = class {
   }
   /** Takes what the server has. */
   take({ groups }) {
+    this.#take(groups.map(keptOf));
+  }
+  /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */
+  readAgain() {
+    this.#isDoubted = true;
+    void this.#ask();
+  }
+  #take(states) {
     let isNew = false;
-    for (const [group, now] of groups.map(keptOf)) {
+    for (const [group, now] of states) {
       const before = this.get(group);
       if (!this.#values.take(group, now)) continue;
       isNew = true;
@@ -8367,7 +8521,7 @@ var Own = class {
     if (kept !== void 0) {
       const { since, groups } = JSON.parse(kept);
       this.#since = since;
-      for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0);
+      for (const [group, value2] of groups) if (this.#values.take(group, value2)) this.#changed(group, value2.hidden.length > 0);
       this.#learn();
     }
     for (const [group, text] of drafts ?? []) {
@@ -8400,6 +8554,11 @@ var Own = class {
     }
   }
   async #askAll(session) {
+    if (this.#isDoubted) {
+      this.#isDoubted = false;
+      this.#since = hlcText(0n);
+      this.#values.doubt();
+    }
     const since = hlc(this.#since);
     let [page, latest] = [new Uint8Array(), since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
@@ -8409,6 +8568,7 @@ var Own = class {
       page = answer.next;
       if (page.length === 0) break;
     }
+    this.#take(this.#values.unconfirmed);
     this.#since = hlcText(latest);
     this.#keep();
   }
@@ -8422,9 +8582,9 @@ var Own = class {
     for (const group of this.#values.toSave) {
       if (session === void 0 || session !== this.#session) return;
       const after = hlc(this.get(group).drafted);
-      const value = create(UpdateOwnSchema, { group: groupIdBytes(group), draft: this.#values.sending(group), after });
+      const value2 = create(UpdateOwnSchema, { group: groupIdBytes(group), draft: this.#values.sending(group), after });
       try {
-        this.take(await session.request({ case: "updateOwn", value }, "own"));
+        this.take(await session.request({ case: "updateOwn", value: value2 }, "own"));
       } catch (thrown) {
         const error = asError(thrown);
         if (error.code === Code.NotFound) {
@@ -8470,16 +8630,16 @@ var People = class {
     const [session, wanted] = [this.#session(), [...new Set(users)].map(userIdBytes)];
     const names = /* @__PURE__ */ new Map();
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
-      const value = create(GetPeopleSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
-      const { people } = await session.request({ case: "getPeople", value }, "people");
+      const value2 = create(GetPeopleSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
+      const { people } = await session.request({ case: "getPeople", value: value2 }, "people");
       for (const { user, name } of people) names.set(userIdText(user), name);
     }
     return names;
   }
   /** Finds a user by the id that your application uses: the `sub` of its tokens. */
   async find(subject) {
-    const value = create(FindUserSchema, { subject });
-    const { people: [found] } = await this.#session().request({ case: "findUser", value }, "people");
+    const value2 = create(FindUserSchema, { subject });
+    const { people: [found] } = await this.#session().request({ case: "findUser", value: value2 }, "people");
     return found && { user: userIdText(found.user), name: found.name };
   }
   /** Sets what other users see of this user. */
@@ -8487,7 +8647,7 @@ var People = class {
     await this.#session().request({ case: "setCard", value: create(SetCardSchema, card) }, "ok");
     this.contacts.refresh();
   }
-  /** Asks a user to become friends, with a greeting of at most 200 bytes. If both ask, they are friends at once. */
+  /** Asks a user to become friends, with a greeting of at most 200 characters. If both ask, they are friends at once. */
   ask(user, greeting = "") {
     return this.#decide(user, { friend: true, text: greeting });
   }
@@ -8518,8 +8678,8 @@ var People = class {
     this.contacts.watch(users);
   }
   async #decide(user, what) {
-    const value = create(UpdateContactSchema, { ...what, user: userIdBytes(user) });
-    this.contacts.told(await this.#session().request({ case: "updateContact", value }, "contacts"));
+    const value2 = create(UpdateContactSchema, { ...what, user: userIdBytes(user) });
+    this.contacts.told(await this.#session().request({ case: "updateContact", value: value2 }, "contacts"));
     return this.contacts.get(user);
   }
 };
@@ -8546,8 +8706,8 @@ var Push = class {
       subscription = null;
     }
     subscription ??= await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: new Uint8Array(key).buffer });
-    const value = { endpoint: subscription.endpoint, key: bytes(subscription.getKey("p256dh")), secret: bytes(subscription.getKey("auth")) };
-    await this.#set({ ...settings, service: { case: "web", value } });
+    const value2 = { endpoint: subscription.endpoint, key: bytes(subscription.getKey("p256dh")), secret: bytes(subscription.getKey("auth")) };
+    await this.#set({ ...settings, service: { case: "web", value: value2 } });
   }
   /** Registers a device that gets notifications through APNs, FCM or the push service of your application. */
   register(token, settings = {}) {
@@ -8562,8 +8722,8 @@ var Push = class {
     await this.#session().request({ case: "setPush", value: create(SetPushSchema) }, "ok");
   }
   async #set(target) {
-    const value = create(SetPushSchema, { target });
-    await this.#patiently(() => this.#session().request({ case: "setPush", value }, "ok"));
+    const value2 = create(SetPushSchema, { target });
+    await this.#patiently(() => this.#session().request({ case: "setPush", value: value2 }, "ok"));
   }
   /** A new cluster supports push notifications after some seconds. */
   async #patiently(request) {
@@ -8662,8 +8822,8 @@ var Session = class _Session {
   }
   /** Tells the server not to send the entries of these groups any more. */
   deactivate(groups) {
-    const value = create(DeactivateSchema, { groups });
-    this.request({ case: "deactivate", value }, "ok").catch(() => {
+    const value2 = create(DeactivateSchema, { groups });
+    this.request({ case: "deactivate", value: value2 }, "ok").catch(() => {
     });
   }
   #request(request, expect, deadlineMs = REQUEST_DEADLINE_MS) {
@@ -8775,6 +8935,70 @@ var Session = class _Session {
   }
 };
 
+// src/lead.ts
+var Lead = class {
+  #name;
+  #changed;
+  #stopListening;
+  /** Ends this tab's request for the lock, whether it waits or holds the lock. Undefined while frozen and after `leave`. */
+  #claim;
+  #leads = false;
+  /** Calls `changed` when this tab begins or ceases to lead. */
+  constructor(name, changed2) {
+    this.#name = name;
+    this.#changed = changed2;
+    this.#stopListening = onFreeze(() => this.#giveUp(), () => void this.join());
+  }
+  get leads() {
+    return this.#leads;
+  }
+  /** Leads if no other tab does, and otherwise waits for its turn. Resolves when this is decided. */
+  join() {
+    return this.#request({ ifAvailable: true });
+  }
+  /** Takes the lead from a tab that does not answer. */
+  steal() {
+    if (this.#claim !== void 0 && !this.#leads) void this.#request({ steal: true });
+  }
+  leave() {
+    this.#stopListening();
+    this.#giveUp();
+  }
+  #giveUp() {
+    this.#set(false);
+    this.#claim?.abort();
+    this.#claim = void 0;
+  }
+  /** Without options, it waits until the lock is free. */
+  async #request(options) {
+    const manager = locks();
+    if (manager === void 0) return this.#set(true);
+    this.#claim?.abort();
+    const { signal } = this.#claim = new AbortController();
+    const released = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    return new Promise((decided) => {
+      manager.request(this.#name, options ?? { signal }, async (lock) => {
+        decided();
+        if (signal.aborted) return;
+        if (lock === null) return void this.#request();
+        this.#set(true);
+        await released;
+      }).catch((error) => {
+        decided();
+        if (signal.aborted) return;
+        const isStolen = error.name === "AbortError";
+        this.#set(!isStolen);
+        if (isStolen) void this.#request();
+      });
+    });
+  }
+  #set(leads) {
+    if (this.#leads === leads) return;
+    this.#leads = leads;
+    this.#changed(leads);
+  }
+};
+
 // src/tabs.ts
 var Tabs = class _Tabs {
   /** Connects to the server through the leading tab. */
@@ -8784,34 +9008,28 @@ var Tabs = class _Tabs {
   /** The groups of the other tabs. */
   #others = /* @__PURE__ */ new Map();
   #sockets = /* @__PURE__ */ new Map();
-  #leads = true;
-  #leave = () => {
-  };
+  #lead;
+  #isClosed = false;
   constructor(name, hooks) {
     this.#hooks = hooks;
     this.#channel = new BroadcastChannel(name);
     this.#channel.onmessage = (event) => this.#hear(event.data);
-    const [channel, sockets] = [this.#channel, this.#sockets];
+    this.#lead = new Lead(name, (leads) => leads ? this.#beginLeading() : this.#stopLeading());
+    const [channel, sockets, lead] = [this.#channel, this.#sockets, this.#lead];
     this.Socket = class extends TabSocket {
       constructor() {
-        super(channel, sockets);
+        super(channel, sockets, () => lead.steal());
       }
     };
   }
   /** Joins the tabs with this name. */
   static async join(name, hooks) {
     const tabs = new _Tabs(name, hooks);
-    const place = await leadAs(name, () => {
-      tabs.#leads = true;
-      tabs.#end("the leading tab was closed");
-      hooks.connect();
-    });
-    tabs.#leads = place.leads;
-    tabs.#leave = place.leave;
+    await tabs.#lead.join();
     return tabs;
   }
   get leads() {
-    return this.#leads;
+    return this.#lead.leads;
   }
   /** Returns whether another tab uses the group through this one. */
   uses(group) {
@@ -8819,11 +9037,11 @@ var Tabs = class _Tabs {
   }
   /** The session of this tab began. */
   online() {
-    if (this.#leads) this.#tell({ kind: "online" });
+    if (this.leads) this.#tell({ kind: "online" });
   }
   /** The session of this tab ended. */
   offline() {
-    if (!this.#leads) return;
+    if (!this.leads) return;
     this.#others.clear();
     this.#tell({ kind: "offline" });
   }
@@ -8834,10 +9052,21 @@ var Tabs = class _Tabs {
   close() {
     this.#end("this client was closed");
     this.offline();
-    this.#leave();
+    this.#lead.leave();
+    this.#isClosed = true;
     this.#channel.close();
   }
+  #beginLeading() {
+    this.#end("this tab leads now");
+    setTimeout(() => this.#hooks.connect());
+  }
+  #stopLeading() {
+    for (const tab of this.#others.keys()) this.#tell({ kind: "close", tab });
+    this.#others.clear();
+    this.#hooks.session()?.goodbye();
+  }
   #tell(note) {
+    if (this.#isClosed) return;
     this.#channel.postMessage(note);
   }
   #end(why) {
@@ -8849,10 +9078,10 @@ var Tabs = class _Tabs {
       return this.#hooks.connect();
     }
     if (note.kind === "offline") return this.#end("the leading tab is not connected");
-    if (!this.#leads) return this.#sockets.get(note.tab)?.hear(note);
+    if (!this.leads) return this.#sockets.get(note.tab)?.hear(note);
     switch (note.kind) {
       case "open":
-        if (this.#hooks.session() === void 0) return;
+        if (this.#hooks.session() === void 0) return this.#tell({ kind: "wait", tab: note.tab });
         this.#others.set(note.tab, /* @__PURE__ */ new Set());
         return this.#tell({ kind: "opened", tab: note.tab });
       case "close":
@@ -8900,8 +9129,8 @@ var Tabs = class _Tabs {
       this.#answer(tab, id, await session.forward(request));
     } catch (thrown) {
       const { code, name, message, temporary, retryAfterMs } = asError(thrown);
-      const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs) });
-      this.#answer(tab, id, { case: "error", value });
+      const value2 = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs) });
+      this.#answer(tab, id, { case: "error", value: value2 });
     }
   }
   #answer(tab, id, body) {
@@ -8918,19 +9147,24 @@ var TabSocket = class {
   #id = crypto.randomUUID();
   #channel;
   #sockets;
-  constructor(channel, sockets) {
+  #silence;
+  /** Calls `unanswered` if the leading tab is silent: some browsers freeze pages without an event. */
+  constructor(channel, sockets, unanswered) {
+    this.#silence = setTimeout(unanswered, TAB_ANSWER_MS);
     this.#channel = channel;
     this.#sockets = sockets;
     sockets.set(this.#id, this);
     channel.postMessage({ kind: "open", tab: this.#id });
   }
   hear(note) {
+    clearTimeout(this.#silence);
     if (note.kind === "opened") this.onopen?.(void 0);
     if (note.kind === "close") this.ended("the leading tab ended the connection");
     if (note.kind !== "frame" || note.to !== "tab") return;
     this.onmessage?.({ data: note.data.slice().buffer });
   }
   ended(why) {
+    clearTimeout(this.#silence);
     if (this.#sockets.delete(this.#id)) this.onclose?.({ code: 1006, reason: disconnected(why).message });
   }
   send(data) {
@@ -9050,7 +9284,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
         user: () => this.#owner?.user,
         changed: () => this.#conversations?.touch(id),
         read: (cursor) => this.#conversations?.read(id, cursor),
-        set: (own) => this.#conversations?.set(id, own)
+        set: (own) => this.#conversations?.set(id, own),
+        replaced: () => this.#replaced(id)
       });
       this.#groups.set(id, group);
       if (this.#session !== void 0) void group.attach(this.#session);
@@ -9058,6 +9293,12 @@ var Folkmoot = class _Folkmoot extends Emitter {
       if (stopped !== void 0) group.shut(stopped);
     }
     return group;
+  }
+  /** The server has another history of a group. If an operator has restored a backup, the user's lists are older too. */
+  #replaced(group) {
+    this.#conversations?.replaced(group);
+    this.#kept.readAgain();
+    this.people.contacts.readAgain();
   }
   /** Closes a group, which then receives no more entries. */
   closeGroup(id) {
@@ -9076,15 +9317,15 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** Creates a group, with this user as its owner, and opens it. */
   async createGroup(wanted) {
     const session = this.#need();
-    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "createGroup", value }, "groupCreated");
+    const value2 = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "createGroup", value: value2 }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
   /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. */
   async openDirect(user) {
     const session = this.#need();
-    const value = create(OpenDirectSchema, { peer: userIdBytes(user), clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "openDirect", value }, "groupCreated");
+    const value2 = create(OpenDirectSchema, { peer: userIdBytes(user), clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "openDirect", value: value2 }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
   /** Finds the people nearby who typed the same four digits, to enter one group with them. */
@@ -9128,23 +9369,21 @@ var Folkmoot = class _Folkmoot extends Emitter {
     await act(this.#need(), groupIdBytes(id), 4 /* LEAVE */);
     this.closeGroup(id);
   }
-  /** Reads one page of this user's groups. The next page begins at `next` of the answer. */
+  /** Reads all groups of this user, once. `conversations` stays up to date. */
+  groups() {
+    return readGroups(this);
+  }
+  /** Counts the unread messages in all groups of this user, without fetching them. */
+  unreadCounts() {
+    return readUnreadCounts(this);
+  }
+  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
   listGroups(page = new Uint8Array(), limit = 100) {
     return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
   }
-  /** Counts the unread messages in all groups of this user, without fetching them. `badge` formats a count. */
-  async unread() {
-    const all = create(UnreadSchema);
-    let page = new Uint8Array();
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const value = create(GetUnreadSchema, { page });
-      const answer = await this.request({ case: "getUnread", value }, "unread");
-      all.groups.push(...answer.groups);
-      all.unknown.push(...answer.unknown);
-      if (answer.next.length === 0) return all;
-      page = answer.next;
-    }
-    throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
+  unread() {
+    return readUnread(this);
   }
   /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
   async balance() {
@@ -9221,6 +9460,11 @@ var Folkmoot = class _Folkmoot extends Emitter {
       const hooks = { push: (body) => this.#push(body) };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
+        if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
+          session.goodbye();
+          failure = disconnected("another tab leads now");
+          break;
+        }
         this.#Socket = Socket;
         this.#url = url;
         this.#own(session);
@@ -9228,9 +9472,9 @@ var Folkmoot = class _Folkmoot extends Emitter {
         session.goodbye();
         return void 0;
       } catch (error) {
-        failure = error;
         const { code } = asError(error);
-        if (code !== LocalCode.Disconnected && code !== Code.Deadline) break;
+        if (code !== LocalCode.Disconnected && code !== Code.Deadline) throw error;
+        failure ??= error;
       }
     }
     throw failure;
@@ -9319,6 +9563,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
         uses: (group) => this.#groups.has(group),
         connect: () => this.reconnectNow()
       });
+      if (this.#state === "closed") return this.#tabs.close();
     }
     await this.#adopt();
   }
@@ -9360,6 +9605,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes2 = body.value.group;
     if (bytes2 === void 0) return;
+    if (body.case === "accessLost") this.#conversations?.touch(groupIdText(bytes2));
     for (const group of this.#groups.values()) {
       if (group.matches(bytes2)) return group.push(body);
     }
@@ -9401,20 +9647,38 @@ var Folkmoot = class _Folkmoot extends Emitter {
   }
 };
 
-// src/store.ts
+// src/search.ts
+var OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
+var PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
+var SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
+function searchForm(text) {
+  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
+  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
+}
+var WRITTEN = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
+function contains({ kind, text, attachments, poll, packet }, wanted) {
+  if (!WRITTEN.has(kind)) return false;
+  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
+  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
+  return searchForm(parts.join("\n")).includes(wanted);
+}
+
+// src/store_database.ts
 var VERSION = 1;
-var DRAFT = "draft ";
-var RESPONSES = "responses ";
-var IV = 12;
-var KEY_CHECK = new TextEncoder().encode("folkmoot");
+var INSTANCE = "instance";
+var BROKEN2 = /* @__PURE__ */ new Set(["InvalidStateError", "UnknownError", "AbortError"]);
 var result = (request) => new Promise((resolve, reject) => {
   request.onsuccess = () => resolve(request.result);
-  request.onerror = () => reject(request.error);
+  request.onerror = () => reject(request.transaction?.error ?? request.error);
 });
 var done = (transaction) => new Promise((resolve, reject) => {
   transaction.oncomplete = () => resolve();
-  transaction.onabort = transaction.onerror = () => reject(transaction.error);
+  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
 });
+var Unusable = class extends Error {
+};
+var nameOf = (error) => error?.name ?? "";
+var failed = (error) => `the browser's store failed: ${asError(error).message || nameOf(error)}`;
 function openDatabase(name) {
   const request = indexedDB.open(name, VERSION);
   request.onupgradeneeded = () => {
@@ -9427,117 +9691,336 @@ function openDatabase(name) {
   };
   return result(request);
 }
+async function instanceOf(db) {
+  const transaction = db.transaction("state", "readwrite");
+  const table = transaction.objectStore("state");
+  const known = await result(table.get(INSTANCE));
+  const instance = known ?? hex(randomBytes(8));
+  if (known === void 0) table.put(instance, INSTANCE);
+  await done(transaction);
+  return instance;
+}
+async function deleteShare(db, share) {
+  const transaction = db.transaction("entries", "readwrite");
+  const table = transaction.objectStore("entries");
+  const count = await result(table.count());
+  if (count === 0) return false;
+  for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
+  await done(transaction);
+  return true;
+}
+var Database = class {
+  #name;
+  #check;
+  #ended;
+  #connection;
+  #instance;
+  #isEnded = false;
+  #problem;
+  /** Writes happen one after the other. */
+  #queue = Promise.resolve();
+  /** What an empty database needs, by name. */
+  #latest = /* @__PURE__ */ new Map();
+  /** What the database lacks, by name. */
+  #missing = /* @__PURE__ */ new Map();
+  #retry;
+  /** When deleting entries last made no room. */
+  #fullAt = -Infinity;
+  /** `check` runs for each new connection, and may throw `Unusable`. `ended` is called when no further one follows. */
+  constructor(name, check, ended) {
+    this.#name = name;
+    this.#check = check;
+    this.#ended = ended;
+  }
+  /** Why the last operation failed, until the database has everything again. */
+  get problem() {
+    return this.#problem;
+  }
+  /** Resolves when the writes until now have ended. */
+  get written() {
+    return this.#queue;
+  }
+  /** Returns the result of `work`, or `otherwise` if it fails. */
+  async read(work, otherwise) {
+    try {
+      return await this.#connected(work);
+    } catch (error) {
+      this.#failed(error);
+      return otherwise;
+    }
+  }
+  /** Resolves when the write has succeeded or failed. */
+  write(write) {
+    return this.#enqueue(async () => {
+      if (write.name !== void 0) {
+        this.#missing.set(write.name, write);
+        if (write.deletes === true) this.#latest.delete(write.name);
+        else this.#latest.set(write.name, write);
+      }
+      if (await this.#run(write)) await this.#catchUp();
+    });
+  }
+  /** Notes a value that this page has read, to write it again if the browser deletes the database. */
+  holds(write) {
+    const { name } = write;
+    if (name !== void 0 && !this.#latest.has(name) && !this.#missing.has(name)) this.#latest.set(name, write);
+  }
+  /** Closes the database for good. */
+  end(problem) {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#problem = problem;
+    clearTimeout(this.#retry);
+    this.#latest.clear();
+    this.#missing.clear();
+    this.#disconnect(this.#connection);
+    this.#ended();
+  }
+  #enqueue(work) {
+    return this.#queue = this.#queue.then(() => this.#isEnded ? void 0 : work());
+  }
+  /** Writes what the database lacks, first what no server has. */
+  async #catchUp() {
+    const writes = [...this.#missing.values()].sort((a, b) => Number(b.isOnlyCopy ?? false) - Number(a.isOnlyCopy ?? false));
+    for (const write of writes) if (!await this.#run(write)) return;
+    if (!this.#isEnded && this.#missing.size === 0) this.#problem = void 0;
+  }
+  /** Connects without waiting for the next write: the page may be closed before it. */
+  #recover() {
+    void this.#enqueue(async () => {
+      if (await this.read(async () => true, false)) await this.#catchUp();
+    });
+  }
+  /** Returns whether the write succeeded. */
+  async #run(write) {
+    try {
+      await this.#connected((db) => this.#withRoom(db, write));
+    } catch (error) {
+      this.#failed(error);
+      return false;
+    }
+    if (write.name !== void 0) this.#missing.delete(write.name);
+    return true;
+  }
+  /** Deletes more and more of the oldest entries until the write fits. */
+  async #withRoom(db, write) {
+    const isPaused = performance.now() < this.#fullAt + STORE_FULL_PAUSE_MS;
+    const shares = write.isOnlyCopy === true ? STORE_SHARES : STORE_SHARES.slice(0, isPaused ? 0 : 2);
+    for (let round = 0; ; round++) {
+      try {
+        return await write.run(db);
+      } catch (error) {
+        if (nameOf(error) !== "QuotaExceededError") throw error;
+        const share = shares[round];
+        if (share === void 0 || !await deleteShare(db, share)) {
+          if (round > 0) this.#fullAt = performance.now();
+          throw error;
+        }
+        await new Promise((resolve) => setTimeout(resolve, 100));
+      }
+    }
+  }
+  /** Runs `work`, and once more with a new connection if this one is broken. */
+  async #connected(work) {
+    for (let isLast = false; ; isLast = true) {
+      if (this.#isEnded) throw new Unusable("it is closed");
+      const connection = this.#connection ??= this.#connect();
+      let db;
+      try {
+        db = await connection;
+        return await work(db);
+      } catch (error) {
+        const isBroken = BROKEN2.has(nameOf(error));
+        if (isBroken || db === void 0) this.#disconnect(connection);
+        if (!isBroken || isLast) throw error;
+      }
+    }
+  }
+  async #connect() {
+    if (!("indexedDB" in globalThis)) {
+      throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: in Node.js, leave out `store`, and the client keeps everything in memory");
+    }
+    const db = await openDatabase(this.#name);
+    const connection = this.#connection;
+    db.onversionchange = () => this.end("another tab has deleted or upgraded the store");
+    db.onclose = () => {
+      this.#disconnect(connection);
+      this.#recover();
+    };
+    try {
+      await this.#check(db);
+    } catch (error) {
+      db.close();
+      throw error;
+    }
+    const instance = await instanceOf(db).catch(() => void 0);
+    if (instance === void 0 || instance !== this.#instance) {
+      for (const [name, write] of this.#latest) this.#missing.set(name, write);
+    }
+    this.#instance = instance;
+    if (this.#missing.size > 0) this.#recoverLater();
+    if (this.#isEnded) this.#ended();
+    return db;
+  }
+  #disconnect(connection) {
+    if (this.#connection === connection) this.#connection = void 0;
+    connection?.then((db) => db.close(), () => {
+    });
+  }
+  #failed(error) {
+    if (this.#isEnded) return;
+    if (error instanceof Unusable || ["VersionError", "SecurityError"].includes(nameOf(error))) return this.end(failed(error));
+    this.#problem = failed(error);
+    if (this.#missing.size > 0 || this.#connection === void 0) this.#recoverLater();
+  }
+  #recoverLater() {
+    this.#retry ??= setTimeout(() => {
+      this.#retry = void 0;
+      this.#recover();
+    }, STORE_RETRY_MS);
+  }
+};
+
+// src/store.ts
+var DRAFT = "draft ";
+var RESPONSES = "responses ";
+var IV = 12;
+var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
   if (sealed.bodyHash.length > 0) return sealed;
   const hash = bodyHash(sealed.salt, sealed.body);
   return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }
-var withBytes = (_, value) => Array.isArray(value?.bytes) ? Uint8Array.from(value.bytes) : value;
-var failed = (error) => `the browser's store failed: ${asError(error).message || error.name}`;
+var withBytes = (_, value2) => Array.isArray(value2?.bytes) ? Uint8Array.from(value2.bytes) : value2;
+var UNSENT = "unsent ";
+var entriesOf = (group) => IDBKeyRange.bound([group, 0], [group, Infinity]);
+var value = (db, key) => result(db.transaction("state").objectStore("state").get(key));
+async function setValue(db, key, to) {
+  const transaction = db.transaction("state", "readwrite");
+  if (to === void 0) transaction.objectStore("state").delete(key);
+  else transaction.objectStore("state").put(to, key);
+  await done(transaction);
+}
 var BrowserStore = class {
   name;
   /** Identifies this tab. */
   tab = hex(randomBytes(8));
   #options;
+  #database;
   #key;
-  #db;
-  #opened;
-  #problem;
-  /** Writes happen one after the other. */
-  #writes = Promise.resolve();
+  /** The user of this page's client. */
+  #owner;
   #order = 0;
+  /** The places of this tab's unsent messages, by id. A new state of a message keeps its place. */
+  #orders = /* @__PURE__ */ new Map();
   #kept = 0;
   #release;
   constructor(options = {}) {
     this.#options = options;
     this.name = options.name ?? "folkmoot";
+    this.#database = new Database(this.name, (db) => this.#check(db), () => this.#release?.());
   }
-  /** Why the client works without this store, or lost a part of it. */
+  /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
   get problem() {
-    return this.#problem;
+    return this.#database.problem;
   }
   /** @internal Opens the database. */
   open() {
-    return this.#opened ??= this.#open().catch((error) => this.#lose(failed(error)));
+    return this.#database.read(async () => {
+    }, void 0);
   }
-  async #open() {
+  /** Checks that a new connection leads to a database with this key and of this user. */
+  async #check(db) {
     const { key } = this.#options;
-    const use = (raw) => crypto.subtle.importKey("raw", raw, "AES-GCM", false, ["encrypt", "decrypt"]);
-    this.#key = key === void 0 ? void 0 : await use(key);
-    const db = await openDatabase(this.name);
-    db.onversionchange = db.onclose = () => this.#lose("the browser closed the store");
-    this.#db = db;
-    const check = await this.#value("key");
-    if (check === void 0) await this.#set("key", await this.#seal(KEY_CHECK));
+    try {
+      this.#key ??= key && await crypto.subtle.importKey("raw", key, "AES-GCM", false, ["encrypt", "decrypt"]);
+    } catch (error) {
+      throw new Unusable(`it cannot use the key: ${asError(error).message}`);
+    }
+    const check = await value(db, "key");
+    if (check === void 0) await setValue(db, "key", await this.#seal(KEY_CHECK));
     const opened = check === void 0 ? KEY_CHECK : await this.#unseal(check).catch(() => void 0);
-    if (opened === void 0 || !sameBytes(opened, KEY_CHECK)) throw new TypeError("it was sealed with another key, or without one");
-    const last = await result(db.transaction("outbox").objectStore("outbox").getAll());
-    this.#order = Math.max(0, ...last.map((row) => row.order));
-    this.#release = liveAs(this.#lock(this.tab));
+    if (opened === void 0 || !sameBytes(opened, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
+    await this.#checkOwner(db);
+    const unsent = await result(db.transaction("outbox").objectStore("outbox").getAll());
+    this.#order = unsent.reduce((last, row) => Math.max(last, row.order), this.#order);
+    this.#release ??= liveAs(this.#lock(this.tab));
+  }
+  /** The client checks this too, but not if the database failed when it started. */
+  async #checkOwner(db) {
+    const [kept, owner] = [await value(db, "owner"), this.#owner];
+    if (kept === void 0 || owner === void 0) return;
+    if (kept.user !== owner.user || kept.cluster !== owner.cluster) throw new Unusable("it belongs to another user");
   }
   /** @internal */
   async device() {
-    return this.#attempt(async () => await this.#value("device"), void 0);
+    const device = await this.#database.read((db) => value(db, "device"), void 0);
+    if (device !== void 0) this.#database.holds(this.#deviceWrite(device));
+    return device;
   }
   /** @internal */
   rememberDevice(device) {
-    return this.#write(() => this.#set("device", device));
+    return this.#database.write(this.#deviceWrite(device));
   }
   /** @internal */
   async owner() {
-    return this.#attempt(async () => await this.#value("owner"), void 0);
+    const owner = await this.#database.read((db) => value(db, "owner"), void 0);
+    if (owner !== void 0) this.#database.holds(this.#ownerWrite(this.#owner = owner));
+    return owner;
   }
   /** @internal */
   rememberOwner(owner) {
-    return this.#write(() => this.#set("owner", owner));
+    return this.#database.write(this.#ownerWrite(this.#owner = owner));
   }
   /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. */
   keep(group, entries) {
-    return this.#write(async () => {
-      const rows = await Promise.all(entries.map((sealed) => this.#row(group, sealed)));
-      if (rows.length === 0) return;
-      const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
-      const isOther = await this.#isOtherHistory(group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
-      const transaction = this.#need().transaction("entries", "readwrite");
-      const table = transaction.objectStore("entries");
-      if (isOther) table.delete(IDBKeyRange.bound([group, 0], [group, Infinity]));
-      for (const row of rows) table.put(row);
-      const later = await result(table.index("target").getAll(IDBKeyRange.bound([group, from], [group, to])));
-      await done(transaction);
-      const recalls = [...rows, ...later].filter((row) => row.recalls).map((row) => row.target ?? 0);
-      for (const target of new Set(recalls)) await this.#erase(group, target);
-      this.#kept += rows.length;
-      if (this.#kept >= STORE_CHECK_EVERY) await this.#deleteOldest();
-    });
+    return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
+  }
+  async #keep(db, group, entries) {
+    const rows = await Promise.all(entries.map((sealed) => this.#row(group, sealed)));
+    if (rows.length === 0) return;
+    const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
+    const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
+    const transaction = db.transaction("entries", "readwrite");
+    const table = transaction.objectStore("entries");
+    if (isOther) table.delete(entriesOf(group));
+    for (const row of rows) table.put(row);
+    const later = await result(table.index("target").getAll(IDBKeyRange.bound([group, from], [group, to])));
+    await done(transaction);
+    const recalls = [...rows, ...later].filter((row) => row.recalls).map((row) => row.target ?? 0);
+    for (const target of new Set(recalls)) await this.#erase(db, group, target);
+    this.#kept += rows.length;
+    if (this.#kept >= STORE_CHECK_EVERY) await this.#deleteOldest(db);
   }
   /** @internal Returns the last entries before `before`, or the newest ones: in order, and none is missing. */
   page(group, before, limit) {
-    return this.#attempt(async () => {
-      const table = this.#need().transaction("entries").objectStore("entries");
-      const all = IDBKeyRange.bound([group, 0], [group, Infinity]);
-      const newest = before === void 0 ? (await result(table.openKeyCursor(all, "prev")))?.primaryKey : void 0;
+    return this.#database.read(async (db) => {
+      const table = db.transaction("entries").objectStore("entries");
+      const newest = before === void 0 ? (await result(table.openKeyCursor(entriesOf(group), "prev")))?.primaryKey : void 0;
       const end = before ?? (newest?.[1] ?? 0) + 1;
       const rows = await result(table.getAll(IDBKeyRange.bound([group, end - limit], [group, end], false, true)));
       const gap = rows.findLastIndex((row, at) => row.seq !== end - rows.length + at);
       return Promise.all(rows.slice(gap + 1).map((row) => this.#sealedEntry(row)));
     }, []);
   }
-  /** @internal Deletes the entries of a group. */
+  /** @internal Deletes the entries of a group, and the reactions to them. */
   forget(group) {
-    return this.#write(async () => {
-      const transaction = this.#need().transaction("entries", "readwrite");
-      transaction.objectStore("entries").delete(IDBKeyRange.bound([group, 0], [group, Infinity]));
+    const run = async (db) => {
+      const transaction = db.transaction(["entries", "state"], "readwrite");
+      transaction.objectStore("entries").delete(entriesOf(group));
+      transaction.objectStore("state").delete(RESPONSES + group);
       await done(transaction);
-    });
+    };
+    return this.#database.write({ name: `entries ${group}`, deletes: true, run });
   }
   /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
   keepResponses(group, responses) {
-    return this.#write(async () => this.#set(RESPONSES + group, await this.#seal(responses)));
+    return this.#database.write({ run: async (db) => setValue(db, RESPONSES + group, await this.#seal(responses)) });
   }
   /** @internal */
   responses(group) {
-    return this.#attempt(async () => {
-      const kept = await this.#value(RESPONSES + group);
+    return this.#database.read(async (db) => {
+      const kept = await value(db, RESPONSES + group);
       return kept && this.#unseal(kept);
     }, void 0);
   }
@@ -9566,51 +10049,40 @@ var BrowserStore = class {
     return this.#text("own");
   }
   /** @internal Keeps a draft that the server does not have. Undefined: it has it now. */
-  async keepDraft(group, text) {
-    await this.open();
-    await this.#write(async () => {
-      await this.#set(DRAFT + group, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
-    });
+  keepDraft(group, text) {
+    return this.#keepText(DRAFT + group, text);
   }
   /** @internal Returns these drafts by group. */
-  async drafts() {
-    await this.open();
-    return this.#attempt(async () => {
-      const table = this.#need().transaction("state").objectStore("state");
+  drafts() {
+    return this.#database.read(async (db) => {
+      const table = db.transaction("state").objectStore("state");
       const all = IDBKeyRange.bound(DRAFT, `${DRAFT}￿`);
       const [keys, values] = await Promise.all([result(table.getAllKeys(all)), result(table.getAll(all))]);
-      const texts = await Promise.all(values.map(async (value) => new TextDecoder().decode(await this.#unseal(value))));
+      const texts = await Promise.all(values.map(async (value2) => new TextDecoder().decode(await this.#unseal(value2))));
+      texts.forEach((text, at) => this.#database.holds(this.#textWrite(String(keys[at]), text)));
       return new Map(texts.map((text, at) => [String(keys[at]).slice(DRAFT.length), text]));
     }, /* @__PURE__ */ new Map());
   }
   /** @internal Keeps a message, or its new state. */
   keepMessage(message) {
-    const order = ++this.#order;
-    return this.#write(async () => {
-      const { id, group, ...rest } = message;
-      const text = JSON.stringify(rest, (_, value) => value instanceof Uint8Array ? { bytes: [...value] } : value);
-      const bytes2 = await this.#seal(new TextEncoder().encode(text));
-      const transaction = this.#need().transaction("outbox", "readwrite");
-      const table = transaction.objectStore("outbox");
-      const known = await result(table.get(id));
-      table.put({ id, order: known?.order ?? order, tab: this.tab, group, bytes: bytes2 });
-      await done(transaction);
-    });
+    return this.#database.write(this.#messageWrite(message));
   }
   /** @internal */
   deleteMessage(id) {
-    return this.#write(async () => {
-      const transaction = this.#need().transaction("outbox", "readwrite");
+    this.#orders.delete(id);
+    const run = async (db) => {
+      const transaction = db.transaction("outbox", "readwrite");
       transaction.objectStore("outbox").delete(id);
       await done(transaction);
-    });
+    };
+    return this.#database.write({ name: UNSENT + id, deletes: true, run });
   }
   /** @internal Takes over the messages of tabs that were closed. Returns them in order. */
-  adopt() {
-    return this.#attempt(async () => {
-      await this.#writes;
+  async adopt() {
+    await this.#database.written;
+    const messages = await this.#database.read(async (db) => {
       const living = new Set(await livingTabs());
-      const transaction = this.#need().transaction("outbox", "readwrite");
+      const transaction = db.transaction("outbox", "readwrite");
       const table = transaction.objectStore("outbox");
       const rows = await result(table.getAll());
       const orphans = rows.filter((row) => row.tab !== this.tab && !living.has(this.#lock(row.tab)));
@@ -9623,25 +10095,29 @@ var BrowserStore = class {
         return { ...NO_EXTRAS, ...kept, id, group, clientMsgId };
       }));
     }, []);
+    for (const message of messages) this.#database.holds(this.#messageWrite(message));
+    return messages;
   }
-  /** Returns the newest messages with this text, in upper or lower case, in one group or in all. */
+  /**
+   * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
+   * ignores case and accents.
+   */
   async search(text, { group, limit = 50 } = {}) {
-    const wanted = text.trim().toLowerCase();
+    const wanted = searchForm(text).trim();
     const found = /* @__PURE__ */ new Map();
     if (wanted === "") return [];
-    const has = (entry) => entry.text.toLowerCase().includes(wanted);
     const kept = await this.own();
     const own = new Map(kept === void 0 ? [] : JSON.parse(kept).groups);
     const isDeleted = (of, seq) => isHidden(own.get(of) ?? { hidden: [] }, seq);
-    return this.#attempt(async () => {
+    return this.#database.read(async (db) => {
       let before;
       for (; ; ) {
-        const rows = await this.#newest(before, STORE_SCAN);
+        const rows = await this.#newest(db, before, STORE_SCAN);
         for (const row of rows) {
           if (group !== void 0 && row.group !== group || isDeleted(row.group, row.target ?? row.seq)) continue;
-          if (!has(readEntry(await this.#sealedEntry(row)))) continue;
-          const message = await this.#message(row.group, row.target ?? row.seq);
-          if (message !== void 0 && (has(message) || message.poll !== void 0)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
+          if (!contains(readEntry(await this.#sealedEntry(row)), wanted)) continue;
+          const message = await this.#message(db, row.group, row.target ?? row.seq);
+          if (message !== void 0 && contains(message, wanted)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
         }
         before = rows.at(-1)?.time;
         if (found.size >= limit || rows.length < STORE_SCAN) return [...found.values()].slice(0, limit);
@@ -9650,11 +10126,11 @@ var BrowserStore = class {
   }
   /** Closes the database, so that this page can delete it. */
   close() {
-    this.#lose("the application closed the store");
+    this.#database.end("the application closed the store");
   }
   /** The newest rows from before this time, and all others of the last one's time. */
-  async #newest(before, count) {
-    const index = this.#need().transaction("entries").objectStore("entries").index("time");
+  async #newest(db, before, count) {
+    const index = db.transaction("entries").objectStore("entries").index("time");
     const range = before === void 0 ? null : IDBKeyRange.upperBound(before, true);
     const rows = [];
     return new Promise((resolve, reject) => {
@@ -9670,14 +10146,14 @@ var BrowserStore = class {
     });
   }
   /** Reads a message, and its edits and recalls. */
-  #versions(group, seq) {
-    const table = this.#need().transaction("entries").objectStore("entries");
+  #versions(db, group, seq) {
+    const table = db.transaction("entries").objectStore("entries");
     const changes = table.index("target").getAll(IDBKeyRange.only([group, seq]));
     return Promise.all([result(table.get([group, seq])), result(changes)]);
   }
   /** A message with its edits. */
-  async #message(group, seq) {
-    const [row, changes] = await this.#versions(group, seq);
+  async #message(db, group, seq) {
+    const [row, changes] = await this.#versions(db, group, seq);
     if (row === void 0) return void 0;
     const entries = [];
     for (const one of [row, ...changes]) entries.push(readEntry(await this.#sealedEntry(one)));
@@ -9686,8 +10162,8 @@ var BrowserStore = class {
     return view.get(seq);
   }
   /** Whether the server has replaced the history that the store has: the new entries do not fit to it. */
-  async #isOtherHistory(group, from, to, entries) {
-    const table = this.#need().transaction("entries").objectStore("entries");
+  async #isOtherHistory(db, group, from, to, entries) {
+    const table = db.transaction("entries").objectStore("entries");
     const near = await result(table.getAll(IDBKeyRange.bound([group, from - 1], [group, to + 1])));
     for (const row of near) {
       const kept = await this.#sealedEntry(row);
@@ -9702,42 +10178,30 @@ var BrowserStore = class {
     return false;
   }
   /** Deletes the texts of a message and of its edits. */
-  async #erase(group, seq) {
-    const [row, changes] = await this.#versions(group, seq);
+  async #erase(db, group, seq) {
+    const [row, changes] = await this.#versions(db, group, seq);
     const rows = [...row === void 0 ? [] : [row], ...changes.filter((change) => !change.recalls)];
     const without = await Promise.all(rows.map(async (one) => {
       const sealed = erased(await this.#sealedEntry(one));
       return { ...one, bytes: await this.#seal(toBinary(SealedEntrySchema, sealed)) };
     }));
-    const transaction = this.#need().transaction("entries", "readwrite");
+    const transaction = db.transaction("entries", "readwrite");
     for (const one of without) transaction.objectStore("entries").put(one);
     await done(transaction);
   }
   /** Deletes what is too old, and the oldest tenth if there is too much. A wrong clock of the device deletes nothing. */
-  async #deleteOldest() {
+  async #deleteOldest(db) {
     this.#kept = 0;
-    const newest = (await this.#newest(void 0, 1))[0]?.time ?? 0;
-    await this.#deleteBefore(newest - (this.#options.maxAge ?? STORE_AGE_MS));
-    const index = this.#need().transaction("entries").objectStore("entries").index("time");
+    const newest = (await this.#newest(db, void 0, 1))[0]?.time ?? 0;
+    await this.#deleteBefore(db, newest - (this.#options.maxAge ?? STORE_AGE_MS));
+    const index = db.transaction("entries").objectStore("entries").index("time");
     const [count, sample] = await Promise.all([result(index.count()), result(index.getAll(null, STORE_SCAN))]);
     const bytes2 = sample.reduce((sum, row) => sum + row.bytes.length + 100, 0);
     if (bytes2 / Math.max(1, sample.length) * count <= (this.#options.maxBytes ?? STORE_BYTES)) return;
-    const times = this.#need().transaction("entries").objectStore("entries").index("time");
-    const tenth = await new Promise((resolve, reject) => {
-      const request = times.openKeyCursor();
-      let moved = false;
-      request.onerror = () => reject(request.error);
-      request.onsuccess = () => {
-        const cursor = request.result;
-        if (moved || cursor === null) return resolve(cursor?.key ?? 0);
-        moved = true;
-        cursor.advance(Math.max(1, Math.floor(count / 10)));
-      };
-    });
-    await this.#deleteBefore(tenth);
+    await deleteShare(db, 0.1);
   }
-  async #deleteBefore(time) {
-    const transaction = this.#need().transaction("entries", "readwrite");
+  async #deleteBefore(db, time) {
+    const transaction = db.transaction("entries", "readwrite");
     const request = transaction.objectStore("entries").index("time").openCursor(IDBKeyRange.upperBound(time, true));
     request.onsuccess = () => {
       request.result?.delete();
@@ -9772,48 +10236,44 @@ var BrowserStore = class {
   #lock(tab) {
     return `folkmoot ${this.name} tab ${tab}`;
   }
+  #deviceWrite(device) {
+    return { name: "device", isOnlyCopy: true, run: (db) => setValue(db, "device", device) };
+  }
+  #ownerWrite(owner) {
+    return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => setValue(db, "owner", owner)) };
+  }
+  #messageWrite({ id, group, ...rest }) {
+    const order = this.#orders.get(id) ?? ++this.#order;
+    this.#orders.set(id, order);
+    const run = async (db) => {
+      const text = JSON.stringify(rest, (_, field) => field instanceof Uint8Array ? { bytes: [...field] } : field);
+      const bytes2 = await this.#seal(new TextEncoder().encode(text));
+      const transaction = db.transaction("outbox", "readwrite");
+      const table = transaction.objectStore("outbox");
+      const known = await result(table.get(id));
+      table.put({ id, order: known?.order ?? order, tab: this.tab, group, bytes: bytes2 });
+      await done(transaction);
+    };
+    return { name: UNSENT + id, isOnlyCopy: true, run };
+  }
+  /** Without a text, it deletes the key. */
+  #textWrite(key, text) {
+    const run = async (db) => {
+      await setValue(db, key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
+    };
+    return { name: key, isOnlyCopy: key.startsWith(DRAFT), deletes: text === void 0, run };
+  }
   #keepText(key, text) {
-    return this.#write(async () => this.#set(key, await this.#seal(new TextEncoder().encode(text))));
+    return this.#database.write(this.#textWrite(key, text));
   }
-  async #text(key) {
-    await this.open();
-    return this.#attempt(async () => {
-      const kept = await this.#value(key);
-      return kept && new TextDecoder().decode(await this.#unseal(kept));
+  #text(key) {
+    return this.#database.read(async (db) => {
+      const kept = await value(db, key);
+      if (kept === void 0) return void 0;
+      const text = new TextDecoder().decode(await this.#unseal(kept));
+      this.#database.holds(this.#textWrite(key, text));
+      return text;
     }, void 0);
-  }
-  #value(key) {
-    return result(this.#need().transaction("state").objectStore("state").get(key));
-  }
-  /** Without a value, it deletes the key. */
-  async #set(key, value) {
-    const transaction = this.#need().transaction("state", "readwrite");
-    if (value === void 0) transaction.objectStore("state").delete(key);
-    else transaction.objectStore("state").put(value, key);
-    await done(transaction);
-  }
-  #need() {
-    if (this.#db === void 0) throw new TypeError("it is closed");
-    return this.#db;
-  }
-  #write(work) {
-    const written = this.#writes.then(() => this.#attempt(work, void 0));
-    this.#writes = written;
-    return written;
-  }
-  async #attempt(work, otherwise) {
-    try {
-      return await work();
-    } catch (error) {
-      this.#problem ??= failed(error);
-      return otherwise;
-    }
-  }
-  #lose(problem) {
-    this.#problem ??= problem;
-    this.#db?.close();
-    this.#db = void 0;
-    this.#release?.();
   }
 };
 export {

@@ -568,6 +568,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes = (body.value as { group?: Uint8Array }).group;
     if (bytes === undefined) return;
+    if (body.case === "accessLost") this.#conversations?.touch(groupIdText(bytes));
     for (const group of this.#groups.values()) {
       if (group.matches(bytes)) return group.push(body);
     }

@@ -5,6 +5,7 @@ import { Emitter } from "./emitter.js";
 import { FolkmootError } from "./errors.js";
 import { type EdgeInfo, type Groups, type Unread, type Welcome } from "./gen/folkmoot/v1/client_pb.js";
 import { Group } from "./group.js";
+import { type ListedGroup, type UnreadCounts } from "./group_lists.js";
 import { type GroupPreview } from "./invites.js";
 import { Media } from "./media.js";
 import { Meeting, type Place } from "./meetings.js";
@@ -125,9 +126,13 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
     media(group: string): Media;
     /** Leaves a group and closes it. */
     leaveGroup(id: string): Promise<void>;
-    /** Reads one page of this user's groups. The next page begins at `next` of the answer. */
+    /** Reads all groups of this user, once. `conversations` stays up to date. */
+    groups(): Promise<readonly ListedGroup[]>;
+    /** Counts the unread messages in all groups of this user, without fetching them. */
+    unreadCounts(): Promise<UnreadCounts>;
+    /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
     listGroups(page?: Uint8Array, limit?: number): Promise<Groups>;
-    /** Counts the unread messages in all groups of this user, without fetching them. `badge` formats a count. */
+    /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
     unread(): Promise<Unread>;
     /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
     balance(): Promise<number | undefined>;

@@ -36,7 +36,7 @@ export interface LastLine {
     readonly recalled: boolean;
 }
 export type ConversationsEvents = {
-    /** The list changed: it is a new array. */
+    /** The list changed, or is loaded now: it is a new array. */
     change: readonly Conversation[];
 };
 export declare class Conversations extends Emitter<ConversationsEvents> {
@@ -45,4 +45,6 @@ export declare class Conversations extends Emitter<ConversationsEvents> {
     constructor(session: () => Session | undefined, store: BrowserStore | undefined, own: Own);
     /** The conversations: the pinned ones first, and then the one with the newest message. */
     get list(): readonly Conversation[];
+    /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
+    get loaded(): boolean;
 }

@@ -45,6 +45,8 @@ export interface Entry {
     readonly settings?: SettingsChange | undefined;
     /** The view of the group has what was taken. */
     readonly packet: Packet | undefined;
+    /** In an entry of the kind "mute": the end of the mute, in milliseconds since 1970. If it has passed, the entry ended a mute. */
+    readonly mutedUntil?: number | undefined;
     /** The content was erased; only its hash remains. */
     readonly erased: boolean;
     /** Ids of the mentioned users. */

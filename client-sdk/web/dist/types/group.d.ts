@@ -1,87 +1,22 @@
-import { type Attachment } from "./attachments.js";
 import { Bots, type SlashCommand } from "./bots.js";
 import { Emitter } from "./emitter.js";
 import { type Entry } from "./entry.js";
 import { FolkmootError } from "./errors.js";
 import { type GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
-import { Media, type MediaKeys } from "./media.js";
+import { Media } from "./media.js";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
+import type { GroupEvents, GroupHead, GroupOptions, Post } from "./group_types.js";
 import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
 import { type Outgoing } from "./outbox.js";
 import type { NewPacket } from "./packets.js";
-import { type NewPoll } from "./polls.js";
 import { type Cursor, type Member } from "./roster.js";
-import type { Own } from "./own.js";
 import { type Notice } from "./own_values.js";
-import { PresenceWatch, type Presence } from "./presence.js";
+import { PresenceWatch } from "./presence.js";
 import { type OwnSettings } from "./settings.js";
-import type { BrowserStore } from "./store.js";
 import { View, type Message } from "./view.js";
-/** The newest known entry of a group's log. */
-export interface GroupHead {
-    readonly seq: number;
-    /** Number of entries that count as unread messages. */
-    readonly count: number;
-    /** Number of messages that mention all members. */
-    readonly atAll: number;
-}
-export type GroupEvents = {
-    /** New entries at the end of the timeline: in order, and each only once. */
-    entries: readonly Entry[];
-    /** Older entries at the start of the timeline. */
-    older: readonly Entry[];
-    /** The timeline was cleared. The client reads it again. */
-    reset: undefined;
-    /** An outgoing message changed its state. */
-    outbox: readonly Outgoing[];
-    /** Messages of other users in this region while the group's home is unreachable. */
-    tentative: readonly Entry[];
-    /** The log has a new newest entry. */
-    head: GroupHead;
-    cursors: ReadonlyMap<string, Cursor>;
-    members: ReadonlyMap<string, Member>;
-    /** The watched users who are online. */
-    presence: ReadonlyMap<string, Presence>;
-    /** The settings changed, after the application had read them once. */
-    settings: GroupSettings;
-    /** The user has written something else on another device. */
-    draft: string;
-    /** There are other private notices. */
-    notices: readonly Notice[];
-    error: FolkmootError;
-};
-/** A new message. It needs a text, an attachment or a poll. */
-export interface Post {
-    readonly text?: string;
-    /** Files that this user has uploaded with `group.media`: at most 10. */
-    readonly attach?: readonly Attachment[];
-    readonly poll?: NewPoll;
-    /** User ids. */
-    readonly mentions?: readonly string[];
-    /** Seq of the message that this one answers. */
-    readonly replyTo?: number;
-    /** Seq of the first message of its thread. */
-    readonly thread?: number;
-}
-export interface GroupOptions {
-    /** Maximum number of entries in the timeline. */
-    maxEntries?: number | undefined;
-    random: () => number;
-    store?: BrowserStore | undefined;
-    own: Own;
-    media: MediaKeys;
-    /** Id of the user, if the store knows it. */
-    user: () => string | undefined;
-    /** Called when the list of conversations shows something else of this group. */
-    changed: () => void;
-    /** Called with the position up to which the user has read. */
-    read: (cursor: Cursor) => void;
-    /** Called with the user's settings of this group. */
-    set: (own: OwnSettings) => void;
-}
 export declare class Group extends Emitter<GroupEvents> {
     #private;
     readonly id: string;
@@ -134,7 +69,8 @@ export declare class Group extends Emitter<GroupEvents> {
     get notices(): readonly Notice[];
     /**
      * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
-     * the message that this one answers, and `thread` that of the first message of its thread.
+     * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
+     * or too many messages wait, the result has the state `failed`.
      */
     send(text: string, options?: {
         action?: boolean;
@@ -166,7 +102,7 @@ export declare class Group extends Emitter<GroupEvents> {
     /** Deletes all current messages for this user, on all devices. Nobody else notices. */
     clear(): Promise<void>;
     /**
-     * Shows a line of at most 300 bytes to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
+     * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
      * user id.
      */
     tell(user: string, text: string): Promise<void>;

@@ -47,9 +47,9 @@ export interface GroupSettings {
  * owner everything. In a direct group, both members pin messages.
  */
 export interface SettingsChange {
-    /** 1 to 256 bytes. */
+    /** 1 to 256 characters. */
     readonly name?: string | undefined;
-    /** At most 1,024 bytes. */
+    /** At most 1,024 characters. */
     readonly topic?: string | undefined;
     /** At most 16 KiB. */
     readonly announcement?: string | undefined;
@@ -76,6 +76,8 @@ export declare class LiveSettings {
     /** The settings, as far as this client has read them. */
     get known(): GroupSettings | undefined;
     read(session: Session): Promise<GroupSettings>;
+    /** Lets the next row of the group replace the known one, even if its version is earlier. */
+    forgetVersion(): void;
     /** Takes a changed profile from the server. */
     profile(profile: GroupProfile): void;
     /** Takes changed rows of the group. */

@@ -10,7 +10,9 @@ export type { Contact, Contacts, ContactsEvents, GroupInvitation, Relation } fro
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.js";
 export { genesis, type Entry, type EntryKind } from "./entry.js";
 export { Code, FolkmootError, LocalCode } from "./errors.js";
-export { Group, type GroupEvents, type GroupHead, type Post } from "./group.js";
+export { Group } from "./group.js";
+export type { GroupEvents, GroupHead, Post } from "./group_types.js";
+export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.js";
 export { clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, messageIdBytes, messageIdText, newDevice, userIdBytes, userIdText, } from "./ids.js";
 export { Role } from "./gen/folkmoot/v1/entry_pb.js";
 export { Rules, type GroupSettings, type SettingsChange } from "./group_settings.js";

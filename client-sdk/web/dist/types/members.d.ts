@@ -1,8 +1,8 @@
-import type { Member, Roster } from "./roster.js";
+import { type Member, type Roster } from "./roster.js";
 import type { Session } from "./session.js";
 /** Selects members by nick or by role. */
 export interface MemberQuery {
-    /** Start of the nick; upper and lower case are the same. */
+    /** Start of any word of the nick; upper and lower case are the same. In a group of more than 10,000, a page can be empty although more follow. */
     readonly prefix?: string;
     /** A `Role`. It cannot be combined with `prefix`. */
     readonly role?: number;

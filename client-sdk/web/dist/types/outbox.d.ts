@@ -50,7 +50,7 @@ export declare class Outbox {
     constructor(hooks: OutboxHooks);
     /** All messages that are not in the timeline yet, oldest first. */
     get items(): readonly Outgoing[];
-    /** Queues a message. Throws `queue_full` if too many messages are waiting. */
+    /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
     add(text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras?: Extras): Outgoing;
     /** Takes over a message from an earlier visit, in their order. */
     restore({ id, text, action, mentions, replyTo, thread, attachments, forwarded, poll, clientMsgId, error }: KeptMessage): void;
@@ -68,6 +68,6 @@ export declare class Outbox {
     seen(clientMsgId: Uint8Array, seq: number): void;
     /** Removes the committed messages up to the seq `tip`: the timeline includes them. */
     covered(tip: number): void;
-    /** Fails the remaining messages. Further calls of `add` throw `why`. */
+    /** Fails the remaining messages. Further ones fail with `why` too. */
     close(why: FolkmootError): void;
 }

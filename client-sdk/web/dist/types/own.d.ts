@@ -17,6 +17,8 @@ export declare class Own {
     write(group: string, text: string): void;
     /** Takes what the server has. */
     take({ groups }: OwnStates): void;
+    /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */
+    readAgain(): void;
     /** Takes what the server sent without a request. Returns whether it was for this. */
     push(body: PushBody): boolean;
     attach(session: Session): void;

@@ -59,6 +59,10 @@ export declare class OwnValues {
     get toSave(): string[];
     /** The client sends the draft of a group. */
     sending(group: string): string;
+    /** From now on, each state of the server replaces the known one, even an older state. */
+    doubt(): void;
+    /** Empty states for the groups of which the server has sent none since `doubt`. */
+    get unconfirmed(): [string, Kept][];
     /** Takes a state of the server. Returns false if this client knows it, or a later one. */
     take(group: string, now: Kept): boolean;
 }

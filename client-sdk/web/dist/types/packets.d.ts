@@ -7,7 +7,7 @@ export interface NewPacket {
     readonly shares: number;
     /** Whether all shares are the same. By default, they are random. */
     readonly equal?: boolean;
-    /** At most 200 bytes. */
+    /** At most 200 characters. */
     readonly greeting?: string;
     /** The sender gets the rest back after this time. Default: 24 hours. */
     readonly seconds?: number;

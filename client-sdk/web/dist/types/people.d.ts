@@ -2,7 +2,7 @@ import type { Contact, Contacts } from "./contacts.js";
 import type { Session } from "./session.js";
 /** What other users see of this user. */
 export interface Card {
-    /** At most 64 bytes. If it is empty, others see the nick in the user's token. */
+    /** At most 64 characters. If it is empty, others see the nick in the user's token. */
     readonly name: string;
     /** Others cannot find this user with `find`. Default: as before. */
     readonly unlisted?: boolean;
@@ -30,7 +30,7 @@ export declare class People {
     find(subject: string): Promise<FoundUser | undefined>;
     /** Sets what other users see of this user. */
     setCard(card: Card): Promise<void>;
-    /** Asks a user to become friends, with a greeting of at most 200 bytes. If both ask, they are friends at once. */
+    /** Asks a user to become friends, with a greeting of at most 200 characters. If both ask, they are friends at once. */
     ask(user: string, greeting?: string): Promise<Contact>;
     /**
      * Accepts the request of a user. Or, with `false`, declines it, withdraws one's own request, or ends the friendship.

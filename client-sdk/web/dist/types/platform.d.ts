@@ -20,6 +20,8 @@ export declare function packageSocket(): Promise<SocketConstructor>;
  * have ended the connection without a sign. Returns a function that stops this. Does nothing outside of browsers.
  */
 export declare function onReturn(check: () => void): () => void;
+/** Calls `freeze` before the browser freezes the page, and `resume` after it. Returns a function that stops this. */
+export declare function onFreeze(freeze: () => void, resume: () => void): () => void;
 /** Keeps a list for later visits, if the platform has a store. */
 export declare function remember(key: string, list: readonly string[]): void;
 /** Returns the list that `remember` kept, or an empty one. */
@@ -28,12 +30,5 @@ export declare function recall(key: string): string[];
 export declare function liveAs(name: string): () => void;
 /** Returns the names of the locks that the pages of this site hold. */
 export declare function livingTabs(): Promise<string[]>;
-/** Whether this page leads the others, and how it gives up its place. */
-export interface Place {
-    readonly leads: boolean;
-    leave(): void;
-}
-/** Leads if no other page with this name does. Otherwise calls `lead` when it is this page's turn. */
-export declare function leadAs(name: string, lead: () => void): Promise<Place>;
 /** Lets the browser draw and answer the user before more work is done. */
 export declare function pause(): Promise<void>;

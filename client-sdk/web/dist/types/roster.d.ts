@@ -1,6 +1,6 @@
 /** Members and read cursors of one group, merged from entries and from the server's rows. */
 import type { Entry } from "./entry.js";
-import { type CursorValue, type GroupValue, type MemberValue, type Row } from "./gen/folkmoot/v1/entry_pb.js";
+import { type CursorValue, type GroupValue, type MemberAuthority, type MemberValue, type Row } from "./gen/folkmoot/v1/entry_pb.js";
 /** How far a user has read. */
 export interface Cursor {
     readonly seq: number;
@@ -15,13 +15,21 @@ export interface Member {
     readonly nick: string;
     /** A `Role`. */
     readonly role: number;
+    /** Until then, the member cannot write: in milliseconds since 1970. Missing or 0 if nobody has muted them. */
+    readonly mutedUntil?: number | undefined;
+    /** Seq of the newest entry when the member joined: earlier ones are not unread. Missing or 0 for the first members. */
+    readonly joined?: number | undefined;
 }
+/** What moderators and the server have set for a member. */
+export declare const stateOf: (authority: MemberAuthority | undefined) => Pick<Member, "role" | "mutedUntil" | "joined">;
 export declare class Roster {
     #private;
     readonly cursors: Map<string, Cursor>;
     readonly members: Map<string, Member>;
     /** Number of members: from the group's row and the later entries. */
     get count(): number | undefined;
+    /** Forgets everything, so that earlier versions count again. */
+    clear(): void;
     /** Takes the row of the group. */
     group(value: GroupValue | undefined): void;
     /** Merges a cursor: the greater seq wins. Returns whether the cursor moved. */

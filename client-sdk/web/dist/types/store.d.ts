@@ -40,9 +40,12 @@ export declare class BrowserStore {
     /** Identifies this tab. */
     readonly tab: string;
     constructor(options?: StoreOptions);
-    /** Why the client works without this store, or lost a part of it. */
+    /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
     get problem(): string | undefined;
-    /** Returns the newest messages with this text, in upper or lower case, in one group or in all. */
+    /**
+     * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
+     * ignores case and accents.
+     */
     search(text: string, { group, limit }?: {
         group?: string;
         limit?: number;

@@ -1,7 +1,8 @@
 /** The messages of one group as users see them: with edits and recalls applied. This module does no I/O. */
 import { type Attachment } from "./attachments.js";
 import { Emitter } from "./emitter.js";
-import type { Entry } from "./entry.js";
+import type { Entry, EntryKind } from "./entry.js";
+import type { Outgoing } from "./outbox.js";
 import { type Packet } from "./packets.js";
 import { type Poll } from "./polls.js";
 import { type Reaction } from "./responses.js";
@@ -9,6 +10,8 @@ import { type Reaction } from "./responses.js";
 export interface Message {
     /** Position in the log; identifies the message in its group. */
     readonly seq: number;
+    /** People write "message", "action" and "notice". The other kinds are events, such as "join". */
+    readonly kind: EntryKind;
     /** User id of the sender; empty for the system. */
     readonly sender: string;
     /** Nick of the sender when the message was sent. */
@@ -64,6 +67,10 @@ export type Change =
  | {
     readonly kind: "hidden";
 }
+/** There are other unsent messages, or one of them has another state. */
+ | {
+    readonly kind: "unsent";
+}
 /** There are older messages at the start. */
  | {
     readonly kind: "older";
@@ -73,13 +80,15 @@ export type Change =
     readonly kind: "restarted";
 };
 export type ViewEvents = {
-    /** The view changed: `messages` is a new array. */
+    /** The view changed: `messages` or `unsent` is a new array. */
     change: readonly Change[];
 };
 export declare class View extends Emitter<ViewEvents> {
     #private;
     /** The messages, oldest first. Unchanged messages are the same objects as before. */
     get messages(): readonly Message[];
+    /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+    get unsent(): readonly Outgoing[];
     /** Returns the message with this seq, if the view has it. */
     get(seq: number): Message | undefined;
 }

@@ -130,7 +130,7 @@ export type CreateWebhook = Message<"folkmoot.v1.CreateWebhook"> & {
   secret: Uint8Array;
 
   /**
-   * under which the messages appear, at most 64 bytes
+   * under which the messages appear, at most 64 characters
    *
    * @generated from field: string name = 3;
    */

@@ -1139,6 +1139,8 @@ export type Send = Message<"folkmoot.v1.Send"> & {
   replyTo: bigint;
 
   /**
+   * a hint, as in EntryHeader: nodes do not enforce it
+   *
    * @generated from field: uint64 expires_at_ms = 10;
    */
   expiresAtMs: bigint;
@@ -1626,7 +1628,7 @@ export type ReactTo = Message<"folkmoot.v1.ReactTo"> & {
   seq: bigint;
 
   /**
-   * 1 to 32 bytes
+   * one grapheme of at most 64 bytes
    *
    * @generated from field: string emoji = 3;
    */
@@ -1718,7 +1720,7 @@ export type SendPacket = Message<"folkmoot.v1.SendPacket"> & {
   clientMsgId: Uint8Array;
 
   /**
-   * at most 200 bytes
+   * at most 200 characters
    *
    * @generated from field: string greeting = 3;
    */
@@ -2279,7 +2281,7 @@ export const PersonSchema: GenMessage<Person> = /*@__PURE__*/
  */
 export type SetCard = Message<"folkmoot.v1.SetCard"> & {
   /**
-   * at most 64 bytes; empty: the nick in the user's token
+   * at most 64 characters; empty: the nick in the user's token
    *
    * @generated from field: string name = 1;
    */
@@ -2328,14 +2330,14 @@ export type UpdateContact = Message<"folkmoot.v1.UpdateContact"> & {
   friend?: boolean;
 
   /**
-   * the greeting in a request, at most 200 bytes
+   * the greeting in a request, at most 200 characters
    *
    * @generated from field: string text = 3;
    */
   text: string;
 
   /**
-   * a name that only this user sees, at most 64 bytes; empty: none
+   * a name that only this user sees, at most 64 characters; empty: none
    *
    * @generated from field: optional string remark = 4;
    */
@@ -2571,7 +2573,8 @@ export type GetMembers = Message<"folkmoot.v1.GetMembers"> & {
   role: Role;
 
   /**
-   * for MEMBER_ORDER_NICK; empty: all members
+   * For MEMBER_ORDER_NICK: first the nicks that begin with this text, then those in which each of
+   * its words begins a word. A page can be short although more follow. Empty: all members.
    *
    * @generated from field: string prefix = 6;
    */
@@ -4046,7 +4049,7 @@ export enum MemberOrder {
   ROLE = 1,
 
   /**
-   * ordered by nick, ignoring case; optionally only nicks with a prefix
+   * ordered by nick, ignoring case; optionally only those that `prefix` finds
    *
    * @generated from enum value: MEMBER_ORDER_NICK = 2;
    */

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/push.proto.
  */
 export const file_folkmoot_v1_push: GenFile = /*@__PURE__*/
-  fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSKpAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIQgkKB3NlcnZpY2UiOAoHV2ViUHVzaBIQCghlbmRwb2ludBgBIAEoCRILCgNrZXkYAiABKAwSDgoGc2VjcmV0GAMgASgMIisKCU90aGVyUHVzaBIPCgdzZXJ2aWNlGAEgASgJEg0KBXRva2VuGAIgASgJIgkKB0dldFB1c2giQgoJUHVzaE9mZmVyEgsKA2tleRgBIAEoDBIMCgRhcG5zGAIgASgIEgsKA2ZjbRgDIAEoCBINCgVvdGhlchgEIAEoCCIyCgdTZXRQdXNoEicKBnRhcmdldBgBIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQiRgoJUHVzaFZhbHVlEg8KB2NoYW5nZWQYASABKAYSKAoHZGV2aWNlcxgCIAMoCzIXLmZvbGttb290LnYxLlB1c2hEZXZpY2UiRQoKUHVzaERldmljZRIOCgZkZXZpY2UYASABKAYSJwoGdGFyZ2V0GAIgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJUCgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwiVwoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDGIGcHJvdG8z");
+  fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSKpAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIQgkKB3NlcnZpY2UiOAoHV2ViUHVzaBIQCghlbmRwb2ludBgBIAEoCRILCgNrZXkYAiABKAwSDgoGc2VjcmV0GAMgASgMIisKCU90aGVyUHVzaBIPCgdzZXJ2aWNlGAEgASgJEg0KBXRva2VuGAIgASgJIgkKB0dldFB1c2giQgoJUHVzaE9mZmVyEgsKA2tleRgBIAEoDBIMCgRhcG5zGAIgASgIEgsKA2ZjbRgDIAEoCBINCgVvdGhlchgEIAEoCCIyCgdTZXRQdXNoEicKBnRhcmdldBgBIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQiRgoJUHVzaFZhbHVlEg8KB2NoYW5nZWQYASABKAYSKAoHZGV2aWNlcxgCIAMoCzIXLmZvbGttb290LnYxLlB1c2hEZXZpY2UiVgoKUHVzaERldmljZRIOCgZkZXZpY2UYASABKAYSJwoGdGFyZ2V0GAIgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldBIPCgdjbGFpbWVkGAMgASgIImUKCkNoYW5nZVB1c2gSDgoGZGV2aWNlGAEgASgGEicKBnRhcmdldBgCIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQSDQoFZW5kZWQYAyABKAgSDwoHY2xhaW1lZBgEIAEoCCJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwiVwoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDGIGcHJvdG8z");
 
 /**
  * How a device receives push notifications.
@@ -248,6 +248,13 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
    * @generated from field: folkmoot.v1.PushTarget target = 2;
    */
   target?: PushTarget;
+
+  /**
+   * The directory names this user as the owner of the token, so the next owner removes this device.
+   *
+   * @generated from field: bool claimed = 3;
+   */
+  claimed: boolean;
 };
 
 /**
@@ -281,6 +288,13 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
    * @generated from field: bool ended = 3;
    */
   ended: boolean;
+
+  /**
+   * as in PushDevice; from apply version 15 on
+   *
+   * @generated from field: bool claimed = 4;
+   */
+  claimed: boolean;
 };
 
 /**
@@ -289,6 +303,38 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
  */
 export const ChangePushSchema: GenMessage<ChangePush> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_push, 8);
+
+/**
+ * Makes a user the owner of a token in the directory, unless another user than `former` owns it.
+ * Answered with Resolved: the owner afterwards.
+ *
+ * @generated from message folkmoot.v1.ClaimPushToken
+ */
+export type ClaimPushToken = Message<"folkmoot.v1.ClaimPushToken"> & {
+  /**
+   * @generated from field: string token_hash = 1;
+   */
+  tokenHash: string;
+
+  /**
+   * @generated from field: bytes user = 2;
+   */
+  user: Uint8Array;
+
+  /**
+   * the owner whose devices no longer have the token; empty: none
+   *
+   * @generated from field: bytes former = 3;
+   */
+  former: Uint8Array;
+};
+
+/**
+ * Describes the message folkmoot.v1.ClaimPushToken.
+ * Use `create(ClaimPushTokenSchema)` to create a new message.
+ */
+export const ClaimPushTokenSchema: GenMessage<ClaimPushToken> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_push, 9);
 
 /**
  * From the home of a group to the home of users: messages that these users should see.
@@ -331,7 +377,7 @@ export type AbsentNews = Message<"folkmoot.v1.AbsentNews"> & {
  * Use `create(AbsentNewsSchema)` to create a new message.
  */
 export const AbsentNewsSchema: GenMessage<AbsentNews> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_push, 9);
+  messageDesc(file_folkmoot_v1_push, 10);
 
 /**
  * @generated from message folkmoot.v1.NewMessage
@@ -372,5 +418,5 @@ export type NewMessage = Message<"folkmoot.v1.NewMessage"> & {
  * Use `create(NewMessageSchema)` to create a new message.
  */
 export const NewMessageSchema: GenMessage<NewMessage> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_push, 10);
+  messageDesc(file_folkmoot_v1_push, 11);
 

@@ -121,7 +121,8 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     replyTo: bigint;
     /**
-     * milliseconds since 1970; 0: never
+     * A hint of the sender for readers, in milliseconds since 1970; 0: none. Nodes do not enforce
+     * it: they keep the message and deliver it after this time too.
      *
      * @generated from field: uint64 expires_at_ms = 18;
      */
@@ -143,6 +144,18 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      * @generated from field: uint32 holds = 22;
      */
     holds: number;
+    /**
+     * the key with which an application wrote the entry, also as a user
+     *
+     * @generated from field: string key_name = 23;
+     */
+    keyName: string;
+    /**
+     * the webhook that posted the message; `nick` contains this name too
+     *
+     * @generated from field: string webhook_name = 24;
+     */
+    webhookName: string;
 };
 /**
  * Describes the message folkmoot.v1.EntryHeader.
@@ -605,13 +618,13 @@ export declare const ProfileBodySchema: GenMessage<ProfileBody>;
  */
 export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
     /**
-     * 1 to 256 bytes
+     * 1 to 256 characters
      *
      * @generated from field: optional string name = 1;
      */
     name?: string;
     /**
-     * up to 1,024 bytes
+     * up to 1,024 characters
      *
      * @generated from field: optional string topic = 2;
      */
@@ -1338,7 +1351,7 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      */
     friendsOnly: boolean;
     /**
-     * These two: only SetAccess changes them.
+     * These three: only SetAccess changes them.
      *
      * nodes refuse the tokens of this user
      *
@@ -1351,6 +1364,12 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      * @generated from field: uint64 signed_out_ms = 8;
      */
     signedOutMs: bigint;
+    /**
+     * the id of the user in the application; other users never see it
+     *
+     * @generated from field: string sub = 9;
+     */
+    sub: string;
 };
 /**
  * Describes the message folkmoot.v1.PersonValue.

@@ -98,7 +98,7 @@ export type JoinBy = Message<"folkmoot.v1.JoinBy"> & {
      */
     nick: string;
     /**
-     * for the admins, at most 200 bytes
+     * for the admins, at most 200 characters
      *
      * @generated from field: string reason = 4;
      */

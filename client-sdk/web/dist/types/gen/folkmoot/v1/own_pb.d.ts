@@ -144,7 +144,7 @@ export type TellMember = Message<"folkmoot.v1.TellMember"> & {
      */
     user: Uint8Array;
     /**
-     * at most 300 bytes
+     * at most 300 characters
      *
      * @generated from field: string text = 4;
      */

@@ -209,6 +209,12 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
      * @generated from field: folkmoot.v1.PushTarget target = 2;
      */
     target?: PushTarget;
+    /**
+     * The directory names this user as the owner of the token, so the next owner removes this device.
+     *
+     * @generated from field: bool claimed = 3;
+     */
+    claimed: boolean;
 };
 /**
  * Describes the message folkmoot.v1.PushDevice.
@@ -237,12 +243,45 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
      * @generated from field: bool ended = 3;
      */
     ended: boolean;
+    /**
+     * as in PushDevice; from apply version 15 on
+     *
+     * @generated from field: bool claimed = 4;
+     */
+    claimed: boolean;
 };
 /**
  * Describes the message folkmoot.v1.ChangePush.
  * Use `create(ChangePushSchema)` to create a new message.
  */
 export declare const ChangePushSchema: GenMessage<ChangePush>;
+/**
+ * Makes a user the owner of a token in the directory, unless another user than `former` owns it.
+ * Answered with Resolved: the owner afterwards.
+ *
+ * @generated from message folkmoot.v1.ClaimPushToken
+ */
+export type ClaimPushToken = Message<"folkmoot.v1.ClaimPushToken"> & {
+    /**
+     * @generated from field: string token_hash = 1;
+     */
+    tokenHash: string;
+    /**
+     * @generated from field: bytes user = 2;
+     */
+    user: Uint8Array;
+    /**
+     * the owner whose devices no longer have the token; empty: none
+     *
+     * @generated from field: bytes former = 3;
+     */
+    former: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.ClaimPushToken.
+ * Use `create(ClaimPushTokenSchema)` to create a new message.
+ */
+export declare const ClaimPushTokenSchema: GenMessage<ClaimPushToken>;
 /**
  * From the home of a group to the home of users: messages that these users should see.
  *

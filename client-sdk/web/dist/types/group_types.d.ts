@@ -1,0 +1,78 @@
+/** What a group takes and reports. */
+import type { Attachment } from "./attachments.js";
+import type { Entry } from "./entry.js";
+import type { FolkmootError } from "./errors.js";
+import type { GroupSettings } from "./group_settings.js";
+import type { MediaKeys } from "./media.js";
+import type { Outgoing } from "./outbox.js";
+import type { Own } from "./own.js";
+import type { Notice } from "./own_values.js";
+import type { NewPoll } from "./polls.js";
+import type { Presence } from "./presence.js";
+import type { Cursor, Member } from "./roster.js";
+import type { OwnSettings } from "./settings.js";
+import type { BrowserStore } from "./store.js";
+/** The newest known entry of a group's log. */
+export interface GroupHead {
+    readonly seq: number;
+    /** Number of entries that count as unread messages. */
+    readonly count: number;
+    /** Number of messages that mention all members. */
+    readonly atAll: number;
+}
+export type GroupEvents = {
+    /** New entries at the end of the timeline: in order, and each only once. */
+    entries: readonly Entry[];
+    /** Older entries at the start of the timeline. */
+    older: readonly Entry[];
+    /** The timeline was cleared. The client reads it again. */
+    reset: undefined;
+    /** An outgoing message changed its state. */
+    outbox: readonly Outgoing[];
+    /** Messages of other users in this region while the group's home is unreachable. */
+    tentative: readonly Entry[];
+    /** The log has a new newest entry. */
+    head: GroupHead;
+    cursors: ReadonlyMap<string, Cursor>;
+    members: ReadonlyMap<string, Member>;
+    /** The watched users who are online. */
+    presence: ReadonlyMap<string, Presence>;
+    /** The settings changed, after the application had read them once. */
+    settings: GroupSettings;
+    /** The user has written something else on another device. */
+    draft: string;
+    /** There are other private notices. */
+    notices: readonly Notice[];
+    error: FolkmootError;
+};
+/** A new message. It needs a text, an attachment or a poll. */
+export interface Post {
+    readonly text?: string;
+    /** Files that this user has uploaded with `group.media`: at most 10. */
+    readonly attach?: readonly Attachment[];
+    readonly poll?: NewPoll;
+    /** User ids. */
+    readonly mentions?: readonly string[];
+    /** Seq of the message that this one answers. */
+    readonly replyTo?: number;
+    /** Seq of the first message of its thread. */
+    readonly thread?: number;
+}
+export interface GroupOptions {
+    /** Maximum number of entries in the timeline. */
+    maxEntries?: number | undefined;
+    random: () => number;
+    store?: BrowserStore | undefined;
+    own: Own;
+    media: MediaKeys;
+    /** Id of the user, if the store knows it. */
+    user: () => string | undefined;
+    /** Called when the list of conversations shows something else of this group. */
+    changed: () => void;
+    /** Called with the position up to which the user has read. */
+    read: (cursor: Cursor) => void;
+    /** Called with the user's settings of this group. */
+    set: (own: OwnSettings) => void;
+    /** Called when the server has another history of this group than the client. */
+    replaced: () => void;
+}

@@ -1,1 +1,0 @@
-import{p as r}from"./part-DLWGXING.js";import{l as n}from"./part-MU7JCGFA.js";function d(e){let m=r(e?.peer);return e===void 0?"":(e.peer===void 0?e.name:m||e.name)||(e.peer===void 0?n.noName:n.unknownPerson)}export{d as a};
