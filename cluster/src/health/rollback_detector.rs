@@ -178,11 +178,8 @@ impl RollbackDetector {
     /// Whether this node may have lost promises for the shard, and has not received them again.
     #[must_use]
     pub fn doubts(&self, shard: ShardId) -> bool {
-        self.older.is_some() && !self.is_remembered(shard)
-    }
-
-    fn is_remembered(&self, shard: ShardId) -> bool {
-        self.remembered.contains(&shard) || self.horizon.is_some_and(|first| shard >= first)
+        let is_younger = self.horizon.is_some_and(|first| shard >= first);
+        self.older.is_some() && !is_younger && !self.remembered.contains(&shard)
     }
 
     /// Whether another node has answered that it may have lost promises for the shard too.
@@ -307,11 +304,11 @@ impl RollbackDetector {
     /// majority together with this node. Empty: the replica may start.
     #[must_use]
     pub fn waits_for(&self, shard: ShardId, voters: &[NodeId], now: Duration) -> Vec<NodeId> {
-        if self.is_remembered(shard) {
+        if self.remembered.contains(&shard) {
             return Vec::new();
         }
         let others: Vec<NodeId> = voters.iter().copied().filter(|n| *n != self.me).collect();
-        if self.older.is_some() {
+        if self.doubts(shard) {
             return match self.recall(shard, voters) {
                 Ok(_) if others.is_empty() => Vec::new(),
                 Ok(_) => others,

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_consensus::{Mark, RaftShard, Sequencer, adopt_promises, has_replica, promise};
-use folkmoot_replication::placement::Shard;
+use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Batch, Commit, Store, Table, keys};
 use folkmoot_wire::proto::{self, AskOfMe, KnownOfYou, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
@@ -152,7 +152,7 @@ impl VoteEligibility {
         let mine = self.mine();
         let shards: Vec<u32> = mine.iter().map(|shard| shard.id.0).collect();
         let mut asked: FuturesUnordered<_> = self
-            .others(&mine)
+            .others(&self.witnessed(&self.parts.view.placement()))
             .into_iter()
             .map(|node| self.ask(node, shards.clone()))
             .collect();
@@ -170,16 +170,14 @@ impl VoteEligibility {
     /// promises back. Otherwise two nodes that were both restored at some time would wait for each
     /// other on every new shard.
     fn find_horizon(&self) -> Result<(), StartError> {
-        let mut state = self.state.lock();
         let placement = self.parts.view.placement();
-        let mine = || {
-            placement
-                .all_shards()
-                .filter(|shard| self.has_to_ask(shard))
-        };
+        let witnessed = self.witnessed(&placement);
+        let mut state = self.state.lock();
+        let mut mine = witnessed.iter().filter(|shard| self.has_to_ask(shard));
+        let voters = witnessed.iter().flat_map(|shard| &shard.voters);
         let is_due = state.detector.lacks_horizon()
-            && mine().all(|shard| state.cleared.contains(&shard.id))
-            && (state.detector).is_placed_by(mine().flat_map(|shard| shard.voters.clone()));
+            && mine.all(|shard| state.cleared.contains(&shard.id))
+            && state.detector.is_placed_by(voters.copied());
         if !is_due {
             return Ok(());
         }
@@ -198,6 +196,20 @@ impl VoteEligibility {
         let placement = self.parts.view.placement();
         let mine = placement.all_shards();
         mine.filter(|shard| self.has_to_ask(shard))
+            .cloned()
+            .collect()
+    }
+
+    /// The shards whose voters this node asks. For a horizon it needs the voters of the meta shard
+    /// too: its own placement may be old and give it no shards, and a single other node may have
+    /// an old folder as well.
+    fn witnessed(&self, placement: &Placement) -> Vec<Shard> {
+        let needs_meta = self.state.lock().detector.lacks_horizon();
+        let is_witnessed =
+            |shard: &&Shard| self.has_to_ask(shard) || (needs_meta && shard.id == ShardId::META);
+        placement
+            .all_shards()
+            .filter(is_witnessed)
             .cloned()
             .collect()
     }
@@ -340,7 +352,7 @@ impl VoteEligibility {
                 state.cleared.insert(id);
                 return Ok(true);
             }
-            if state.detector.older().is_none() || state.detector.lacks_place() {
+            if !state.detector.doubts(id) || state.detector.lacks_place() {
                 state.waiting.insert(id, waits);
                 return Ok(false);
             }

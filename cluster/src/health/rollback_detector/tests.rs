@@ -225,6 +225,11 @@ fn shards_that_are_younger_than_the_loss_need_no_promises() {
     let younger = ShardId(SHARD.0 + 1);
     detector.set_horizon(younger);
 
+    // As on any node, the voters must first confirm that the folder was not restored again.
+    assert_eq!(detector.waits_for(younger, &VOTERS, ZERO), [TWO, THREE]);
+    for node in [TWO, THREE] {
+        assert_eq!(detector.answered(node, ZERO, &knows(10), nothing), None);
+    }
     assert!(detector.waits_for(younger, &VOTERS, ZERO).is_empty());
     assert!(detector.doubts(SHARD) && detector.doubts(ShardId::META));
 
