@@ -156,6 +156,10 @@ impl Backend for NodeBackend {
                 };
                 let needed = version::APPLY_CHARACTERS;
                 versions.check_living(&self.view, needed).await?;
+                // A dead voter may return with its old version.
+                for voter in self.meta.may_vote() {
+                    versions.check(voter, needed).await?;
+                }
                 meta_command::Op::SetLongBot(record)
             }
             op => op,
