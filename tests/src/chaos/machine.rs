@@ -162,8 +162,6 @@ impl Machine {
                 command.env_remove(name);
             }
         }
-        // Not a flag, because the nodes of earlier releases would refuse that.
-        command.env("FOLKMOOT_MESSAGES_DAILY_MB", "1000000");
         command
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
