@@ -63,8 +63,11 @@ for (const [Ann, Bob] of [[Browser, Firefox], [Firefox, Browser]]) test(`ann in 
     await ann.press("Read by", ".menu");
     await ann.reads("bob", "dialog .people");
     await ann.press("Close", "dialog");
-    await bob.write("Hi");
-    await ann.reads("bob is typing");
+    // The hint lasts only seconds, so Bob types until Ann has seen it.
+    let hasSeen = false;
+    const seen = ann.reads("bob is typing").finally(() => (hasSeen = true));
+    while (!hasSeen) await Promise.all([bob.write("Hi"), Promise.race([seen, sleep(1_000)])]);
+    await seen;
     await bob.write("");
     await ann.press("Members", ".conversation-head");
     await ann.sees("[...document.querySelectorAll('.member-list .person')].find((one) => one.innerText.includes('bob'))?.querySelector('.online-dot')", "that bob is online");
