@@ -55,6 +55,11 @@ impl Presence {
         self.change(|table| table.went(recipient.id, recipient.user));
     }
 
+    /// Reports a user to the home again, which may have a new leader.
+    pub(crate) fn report_again(&self, user: UserId) {
+        self.change(|table| table.report_again(user));
+    }
+
     /// Whether the user has sessions at other edges too.
     pub(crate) fn has_other_edges(&self, user: &UserId) -> bool {
         self.table.lock().has_other_edges(user)

@@ -148,6 +148,8 @@ impl Core {
             if !matches!(head, Ok(Ok(Some(head))) if head.version == version) {
                 recipient.outbound.fail(Code::Unavailable);
             }
+            // A replica that has restarted has also forgotten who is online.
+            self.presence.report_again(recipient.user);
         };
         let all = self.fanout.take_replaced_own().into_iter().map(check);
         let mut all = stream::iter(all).buffer_unordered(AT_ONCE);

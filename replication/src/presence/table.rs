@@ -78,8 +78,8 @@ struct Unreported {
 struct HomeState {
     /// Whether the home has not answered the last report yet.
     is_waiting: bool,
-    /// The leader that answered last.
-    leader: Option<NodeId>,
+    /// The leader that answered last, and its term. A leader forgets all reports with each term.
+    leader: Option<(NodeId, u64)>,
     /// Whether the home may have lost the earlier reports.
     is_new: bool,
     /// The number of failed reports in a row...
@@ -130,6 +130,11 @@ impl Table {
             self.several.remove(&user);
             self.unreported.entry(user).or_default().here = true;
         }
+    }
+
+    /// Reports a user to the home again, which may have a new leader.
+    pub fn report_again(&mut self, user: UserId) {
+        self.unreported.entry(user).or_default().here = true;
     }
 
     /// Whether a user of this edge also has sessions at other edges.
@@ -347,10 +352,11 @@ impl Table {
         let home_state = self.homes.entry(shard).or_default();
         home_state.is_waiting = false;
         (home_state.failures, home_state.retry_at) = (0, None);
+        let leader = (by, answer.states.stamp.term);
         if home_state
             .leader
-            .replace(by)
-            .is_some_and(|before| before != by)
+            .replace(leader)
+            .is_some_and(|before| before != leader)
         {
             home_state.is_new = true;
         }

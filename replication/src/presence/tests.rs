@@ -310,3 +310,23 @@ fn a_change_of_a_users_own_state_reaches_only_the_users_other_edges() {
     let told: Vec<_> = pushes.map(|push| (push.to, push.states.nudges)).collect();
     assert_eq!(told, [(OTHER, vec![wanted])]);
 }
+
+#[test]
+fn an_edge_reports_again_when_the_same_leader_answers_in_a_new_term() {
+    let (ann, mut table) = (user(2), Table::new(BOUNDS, secs(0)));
+    let exchange = |table: &mut Table, leader: &mut Home| {
+        let reports = table.due(secs(1), home);
+        for (_, report) in &reports {
+            let answer = leader.hear(EDGE, report, secs(1));
+            table.answered(OTHER, report, &answer, home);
+        }
+        reports.len()
+    };
+    table.came(1, ann);
+    exchange(&mut table, &mut Home::new(ShardId(1), 3, BOUNDS));
+
+    let mut restarted = Home::new(ShardId(1), 4, BOUNDS);
+    table.types(ann, Some(group(1)));
+    while exchange(&mut table, &mut restarted) > 0 {}
+    assert_eq!(restarted.online(), 1);
+}
