@@ -29,7 +29,8 @@ pub(super) fn command() -> Command {
         .long_about(
             "Chat in a group. `/me ACTION` describes an action, `/nick NICK` changes your nick, and \
              `/quit` or the end of the input ends the command. Other lines with a slash run commands of \
-             bots, and `//text` sends `/text` as a message. Before it ends, it waits until all \
+             bots. `//text` sends `/text` unchecked: it is a message unless a bot has this \
+             command. Before it ends, it waits until all \
              messages are sent and shown. It fails if one was refused.",
         )
         .arg(groups::name())
@@ -157,11 +158,6 @@ impl Chat {
                 return Ok(true);
             }
             Input::Say(text) => SendOptions::text(text),
-            // The node gives a message to a bot only if the slash is its first character.
-            Input::SayWithSlash(text) if self.is_bot_command(&text).await? => {
-                SendOptions::text(format!(" {text}"))
-            }
-            Input::SayWithSlash(text) => SendOptions::text(text),
             Input::BotCommand(line) if self.is_bot_command(&line).await? => SendOptions::text(line),
             Input::BotCommand(_) => {
                 self.refuse(input::HELP);

@@ -301,7 +301,7 @@ fn bots_answer_commands() {
         until("the answer to the terminal", || async {
             let texts = messages(&shop, &group).await;
             let has = |end: &str| texts.iter().any(|(_, text)| text.ends_with(end));
-            (has("/dice 3") && has(r#"rolls "4""#)).then_some(())
+            (has(r#"rolls "3""#) && has(r#"rolls "4""#)).then_some(())
         })
         .await;
 

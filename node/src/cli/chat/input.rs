@@ -12,14 +12,12 @@ const LINES: usize = 64;
 const TYPED_MAX: usize = 4_095;
 
 /// The answer to an unknown command.
-pub(super) const HELP: &str = "the commands are /me ACTION, /nick NICK, /quit and those of the group's bots; to send /text, type //text";
+pub(super) const HELP: &str = "the commands are /me ACTION, /nick NICK, /quit and those of the group's bots; to send another line with a slash, type //text";
 
 /// The meaning of a line.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Input {
     Say(String),
-    /// Text that begins with a slash, and is no command.
-    SayWithSlash(String),
     /// A line with a slash that is no command of this program. A bot may know it.
     BotCommand(String),
     Act(String),
@@ -31,7 +29,8 @@ pub(super) enum Input {
 }
 
 impl Input {
-    /// A line that begins with `//` is sent as text with a single slash.
+    /// A line that begins with `//` is sent with a single slash. Scripts for released versions run
+    /// the commands of bots in this way.
     fn of(line: &str) -> Self {
         let line = line.trim_end_matches(['\r', '\n']);
         let Some(command) = line.strip_prefix('/') else {
@@ -41,7 +40,7 @@ impl Input {
             };
         };
         if command.starts_with('/') {
-            return Self::SayWithSlash(command.to_owned());
+            return Self::Say(command.to_owned());
         }
         match command.split_once(' ').unwrap_or((command, "")) {
             ("me", what) if !what.is_empty() => Self::Act(what.to_owned()),
@@ -114,7 +113,7 @@ mod tests {
         assert_eq!(Input::of("/me waves\n"), Input::Act("waves".into()));
         assert_eq!(Input::of("/nick bob \r\n"), Input::Nick("bob".into()));
         assert_eq!(Input::of("/quit"), Input::Quit);
-        assert_eq!(Input::of("//me"), Input::SayWithSlash("/me".into()));
+        assert_eq!(Input::of("//me"), Input::Say("/me".into()));
         assert_eq!(Input::of("/Dice 2\n"), Input::BotCommand("/Dice 2".into()));
         assert_eq!(super::command_name("/Dice\t2"), "dice");
         assert_eq!(Input::of("  \n"), Input::Nothing);
