@@ -184,7 +184,10 @@ for (const Kind of [Browser, Firefox]) {
 
     await browser.value(`client.close(), (window.key = crypto.getRandomValues(new Uint8Array(32))), visit({ name: "sealed", key })`);
     await works();
-    assert.equal(await browser.value(`store.search("hello").then((found) => found.length)`), 1);
+    // The client shows a message before it has sealed and stored it.
+    const found = () => browser.value(`store.search("hello").then((found) => found.length)`);
+    for (let turn = 0; turn < 300 && (await found()) === 0; turn++) await new Promise((resolve) => setTimeout(resolve, 100));
+    assert.equal(await found(), 1);
     await browser.value(`client.close(), store.close(), visit({ name: "sealed" })`);
     await works();
     assert.match(await browser.value("store.problem"), /sealed with another key/);
