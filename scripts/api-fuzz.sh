@@ -57,7 +57,7 @@ cd "$folder"
     --header "Authorization: Bearer $FOLKMOOT_KEY" \
     --rate-limit auto --exclude-checks positive_data_acceptance "$@"
 
-cp "$OLDPWD/examples/server.ts" .
+cp "$OLDPWD/docs/examples/server.ts" .
 echo '{"private": true, "type": "module"}' >package.json
 npm install --silent --no-audit --no-fund openapi-fetch@0.17.0 openapi-typescript@7.13.0 typescript@5.9.3 @types/node@20
 npx openapi-typescript "$FOLKMOOT_URL/v1/openapi.json" --output api.d.ts

@@ -16,7 +16,7 @@ use super::people;
 
 const SECRET: &str = "a secret for tests, and for nothing else";
 /// The public keys of an issuer, and a token for each.
-const ISSUER: &str = include_str!("../../../edge/src/auth/public_keys/issuer.json");
+const ISSUER: &str = include_str!("../../../services/edge/src/auth/public_keys/issuer.json");
 
 /// A token that expires after two seconds: nodes accept it for 30 more than it says.
 fn short_token(subject: &str) -> String {

@@ -24,7 +24,7 @@ fn example(name: &str, node: &Node, key: &str) -> Command {
     let address = address.as_str().expect("an address");
     let mut command = Command::new(tools.join("python3"));
     command
-        .arg(root.join("examples").join(name))
+        .arg(root.join("docs/examples").join(name))
         .env("FOLKMOOT_KEY", key)
         .env("FOLKMOOT_URL", format!("http://{address}"));
     command

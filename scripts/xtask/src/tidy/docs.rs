@@ -41,27 +41,21 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
 
 /// Folders whose paths are written from the root, between backquotes.
 const ROOTS: &[&str] = &[
-    "backend/",
     "benches/",
+    "chat/",
     "client-sdk/",
     "cluster/",
-    "consensus/",
     "crdt/",
     "deploy/",
-    "demo/",
     "docs/",
-    "edge/",
     "gossip/",
     "node/",
-    "ops/",
-    "replication/",
     "scripts/",
+    "services/",
     "storage/",
     "tests/",
-    "transport/",
     "web/",
     "wire/",
-    "xtask/",
 ];
 
 /// Paths between backquotes in manuals of the root and of `docs/`, and targets

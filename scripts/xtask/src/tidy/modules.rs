@@ -2,7 +2,7 @@
 //! other in a circle: a module uses only modules that ARCHITECTURE.md lists
 //! below it, or to its right in the same row.
 
-use super::Finding;
+use super::{Finding, edges};
 use crate::code::{is_word, without_tests};
 use crate::repo::{File, Repo};
 
@@ -71,9 +71,10 @@ fn orders(text: &str) -> Vec<Order> {
             continue;
         };
         if second == "responsibility" {
-            let name = first.trim_matches('`').trim_start_matches("folkmoot-");
+            let name = first.trim_matches('`');
+            let folder = edges::folder_of(text, name).unwrap_or_else(|| name.to_owned());
             orders.push(Order {
-                folder: format!("{name}/src/"),
+                folder: format!("{folder}/src/"),
                 modules: Vec::new(),
                 line: at + 1,
             });

@@ -8,14 +8,14 @@ use crate::repo::{File, Repo};
 const PLACES: &[&str] = &[
     "crdt/src/",
     "wire/src/",
-    "replication/src/",
+    "cluster/replication/src/",
     "storage/src/",
-    "transport/src/",
+    "wire/transport/src/",
     "gossip/src/",
-    "consensus/src/",
+    "cluster/consensus/src/",
     "client-sdk/rust/src/",
-    "backend/src/",
-    "edge/src/",
+    "cluster/ports/src/",
+    "services/edge/src/",
     "cluster/src/",
 ];
 

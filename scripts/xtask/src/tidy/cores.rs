@@ -9,7 +9,7 @@ use crate::repo::{File, Repo};
 const CORES: &[&str] = &[
     "crdt/src/",
     "wire/src/",
-    "replication/src/",
+    "cluster/replication/src/",
     "gossip/src/membership",
     "gossip/src/seal",
     "client-sdk/rust/src/core",
@@ -40,7 +40,7 @@ const IMPURE: &[&str] = &[
 /// Their order differs from run to run.
 const UNORDERED: &[&str] = &["HashMap", "HashSet"];
 /// Files with such maps that are looked into by key and never walked.
-const NEVER_WALKED: &[&str] = &["replication/src/apply/view.rs"];
+const NEVER_WALKED: &[&str] = &["cluster/replication/src/apply/view.rs"];
 
 /// Of storage the cores know the port, not the engines.
 const ENGINES: &[&str] = &[
@@ -53,11 +53,11 @@ const ENGINES: &[&str] = &[
 
 /// Also run by the simulator: time and chance come in through ports.
 const SIMULATED: &[&str] = &[
-    "backend/src/",
-    "edge/src/",
+    "cluster/ports/src/",
+    "services/edge/src/",
     "cluster/src/",
     "node/src/",
-    "consensus/src/",
+    "cluster/consensus/src/",
     "gossip/src/",
     "storage/src/",
 ];
@@ -83,7 +83,7 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
                 find(file, UNORDERED, "a core", &mut findings);
             }
         }
-        if file.path.starts_with("replication/src/") {
+        if file.path.starts_with("cluster/replication/src/") {
             find(
                 file,
                 ENGINES,

@@ -74,6 +74,12 @@ pub(super) fn check(repo: &Repo) -> Result<Vec<Finding>> {
     Ok(findings)
 }
 
+/// The folder of a crate, as the table of crates in this text has it.
+pub(super) fn folder_of(text: &str, name: &str) -> Option<String> {
+    let row = rows(text, &mut Vec::new()).remove(name)?;
+    Some(row.folder)
+}
+
 fn rows(text: &str, findings: &mut Vec<Finding>) -> BTreeMap<String, Row> {
     let mut rows = BTreeMap::new();
     for (at, line) in text.lines().enumerate() {

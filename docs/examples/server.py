@@ -2,7 +2,7 @@
 
     folkmoot start
     export FOLKMOOT_KEY=$(folkmoot key create --name shop --scope users,groups,messages,moderation)
-    pip install requests && python3 examples/server.py
+    pip install requests && python3 docs/examples/server.py
 """
 import os
 

@@ -117,7 +117,7 @@ fn a_core_may_talk_of_clocks_and_test_with_them() {
         ("wire/src/net.rs", "use std::fs;"),
         ("wire/src/tests.rs", "use std::fs;"),
         ("wire/src/tests/deep.rs", "use std::fs;"),
-        ("transport/src/lib.rs", "use tokio::net;"),
+        ("wire/transport/src/lib.rs", "use tokio::net;"),
     ]);
     assert_eq!(cores::check(&repo), []);
 }
@@ -126,13 +126,19 @@ fn a_core_may_talk_of_clocks_and_test_with_them() {
 fn replication_knows_no_engine_and_the_node_takes_time_at_its_ports() {
     let clock = "fn now() { SystemTime::now(); }";
     let repo = repo(&[
-        ("replication/src/x.rs", "use folkmoot_storage::RocksStore;"),
-        ("edge/src/x.rs", clock),
+        (
+            "cluster/replication/src/x.rs",
+            "use folkmoot_storage::RocksStore;",
+        ),
+        ("services/edge/src/x.rs", clock),
         ("cluster/src/ports.rs", clock),
     ]);
     assert_eq!(
         lines(&cores::check(&repo)),
-        [("edge/src/x.rs", 1), ("replication/src/x.rs", 1)]
+        [
+            ("cluster/replication/src/x.rs", 1),
+            ("services/edge/src/x.rs", 1)
+        ]
     );
 }
 

@@ -36,9 +36,9 @@ use super::replay::Replay;
 use super::report::round_trips;
 use super::wan::Wan;
 
-const INDEX: &[u8] = include_bytes!("../../web/dist/index.html");
-const STYLE: &[u8] = include_bytes!("../../web/dist/demo.css");
-const SCRIPT: &[u8] = include_bytes!("../../web/dist/demo.js");
+const INDEX: &[u8] = include_bytes!("../../../web/dist/index.html");
+const STYLE: &[u8] = include_bytes!("../../../web/dist/demo.css");
+const SCRIPT: &[u8] = include_bytes!("../../../web/dist/demo.js");
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; \
     connect-src 'self' ws:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 

@@ -29,7 +29,8 @@ fn run() -> Result<bool> {
     // As of now, not of when it was built: checkouts may share what is built.
     let package = std::env::var_os("CARGO_MANIFEST_DIR").context("run me by cargo")?;
     let root = Path::new(&package)
-        .parent()
+        .ancestors()
+        .nth(2)
         .context("xtask lies in the repository")?;
     let repo = repo::Repo::read(root)?;
     let findings = tidy::check(&repo)?;

@@ -3,7 +3,7 @@
     folkmoot start --outgoing-networks 127.0.0.0/8
     export FOLKMOOT_KEY=$(folkmoot key create --name bot --scope post,direct)
     export FOLKMOOT_SECRET=$(folkmoot hook add http://127.0.0.1:8000 --kind message)
-    pip install requests && python3 examples/bot.py
+    pip install requests && python3 docs/examples/bot.py
 """
 import base64
 import hmac
