@@ -12,14 +12,14 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
-use folkmoot_backend::Backend;
-use folkmoot_backend::push::{PushBackend, PushService};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::deps::{Parts, next_start};
+use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
 use folkmoot_cluster::join::Joining;
-use folkmoot_cluster::ports::{Clock, SystemClock, SystemRandom, Threads};
 use folkmoot_consensus::RaftOptions;
 use folkmoot_edge::Edge;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_push::{Push, PushOptions};
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_replication::rows::digest_key;
@@ -92,20 +92,26 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
 async fn measure(options: &Options) -> anyhow::Result<Report> {
     let folder = run::folder(None)?;
     let cluster = start(&folder.path().join("db")).await?;
-    let backend = Arc::clone(&cluster.backend) as Arc<dyn Backend>;
+    let cluster_port = Arc::clone(&cluster.cluster_port) as Arc<dyn ClusterPort>;
     let settings = PushOptions {
         contact: "mailto:bench@example.org".into(),
         networks: "127.0.0.0/8".parse()?,
         ..PushOptions::default()
     };
-    let absent = Arc::clone(&cluster.absent) as Arc<dyn PushBackend>;
-    let push = Push::open(Arc::clone(&backend), absent, settings)?;
+    let absent = Arc::clone(&cluster.absent) as Arc<dyn PushPort>;
+    let push = Push::open(Arc::clone(&cluster_port), absent, settings)?;
     let service = Arc::clone(&push) as Arc<dyn PushService>;
     cluster.absent.serve(Arc::downgrade(&service));
     let _run = push.run(&cluster.consumers);
     push.offer().await.context("the key for browsers")?;
     let browsers = BrowserService::start()?;
-    let room = Room::fill(&*backend, options.members, options.percent, &browsers.url()).await?;
+    let room = Room::fill(
+        &*cluster_port,
+        options.members,
+        options.percent,
+        &browsers.url(),
+    )
+    .await?;
     let mut messages = Vec::new();
     for (mentions, expected) in [("one member", 1), ("all members", room.devices)] {
         let (before, cpu) = (
@@ -113,7 +119,7 @@ async fn measure(options: &Options) -> anyhow::Result<Report> {
             cpu_time().saturating_sub(browsers.cpu_time()),
         );
         let start = Instant::now();
-        room.send(&*backend, expected > 1).await?;
+        room.send(&*cluster_port, expected > 1).await?;
         let count = |most: usize| {
             let browsers = &browsers;
             async move {

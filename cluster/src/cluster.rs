@@ -8,11 +8,11 @@ mod stop;
 use std::pin::pin;
 use std::sync::{Arc, OnceLock, Weak};
 
-use folkmoot_backend::events::Consumers;
-use folkmoot_backend::ledger::{Accounts, Ledger};
-use folkmoot_backend::{Backend, Frontend};
 use folkmoot_consensus::RaftOptions;
 use folkmoot_gossip::{Gossip, GossipConfig, Member};
+use folkmoot_ports::events::Consumers;
+use folkmoot_ports::ledger::{Accounts, Ledger};
+use folkmoot_ports::{ClusterPort, EdgePort};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{MetaCommand, NodeStatus};
 use folkmoot_wire::{Fault, NodeId};
@@ -23,9 +23,10 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::backend::absent::AbsentUsers;
-use crate::backend::{BackendParts, NodeBackend};
+use crate::cluster_port::absent::AbsentUsers;
+use crate::cluster_port::{NodePort, NodePortParts};
 use crate::deps::{HttpSessions, Parts, StartError, StatusSource};
+use crate::environment::{Clock, Random, Stamps};
 use crate::follow::follow_stream::FollowStreams;
 use crate::follow::followers::Followers;
 use crate::health::clock_sync::{ClockSync, ClockWatcher};
@@ -45,7 +46,6 @@ use crate::peers::gossip_link::{GossipLink, PACKETS};
 use crate::peers::name_resolver::NameResolver;
 use crate::peers::rpc_client::RpcClient;
 use crate::peers::tunnel_server::TunnelServer;
-use crate::ports::{Clock, Random, Stamps};
 use crate::presence::PresenceTracker;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
@@ -72,7 +72,7 @@ pub struct Cluster {
     pub router: Arc<Router>,
     pub meta: Arc<MetaShard>,
     pub reads: Arc<LocalReads>,
-    pub backend: Arc<NodeBackend>,
+    pub cluster_port: Arc<NodePort>,
     pub ledger: Arc<dyn Ledger>,
     /// Receive the events of the shards that this node leads.
     pub consumers: Arc<Consumers>,
@@ -194,7 +194,7 @@ impl Cluster {
             Arc::clone(&voters),
             Arc::clone(&view),
         ));
-        let backend = NodeBackend::new(BackendParts {
+        let cluster_port = NodePort::new(NodePortParts {
             region: parts.region.clone(),
             cluster: parts.cluster,
             copies,
@@ -206,7 +206,7 @@ impl Cluster {
             stamps: Arc::clone(&stamps),
             random: Arc::clone(&parts.random),
         });
-        let backend = Arc::new(backend);
+        let cluster_port = Arc::new(cluster_port);
         let absent = Arc::new(AbsentUsers {
             peers: Arc::clone(&peers),
             voters: Arc::clone(&voters),
@@ -218,8 +218,8 @@ impl Cluster {
             service: OnceLock::new(),
         });
         let ledger = parts.ledger.unwrap_or_else(|| {
-            let backend = Arc::clone(&backend) as Arc<dyn Backend>;
-            Arc::new(Accounts::new(backend, parts.opening_cents))
+            let cluster_port = Arc::clone(&cluster_port) as Arc<dyn ClusterPort>;
+            Arc::new(Accounts::new(cluster_port, parts.opening_cents))
         });
         let again = Arc::new(Resubscriber::new(Arc::clone(&view), Arc::clone(&followers)));
         let (packets, state_packets) = mpsc::channel(PACKETS);
@@ -310,7 +310,7 @@ impl Cluster {
             stamps: Arc::clone(&stamps),
             clock_sync: Arc::clone(&clock_sync),
             vote_eligibility: Arc::clone(&vote_eligibility),
-            frontend: OnceLock::new(),
+            edge_port: OnceLock::new(),
             events,
             stopping: CancellationToken::new(),
         });
@@ -332,7 +332,7 @@ impl Cluster {
             router: Arc::clone(&router),
             voters: Arc::clone(&voters),
             reads: Arc::clone(&reads),
-            backend: Arc::clone(&backend),
+            cluster_port: Arc::clone(&cluster_port),
         });
         let split_requests = SplitRequests {
             view: Arc::clone(&view),
@@ -348,7 +348,7 @@ impl Cluster {
                 blocking: parts.blocking,
                 voters: Arc::clone(&voters),
                 followers: Arc::clone(&followers),
-                copies: Arc::clone(&backend.copies),
+                copies: Arc::clone(&cluster_port.copies),
             }),
             found: parts.found,
             announcer: parts.announce.map(|record| AddressAnnouncer {
@@ -383,7 +383,7 @@ impl Cluster {
             router,
             meta,
             reads,
-            backend,
+            cluster_port,
             ledger,
             consumers,
             http_sessions: Arc::default(),
@@ -422,17 +422,17 @@ impl Cluster {
     /// When the cluster cannot be created, or a replica does not start.
     pub async fn start(
         &self,
-        frontend: Weak<dyn Frontend>,
+        edge_port: Weak<dyn EdgePort>,
         joining: Joining,
     ) -> Result<Arc<RpcServer>, StartError> {
-        let _ = self.status.frontend.set(Weak::clone(&frontend));
-        let publish = self.again.publish_to(Weak::clone(&frontend));
+        let _ = self.status.edge_port.set(Weak::clone(&edge_port));
+        let publish = self.again.publish_to(Weak::clone(&edge_port));
         let reads = Arc::clone(&self.reads);
         self.publisher.set(Box::new(move |shard, event| {
             reads.forget_recalled(event);
             publish(shard, event);
         }));
-        self.keeper.show_to(Weak::clone(&frontend));
+        self.keeper.show_to(Weak::clone(&edge_port));
         let watch = ClockWatcher {
             clocks: Arc::clone(&self.clock_sync),
             stamps: Arc::clone(&self.stamps),
@@ -440,7 +440,7 @@ impl Cluster {
             view: Arc::clone(&self.view),
             voters: Arc::clone(&self.voters),
             meta: Arc::clone(&self.meta),
-            frontend: Weak::clone(&frontend),
+            edge_port: Weak::clone(&edge_port),
             random: Arc::clone(&self.random),
         };
         self.tasks.spawn(watch.run(self.stop.clone()));
@@ -462,10 +462,10 @@ impl Cluster {
             status: Arc::clone(&self.status) as Arc<dyn StatusSource>,
             keeper: Arc::clone(&self.keeper),
             presences: Arc::clone(&self.presences),
-            meetings: Arc::clone(&self.backend.meetings),
+            meetings: Arc::clone(&self.cluster_port.meetings),
             absent: Arc::clone(&self.absent),
             http_sessions: Arc::clone(&self.http_sessions),
-            frontend: Weak::clone(&frontend),
+            edge_port: Weak::clone(&edge_port),
             vote_eligibility: Arc::clone(&self.vote_eligibility),
             stamps: Arc::clone(&self.stamps),
             tunnels: TunnelServer::new(self.me, Arc::clone(&self.view), self.peers.ways()),
@@ -474,8 +474,8 @@ impl Cluster {
         });
         let again = Arc::clone(&self.again);
         self.tasks
-            .spawn(again.run(Arc::clone(&self.backend.copies), self.stop.clone()));
-        self.run(&frontend);
+            .spawn(again.run(Arc::clone(&self.cluster_port.copies), self.stop.clone()));
+        self.run(&edge_port);
         self.tasks
             .spawn(Arc::clone(&self.placement_driver).run(self.stop.clone()));
         if let Some(announcer) = first.announcer {
@@ -493,7 +493,7 @@ impl Cluster {
         Ok(server)
     }
 
-    fn run(&self, frontend: &Weak<dyn Frontend>) {
+    fn run(&self, edge_port: &Weak<dyn EdgePort>) {
         let vote_eligibility = Arc::clone(&self.vote_eligibility);
         let progress = Arc::clone(&vote_eligibility.progress);
         self.tasks.spawn(progress.run(self.stop.clone()));
@@ -510,8 +510,8 @@ impl Cluster {
             .spawn(Arc::clone(&self.keeper).show_effects(self.stop.clone()));
         let presences = Arc::clone(&self.presences);
         self.tasks
-            .spawn(presences.run(Weak::clone(frontend), self.stop.clone()));
-        let meetings = Arc::clone(&self.backend.meetings);
+            .spawn(presences.run(Weak::clone(edge_port), self.stop.clone()));
+        let meetings = Arc::clone(&self.cluster_port.meetings);
         self.tasks.spawn(meetings.run(self.stop.clone()));
         let renewal = LeaseRenewal {
             leases: Arc::clone(&self.leases),
@@ -519,7 +519,7 @@ impl Cluster {
             router: Arc::clone(&self.router),
             voters: Arc::clone(&self.voters),
             followers: Arc::clone(&self.followers),
-            frontend: Weak::clone(frontend),
+            edge_port: Weak::clone(edge_port),
         };
         self.tasks.spawn(renewal.run(self.stop.clone()));
         let scrubber = LogScrubber {

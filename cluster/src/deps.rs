@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_backend::ledger::Ledger;
 use folkmoot_consensus::{ConsensusError, RaftOptions};
 use folkmoot_gossip::{Datagrams, GossipError, Keyring, StateKind, SwimConfig};
+use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::apply::ApplyError;
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_storage::{Batch, Commit, Store, StoreError, Table, keys};
@@ -18,7 +18,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Fault, NodeId};
 
-use crate::ports::{Blocking, Clock, Names, Random};
+use crate::environment::{Blocking, Clock, Names, Random};
 
 /// The sessions over plain HTTP at this node. Their requests can arrive at other nodes too.
 #[async_trait]

@@ -4,6 +4,6 @@ pub(crate) mod address_announcer;
 pub(crate) mod join_client;
 pub(crate) mod join_server;
 
-pub use crate::ports::{Names, Numeric};
+pub use crate::environment::{Names, Numeric};
 pub use join_client::{JoinToken, ask};
 pub use join_server::{Authority, CERTIFICATE_LIFE, Joining};

@@ -1,15 +1,15 @@
 //! Works with the other nodes: consensus, replication, routing, placement.
 
-pub mod backend;
 mod cluster;
+pub mod cluster_port;
 pub mod deps;
+pub mod environment;
 pub mod follow;
 pub mod health;
 pub mod join;
 pub mod leader;
 pub mod meetings;
 pub mod peers;
-pub mod ports;
 pub mod presence;
 pub mod read;
 mod reconciler;

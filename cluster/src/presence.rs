@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_backend::Frontend;
-use folkmoot_backend::push::Connected;
 use folkmoot_consensus::Sequencer;
+use folkmoot_ports::EdgePort;
+use folkmoot_ports::push::Connected;
 use folkmoot_replication::presence::{
     Answer, BOUNDS, Home, Nudge, Presence, PresenceUpdate, Push, Stamp, States,
 };
@@ -158,18 +158,18 @@ impl PresenceTracker {
     /// `invalid` when the message cannot be read.
     pub fn forward_push(
         &self,
-        frontend: &Weak<dyn Frontend>,
+        edge_port: &Weak<dyn EdgePort>,
         states: &PresenceStates,
     ) -> Result<node_reply::Reply, Fault> {
         let states = decode_states(states)?;
-        if let Some(frontend) = frontend.upgrade() {
-            frontend.presence(&states);
+        if let Some(edge_port) = edge_port.upgrade() {
+            edge_port.presence(&states);
         }
         Ok(node_reply::Reply::Done(Done {}))
     }
 
     /// Pushes changes to edges until the node stops.
-    pub async fn run(self: Arc<Self>, frontend: Weak<dyn Frontend>, stop: CancellationToken) {
+    pub async fn run(self: Arc<Self>, edge_port: Weak<dyn EdgePort>, stop: CancellationToken) {
         let mut under_way = FuturesUnordered::new();
         let mut counts: BTreeMap<NodeId, usize> = BTreeMap::new();
         loop {
@@ -183,8 +183,8 @@ impl PresenceTracker {
                 }
                 () = self.wait() => for push in self.due() {
                     if push.to == self.peers.me() {
-                        if let Some(frontend) = frontend.upgrade() {
-                            frontend.presence(&push.states);
+                        if let Some(edge_port) = edge_port.upgrade() {
+                            edge_port.presence(&push.states);
                         }
                         continue;
                     }

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use folkmoot_backend::events::Consumers;
-use folkmoot_backend::ledger::Ledger;
 use folkmoot_consensus::{LinkError, Mark, RaftLink, RaftOptions, RaftShard};
+use folkmoot_ports::events::Consumers;
+use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::follow::follower::{Config as FollowerConfig, Follower};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::reconcile::RowSums;
@@ -23,6 +23,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::deps::StartError;
+use crate::environment::Stamps;
 use crate::follow::follow_stream::FollowStreams;
 use crate::follow::follower::{self, FollowParts};
 use crate::follow::followers::Followers;
@@ -31,7 +32,6 @@ use crate::health::vote_eligibility::VoteEligibility;
 use crate::leader::event_stream::EventProgress;
 use crate::leader::voter_change::timing;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::ports::Stamps;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
 use crate::replica::change_feed::Applied;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_backend::Frontend;
+use folkmoot_ports::EdgePort;
 use folkmoot_replication::placement::{Slots, has_slot};
 use folkmoot_wire::proto::{GroupPush, Moved};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId};
@@ -41,20 +41,22 @@ impl Resubscriber {
         }
     }
 
-    /// The receiver of the feeds' events: forwards to the frontend what concerns
+    /// The receiver of the feeds' events: forwards to the edge what concerns
     /// sessions.
-    pub fn publish_to(self: &Arc<Self>, frontend: Weak<dyn Frontend>) -> Publish {
+    pub fn publish_to(self: &Arc<Self>, edge_port: Weak<dyn EdgePort>) -> Publish {
         let again = Arc::clone(self);
         Box::new(move |shard, news| {
-            let Some(frontend) = frontend.upgrade() else {
+            let Some(edge_port) = edge_port.upgrade() else {
                 return;
             };
             match news {
                 FeedEvent::Pushes(pushes) => match again.take_moves(shard, pushes) {
-                    Some(others) => frontend.publish(&others),
-                    None => frontend.publish(pushes),
+                    Some(others) => edge_port.publish(&others),
+                    None => edge_port.publish(pushes),
                 },
-                FeedEvent::Replaced => frontend.replaced(&|group| again.view.is_home(group, shard)),
+                FeedEvent::Replaced => {
+                    edge_port.replaced(&|group| again.view.is_home(group, shard))
+                }
             }
         })
     }

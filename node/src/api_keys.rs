@@ -1,7 +1,7 @@
 //! The secrets of keys for the HTTP API. The cluster stores only their hashes.
 
 use bytes::Bytes;
-use folkmoot_cluster::ports::Random;
+use folkmoot_cluster::environment::Random;
 use folkmoot_wire::proto::{ApiKey, MetaState};
 
 /// The beginning of every secret, by which people and programs recognise it.

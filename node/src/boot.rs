@@ -22,13 +22,13 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_api::Commands;
-use folkmoot_backend::Backend;
-use folkmoot_backend::bots::CommandService;
-use folkmoot_backend::ledger::Ledger;
 use folkmoot_consensus::RaftOptions;
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
 use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
 use folkmoot_ops::{Folder, Identity, Kind};
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::bots::CommandService;
+use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_replication::rows::digest_key;
 use folkmoot_steering::Steering;
@@ -49,8 +49,8 @@ use crate::edge_directory::DirectoryKeeper;
 use crate::node::{Node, NodeParts};
 use crate::shared_round_trips;
 use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
+use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
 use folkmoot_cluster::join::Joining;
-use folkmoot_cluster::ports::{Clock, SystemClock, SystemRandom, Threads};
 use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_edge::EdgeOptions;
 
@@ -295,7 +295,7 @@ async fn open(
         media.leave_free(reserve_for_media);
     }
     let hooks = Hooks::new(
-        Arc::clone(&node.cluster.backend) as Arc<dyn Backend>,
+        Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>,
         Arc::clone(&node.cluster.consumers),
         networks,
     )?;

@@ -3,14 +3,14 @@
 
 use std::sync::Arc;
 
-use folkmoot_backend::push::{PushBackend, PushService};
-use folkmoot_backend::{Backend, MediaService};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::deps::{Parts, StartError};
 use folkmoot_cluster::join::Joining;
 use folkmoot_cluster::server::RpcServer;
 use folkmoot_edge::{Auth, Edge, EdgeOptions};
 use folkmoot_media::{Media, MediaOptions};
+use folkmoot_ports::push::{PushPort, PushService};
+use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_push::{Push, PushOptions};
 use folkmoot_storage::StoreError;
 use folkmoot_transport::{Listener, PeerKind};
@@ -67,15 +67,16 @@ impl Node {
     pub async fn start(parts: NodeParts) -> Result<Arc<Self>, StartError> {
         let me = parts.cluster.me;
         let cluster = Cluster::open(parts.cluster).await?;
-        let backend = Arc::clone(&cluster.backend) as Arc<dyn Backend>;
+        let cluster_port = Arc::clone(&cluster.cluster_port) as Arc<dyn ClusterPort>;
         let media = parts.media.map(|(options, secret)| {
-            let media = Media::open(Arc::clone(&backend), options).map_err(StartError::Media)?;
+            let media =
+                Media::open(Arc::clone(&cluster_port), options).map_err(StartError::Media)?;
             Ok::<_, StartError>((media, secret))
         });
         let media = media.transpose()?;
         let push = parts.push.map(|options| {
-            let absent = Arc::clone(&cluster.absent) as Arc<dyn PushBackend>;
-            Push::open(Arc::clone(&backend), absent, options)
+            let absent = Arc::clone(&cluster.absent) as Arc<dyn PushPort>;
+            Push::open(Arc::clone(&cluster_port), absent, options)
         });
         let push = push
             .transpose()
@@ -91,9 +92,9 @@ impl Node {
             push: push.clone().map(|push| push as Arc<dyn PushService>),
             ..parts.edge
         };
-        let edge = Edge::new(backend, parts.auth, options);
-        let frontend = Arc::downgrade(&edge);
-        let server = cluster.start(frontend, parts.joining).await?;
+        let edge = Edge::new(cluster_port, parts.auth, options);
+        let edge_port = Arc::downgrade(&edge);
+        let server = cluster.start(edge_port, parts.joining).await?;
         let node = Arc::new(Self {
             _push: push.as_ref().map(|push| push.run(&cluster.consumers)),
             cluster,

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{
     Append, ChangePush, Content, CreateBody, GroupKind, JoinBody, Kind, Outcome, PushTarget,
@@ -35,12 +35,12 @@ pub(super) struct Room {
 impl Room {
     /// Creates the group, its members and their devices.
     pub(super) async fn fill(
-        backend: &dyn Backend,
+        cluster_port: &dyn ClusterPort,
         members: u32,
         percent: u32,
         service: &str,
     ) -> anyhow::Result<Self> {
-        let owner = user(backend, 0).await?;
+        let owner = user(cluster_port, 0).await?;
         let group = GroupId::new(RegionId(1), Slot(7), [7; 11]);
         let create = CreateBody {
             kind: GroupKind::Group as i32,
@@ -51,7 +51,7 @@ impl Room {
             ..CreateBody::default()
         };
         append(
-            backend,
+            cluster_port,
             group,
             owner,
             Kind::Create,
@@ -62,13 +62,13 @@ impl Room {
         let browser = browser(service)?;
         let users: Vec<UserId> = stream::iter(1..members)
             .map(async |number| {
-                let user = user(backend, number).await?;
+                let user = user(cluster_port, number).await?;
                 let join = JoinBody {
                     nick: format!("user{number}"),
                     role: 0,
                 };
                 append(
-                    backend,
+                    cluster_port,
                     group,
                     user,
                     Kind::Join,
@@ -77,7 +77,7 @@ impl Room {
                 )
                 .await?;
                 if number % 100 < percent {
-                    register(backend, user, &browser).await?;
+                    register(cluster_port, user, &browser).await?;
                 }
                 anyhow::Ok(user)
             })
@@ -94,14 +94,18 @@ impl Room {
     }
 
     /// Sends a message that mentions one member with a device, or all.
-    pub(super) async fn send(&self, backend: &dyn Backend, to_all: bool) -> anyhow::Result<()> {
+    pub(super) async fn send(
+        &self,
+        cluster_port: &dyn ClusterPort,
+        to_all: bool,
+    ) -> anyhow::Result<()> {
         let content = Content {
             text: "Is anybody there?".into(),
             ..Content::default()
         };
         let body = content.encode_to_vec();
         append(
-            backend,
+            cluster_port,
             self.group,
             self.owner,
             Kind::Message,
@@ -117,10 +121,10 @@ impl Room {
     }
 }
 
-async fn user(backend: &dyn Backend, number: u32) -> anyhow::Result<UserId> {
+async fn user(cluster_port: &dyn ClusterPort, number: u32) -> anyhow::Result<UserId> {
     let subject = format!("user {number}");
     loop {
-        match backend.resolve_user("bench", &subject).await {
+        match cluster_port.resolve_user("bench", &subject).await {
             Ok(user) => return Ok(user),
             Err(fault) if fault.code.temporary() => sleep(AGAIN).await,
             Err(fault) => bail!("{subject}: {fault}"),
@@ -141,7 +145,11 @@ fn browser(service: &str) -> anyhow::Result<WebPush> {
     })
 }
 
-async fn register(backend: &dyn Backend, user: UserId, browser: &WebPush) -> anyhow::Result<()> {
+async fn register(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    browser: &WebPush,
+) -> anyhow::Result<()> {
     let web = WebPush {
         endpoint: format!("{}/{user}", browser.endpoint),
         ..browser.clone()
@@ -156,23 +164,28 @@ async fn register(backend: &dyn Backend, user: UserId, browser: &WebPush) -> any
         ended: false,
         claimed: true,
     };
-    repeat(backend, user.self_group(), command::Op::ChangePush(change)).await
+    repeat(
+        cluster_port,
+        user.self_group(),
+        command::Op::ChangePush(change),
+    )
+    .await
 }
 
 async fn append(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     group: GroupId,
     sender: UserId,
     kind: Kind,
     body: Vec<u8>,
     change: impl FnOnce(&mut Append),
 ) -> anyhow::Result<()> {
-    let stamp = backend
+    let stamp = cluster_port
         .stamp()
         .map_err(|fault| anyhow::anyhow!("{fault}"))?;
     let id = MessageId {
         hlc: stamp,
-        node: backend.node(),
+        node: cluster_port.node(),
     };
     let mut append = Append {
         id: id.to_bytes(),
@@ -185,13 +198,17 @@ async fn append(
         ..Append::default()
     };
     change(&mut append);
-    repeat(backend, group, command::Op::Append(append)).await
+    repeat(cluster_port, group, command::Op::Append(append)).await
 }
 
 /// Proposes a command until it is accepted.
-async fn repeat(backend: &dyn Backend, group: GroupId, op: command::Op) -> anyhow::Result<()> {
+async fn repeat(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    op: command::Op,
+) -> anyhow::Result<()> {
     loop {
-        let outcome = backend.propose(group, op.clone()).await;
+        let outcome = cluster_port.propose(group, op.clone()).await;
         let Err(fault) = outcome.and_then(refusal) else {
             return Ok(());
         };

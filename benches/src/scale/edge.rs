@@ -12,8 +12,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
-use folkmoot_backend::Frontend;
 use folkmoot_edge::{Auth, Edge, EdgeOptions, Grant, SigningKey, issue};
+use folkmoot_ports::EdgePort;
 use folkmoot_wire::proto::{Head, Resume};
 use serde::Serialize;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -78,8 +78,8 @@ async fn run(arrivals: &Arrivals, open: &[bool]) -> anyhow::Result<Vec<Got>> {
         chain: head.chain.clone(),
     };
     let auth = Auth::new("app", "folkmoot").with_hs256("k", &SECRET);
-    let backend = Arc::new(OneGroup::new(group(), head));
-    let edge = Edge::new(backend, auth, EdgeOptions::default());
+    let cluster_port = Arc::new(OneGroup::new(group(), head));
+    let edge = Edge::new(cluster_port, auth, EdgeOptions::default());
     let mut clients = Vec::new();
     for (n, open) in open.iter().enumerate() {
         let active = open.then(|| resume.clone()).into_iter().collect();

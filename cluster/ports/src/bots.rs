@@ -8,7 +8,7 @@ use folkmoot_wire::limits::SECRET_LEN;
 use folkmoot_wire::proto::{BotRecord, BotsValue, MetaState, Row, row};
 use folkmoot_wire::{ClientMsgId, Fault, GroupId, UserId, id_text};
 
-use crate::Backend;
+use crate::ClusterPort;
 
 /// A command of a member for a bot.
 #[derive(Debug, Clone)]
@@ -37,7 +37,7 @@ pub trait CommandService: Debug + Send + Sync + 'static {
     ///
     /// # Errors
     /// `busy` when this node runs too many commands.
-    fn run(&self, backend: Arc<dyn Backend>, call: CommandCall) -> Result<(), Fault>;
+    fn run(&self, cluster_port: Arc<dyn ClusterPort>, call: CommandCall) -> Result<(), Fault>;
 }
 
 /// The webhooks and bots in this row.

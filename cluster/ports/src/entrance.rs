@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{ApplicantValue, GroupKind, GroupValue, InvitesValue, 
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
-use crate::{Backend, member_of};
+use crate::{ClusterPort, member_of};
 
 /// A group, for a user who may join it or ask to.
 #[derive(Debug, Clone)]
@@ -25,12 +25,12 @@ pub struct Entrance {
 /// `not_found` if the user has no valid invitation and the group is not open, as for a group that
 /// does not exist. `banned`, `dissolved`, or when the group cannot be reached.
 pub async fn entrance(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     group: GroupId,
     user: UserId,
     secret: &[u8],
 ) -> Result<Entrance, Fault> {
-    let read = |key| backend.row_at_home(group, key);
+    let read = |key| cluster_port.row_at_home(group, key);
     let (value, invites, member, applicant) = futures_util::try_join!(
         read(RowKey::Group),
         read(RowKey::Invites),
@@ -41,7 +41,7 @@ pub async fn entrance(
         return Err(Code::NotFound.into());
     };
     let invites = invites_of(invites);
-    let invite = invitation(&invites, secret, &user, backend.wall_ms());
+    let invite = invitation(&invites, secret, &user, cluster_port.wall_ms());
     let asked = applicant.and_then(applicant_of).is_some();
     let member = member_of(member);
     let may_know = member.is_ok() || value.open || invite.is_some() || asked;

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{ChangeAccount, Outcome, Payment, command, outcome, ro
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId};
 
-use crate::Backend;
+use crate::ClusterPort;
 
 /// Keeps the accounts of users.
 #[async_trait]
@@ -30,16 +30,16 @@ pub trait Ledger: Debug + Send + Sync + 'static {
 
 /// The built-in ledger, for play money: the accounts are rows in the self groups of users.
 pub struct Accounts {
-    backend: Arc<dyn Backend>,
+    cluster_port: Arc<dyn ClusterPort>,
     opening_cents: u64,
 }
 
 impl Accounts {
     /// A ledger whose new accounts contain this amount.
     #[must_use]
-    pub fn new(backend: Arc<dyn Backend>, opening_cents: u64) -> Self {
+    pub fn new(cluster_port: Arc<dyn ClusterPort>, opening_cents: u64) -> Self {
         Self {
-            backend,
+            cluster_port,
             opening_cents,
         }
     }
@@ -60,7 +60,7 @@ impl Ledger for Accounts {
             payment: Some(payment.clone()),
             opening_cents: self.opening_cents,
         });
-        let outcome = self.backend.propose(user.self_group(), change).await;
+        let outcome = self.cluster_port.propose(user.self_group(), change).await;
         match outcome.and_then(refusal) {
             // The account is created a moment after its user.
             Err(fault) if fault.code == Code::NotFound => Err(Code::Unavailable.into()),
@@ -69,11 +69,13 @@ impl Ledger for Accounts {
     }
 
     async fn balance(&self, user: UserId) -> Result<Option<u64>, Fault> {
-        let account = self.backend.row_at_home(user.self_group(), RowKey::Account);
+        let account = self
+            .cluster_port
+            .row_at_home(user.self_group(), RowKey::Account);
         let Some(row::Value::Account(account)) = account.await?.and_then(|row| row.value) else {
             return Ok(Some(self.opening_cents));
         };
-        let now = self.backend.wall_ms();
+        let now = self.cluster_port.wall_ms();
         let ended = account.holds.iter().filter(|hold| hold.ends_at_ms <= now);
         let returned: u64 = ended.map(|hold| hold.cents).sum();
         Ok(Some(account.cents + returned))

@@ -1,10 +1,10 @@
-//! The traits between an edge and the cluster. The edge calls [`Backend`] for everything that
+//! The traits between an edge and the cluster. The edge calls [`ClusterPort`] for everything that
 //! its sessions need, wherever the data is stored.
 
 pub mod bots;
+mod edge_port;
 mod entrance;
 pub mod events;
-mod frontend;
 pub mod ledger;
 pub mod media;
 pub mod push;
@@ -28,9 +28,9 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
 use prost::Message;
 
+pub use edge_port::{EdgePort, Sessions};
 pub use entrance::{Entrance, applicant_of, entrance, invites_of};
 pub use folkmoot_storage::{ReadersOf, Sorted};
-pub use frontend::{Frontend, Sessions};
 pub use media::MediaService;
 
 /// The error for a user with this status, who is not a member.
@@ -54,16 +54,16 @@ pub fn is_member(value: &MemberValue) -> bool {
 /// # Errors
 /// If the user is not a member. The error does not reveal whether the group exists.
 pub async fn member(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     group: GroupId,
     user: UserId,
 ) -> Result<MemberValue, Fault> {
-    let local = backend.row(group, RowKey::Member(user)).await?;
+    let local = cluster_port.row(group, RowKey::Member(user)).await?;
     // The home may have accepted a new member a moment before the row arrives here.
     match member_of(local) {
         Ok(member) => Ok(member),
         Err(_) => {
-            let latest = backend.row_at_home(group, RowKey::Member(user));
+            let latest = cluster_port.row_at_home(group, RowKey::Member(user));
             Ok(member_of(latest.await?)?)
         }
     }
@@ -282,7 +282,7 @@ pub struct ReadersWanted {
 
 /// Everything that an edge needs from the cluster.
 #[async_trait]
-pub trait Backend: Send + Sync + 'static {
+pub trait ClusterPort: Send + Sync + 'static {
     /// The id of this node.
     fn node(&self) -> NodeId;
 
@@ -347,7 +347,7 @@ pub trait Backend: Send + Sync + 'static {
     /// this node. Unless the user is cached, this commits a command in the directory.
     ///
     /// # Errors
-    /// As [`Backend::propose`].
+    /// As [`ClusterPort::propose`].
     async fn resolve_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault>;
 
     /// Finds the user of `(realm, subject)`, and creates none.
@@ -370,8 +370,8 @@ pub trait Backend: Send + Sync + 'static {
     async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault>;
 
     /// The head of the group with everything that was committed before the call. Unlike
-    /// [`Backend::home_head`], it proves that a later entry does not exist, and it costs a round
-    /// among the voters. The default suits a backend with a single copy.
+    /// [`ClusterPort::home_head`], it proves that a later entry does not exist, and it costs a round
+    /// among the voters. The default suits a cluster with a single copy.
     ///
     /// # Errors
     /// When the home has no leader with a majority, or the group is moving.
@@ -383,7 +383,7 @@ pub trait Backend: Send + Sync + 'static {
     /// `None`: no node that has the group can be reached.
     async fn read_states(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>>;
 
-    /// As [`Backend::read_states`], but only with the counters of the heads.
+    /// As [`ClusterPort::read_states`], but only with the counters of the heads.
     async fn counts(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState<Counts>>> {
         let read_states = self.read_states(user, groups).await.into_iter();
         read_states

@@ -48,9 +48,9 @@ pub trait PushService: Debug + Send + Sync + 'static {
     fn absent(&self, news: AbsentNews);
 }
 
-/// What the service needs from the cluster, beyond [`crate::Backend`].
+/// What the service needs from the cluster, beyond [`crate::ClusterPort`].
 #[async_trait]
-pub trait PushBackend: Send + Sync + 'static {
+pub trait PushPort: Send + Sync + 'static {
     /// Whether a user is connected.
     fn connected(&self, user: &UserId) -> Connected;
 

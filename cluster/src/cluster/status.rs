@@ -2,19 +2,19 @@
 
 use std::sync::{Arc, OnceLock, Weak};
 
-use folkmoot_backend::Frontend;
 use folkmoot_consensus::{RaftShard, Sequencer};
+use folkmoot_ports::EdgePort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{NodeStatus, ShardStatus};
 use folkmoot_wire::{NodeId, version};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::StatusSource;
+use crate::environment::Stamps;
 use crate::follow::followers::Followers;
 use crate::health::clock_sync::{ClockSync, Trouble};
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::leader::event_stream::EventProgress;
-use crate::ports::Stamps;
 use crate::replica::change_feed::ChangeFeeds;
 use crate::replica::local_replica::LocalReplicas;
 use crate::view::ClusterView;
@@ -31,7 +31,7 @@ pub(super) struct StatusReporter {
     pub(super) clock_sync: Arc<ClockSync>,
     pub(super) vote_eligibility: Arc<VoteEligibility>,
     /// Set when the cluster starts.
-    pub(super) frontend: OnceLock<Weak<dyn Frontend>>,
+    pub(super) edge_port: OnceLock<Weak<dyn EdgePort>>,
     pub(super) events: Arc<EventProgress>,
     /// Cancelled when a clean stop begins.
     pub(super) stopping: CancellationToken,
@@ -55,8 +55,8 @@ impl StatusSource for StatusReporter {
             .shards()
             .map(|shard| self.shard_status(shard))
             .collect();
-        let frontend = self.frontend.get().and_then(Weak::upgrade);
-        let sessions = frontend.map_or_else(Default::default, |frontend| frontend.sessions());
+        let edge_port = self.edge_port.get().and_then(Weak::upgrade);
+        let sessions = edge_port.map_or_else(Default::default, |edge_port| edge_port.sessions());
         NodeStatus {
             node: self.me.0,
             shards,

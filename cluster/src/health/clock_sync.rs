@@ -8,10 +8,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_backend::Frontend;
 use folkmoot_consensus::{RaftShard, Sequencer};
 use folkmoot_crdt::hlc::{Hlc, RESERVE_MS};
 use folkmoot_crdt::steady::{Belief, SLEW_MS, SteadyClock};
+use folkmoot_ports::EdgePort;
 use folkmoot_wire::duration::rounded;
 use folkmoot_wire::proto::{ReadClock, node_reply, node_request};
 use folkmoot_wire::{NodeId, ShardId, limits};
@@ -21,8 +21,8 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
+use crate::environment::{Clock, Random, Stamps};
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::ports::{Clock, Random, Stamps};
 use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
@@ -292,7 +292,7 @@ pub struct ClockWatcher {
     pub view: Arc<ClusterView>,
     pub voters: Arc<LocalReplicas>,
     pub meta: Arc<MetaShard>,
-    pub frontend: Weak<dyn Frontend>,
+    pub edge_port: Weak<dyn EdgePort>,
     pub random: Arc<dyn Random>,
 }
 
@@ -393,8 +393,8 @@ impl ClockWatcher {
         self.tell(trouble, *before);
         *before = trouble;
         let is_barred = trouble.is_some_and(Trouble::bars_from_leading);
-        if let Some(frontend) = self.frontend.upgrade() {
-            frontend.send_away(is_barred);
+        if let Some(edge_port) = self.edge_port.upgrade() {
+            edge_port.send_away(is_barred);
         }
         if is_barred {
             let voters = self.voters.all().into_iter();

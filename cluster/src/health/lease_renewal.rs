@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
-use folkmoot_backend::Frontend;
+use folkmoot_ports::EdgePort;
 use folkmoot_wire::ShardId;
 use futures_util::stream::{self, StreamExt};
 use tokio_util::sync::CancellationToken;
@@ -24,7 +24,7 @@ pub struct LeaseRenewal {
     pub(crate) router: Arc<Router>,
     pub(crate) voters: Arc<LocalReplicas>,
     pub(crate) followers: Arc<Followers>,
-    pub(crate) frontend: Weak<dyn Frontend>,
+    pub(crate) edge_port: Weak<dyn EdgePort>,
 }
 
 impl LeaseRenewal {
@@ -95,8 +95,8 @@ impl LeaseRenewal {
         );
         // Sessions receive nothing more of these groups until it is known whether
         // their users are still members. New requests are refused.
-        if let Some(frontend) = self.frontend.upgrade() {
-            frontend.replaced(&|group| self.view.is_home(group, shard));
+        if let Some(edge_port) = self.edge_port.upgrade() {
+            edge_port.replaced(&|group| self.view.is_home(group, shard));
         }
     }
 }

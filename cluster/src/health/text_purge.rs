@@ -24,9 +24,9 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::node_number;
+use crate::environment::Blocking;
 use crate::follow::followers::Followers;
 use crate::health::log_walk::LogWalk;
-use crate::ports::Blocking;
 use crate::read::read_router::ReadRouter;
 use crate::replica::local_replica::{LocalReplica, LocalReplicas};
 

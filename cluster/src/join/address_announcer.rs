@@ -10,8 +10,8 @@ use folkmoot_wire::{NodeId, version};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
+use crate::environment::Stamps;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::ports::Stamps;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
 use crate::write::router::Router;

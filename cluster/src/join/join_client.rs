@@ -16,8 +16,8 @@ use folkmoot_wire::{Fault, limits};
 use prost::Message;
 use tokio::time::{sleep, timeout};
 
+use crate::environment::{Names, Random};
 use crate::join::join_server::token_hash;
-use crate::ports::{Names, Random};
 use crate::replica::meta_shard::MetaShard;
 use crate::write::router::Router;
 
@@ -192,7 +192,7 @@ async fn ask_one(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ports::SystemRandom;
+    use crate::environment::SystemRandom;
 
     #[test]
     fn a_token_that_is_cut_off_is_reported_as_incomplete() {

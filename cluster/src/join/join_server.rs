@@ -18,8 +18,8 @@ use prost::Message;
 use tokio::time::timeout;
 
 use crate::deps::Joins;
+use crate::environment::Clock;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::ports::Clock;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
 use crate::write::router::Router;

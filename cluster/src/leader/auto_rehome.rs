@@ -14,8 +14,8 @@ use tokio::task::yield_now;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
+use crate::environment::Stamps;
 use crate::leader::rehome_request::RehomeRequests;
-use crate::ports::Stamps;
 use crate::replica::local_replica::LocalReplicas;
 use crate::view::ClusterView;
 

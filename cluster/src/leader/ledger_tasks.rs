@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::ledger::Ledger;
 use folkmoot_consensus::Sequencer;
+use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::apply::{Due, dues};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{
@@ -18,7 +18,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use crate::ports::Stamps;
+use crate::environment::Stamps;
 use crate::replica::change_feed::FeedStatus;
 use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;

@@ -17,8 +17,8 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::StatusSource;
+use crate::environment::Stamps;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::ports::Stamps;
 use crate::replica::local_replica::{LocalReplicas, hand_over};
 use crate::replica::meta_shard::{MetaShard, replica_of};
 use crate::view::ClusterView;

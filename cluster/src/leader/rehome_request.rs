@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
@@ -11,7 +11,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, version};
 use futures_util::future::try_join_all;
 
-use crate::backend::NodeBackend;
+use crate::cluster_port::NodePort;
 use crate::leader::rehome::propose_step;
 use crate::peers::rpc_client::RpcClient;
 use crate::read::local_reads::LocalReads;
@@ -38,7 +38,7 @@ pub struct RehomeRequests {
     pub(crate) router: Arc<Router>,
     pub(crate) voters: Arc<LocalReplicas>,
     pub(crate) reads: Arc<LocalReads>,
-    pub(crate) backend: Arc<NodeBackend>,
+    pub(crate) cluster_port: Arc<NodePort>,
 }
 
 impl RehomeRequests {
@@ -142,7 +142,10 @@ impl RehomeRequests {
     /// is reachable.
     pub async fn home_state(&self, group: GroupId) -> Result<(Shard, HomeState), Fault> {
         // This call also finds a home that this node does not know yet.
-        self.backend.home_head(group).await?.ok_or(Code::NotFound)?;
+        self.cluster_port
+            .home_head(group)
+            .await?
+            .ok_or(Code::NotFound)?;
         let shard = self.view.home_of(&group).ok_or(Code::NotFound)?;
         if self.voters.get(shard.id).is_some() {
             let state = self.reads.home(&shard, &group)?;
@@ -153,7 +156,12 @@ impl RehomeRequests {
             shard: shard.id.0,
             as_voter: true,
         });
-        match self.backend.copies.ask(&shard, &group, request).await? {
+        match self
+            .cluster_port
+            .copies
+            .ask(&shard, &group, request)
+            .await?
+        {
             node_reply::Reply::Head(head) => Ok((shard, head.home.unwrap_or_default())),
             _ => Err(Code::Internal.into()),
         }

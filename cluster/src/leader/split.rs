@@ -20,8 +20,8 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot, version};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
+use crate::environment::Stamps;
 use crate::peers::rpc_client::RpcClient;
-use crate::ports::Stamps;
 use crate::replica::local_replica::{LocalReplica, LocalReplicas};
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;

@@ -13,8 +13,8 @@ use prost::Message;
 use rand::RngCore;
 use tokio::sync::{Mutex, mpsc};
 
+use crate::environment::Random;
 use crate::peers::rpc_client::RpcClient;
-use crate::ports::Random;
 
 /// Most received state packets that wait. Further packets are dropped, because gossip repeats
 /// them.

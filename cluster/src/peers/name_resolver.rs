@@ -13,7 +13,7 @@ use futures_util::stream::{self, StreamExt};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-use crate::ports::Names;
+use crate::environment::Names;
 use crate::view::ClusterView;
 
 /// How often to resolve all names again.

@@ -19,7 +19,7 @@ use folkmoot_wire::{Code, Fault, ShardId, safeguard};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
-use crate::ports::Clock;
+use crate::environment::Clock;
 
 /// Number of renewals during one lease.
 const RENEWALS: u32 = 12;

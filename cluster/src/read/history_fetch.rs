@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_backend::LogRange;
+use folkmoot_ports::LogRange;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{FetchLog, LogSlice, node_reply, node_request};

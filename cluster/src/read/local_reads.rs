@@ -6,7 +6,7 @@ mod tests;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_backend::{
+use folkmoot_ports::{
     FoundMembers, HeadCounters, MembersWanted, ReadState, Readers, ReadersWanted,
 };
 use folkmoot_replication::apply::{self, ApplyError};

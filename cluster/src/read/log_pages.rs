@@ -1,7 +1,7 @@
 //! Reads pages of a log: the entries of the local copy and, when this copy starts late, older
 //! entries that were fetched from the home.
 
-use folkmoot_backend::{LogRange, refusal};
+use folkmoot_ports::{LogRange, refusal};
 use folkmoot_storage::Place;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{Covers, FetchLog, Head, LogSlice, MemberAuthority, MemberStatus, row};

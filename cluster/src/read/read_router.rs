@@ -458,7 +458,7 @@ impl ReadRouter {
     }
 
     /// Runs `work` with the home of a group, and tries again where the group has moved.
-    pub(crate) async fn at_home<T, W>(
+    pub(crate) async fn with_home_of<T, W>(
         &self,
         group: &GroupId,
         work: impl Fn(Shard) -> W + Send,
@@ -486,7 +486,7 @@ impl ReadRouter {
     /// # Errors
     /// As [`ReadRouter::want`].
     pub async fn want_again(&self, group: GroupId) -> Result<(), Fault> {
-        self.at_home(&group, |shard| async move {
+        self.with_home_of(&group, |shard| async move {
             self.want_from(&shard, group).await
         })
         .await

@@ -16,7 +16,7 @@ use parking_lot::RwLock;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
-use crate::ports::Stamps;
+use crate::environment::Stamps;
 use crate::replica::encoded_commands::{EncodedCommands, Party};
 use crate::replica::fair_queue;
 use crate::replica::leader_watch::LeaderWatch;

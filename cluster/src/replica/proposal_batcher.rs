@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, Fault, ShardId, limits, safeguard};
 use prost::Message;
 use tokio::sync::{Semaphore, oneshot};
 
-use crate::ports::Stamps;
+use crate::environment::Stamps;
 use crate::replica::encoded_commands::{EncodedCommands, Party, payload};
 use crate::replica::fair_queue::{Bounds, QueueReceiver, Size};
 

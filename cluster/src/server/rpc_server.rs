@@ -5,8 +5,8 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::Frontend;
 use folkmoot_consensus::{RaftShard, Sequencer};
+use folkmoot_ports::EdgePort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_transport::{Connection, FramedStream, PeerKind};
 use folkmoot_wire::proto::{
@@ -21,15 +21,15 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::backend::absent::AbsentUsers;
+use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, Joins, StatusSource};
+use crate::environment::Stamps;
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::join::join_server;
 use crate::meetings::MeetingKeeper;
 use crate::peers::compression::packed;
 use crate::peers::rpc_client::gather;
 use crate::peers::tunnel_server::TunnelServer;
-use crate::ports::Stamps;
 use crate::presence::PresenceTracker;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
@@ -67,7 +67,7 @@ pub struct RpcServer {
     pub presences: Arc<PresenceTracker>,
     pub meetings: Arc<MeetingKeeper>,
     pub absent: Arc<AbsentUsers>,
-    pub frontend: Weak<dyn Frontend>,
+    pub edge_port: Weak<dyn EdgePort>,
     pub http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
     pub vote_eligibility: Arc<VoteEligibility>,
     pub stamps: Arc<Stamps>,
@@ -257,44 +257,44 @@ impl RpcServer {
                 let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
                 let slice = self.reads.fetch_log(&shard.place(group), &fetch);
-                self.at_home(&shard, &group, slice.map(node_reply::Reply::Log))
+                self.unless_moved(&shard, &group, slice.map(node_reply::Reply::Log))
             }
             node_request::Request::FetchRows(fetch) => {
                 let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
                 let page = self.reads.fetch_rows(&shard.place(group), &fetch);
-                self.at_home(&shard, &group, page.map(node_reply::Reply::Rows))
+                self.unless_moved(&shard, &group, page.map(node_reply::Reply::Rows))
             }
             node_request::Request::FindMembers(find) => {
                 let (shard, group) = self.asked(find.shard, &find.group)?;
                 self.may_answer(&shard, find.as_voter)?;
                 let page = self.reads.find_members(&shard.place(group), find);
-                self.at_home(&shard, &group, page.map(node_reply::Reply::Members))
+                self.unless_moved(&shard, &group, page.map(node_reply::Reply::Members))
             }
             node_request::Request::CountReaders(asked) => {
                 let (shard, group) = self.asked(asked.shard, &asked.group)?;
                 self.may_answer(&shard, asked.as_voter)?;
                 let counts = self.reads.count_readers(&shard.place(group), &asked);
-                self.at_home(&shard, &group, counts.map(node_reply::Reply::ReaderCounts))
+                self.unless_moved(&shard, &group, counts.map(node_reply::Reply::ReaderCounts))
             }
             node_request::Request::FindReaders(asked) => {
                 let (shard, group) = self.asked(asked.shard, &asked.group)?;
                 self.may_answer(&shard, asked.as_voter)?;
                 let page = self.reads.page_of_readers(&shard.place(group), asked);
-                self.at_home(&shard, &group, page.map(node_reply::Reply::Members))
+                self.unless_moved(&shard, &group, page.map(node_reply::Reply::Members))
             }
             node_request::Request::FetchMessages(fetch) => {
                 let wanted = fetch.wanted.as_ref().ok_or(Code::Invalid)?;
                 let (shard, group) = self.asked(fetch.shard, &wanted.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
                 let found = self.reads.messages(&shard.place(group), &fetch);
-                self.at_home(&shard, &group, found.map(node_reply::Reply::Messages))
+                self.unless_moved(&shard, &group, found.map(node_reply::Reply::Messages))
             }
             node_request::Request::FetchThreads(fetch) => {
                 let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
                 let found = self.reads.threads(&shard.place(group), &fetch);
-                self.at_home(&shard, &group, found.map(node_reply::Reply::Threads))
+                self.unless_moved(&shard, &group, found.map(node_reply::Reply::Threads))
             }
             node_request::Request::LookUpUser(wanted) => {
                 self.may_answer(&self.shard(ShardId(wanted.shard))?, true)?;
@@ -303,7 +303,7 @@ impl RpcServer {
             node_request::Request::ReconcileRows(asked) => {
                 let (shard, group) = self.asked(asked.shard, &asked.group)?;
                 let diff = self.reads.reconcile(&shard.place(group), &asked).await;
-                self.at_home(&shard, &group, diff.map(node_reply::Reply::RowDiff))
+                self.unless_moved(&shard, &group, diff.map(node_reply::Reply::RowDiff))
             }
             node_request::Request::FetchHead(fetch) => self.head(&fetch),
             node_request::Request::FetchStandings(fetch) => self.standings(&fetch),
@@ -312,19 +312,19 @@ impl RpcServer {
             }
             node_request::Request::Presence(news) => self.presences.answer(from, &news),
             node_request::Request::PresenceStates(states) => {
-                self.presences.forward_push(&self.frontend, &states)
+                self.presences.forward_push(&self.edge_port, &states)
             }
             node_request::Request::Visit(visit) => self.meetings.answer(visit),
             node_request::Request::AbsentNews(news) => self.absent.answer(news),
             node_request::Request::NetworkMedians(told) => {
-                if let Some(frontend) = self.frontend.upgrade() {
-                    frontend.network_medians(&told);
+                if let Some(edge_port) = self.edge_port.upgrade() {
+                    edge_port.network_medians(&told);
                 }
                 Ok(node_reply::Reply::Done(Done {}))
             }
             node_request::Request::Media(request) => {
-                let frontend = self.frontend.upgrade().ok_or(Code::Unavailable)?;
-                let media = frontend.media().ok_or(Code::Unavailable)?;
+                let edge_port = self.edge_port.upgrade().ok_or(Code::Unavailable)?;
+                let media = edge_port.media().ok_or(Code::Unavailable)?;
                 let what = Some(media.answer(request).await?);
                 Ok(node_reply::Reply::Media(MediaReply { what }))
             }
@@ -472,7 +472,7 @@ impl RpcServer {
 
     /// The reply, or `Moved` if the group has left the shard. This check comes after the
     /// read, which proves that the data came from the home.
-    fn at_home(&self, shard: &Shard, group: &GroupId, reply: Reply) -> Reply {
+    fn unless_moved(&self, shard: &Shard, group: &GroupId, reply: Reply) -> Reply {
         match self.moved(shard, group)? {
             Some(moved) => Ok(node_reply::Reply::Moved(moved)),
             None => reply,
@@ -497,7 +497,7 @@ impl RpcServer {
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         let mut standings = Vec::with_capacity(groups.len());
         let read = self.reads.read_states(&shard, &user, &groups);
-        // As in `at_home`: one check after all reads is enough.
+        // As in `unless_moved`: one check after all reads is enough.
         let keeps = self.voters.kept(shard.id);
         for (group, read) in groups.iter().zip(read) {
             let read = read?;
@@ -525,6 +525,6 @@ impl RpcServer {
             head: self.reads.head(&shard.place(group))?,
             home: Some(self.reads.home(&shard, &group)?),
         });
-        self.at_home(&shard, &group, Ok(reply))
+        self.unless_moved(&shard, &group, Ok(reply))
     }
 }

@@ -21,8 +21,8 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, timeout_at};
 
+use crate::environment::Random;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::ports::Random;
 use crate::replica::encoded_commands::EncodedCommands;
 use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;

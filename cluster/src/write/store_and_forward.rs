@@ -16,7 +16,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::Frontend;
+use folkmoot_ports::EdgePort;
 use folkmoot_replication::apply::{sender_name, unplaced};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::tentative::{
@@ -65,7 +65,7 @@ pub struct StoreAndForward {
     pub(super) work: Notify,
     /// Notifies when a message stored on this node has an outcome.
     settled: Notify,
-    frontend: OnceLock<Weak<dyn Frontend>>,
+    edge_port: OnceLock<Weak<dyn EdgePort>>,
     effects: Effects,
     counts: Counts,
 }
@@ -117,15 +117,15 @@ impl StoreAndForward {
             began: Instant::now(),
             work: Notify::new(),
             settled: Notify::new(),
-            frontend: OnceLock::new(),
+            edge_port: OnceLock::new(),
             effects: Effects::default(),
             counts: Counts::default(),
         })
     }
 
-    /// Sets the frontend that shows the messages. Only the first call has an effect.
-    pub fn show_to(&self, frontend: Weak<dyn Frontend>) {
-        let _ = self.frontend.set(frontend);
+    /// Sets the edge that shows the messages. Only the first call has an effect.
+    pub fn show_to(&self, edge_port: Weak<dyn EdgePort>) {
+        let _ = self.edge_port.set(edge_port);
     }
 
     pub(super) fn me(&self) -> NodeId {
@@ -423,7 +423,7 @@ impl StoreAndForward {
 
     /// Shows new messages and outcomes.
     pub(crate) fn show(&self, messages: &[Tentative], settled: Vec<(GroupId, Settled)>) {
-        let Some(frontend) = self.frontend.get().and_then(Weak::upgrade) else {
+        let Some(edge_port) = self.edge_port.get().and_then(Weak::upgrade) else {
             return;
         };
         let mut groups: BTreeMap<GroupId, (Vec<SealedEntry>, Vec<Settled>)> = BTreeMap::new();
@@ -439,7 +439,7 @@ impl StoreAndForward {
             groups.entry(group).or_default().1.push(settled);
         }
         for (group, (entries, settled)) in groups {
-            frontend.tentative(group, entries, settled);
+            edge_port.tentative(group, entries, settled);
         }
     }
 

@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::state::Admin;
-use folkmoot_backend::Backend;
-use folkmoot_backend::row_digests::RowDigests;
 use folkmoot_cluster::peers::rpc_client::Class;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::row_digests::RowDigests;
 
 /// The copy of node `at`, with its digests.
 ///
@@ -50,7 +50,7 @@ pub(super) async fn show(admin: &Admin, group: GroupId, at: NodeId) -> Result<Va
 /// this node may not have learned that the group has moved. An unreachable home is no error,
 /// because operators compare copies during outages.
 pub(super) async fn find_home(admin: &Admin, group: GroupId) {
-    let head = admin.running.node.cluster.backend.head(group);
+    let head = admin.running.node.cluster.cluster_port.head(group);
     let _ = timeout(limits::RPC_DEADLINE, head).await;
 }
 

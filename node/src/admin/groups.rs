@@ -19,9 +19,9 @@ use serde_json::{Value, json};
 use super::copies;
 use super::nodes::find_node;
 use super::state::{Admin, Refusal};
-use folkmoot_backend::{Backend, LogRange};
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_ops::entry_line::EntryLine;
+use folkmoot_ports::{ClusterPort, LogRange};
 
 /// The realm of the users that represent operators.
 const OPERATORS: &str = "folkmoot-operators";
@@ -97,7 +97,7 @@ pub(super) async fn show(
         .running
         .node
         .cluster
-        .backend
+        .cluster_port
         .head(group)
         .await?
         .ok_or(Code::NotFound)?;
@@ -108,7 +108,7 @@ async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<Value, Fau
     let node = &admin.running.node;
     let value = match node
         .cluster
-        .backend
+        .cluster_port
         .row(group, RowKey::Group)
         .await?
         .and_then(|r| r.value)
@@ -164,24 +164,24 @@ pub(super) async fn create(
     Json(request): Json<CreateRequest>,
 ) -> Result<Json<Value>, Refusal> {
     let running = &admin.running;
-    let backend = &running.node.cluster.backend;
-    let placement = backend.placement();
+    let cluster_port = &running.node.cluster.cluster_port;
+    let placement = cluster_port.placement();
     let region = match request.region.as_str() {
         "" => &running.identity.region,
         region => region,
     };
     let region = placement.region_id(region).ok_or(Code::UnknownRegion)?;
     let owner = match request.owner.as_str() {
-        "" => backend.resolve_user(OPERATORS, "operator").await?,
-        subject => backend.resolve_user(&running.issuer, subject).await?,
+        "" => cluster_port.resolve_user(OPERATORS, "operator").await?,
+        subject => cluster_port.resolve_user(&running.issuer, subject).await?,
     };
     let mut random = [0; 37];
-    backend.random(&mut random);
+    cluster_port.random(&mut random);
     let mut unique = [0; 11];
     unique.copy_from_slice(&random[2..13]);
     let slot = Slot(u16::from_be_bytes([random[0], random[1]]));
     let group = GroupId::new(region, slot, unique);
-    let stamp = backend.stamp()?;
+    let stamp = cluster_port.stamp()?;
     let mut own = [0; 8];
     own.copy_from_slice(&random[13..21]);
     let body = CreateBody {
@@ -195,7 +195,7 @@ pub(super) async fn create(
     let append = Append {
         id: MessageId {
             hlc: stamp,
-            node: backend.node(),
+            node: cluster_port.node(),
         }
         .to_bytes(),
         sender: owner.to_bytes(),
@@ -205,7 +205,9 @@ pub(super) async fn create(
         body: body.encode_to_vec().into(),
         ..Append::default()
     };
-    backend.propose(group, command::Op::Append(append)).await?;
+    cluster_port
+        .propose(group, command::Op::Append(append))
+        .await?;
     Ok(Json(
         json!({ "group": group.to_string(), "owner": owner.to_string() }),
     ))
@@ -259,7 +261,7 @@ async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<Log
             reader: None,
         };
         let page = match query.node.is_empty() {
-            true => node.cluster.backend.log(group, range).await,
+            true => node.cluster.cluster_port.log(group, range).await,
             false => node
                 .cluster
                 .reads

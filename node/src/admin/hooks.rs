@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use super::nodes::run;
 use super::state::{Admin, Refusal};
 use crate::node::Node;
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 
 #[derive(Deserialize)]
 pub(super) struct AddRequest {
@@ -40,7 +40,10 @@ pub(super) async fn add(
     cluster.check_versions(version::APPLY_EVENTS).await?;
     // Only calls have a signature.
     let secret = hook.url.starts_with("http").then(|| hook.secret.clone());
-    let added = cluster.backend.change_cluster(Op::AddHook(hook)).await?;
+    let added = cluster
+        .cluster_port
+        .change_cluster(Op::AddHook(hook))
+        .await?;
     Ok(Json(json!({ "hook": added.node, "secret": secret })))
 }
 

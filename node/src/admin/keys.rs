@@ -6,7 +6,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use axum::Json;
 use axum::extract::State;
 use folkmoot_api::Scope;
-use folkmoot_cluster::ports::SystemRandom;
+use folkmoot_cluster::environment::SystemRandom;
 use folkmoot_cluster::write::apply_version::ApplyVersions;
 use folkmoot_wire::proto::{AddApiKey, ApiKey, RevokeApiKey, meta_command::Op};
 use folkmoot_wire::{Code, Fault, version};

@@ -9,7 +9,7 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use folkmoot_cluster::ports::{Random, SystemRandom};
+use folkmoot_cluster::environment::{Random, SystemRandom};
 use folkmoot_ops::{Folder, admin_key};
 use folkmoot_wire::Code;
 use serde_json::json;

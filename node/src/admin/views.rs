@@ -15,8 +15,8 @@ use super::regions;
 use super::state::{Admin, Refusal};
 use crate::boot::CLUSTER_KEY;
 use crate::health::Health;
+use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
 use folkmoot_cluster::join::JoinToken;
-use folkmoot_cluster::ports::{Clock, SystemClock, SystemRandom};
 use folkmoot_edge::{Grant, SigningKey, issue};
 use folkmoot_ops::Kind;
 

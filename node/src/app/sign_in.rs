@@ -12,7 +12,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
-use folkmoot_cluster::ports::{Clock, SystemClock};
+use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_edge::{Grant, SigningKey, issue};
 use folkmoot_wire::limits;
 use serde::Deserialize;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use folkmoot_cluster::environment::Random;
 use folkmoot_cluster::join::CERTIFICATE_LIFE;
-use folkmoot_cluster::ports::Random;
 use folkmoot_ops::data_folder::{Folder, Identity, Kind, pem};
 use folkmoot_transport::{ClusterCa, ClusterId, NodeKey};
 use folkmoot_wire::NodeId;

@@ -10,7 +10,7 @@ use tracing_subscriber::filter::ParseError;
 const NODE: &str = "folkmoot_node";
 /// The crates that were a part of it.
 const SPLIT_OFF: [&str; 5] = [
-    "folkmoot_backend",
+    "folkmoot_ports",
     "folkmoot_edge",
     "folkmoot_cluster",
     "folkmoot_ops",
@@ -64,7 +64,7 @@ mod tests {
         let subscriber = tracing_subscriber::fmt().with_env_filter(filter).finish();
         tracing::subscriber::with_default(subscriber, || {
             assert!(tracing::enabled!(target: "folkmoot_node::boot", Level::DEBUG));
-            assert!(tracing::enabled!(target: "folkmoot_backend", Level::DEBUG));
+            assert!(tracing::enabled!(target: "folkmoot_ports", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_edge::session", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_cluster::leader", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_ops", Level::DEBUG));

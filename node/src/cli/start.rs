@@ -171,7 +171,7 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
 }
 
 fn development_token(running: &boot::Running) {
-    use folkmoot_cluster::ports::{Clock, SystemClock};
+    use folkmoot_cluster::environment::{Clock, SystemClock};
     use folkmoot_edge::{Grant, SigningKey, issue};
     let Some(secret) = &running.jwt_secret else {
         return;

@@ -8,7 +8,7 @@ use axum::http::header;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use folkmoot_api::{Application, Failure, Scope};
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::Code;
 
 use crate::api_keys;
@@ -20,8 +20,8 @@ type Gate = (Arc<Node>, String);
 
 pub(super) fn routes(running: &Running) -> Router {
     let node = Arc::clone(&running.node);
-    let backend = Arc::clone(&node.cluster.backend) as Arc<dyn Backend>;
-    let routes = folkmoot_api::routes(backend, Arc::clone(&running.commands));
+    let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
+    let routes = folkmoot_api::routes(cluster_port, Arc::clone(&running.commands));
     let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
     let operations = routes.operations;
     operations

@@ -22,10 +22,10 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use bytes::{Bytes, BytesMut};
-use folkmoot_backend::Backend;
 use folkmoot_cluster::deps::HttpSessions;
+use folkmoot_cluster::environment::{Random, SystemRandom};
 use folkmoot_cluster::peers::rpc_client::Class;
-use folkmoot_cluster::ports::{Random, SystemRandom};
+use folkmoot_ports::ClusterPort;
 use folkmoot_transport::{WsOptions, ws};
 use folkmoot_wire::proto::http_session_request::What;
 use folkmoot_wire::proto::{HttpSessionRequest, node_reply, node_request};
@@ -108,7 +108,7 @@ async fn open(
 ) -> Response {
     let mut random = [0; 12];
     SystemRandom.fill(&mut random);
-    let me = node.cluster.backend.node().0;
+    let me = node.cluster.cluster_port.node().0;
     let key: Key = format!("{me:0NODE_DIGITS$x}{}", hex::encode(random));
     let (incoming, requests) = mpsc::channel(IN_QUEUE);
     let requests = stream::unfold(requests, |mut requests| async move {
@@ -179,7 +179,7 @@ fn other_node(node: &Node, key: &str) -> Option<NodeId> {
     let owner = NodeId(u32::from_str_radix(key.get(..NODE_DIGITS)?, 16).ok()?);
     let placement = node.cluster.view.placement();
     let is_member = placement.node(owner).is_some_and(|record| !record.left);
-    (is_member && owner != node.cluster.backend.node()).then_some(owner)
+    (is_member && owner != node.cluster.cluster_port.node()).then_some(owner)
 }
 
 /// Passes a request on to the node of its session.

@@ -10,8 +10,8 @@ use axum::http::{Method, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
-use folkmoot_backend::Backend;
 use folkmoot_media::{Media, Refusal};
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{Code, Fault, UserId};
 
 use crate::address_secrets::KEY_MS;
@@ -81,7 +81,7 @@ async fn new_key(
     Extension(user): Extension<UserId>,
 ) -> Result<String, Refusal> {
     let user = user.to_string();
-    let until = (node.cluster.backend.wall_ms() + KEY_MS).to_string();
+    let until = (node.cluster.cluster_port.wall_ms() + KEY_MS).to_string();
     let (_, secrets) = node.media.as_ref().ok_or(Fault::from(Code::Unavailable))?;
     let proof = proof(secrets.signing(), &user, &until);
     Ok(format!("{user}.{until}.{proof}"))
@@ -95,7 +95,7 @@ fn check_key(node: &Node, key: &str) -> Result<UserId, Fault> {
         return Err(Fault::new(Code::TokenMalformed, "key"));
     };
     let (_, secrets) = node.media.as_ref().ok_or(Code::Unavailable)?;
-    let now = node.cluster.backend.wall_ms();
+    let now = node.cluster.cluster_port.wall_ms();
     // Comparing the hashes takes the same time for every wrong proof.
     let given = blake3::hash(given.as_bytes());
     let fits = |secret| given == blake3::hash(proof(secret, user, until).as_bytes());

@@ -10,7 +10,7 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get};
 use axum::{Json, Router};
-use folkmoot_cluster::ports::{Random, SystemRandom};
+use folkmoot_cluster::environment::{Random, SystemRandom};
 use folkmoot_steering::Steering;
 use folkmoot_transport::{WsOptions, ws};
 use folkmoot_wire::version;

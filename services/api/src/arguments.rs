@@ -73,7 +73,10 @@ impl Api {
     ) -> Result<UserId, Failure> {
         if let Some(subject) = text.strip_prefix("sub:") {
             check_subject(subject)?;
-            let found = self.backend.find_user(&application.realm, subject).await?;
+            let found = self
+                .cluster_port
+                .find_user(&application.realm, subject)
+                .await?;
             return found.ok_or_else(|| no_user(text));
         }
         let user: UserId = text.parse().map_err(|_| {
@@ -82,7 +85,7 @@ impl Api {
             Failure::invalid(message)
         })?;
         // Every user has a self group.
-        match self.backend.head(user.self_group()).await {
+        match self.cluster_port.head(user.self_group()).await {
             Ok(Some(_)) => Ok(user),
             Ok(None) => Err(no_user(text)),
             Err(fault) if fault.code == Code::NotFound => Err(no_user(text)),
@@ -92,7 +95,9 @@ impl Api {
 
     /// What others see of a user.
     pub(crate) async fn person(&self, user: UserId) -> Result<PersonValue, Fault> {
-        let row = self.backend.row_at_home(user.self_group(), RowKey::Person);
+        let row = self
+            .cluster_port
+            .row_at_home(user.self_group(), RowKey::Person);
         Ok(match row.await?.and_then(|row| row.value) {
             Some(row::Value::Person(person)) => person,
             _ => PersonValue::default(),

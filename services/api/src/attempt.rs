@@ -6,8 +6,8 @@ use std::time::Duration;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use bytes::Bytes;
-use folkmoot_backend::Backend;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{Append, Committed, ForApplication, command, outcome};
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
@@ -61,7 +61,7 @@ impl Attempt {
             Some(key) => *key.as_bytes(),
             None => {
                 let mut random = [0; 32];
-                api.backend.random(&mut random);
+                api.cluster_port.random(&mut random);
                 random
             }
         }
@@ -74,10 +74,10 @@ impl Attempt {
 }
 
 /// Gives a new append its message id and its salt.
-pub(crate) fn identified(backend: &dyn Backend, append: Append) -> Result<Append, Fault> {
-    let (hlc, node) = (backend.stamp()?, backend.node());
+pub(crate) fn identified(cluster_port: &dyn ClusterPort, append: Append) -> Result<Append, Fault> {
+    let (hlc, node) = (cluster_port.stamp()?, cluster_port.node());
     let mut salt = [0; SALT_LEN];
-    backend.random(&mut salt);
+    cluster_port.random(&mut salt);
     Ok(Append {
         id: MessageId { hlc, node }.to_bytes(),
         salt: Bytes::copy_from_slice(&salt),
@@ -101,16 +101,16 @@ impl Api {
         place: u64,
         append: Append,
     ) -> Result<command::Op, Fault> {
-        let backend = &self.backend;
+        let cluster_port = &self.cluster_port;
         let (id, earlier) = match attempt.key {
             None => {
                 let unique = number(&attempt.unique(self));
-                (ClientMsgId::new(backend.stamp()?, unique), None)
+                (ClientMsgId::new(cluster_port.stamp()?, unique), None)
             }
             Some(key) => {
                 let keyed = blake3::keyed_hash(key.as_bytes(), &place.to_be_bytes());
                 let unique = number(keyed.as_bytes());
-                let begin = backend.wall_ms() / KEPT_MS * KEPT_MS;
+                let begin = cluster_port.wall_ms() / KEPT_MS * KEPT_MS;
                 let at = |ms| ClientMsgId::new(Hlc::from_parts(ms, 0), unique);
                 (at(begin), Some(at(begin.saturating_sub(KEPT_MS))))
             }
@@ -122,7 +122,7 @@ impl Api {
                 true => attempt.application.name.clone(),
                 false => append.sender_name.clone(),
             },
-            ..identified(&**backend, append)?
+            ..identified(&**cluster_port, append)?
         };
         Ok(command::Op::ForApplication(ForApplication {
             append: Some(append),
@@ -150,7 +150,7 @@ impl Api {
 /// Posts a message of a webhook or a bot, which has a name and no sender. For a bot,
 /// `webhook_name` is empty.
 pub(crate) async fn post(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     group: GroupId,
     message: Append,
     webhook_name: String,
@@ -161,9 +161,9 @@ pub(crate) async fn post(
         return Err(Fault::new(Code::TooLarge, detail));
     }
     let post = command::Op::ForApplication(ForApplication {
-        append: Some(identified(backend, message)?),
+        append: Some(identified(cluster_port, message)?),
         webhook_name,
         ..ForApplication::default()
     });
-    backend.propose(group, post).await.map(drop)
+    cluster_port.propose(group, post).await.map(drop)
 }

@@ -7,8 +7,8 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use bytes::Bytes;
-use folkmoot_backend::bots::{bot_named, bots_of, serving, webhook_hash, webhook_path};
 use folkmoot_outgoing::SigningKey;
+use folkmoot_ports::bots::{bot_named, bots_of, serving, webhook_hash, webhook_path};
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::{
     BotCommand, BotRecord, BotsValue, ChangeBots, IncomingWebhook, command, meta_command,
@@ -115,7 +115,7 @@ pub(crate) struct WebhookList {
 /// List the bots of the cluster
 #[utoipa::path(get, path = "/v1/bots", responses((status = 200, body = BotList, description = "The bots")))]
 async fn list_bots(State(api): State<Arc<Api>>) -> Json<BotList> {
-    let placement = api.backend.placement();
+    let placement = api.cluster_port.placement();
     let bots = placement.state().bots.iter().map(described).collect();
     Json(BotList { bots })
 }
@@ -142,7 +142,7 @@ async fn register_bot(
         hint: clean_name(&one.hint),
     });
     let mut random = [0; 32];
-    api.backend.random(&mut random);
+    api.cluster_port.random(&mut random);
     let secret = SigningKey::secret(&random);
     let record = BotRecord {
         bot: Some(proto::Bot {
@@ -153,7 +153,7 @@ async fn register_bot(
         secret: secret.clone(),
     };
     let set = meta_command::Op::SetBot(record);
-    let has_secret = api.backend.change_cluster(set).await?.node == 1;
+    let has_secret = api.cluster_port.change_cluster(set).await?.node == 1;
     Ok(Json(RegisteredBot {
         name: new.name,
         commands: new.commands,
@@ -172,7 +172,7 @@ async fn delete_bot(
     Place(bot): Place<String>,
 ) -> Result<StatusCode, Failure> {
     let remove = meta_command::Op::RemoveBot(bot);
-    api.backend.change_cluster(remove).await?;
+    api.cluster_port.change_cluster(remove).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -187,7 +187,7 @@ async fn list_group_bots(
     Place(group): Place<String>,
 ) -> Result<Json<BotList>, Failure> {
     let value = api.bots(group_id(&group)?).await?;
-    let placement = api.backend.placement();
+    let placement = api.cluster_port.placement();
     let bots = serving(&value, placement.state()).map(described).collect();
     Ok(Json(BotList { bots }))
 }
@@ -209,7 +209,7 @@ async fn add_bot(
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
     let end = Instant::now() + NEW_BOT.0;
-    while bot_named(api.backend.placement().state(), &bot).is_none() {
+    while bot_named(api.cluster_port.placement().state(), &bot).is_none() {
         if Instant::now() > end {
             let message = format!("there is no bot with the name {bot}");
             return Err(Failure::new(Code::TargetNotFound, message));
@@ -269,12 +269,12 @@ async fn create_webhook(
 ) -> Result<(StatusCode, Json<Webhook>), Failure> {
     let group = group_id(&group)?;
     let mut secret = [0; limits::SECRET_LEN];
-    api.backend.random(&mut secret);
+    api.cluster_port.random(&mut secret);
     let new = IncomingWebhook {
         hash: webhook_hash(&secret),
         name: clean_name(&new.name),
         by: Bytes::new(),
-        created_ms: api.backend.wall_ms(),
+        created_ms: api.cluster_port.wall_ms(),
     };
     let add = Change::AddWebhook(new.clone());
     api.change_bots(group, add).await?;
@@ -330,7 +330,7 @@ fn webhook(one: IncomingWebhook, path: Option<String>) -> Webhook {
 impl Api {
     async fn bots(&self, group: GroupId) -> Result<BotsValue, Failure> {
         self.group_value(group).await?;
-        let row = self.backend.row_at_home(group, RowKey::Bots).await?;
+        let row = self.cluster_port.row_at_home(group, RowKey::Bots).await?;
         Ok(bots_of(row))
     }
 

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::Backend;
-use folkmoot_backend::bots::{CommandCall, CommandService};
 use folkmoot_outgoing::reqwest;
 use folkmoot_outgoing::{ANSWER_MAX, Caller, Networks, Reach, SigningKey};
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::bots::{CommandCall, CommandService};
 use folkmoot_wire::proto::{Append, Tell, command};
 use folkmoot_wire::{Code, Fault, limits};
 use serde::Deserialize;
@@ -59,7 +59,7 @@ impl Commands {
 }
 
 impl CommandService for Commands {
-    fn run(&self, backend: Arc<dyn Backend>, call: CommandCall) -> Result<(), Fault> {
+    fn run(&self, cluster_port: Arc<dyn ClusterPort>, call: CommandCall) -> Result<(), Fault> {
         let place = Arc::clone(&self.places).try_acquire_owned();
         let place =
             place.map_err(|_| Fault::from(Code::Busy).retry_after(limits::BUSY_RETRY_MS))?;
@@ -72,12 +72,12 @@ impl CommandService for Commands {
                 Err(format!("The bot did not answer within {seconds} seconds."))
             };
             let shown = match answered.unwrap_or_else(|_| late()) {
-                Ok(answer) => show(&*backend, &call, &ids, answer).await,
+                Ok(answer) => show(&*cluster_port, &call, &ids, answer).await,
                 Err(why) => Err(why),
             };
             if let Err(why) = shown {
                 let text = format!("/{}: {why}", call.command);
-                if let Err(fault) = tell(&*backend, &call, &ids, text).await {
+                if let Err(fault) = tell(&*cluster_port, &call, &ids, text).await {
                     tracing::warn!(%fault, "cannot tell a member that a command failed");
                 }
             }
@@ -155,7 +155,7 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
 
 /// Shows the answer of the bot. The error is for the member.
 async fn show(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     call: &CommandCall,
     ids: &Ids,
     answer: Answer,
@@ -164,7 +164,7 @@ async fn show(
         return Ok(());
     }
     let shown = match answer.only_me {
-        true => tell(backend, call, ids, answer.text).await,
+        true => tell(cluster_port, call, ids, answer.text).await,
         false => {
             let append = Append {
                 device: number(ids.0.as_bytes()),
@@ -174,7 +174,7 @@ async fn show(
                 ..Append::default()
             };
             let message = message(append, &answer.text);
-            attempt::post(backend, call.group, message, String::new()).await
+            attempt::post(cluster_port, call.group, message, String::new()).await
         }
     };
     match shown {
@@ -188,7 +188,7 @@ async fn show(
 
 /// Sends a private notice to the member who asked.
 async fn tell(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     call: &CommandCall,
     ids: &Ids,
     text: String,
@@ -201,7 +201,7 @@ async fn tell(
             bot: bot(call).to_owned(),
             ..Tell::default()
         });
-        backend.propose(call.group, tell)
+        cluster_port.propose(call.group, tell)
     };
     let outcome = match propose(text.clone()).await {
         // Nobody is there to write a shorter text.

@@ -295,7 +295,7 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
 impl Api {
     /// The region for a new group.
     fn home(&self, name: Option<&str>, user: Option<UserId>) -> Result<RegionId, Failure> {
-        let placement = self.backend.placement();
+        let placement = self.cluster_port.placement();
         let home = match (name, user) {
             (Some(name), _) => placement.region_id(name),
             (None, Some(user)) => Some(user.region()),
@@ -312,7 +312,7 @@ impl Api {
     }
 
     pub(crate) async fn group_value(&self, group: GroupId) -> Result<GroupValue, Failure> {
-        match self.backend.row_at_home(group, RowKey::Group).await {
+        match self.cluster_port.row_at_home(group, RowKey::Group).await {
             Ok(Some(row)) => match row.value {
                 Some(row::Value::Group(value)) => Ok(value),
                 _ => Err(Code::Internal.into()),
@@ -324,7 +324,10 @@ impl Api {
     }
 
     async fn profile(&self, group: GroupId) -> Result<Option<Profile>, Fault> {
-        let row = self.backend.row_at_home(group, RowKey::Profile).await?;
+        let row = self
+            .cluster_port
+            .row_at_home(group, RowKey::Profile)
+            .await?;
         Ok(match row.and_then(|row| row.value) {
             Some(row::Value::Profile(document)) => {
                 Profile::load(&document, limits::PROFILE_MAX).ok()

@@ -13,8 +13,8 @@ use axum::extract::{ConnectInfo, Path, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
-use folkmoot_backend::bots::{bots_of, parse_webhook_path};
-use folkmoot_backend::{Backend, member_of};
+use folkmoot_ports::bots::{bots_of, parse_webhook_path};
+use folkmoot_ports::{ClusterPort, member_of};
 use folkmoot_wire::proto::{Append, IncomingWebhook, Role, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, limits};
@@ -92,13 +92,13 @@ impl IntoResponse for ToolError {
 
 /// What the handler needs.
 struct Incoming {
-    backend: Arc<dyn Backend>,
+    cluster_port: Arc<dyn ClusterPort>,
     admission: Admission,
 }
 
-pub(crate) fn routes(backend: Arc<dyn Backend>) -> Router {
+pub(crate) fn routes(cluster_port: Arc<dyn ClusterPort>) -> Router {
     let incoming = Incoming {
-        backend,
+        cluster_port,
         admission: Admission::new(),
     };
     Router::new()
@@ -113,36 +113,42 @@ async fn receive(
     Path(path): Path<String>,
     body: Body,
 ) -> Result<&'static str, ToolError> {
-    let (backend, admission) = (&*incoming.backend, &incoming.admission);
+    let (cluster_port, admission) = (&*incoming.cluster_port, &incoming.admission);
     let (group, hash) = parse_webhook_path(&path).ok_or(ToolError::UNKNOWN)?;
     let admitted = admission.admit(group, &hash, remote.ip(), Instant::now());
     admitted.map_err(ToolError::rate_limited)?;
-    let webhook = find(backend, group, &hash).await?;
+    let webhook = find(cluster_port, group, &hash).await?;
     admission.learn(group, &hash, webhook.is_some());
     let webhook = webhook.ok_or(ToolError::UNKNOWN)?;
-    check_creator(backend, group, &webhook).await?;
+    check_creator(cluster_port, group, &webhook).await?;
     let (body, is_partial) = read_beginning(body).await?;
     let posted = slack::read(&body, is_partial)?;
     let mut random = [0; 32];
-    backend.random(&mut random);
+    cluster_port.random(&mut random);
     let append = Append {
         device: number(blake3::hash(&webhook.hash).as_bytes()),
-        client_msg_id: ClientMsgId::new(backend.stamp()?, number(&random)).to_bytes(),
+        client_msg_id: ClientMsgId::new(cluster_port.stamp()?, number(&random)).to_bytes(),
         sender_name: posted.name.unwrap_or_else(|| webhook.name.clone()),
         mentions_all: posted.mentions_all,
         ..Append::default()
     };
-    attempt::post(backend, group, message(append, &posted.text), webhook.name).await?;
+    attempt::post(
+        cluster_port,
+        group,
+        message(append, &posted.text),
+        webhook.name,
+    )
+    .await?;
     Ok("ok")
 }
 
 async fn find(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     group: GroupId,
     hash: &Bytes,
 ) -> Result<Option<IncomingWebhook>, Fault> {
     // Only the home knows that a webhook was revoked a moment ago.
-    let row = match backend.row_at_home(group, RowKey::Bots).await {
+    let row = match cluster_port.row_at_home(group, RowKey::Bots).await {
         Err(fault) if fault.code == Code::NotFound => None,
         row => row?,
     };
@@ -153,7 +159,7 @@ async fn find(
 /// Refuses a webhook whose creator is disabled, or lost the role of an admin before the cluster
 /// began to end the webhooks of such users.
 async fn check_creator(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     group: GroupId,
     webhook: &IncomingWebhook,
 ) -> Result<(), ToolError> {
@@ -161,9 +167,9 @@ async fn check_creator(
         // An application created it.
         return Ok(());
     };
-    let person = backend.row_at_home(creator.self_group(), RowKey::Person);
+    let person = cluster_port.row_at_home(creator.self_group(), RowKey::Person);
     let (member, person) = tokio::join!(
-        backend.row_at_home(group, RowKey::Member(creator)),
+        cluster_port.row_at_home(group, RowKey::Member(creator)),
         timeout(CREATOR_WAIT, person),
     );
     let authority = member_of(member?).ok().and_then(|member| member.authority);

@@ -25,7 +25,7 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Request, State};
 use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{Outcome, command};
 use folkmoot_wire::{Code, Fault, GroupId};
 use tokio::time::{Instant, sleep};
@@ -129,7 +129,7 @@ impl Application {
 
 /// What the handlers share.
 pub(crate) struct Api {
-    backend: Arc<dyn Backend>,
+    cluster_port: Arc<dyn ClusterPort>,
     commands: Arc<Commands>,
     limits: RateLimits<String>,
     /// Limits the log lines about a key that reads a group.
@@ -148,10 +148,10 @@ pub struct Routes {
 
 /// Creates the routes.
 #[must_use]
-pub fn routes(backend: Arc<dyn Backend>, commands: Arc<Commands>) -> Routes {
-    let webhooks = incoming::routes(Arc::clone(&backend));
+pub fn routes(cluster_port: Arc<dyn ClusterPort>, commands: Arc<Commands>) -> Routes {
+    let webhooks = incoming::routes(Arc::clone(&cluster_port));
     let api = Arc::new(Api {
-        backend,
+        cluster_port,
         commands,
         limits: RateLimits::of_applications(),
         logged_reads: RateLimits::new(LOG_READS_EVERY, 1),
@@ -216,7 +216,7 @@ impl Api {
     async fn propose(&self, group: GroupId, op: command::Op) -> Result<Outcome, Fault> {
         let end = Instant::now() + NEW_CLUSTER.0;
         loop {
-            match self.backend.propose(group, op.clone()).await {
+            match self.cluster_port.propose(group, op.clone()).await {
                 Err(fault) if fault.code == Code::UnknownRequest && Instant::now() < end => {
                     sleep(NEW_CLUSTER.1).await;
                 }

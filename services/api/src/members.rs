@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use bytes::Bytes;
-use folkmoot_backend::{MembersWanted, Sorted, member_of};
+use folkmoot_ports::{MembersWanted, Sorted, member_of};
 use folkmoot_wire::proto::{Append, JoinBody, Kind, MemberValue, Role, RoleBody, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
@@ -147,7 +147,7 @@ async fn list_members(
         after: after.unwrap_or_default(),
         limit,
     };
-    let found = api.backend.members(group, &wanted).await?;
+    let found = api.cluster_port.members(group, &wanted).await?;
     Ok(Json(MemberList {
         members: found.rows.into_iter().filter_map(member).collect(),
         next: (!found.next.is_empty()).then(|| hex_text(&found.next)),
@@ -319,7 +319,7 @@ impl Api {
             };
             joins.push(self.command(attempt, place, join)?);
         }
-        for answer in self.backend.propose_many(group, joins, false).await {
+        for answer in self.cluster_port.propose_many(group, joins, false).await {
             answer?;
         }
         Ok(())
@@ -346,11 +346,11 @@ impl Api {
 
     async fn describe_member(&self, group: GroupId, user: UserId) -> Result<Json<Member>, Failure> {
         let row = self
-            .backend
+            .cluster_port
             .row_at_home(group, RowKey::Member(user))
             .await?;
         match row.and_then(|row| row.value) {
-            Some(row::Value::Member(value)) if folkmoot_backend::is_member(&value) => {
+            Some(row::Value::Member(value)) if folkmoot_ports::is_member(&value) => {
                 Ok(Json(describe(user, value)))
             }
             _ => Err(Failure::new(

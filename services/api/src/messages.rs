@@ -6,8 +6,8 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use folkmoot_backend::LogRange;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::LogRange;
 use folkmoot_wire::entry::{chosen_nick, holds};
 use folkmoot_wire::proto::{
     Append, Cipher, Content, EntryHeader, GetMessages, GroupKind, JoinBody, Kind, LogSlice, React,
@@ -379,7 +379,7 @@ async fn react(
         seq,
         reaction: Some(Reaction {
             emoji,
-            hlc: api.backend.stamp()?.as_u64(),
+            hlc: api.cluster_port.stamp()?.as_u64(),
             removed,
         }),
     });
@@ -527,11 +527,11 @@ impl Api {
     }
 
     async fn page(&self, group: GroupId, range: LogRange) -> Result<LogSlice, Fault> {
-        match self.backend.log(group, range).await {
+        match self.cluster_port.log(group, range).await {
             Ok(page) => Ok(LogSlice::from(page)),
             // There may be nothing after the last entry that the application knows.
             Err(fault) if fault.code == Code::NotHere && range.after > 0 => {
-                let head = self.backend.home_head(group).await?;
+                let head = self.cluster_port.home_head(group).await?;
                 match head.is_none_or(|head| head.seq <= range.after) {
                     true => Ok(LogSlice::default()),
                     false => Err(fault),
@@ -557,7 +557,7 @@ impl Api {
             seqs,
             ..GetMessages::default()
         };
-        let found = self.backend.messages(group, wanted, 1).await?;
+        let found = self.cluster_port.messages(group, wanted, 1).await?;
         let by_target = |sealed: SealedEntry| Some((sealed.decode_header().ok()?.target, sealed));
         Ok(found.changes.into_iter().filter_map(by_target).collect())
     }

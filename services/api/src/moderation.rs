@@ -47,7 +47,7 @@ async fn mute_member(
     if mute.seconds == 0 {
         return Err(Failure::invalid("seconds: must be at least 1"));
     }
-    let until_ms = api.backend.wall_ms() + u64::from(mute.seconds) * 1_000;
+    let until_ms = api.cluster_port.wall_ms() + u64::from(mute.seconds) * 1_000;
     mute_until(&api, &attempt, &group, &user, until_ms).await
 }
 

@@ -84,7 +84,7 @@ async fn create_user(
 ) -> Result<Json<User>, Failure> {
     check_subject(&new.sub)?;
     let name = new.name.as_deref().map(clean_name).transpose()?;
-    let user = api.backend.resolve_user(&application.realm, &new.sub);
+    let user = api.cluster_port.resolve_user(&application.realm, &new.sub);
     let user = user.await?;
     api.wait_for(user).await?;
     let person = api.person(user).await?;
@@ -202,7 +202,7 @@ impl Api {
     async fn wait_for(&self, user: UserId) -> Result<(), Fault> {
         for pause in NEW_USER {
             match self
-                .backend
+                .cluster_port
                 .row_at_home(user.self_group(), RowKey::Group)
                 .await
             {
@@ -218,8 +218,8 @@ impl Api {
 
     async fn rename(&self, user: UserId, held: PersonValue, name: String) -> Result<(), Fault> {
         let person = PersonValue {
-            hlc: self.backend.stamp()?.as_u64(),
-            node: self.backend.node().0,
+            hlc: self.cluster_port.stamp()?.as_u64(),
+            node: self.cluster_port.node().0,
             // Otherwise the name in the next token would replace this one.
             chosen: !name.is_empty(),
             name,

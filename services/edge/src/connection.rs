@@ -202,7 +202,7 @@ fn move_spread(core: &Core) -> Duration {
 /// Waits until the time `ends_ms`, in milliseconds since 1970.
 async fn token_expires(core: &Core, ends_ms: u64) {
     loop {
-        match ends_ms.saturating_sub(core.backend.wall_ms()) {
+        match ends_ms.saturating_sub(core.cluster_port.wall_ms()) {
             0 => return,
             left => sleep(Duration::from_millis(left).min(TOKEN_CHECK)).await,
         }

@@ -9,7 +9,7 @@
 //! 1. The node follows the group ([`crate::group_subscriptions`]).
 //! 2. [`Fanout::join`] registers the session as *joining*. The fan-out skips the session, but
 //!    records the highest seq that it has skipped.
-//! 3. The session reads the head of the group from the backend.
+//! 3. The session reads the head of the group from the cluster.
 //! 4. [`Fanout::go_live`] sets `live_from` to the greater of the two seqs, and makes the
 //!    session live. Both happen under the lock of the group.
 //!

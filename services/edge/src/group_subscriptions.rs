@@ -1,7 +1,7 @@
 //! Counts the local sessions that need the new entries of each group.
 //!
-//! The first subscription to a group makes the backend follow the group; the end of the
-//! last one lets the backend stop.
+//! The first subscription to a group makes the cluster follow the group; the end of the
+//! last one lets the cluster stop.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -9,19 +9,19 @@ use std::sync::Arc;
 use folkmoot_wire::{Fault, GroupId};
 use parking_lot::Mutex;
 
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 
 #[derive(Default)]
 struct Subscribers {
     count: usize,
-    /// Whether the backend follows the group. The first subscriber holds the lock while it
-    /// asks the backend, so that the others wait for the same answer.
+    /// Whether the cluster follows the group. The first subscriber holds the lock while it
+    /// asks the cluster, so that the others wait for the same answer.
     followed: Arc<tokio::sync::Mutex<bool>>,
 }
 
 /// The subscriptions of all groups.
 pub(crate) struct GroupSubscriptions {
-    backend: Arc<dyn Backend>,
+    cluster_port: Arc<dyn ClusterPort>,
     groups: Mutex<HashMap<GroupId, Subscribers>>,
 }
 
@@ -32,14 +32,14 @@ pub(crate) struct GroupSubscription {
 }
 
 impl GroupSubscriptions {
-    pub(crate) fn new(backend: Arc<dyn Backend>) -> Arc<Self> {
+    pub(crate) fn new(cluster_port: Arc<dyn ClusterPort>) -> Arc<Self> {
         Arc::new(Self {
-            backend,
+            cluster_port,
             groups: Mutex::default(),
         })
     }
 
-    /// Subscribes to `group`. Returns when the backend follows it.
+    /// Subscribes to `group`. Returns when the cluster follows it.
     pub(crate) async fn subscribe(
         self: &Arc<Self>,
         group: GroupId,
@@ -51,14 +51,14 @@ impl GroupSubscriptions {
             Arc::clone(&subscribers.followed)
         };
         // Dropping this value reduces the count again, even if the caller drops this future
-        // while it waits for the backend.
+        // while it waits for the cluster.
         let subscription = GroupSubscription {
             all: Arc::clone(self),
             group,
         };
         let mut followed = followed.lock().await;
         if !*followed {
-            self.backend.want(group).await?;
+            self.cluster_port.want(group).await?;
             *followed = true;
         }
         drop(followed);
@@ -77,7 +77,7 @@ impl Drop for GroupSubscription {
             groups.remove(&self.group);
             // Under the lock: the next subscriber calls `want` again, and that call must
             // come after this one.
-            self.all.backend.unwant(self.group);
+            self.all.cluster_port.unwant(self.group);
         }
     }
 }

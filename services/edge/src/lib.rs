@@ -1,8 +1,8 @@
 //! The edge serves the clients that are connected to this node.
 //!
-//! It reads and writes data through [`folkmoot_backend::Backend`], and the cluster calls it
-//! through [`folkmoot_backend::Frontend`]. Each edge knows only its own sessions, so the nodes
-//! need no common table of sessions. Timers use tokio's clock; the backend provides the wall
+//! It reads and writes data through [`folkmoot_ports::ClusterPort`], and the cluster calls it
+//! through [`folkmoot_ports::EdgePort`]. Each edge knows only its own sessions, so the nodes
+//! need no common table of sessions. Timers use tokio's clock; the cluster provides the wall
 //! clock and randomness.
 //!
 //! A module uses only the modules below it in this list:
@@ -42,7 +42,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use folkmoot_backend::{Backend, Frontend, MediaService, Sessions};
+use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
 use folkmoot_replication::presence::States;
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
@@ -71,8 +71,8 @@ pub struct Edge {
 impl Edge {
     /// Starts an edge. Requires a tokio runtime.
     #[must_use]
-    pub fn new(backend: Arc<dyn Backend>, auth: Auth, options: EdgeOptions) -> Arc<Self> {
-        let (core, work) = Core::new(backend, auth, options);
+    pub fn new(cluster_port: Arc<dyn ClusterPort>, auth: Auth, options: EdgeOptions) -> Arc<Self> {
+        let (core, work) = Core::new(cluster_port, auth, options);
         let edge = Arc::new(Self {
             core: Arc::clone(&core),
             sessions: TaskTracker::new(),
@@ -193,7 +193,7 @@ impl Edge {
     }
 }
 
-impl Frontend for Edge {
+impl EdgePort for Edge {
     fn publish(&self, pushes: &[GroupPush]) {
         self.core.fanout.publish(pushes, Instant::now());
     }

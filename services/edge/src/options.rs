@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_backend::MediaService;
-use folkmoot_backend::bots::CommandService;
-use folkmoot_backend::ledger::Ledger;
-use folkmoot_backend::push::PushService;
+use folkmoot_ports::MediaService;
+use folkmoot_ports::bots::CommandService;
+use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::push::PushService;
 use folkmoot_steering::Steering;
 use folkmoot_wire::limits;
 

@@ -31,9 +31,9 @@ impl Core {
                     // Collects further changes for the same report.
                     sleep(limits::PRESENCE_FLUSH).await;
                     self.push_presence(self.presence.take_missed());
-                    let due = self.presence.due(&self.backend.placement());
+                    let due = self.presence.due(&self.cluster_port.placement());
                     reports.extend(due.into_iter().map(|(shard, report)| async move {
-                        let answer = self.backend.presence(shard, &report).await;
+                        let answer = self.cluster_port.presence(shard, &report).await;
                         (shard, report, answer)
                     }));
                 }
@@ -49,7 +49,7 @@ impl Core {
     ) {
         match answer {
             Ok((by, answer)) => {
-                let placement = self.backend.placement();
+                let placement = self.cluster_port.placement();
                 let changes = self.presence.answered(by, report, &answer, &placement);
                 self.push_presence(changes);
             }
@@ -73,7 +73,7 @@ impl Core {
             self.fanout
                 .own_state_changed(&nudge.user, &nudge.group, nudge.count);
         }
-        let placement = self.backend.placement();
+        let placement = self.cluster_port.placement();
         self.push_presence(self.presence.pushed(states, &placement));
     }
 

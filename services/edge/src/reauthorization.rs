@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_backend::member_of;
+use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{ContactValue, Head, MemberValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -46,7 +46,7 @@ impl Core {
         user: UserId,
         issued_ms: Option<u64>,
     ) -> Result<u64, Fault> {
-        let row = self.backend.row(user.self_group(), RowKey::Person);
+        let row = self.cluster_port.row(user.self_group(), RowKey::Person);
         // New users have no such row yet. While the home of the user is unreachable, the user can
         // connect: the session ends when this node learns more.
         let row = timeout(ACCESS_WAIT, row).await.ok();
@@ -71,7 +71,7 @@ impl Core {
     /// # Errors
     /// If the user is not a member. The error does not reveal whether the group exists.
     pub(crate) async fn member(&self, group: GroupId, user: UserId) -> Result<MemberValue, Fault> {
-        folkmoot_backend::member(&*self.backend, group, user).await
+        folkmoot_ports::member(&*self.cluster_port, group, user).await
     }
 
     /// Whether a user shows its presence in a group: a user whom others have added does not,
@@ -88,13 +88,13 @@ impl Core {
             let contact = self.contact(group, user).await?;
             return Ok(contact.filter(is_friend).map(|_| true));
         }
-        let row = self.backend.row(group, RowKey::Member(user)).await?;
+        let row = self.cluster_port.row(group, RowKey::Member(user)).await?;
         let shows = |member: MemberValue| !member.authority.unwrap_or_default().only_added;
         Ok(member_of(row).ok().map(shows))
     }
 
     async fn contact(&self, own: GroupId, user: UserId) -> Result<Option<ContactValue>, Fault> {
-        let row = self.backend.row(own, RowKey::Contact(user)).await;
+        let row = self.cluster_port.row(own, RowKey::Contact(user)).await;
         match row {
             // The self group is created a moment after its user.
             Err(fault) if fault.code == Code::NotFound => Ok(None),
@@ -113,7 +113,7 @@ impl Core {
         let own = user.self_group();
         let (contact, person) = tokio::join!(
             self.contact(own, from),
-            self.backend.row(own, RowKey::Person),
+            self.cluster_port.row(own, RowKey::Person),
         );
         let contact = contact?.unwrap_or_default();
         let person = match person {
@@ -144,7 +144,11 @@ impl Core {
     async fn check_replaced_own(&self) {
         let deadline = Instant::now() + ACCESS_WAIT;
         let check = |(recipient, version): (Arc<Recipient>, u64)| async move {
-            let head = timeout_at(deadline, self.backend.head(recipient.user.self_group())).await;
+            let head = timeout_at(
+                deadline,
+                self.cluster_port.head(recipient.user.self_group()),
+            )
+            .await;
             if !matches!(head, Ok(Ok(Some(head))) if head.version == version) {
                 recipient.outbound.fail(Code::Unavailable);
             }
@@ -158,7 +162,7 @@ impl Core {
 
     async fn check_group(&self, group: GroupId, recipients: Vec<Arc<Recipient>>) {
         // Read the head first, so that the member rows are at least as new.
-        let Ok(Some(head)) = self.backend.head(group).await else {
+        let Ok(Some(head)) = self.cluster_port.head(group).await else {
             return self.fanout.check_later(group);
         };
         let Ok(members) = self.member_count(group).await else {
@@ -177,7 +181,7 @@ impl Core {
     }
 
     async fn member_count(&self, group: GroupId) -> Result<u32, Fault> {
-        let row = self.backend.row(group, RowKey::Group).await?;
+        let row = self.cluster_port.row(group, RowKey::Group).await?;
         match row.and_then(|row| row.value) {
             Some(row::Value::Group(value)) => Ok(value.member_count),
             _ => Err(Code::NotFound.into()),

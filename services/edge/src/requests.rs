@@ -18,11 +18,11 @@ mod last_messages;
 mod meetings;
 mod members;
 mod messages;
-mod own;
 mod packets;
 pub(crate) mod people;
 mod polls;
 mod presence;
+mod private;
 mod profile;
 mod push;
 mod receipts;
@@ -83,9 +83,9 @@ pub(crate) async fn answer(
         Request::Meet(request) => meetings::meet(session, &request).await,
         Request::EnterMeeting(request) => meetings::enter(session, &request).await,
         Request::LeaveMeeting(request) => meetings::leave(session, &request).await,
-        Request::UpdateOwn(request) => own::update(session, request).await,
-        Request::GetOwn(request) => own::get(session, &request).await,
-        Request::TellMember(request) => own::tell(session, request).await,
+        Request::UpdateOwn(request) => private::update(session, request).await,
+        Request::GetOwn(request) => private::get(session, &request).await,
+        Request::TellMember(request) => private::tell(session, request).await,
         Request::GetPush(_) => push::get(session).await,
         Request::SetPush(request) => push::set(session, request).await,
         Request::GetBots(request) => bots::get(session, &request).await,
@@ -105,7 +105,7 @@ pub(crate) async fn answer(
 }
 
 /// The answer to a request that changes rows and makes no entry.
-fn done(outcome: Outcome) -> Result<server_frame::Body, Fault> {
+fn ok_or_refusal(outcome: Outcome) -> Result<server_frame::Body, Fault> {
     match outcome.result {
         Some(outcome::Result::Rejected(rejected)) => {
             let code = Code::from_u32(rejected.code).unwrap_or(Code::Internal);

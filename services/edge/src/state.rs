@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use folkmoot_backend::Backend;
-use folkmoot_backend::ledger::{Accounts, Ledger};
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::ledger::{Accounts, Ledger};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
 use parking_lot::Mutex;
@@ -30,7 +30,7 @@ use crate::stats::{Counters, EdgeStats};
 const LOOKUPS_AT_ONCE: usize = 32;
 
 pub(crate) struct Core {
-    pub(crate) backend: Arc<dyn Backend>,
+    pub(crate) cluster_port: Arc<dyn ClusterPort>,
     /// Has the money for red packets.
     pub(crate) ledger: Arc<dyn Ledger>,
     pub(crate) auth: Auth,
@@ -80,20 +80,20 @@ impl Drop for SessionPermit {
 
 impl Core {
     pub(crate) fn new(
-        backend: Arc<dyn Backend>,
+        cluster_port: Arc<dyn ClusterPort>,
         auth: Auth,
         options: EdgeOptions,
     ) -> (Arc<Self>, FanoutWork) {
         let presence = Arc::new(Presence::new());
         let (fanout, work) = Fanout::new(options.window, Arc::clone(&presence));
         let ledger = options.ledger.clone().unwrap_or_else(|| {
-            let accounts = Accounts::new(Arc::clone(&backend), limits::OPENING_CENTS);
+            let accounts = Accounts::new(Arc::clone(&cluster_port), limits::OPENING_CENTS);
             Arc::new(accounts)
         });
         let core = Arc::new(Self {
             ledger,
-            subscriptions: GroupSubscriptions::new(Arc::clone(&backend)),
-            backend,
+            subscriptions: GroupSubscriptions::new(Arc::clone(&cluster_port)),
+            cluster_port,
             auth,
             greetings: Admission::new(options.greetings, limits::GREETING_WAIT),
             user_lookups: Admission::new(options.greetings, limits::GREETING_WAIT),
@@ -127,7 +127,7 @@ impl Core {
 
     pub(crate) fn random(&self) -> u64 {
         let mut bytes = [0; 8];
-        self.backend.random(&mut bytes);
+        self.cluster_port.random(&mut bytes);
         u64::from_be_bytes(bytes)
     }
 
@@ -212,13 +212,13 @@ impl Core {
     async fn look_up(&self, lookup: Lookup) {
         match lookup {
             Lookup::Head(group) => {
-                if let Ok(Some(head)) = self.backend.head(group).await {
+                if let Ok(Some(head)) = self.cluster_port.head(group).await {
                     self.fanout.head_found(group, &head);
                 }
             }
             Lookup::Cursors(user, groups) => {
                 let groups: Vec<GroupId> = groups.into_iter().collect();
-                let found = self.backend.read_states(user, &groups).await;
+                let found = self.cluster_port.read_states(user, &groups).await;
                 self.fanout.cursors_found(&user, &groups, found);
             }
         }

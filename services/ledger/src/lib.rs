@@ -5,9 +5,9 @@ use std::fmt::{self, Debug};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use folkmoot_backend::ledger::Ledger;
 use folkmoot_outgoing::reqwest::{StatusCode, Url};
 use folkmoot_outgoing::{Caller, Reach, SigningKey};
+use folkmoot_ports::ledger::Ledger;
 use folkmoot_wire::proto::{Payment, PaymentStep};
 use folkmoot_wire::{Code, Fault, UserId};
 use serde_json::json;

@@ -13,7 +13,7 @@ use axum::routing::post;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use bytes::Bytes;
-use folkmoot_backend::ledger::Ledger;
+use folkmoot_ports::ledger::Ledger;
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::{Payment, PaymentStep};
 use parking_lot::Mutex;

@@ -175,7 +175,7 @@ impl Media {
         // A user whom a member has invited has no secret.
         let secret = id_text::decode::<{ limits::SECRET_LEN }>(secret);
         let secret = secret.as_ref().map_or(&[][..], |secret| &secret[..]);
-        let found = folkmoot_backend::entrance(&*self.backend, group, user, secret).await;
+        let found = folkmoot_ports::entrance(&*self.cluster_port, group, user, secret).await;
         found.is_ok_and(|found| found.group.picture == file.to_bytes())
     }
 

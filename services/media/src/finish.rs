@@ -109,7 +109,7 @@ impl Media {
         StoredObject {
             group: upload.group.clone(),
             user: upload.user.clone(),
-            made_ms: self.backend.wall_ms(),
+            made_ms: self.cluster_port.wall_ms(),
             attachment: Some(attachment),
             seqs: Vec::new(),
             searched: upload.head,

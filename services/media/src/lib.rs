@@ -27,7 +27,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{Fault, GroupId, ObjectId, UserId};
 use tokio::sync::Semaphore;
 use tokio_util::task::AbortOnDropHandle;
@@ -64,7 +64,7 @@ pub struct MediaOptions {
 pub struct Media {
     /// For work that continues after a call.
     me: Weak<Media>,
-    backend: Arc<dyn Backend>,
+    cluster_port: Arc<dyn ClusterPort>,
     records: Records,
     uploads: Uploads,
     parts: Parts,
@@ -88,7 +88,10 @@ impl Media {
     ///
     /// # Errors
     /// When its folder cannot be used.
-    pub fn open(backend: Arc<dyn Backend>, options: MediaOptions) -> std::io::Result<Arc<Self>> {
+    pub fn open(
+        cluster_port: Arc<dyn ClusterPort>,
+        options: MediaOptions,
+    ) -> std::io::Result<Arc<Self>> {
         let (uploads, parts) = (
             Uploads::open(&options.folder)?,
             Parts::open(&options.folder, options.cache)?,
@@ -98,7 +101,7 @@ impl Media {
             uploads,
             parts,
             records: Records::new(options.objects),
-            backend,
+            cluster_port,
             quota: DailyQuota::new(options.daily),
             largest: options.largest,
             pictures: Semaphore::new(1),
@@ -119,24 +122,24 @@ impl Media {
         AbortOnDropHandle::new(tokio::spawn(async move {
             loop {
                 tokio::time::sleep(SEARCH_INTERVAL).await;
-                media.delete_unused(media.backend.wall_ms()).await;
+                media.delete_unused(media.cluster_port.wall_ms()).await;
             }
         }))
     }
 
     fn is_owner(&self, file: &ObjectId) -> bool {
-        file.node() == self.backend.node()
+        file.node() == self.cluster_port.node()
     }
 
     /// Checks that the user is a member of the group.
     async fn check_member(&self, group: GroupId, user: UserId) -> Result<(), Fault> {
-        folkmoot_backend::member(&*self.backend, group, user).await?;
+        folkmoot_ports::member(&*self.cluster_port, group, user).await?;
         Ok(())
     }
 
     fn new_id(&self) -> ObjectId {
         let mut unique = [0; 16];
-        self.backend.random(&mut unique);
-        ObjectId::new(self.backend.node(), unique)
+        self.cluster_port.random(&mut unique);
+        ObjectId::new(self.cluster_port.node(), unique)
     }
 }

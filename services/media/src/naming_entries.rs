@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use folkmoot_backend::LogRange;
-use folkmoot_backend::media::files_of;
+use folkmoot_ports::LogRange;
+use folkmoot_ports::media::files_of;
 use folkmoot_wire::proto::{Content, SealedEntry};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use prost::Message;
@@ -79,7 +79,7 @@ impl Media {
     ) -> Result<NamingEntries, Fault> {
         // The semaphore is never closed.
         let _turn = self.log_searches.acquire().await;
-        let head = self.backend.home_head(group).await?;
+        let head = self.cluster_port.home_head(group).await?;
         let head = head.ok_or_else(|| unreadable("the home does not know the group"))?;
         let mut found = NamingEntries {
             // After a restored backup, the log can be shorter than it was.
@@ -96,7 +96,7 @@ impl Media {
                 backward: false,
                 reader: None,
             };
-            let page = self.backend.log(group, range).await?;
+            let page = self.cluster_port.log(group, range).await?;
             for entry in page.entries() {
                 found.add(entry, wanted)?;
             }

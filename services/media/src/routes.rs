@@ -140,7 +140,7 @@ async fn create(
     headers: HeaderMap,
 ) -> Answer {
     let group: GroupId = group.parse().map_err(|_| missing())?;
-    let member = folkmoot_backend::member(&*media.backend, group, user).await?;
+    let member = folkmoot_ports::member(&*media.cluster_port, group, user).await?;
     check_poster(&member)?;
     let size = number(&headers, "upload-length")?;
     if size > media.largest {
@@ -371,7 +371,7 @@ async fn copy(
 ) -> Result<Json<Vec<String>>, Refusal> {
     let to: GroupId = group.parse().map_err(|_| missing())?;
     let from: GroupId = wanted.from.parse().map_err(|_| missing())?;
-    check_poster(&folkmoot_backend::member(&*media.backend, to, user).await?)?;
+    check_poster(&folkmoot_ports::member(&*media.cluster_port, to, user).await?)?;
     media.check_member(from, user).await?;
     if wanted.objects.len() > COPIES_MAX {
         return Err(invalid(format!("objects: at most {COPIES_MAX}")).into());

@@ -42,10 +42,10 @@ impl Media {
         if let Err(error) = self.uploads.delete_untouched(before_ms) {
             tracing::warn!(%error, "cannot delete abandoned uploads");
         }
-        let me = self.backend.node();
+        let me = self.cluster_port.node();
         let mut owners = vec![me];
         if self.records.objects.is_shared() {
-            let placement = self.backend.placement();
+            let placement = self.cluster_port.placement();
             owners.extend(adopted_nodes(&placement.state().nodes, me, now_ms));
         }
         for owner in owners {
@@ -133,7 +133,7 @@ impl Media {
             seqs: seqs.to_vec(),
             ..GetMessages::default()
         };
-        let found = self.backend.messages(group, wanted, 0).await?;
+        let found = self.cluster_port.messages(group, wanted, 0).await?;
         let recall = |entry: &SealedEntry| {
             let header = entry.decode_header().ok()?;
             (header.kind() == Kind::Recall).then_some(header.target)

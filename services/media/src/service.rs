@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_backend::MediaService;
+use folkmoot_ports::MediaService;
 use folkmoot_wire::proto::{
     Attachment, CopyObject, DescribeObject, Done, MediaRequest, NameObject, ReadObject,
     StoredObject, UnnameObject, media_reply, media_request,
@@ -199,7 +199,7 @@ impl Media {
         let record = StoredObject {
             group: wanted.group,
             user: wanted.user,
-            made_ms: self.backend.wall_ms(),
+            made_ms: self.cluster_port.wall_ms(),
             attachment: Some(Attachment {
                 object: id.to_bytes(),
                 ..attachment
@@ -213,7 +213,7 @@ impl Media {
 
     /// The newest entry of a group: only later ones can name a new file.
     pub(crate) async fn head_of(&self, group: GroupId) -> Result<u64, Fault> {
-        let head = self.backend.head(group).await?;
+        let head = self.cluster_port.head(group).await?;
         Ok(head.map_or(0, |head| head.seq))
     }
 
@@ -222,7 +222,7 @@ impl Media {
             object: file.to_bytes(),
             what: Some(what),
         };
-        self.backend.media(file.node(), request).await
+        self.cluster_port.media(file.node(), request).await
     }
 
     /// Tells the owners of files something. If an owner cannot be reached, or too many are being
@@ -247,7 +247,8 @@ impl Media {
     /// With S3, this node changes the record itself if the owner cannot.
     async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let is_shared = self.records.objects.is_shared();
-        let has_left = (self.backend.placement().node(file.node())).is_some_and(|node| node.left);
+        let has_left =
+            (self.cluster_port.placement().node(file.node())).is_some_and(|node| node.left);
         if !(self.is_owner(&file) || (is_shared && has_left)) {
             match self.ask_owner(&file, what.clone()).await {
                 Err(fault) if is_shared && fault.code.temporary() => {}

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use folkmoot_backend::push::PUSH_TOKEN_REALM;
+use folkmoot_ports::push::PUSH_TOKEN_REALM;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{ChangePush, PushDevice, PushTarget, Row, command, row};
 use folkmoot_wire::row::RowKey;
@@ -26,11 +26,11 @@ impl Push {
     /// The devices to notify: none of a disabled user, and none that another user has taken over.
     pub(crate) async fn devices(&self, user: UserId) -> Result<Vec<PushDevice>, Fault> {
         let own = user.self_group();
-        let registered = devices_in(self.backend.row(own, RowKey::Push).await?);
+        let registered = devices_in(self.cluster_port.row(own, RowKey::Push).await?);
         if registered.is_empty() {
             return Ok(registered);
         }
-        let person = self.backend.row(own, RowKey::Person).await?;
+        let person = self.cluster_port.row(own, RowKey::Person).await?;
         if let Some(row::Value::Person(person)) = person.and_then(|row| row.value)
             && person.disabled
         {
@@ -52,11 +52,11 @@ impl Push {
         let Some(token_hash) = device.target.as_ref().and_then(token_hash) else {
             return false;
         };
-        let owner = self.backend.find_user(PUSH_TOKEN_REALM, &token_hash);
+        let owner = self.cluster_port.find_user(PUSH_TOKEN_REALM, &token_hash);
         matches!(timeout(DIRECTORY_WAIT, owner).await, Ok(Ok(Some(owner))) if owner != user)
     }
 
-    /// See [`folkmoot_backend::push::PushService::claim`]. The former owner stays in the directory
+    /// See [`folkmoot_ports::push::PushService::claim`]. The former owner stays in the directory
     /// until its devices are clean, so that a repetition after a failure finds it again.
     pub(crate) async fn take_token(
         &self,
@@ -72,7 +72,9 @@ impl Push {
                 Err(fault) if fault.code == Code::UnknownRequest => return Ok(false),
                 Err(fault) => return Err(fault),
             };
-            let row = self.backend.row_at_home(owner.self_group(), RowKey::Push);
+            let row = self
+                .cluster_port
+                .row_at_home(owner.self_group(), RowKey::Push);
             for device in devices_in(row.await?) {
                 if device.target.as_ref().and_then(token_hash).as_ref() == Some(&hash) {
                     self.remove_device(owner, &device).await?;
@@ -98,7 +100,7 @@ impl Push {
             ended: true,
             claimed: false,
         });
-        self.backend.propose(user.self_group(), change).await?;
+        self.cluster_port.propose(user.self_group(), change).await?;
         Ok(())
     }
 }

@@ -22,10 +22,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_backend::Backend;
-use folkmoot_backend::events::{Consumer, Consumers, Event, NotTaken, PUSH};
-use folkmoot_backend::push::{PushBackend, PushService};
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::events::{Consumer, Consumers, Event, NotTaken, PUSH};
+use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_wire::proto::{AbsentNews, EntryHeader, PushOffer, PushTarget};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
@@ -57,8 +57,8 @@ const KEY_WAIT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_m
 
 /// The push notifications of a node.
 pub struct Push {
-    backend: Arc<dyn Backend>,
-    cluster: Arc<dyn PushBackend>,
+    cluster_port: Arc<dyn ClusterPort>,
+    cluster: Arc<dyn PushPort>,
     services: Services,
     /// The key of the cluster, with its text.
     key: Mutex<Option<(String, Arc<ClusterKey>)>>,
@@ -80,12 +80,12 @@ impl Push {
     /// # Errors
     /// When a setting is invalid.
     pub fn open(
-        backend: Arc<dyn Backend>,
-        cluster: Arc<dyn PushBackend>,
+        cluster_port: Arc<dyn ClusterPort>,
+        cluster: Arc<dyn PushPort>,
         options: PushOptions,
     ) -> Result<Arc<Self>, SettingsError> {
         Ok(Arc::new(Self {
-            backend,
+            cluster_port,
             cluster,
             services: Services::new(options)?,
             key: Mutex::default(),
@@ -138,7 +138,7 @@ impl Push {
 
     fn random(&self) -> u64 {
         let mut bytes = [0; 8];
-        self.backend.random(&mut bytes);
+        self.cluster_port.random(&mut bytes);
         u64::from_be_bytes(bytes)
     }
 
@@ -152,7 +152,7 @@ impl Push {
 
     /// The key of the cluster; `None`: no device has asked for notifications yet.
     fn key(&self) -> Option<Arc<ClusterKey>> {
-        let placement = self.backend.placement();
+        let placement = self.cluster_port.placement();
         let mut settings = placement.state().settings.iter();
         let text = &settings.find(|setting| setting.key == KEY)?.value;
         let mut known = self.key.lock();
@@ -232,7 +232,7 @@ impl PushService for Push {
 #[async_trait]
 impl Consumer for Push {
     fn since_ms(&self) -> u64 {
-        self.backend.wall_ms().saturating_sub(NEW_MS)
+        self.cluster_port.wall_ms().saturating_sub(NEW_MS)
     }
 
     fn wants(&self, _: &GroupId, header: &EntryHeader) -> bool {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::{ReadersOf, ReadersWanted, is_member};
+use folkmoot_ports::{ReadersOf, ReadersWanted, is_member};
 use folkmoot_wire::proto::{
     AbsentNews, Content, EntryHeader, GetMessages, GroupKind, GroupValue, Kind, MemberValue,
     NewMessage, Row, SealedEntry, row,
@@ -51,7 +51,7 @@ impl Push {
         group: GroupId,
         mut messages: Vec<Message>,
     ) -> Result<(), Fault> {
-        let row = self.backend.row(group, RowKey::Group).await?;
+        let row = self.cluster_port.row(group, RowKey::Group).await?;
         let Some(row::Value::Group(value)) = row.and_then(|row| row.value) else {
             return Ok(());
         };
@@ -95,7 +95,7 @@ impl Push {
             seqs,
             ..GetMessages::default()
         };
-        let found = self.backend.messages(group, wanted, 0).await?;
+        let found = self.cluster_port.messages(group, wanted, 0).await?;
         let decoded = |entry: &SealedEntry| Some((entry.decode_header().ok()?, entry.body.clone()));
         let changes = found.changes.iter().filter_map(decoded);
         let changes: BTreeMap<u64, _> = changes
@@ -125,7 +125,7 @@ impl Push {
             limit: limits::PAGE_ROWS,
         };
         loop {
-            let page = self.backend.find_readers(news.group, &wanted).await?;
+            let page = self.cluster_port.find_readers(news.group, &wanted).await?;
             for row in page.rows {
                 if let Some((user, member)) = member_of(row) {
                     self.add(news, user, &member);
@@ -149,8 +149,14 @@ impl Push {
         let mentions = news.messages.iter().flat_map(|message| &message.mentions);
         let mentions: BTreeSet<UserId> = mentions.copied().collect();
         for user in mentions {
-            let row = self.backend.row(news.group, RowKey::Member(user)).await?;
-            let cursor = self.backend.row(news.group, RowKey::Cursor(user)).await?;
+            let row = self
+                .cluster_port
+                .row(news.group, RowKey::Member(user))
+                .await?;
+            let cursor = self
+                .cluster_port
+                .row(news.group, RowKey::Cursor(user))
+                .await?;
             let read = match cursor.and_then(|row| row.value) {
                 Some(row::Value::Cursor(cursor)) => cursor.seq,
                 _ => 0,
@@ -169,7 +175,7 @@ impl Push {
 
     fn add(&self, news: &mut News, user: UserId, member: &MemberValue) {
         let wanted = wanted(&news.value, &user, member, &news.messages);
-        let placement = self.backend.placement();
+        let placement = self.cluster_port.placement();
         let home = placement.shard_of_slot(user.region(), user.slot());
         if let Some(home) = home
             && !wanted.is_empty()

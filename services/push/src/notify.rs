@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use folkmoot_backend::member_of;
-use folkmoot_backend::push::Connected;
+use folkmoot_ports::member_of;
+use folkmoot_ports::push::Connected;
 use folkmoot_wire::proto::{ContactValue, OwnValue, PushDevice, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId, retry};
@@ -102,7 +102,7 @@ impl Push {
     async fn refresh(&self, user: UserId, unseen: &mut Unseen) {
         let all = unseen.conversations.iter_mut();
         join_all(all.map(async |(group, conversation)| {
-            let member = self.backend.row(*group, RowKey::Member(user)).await;
+            let member = self.cluster_port.row(*group, RowKey::Member(user)).await;
             if member.is_ok_and(|row| member_of(row).is_err()) {
                 return conversation.messages.clear();
             }
@@ -128,7 +128,7 @@ impl Push {
             return false;
         }
         let mut has_read = false;
-        let states = self.backend.read_states(user, &groups).await;
+        let states = self.cluster_port.read_states(user, &groups).await;
         for (group, state) in groups.iter().zip(states) {
             let cursor = state.and_then(|state| state.cursor);
             let read = cursor.map_or(0, |cursor| cursor.seq);
@@ -147,11 +147,11 @@ impl Push {
         user: UserId,
         unseen: &BTreeMap<GroupId, Conversation>,
     ) -> Result<BTreeMap<GroupId, Conversation>, Fault> {
-        let (own, now_ms) = (user.self_group(), self.backend.wall_ms());
+        let (own, now_ms) = (user.self_group(), self.cluster_port.wall_ms());
         let mut wanted = unseen.clone();
         let mut blocked = BTreeMap::new();
         for (group, conversation) in &mut wanted {
-            let row = self.backend.row(own, RowKey::Own(*group)).await?;
+            let row = self.cluster_port.row(own, RowKey::Own(*group)).await?;
             let kept = match row.and_then(|row| row.value) {
                 Some(row::Value::Own(value)) => value,
                 _ => OwnValue::default(),
@@ -161,7 +161,7 @@ impl Push {
                 if let Ok(id) = UserId::from_slice(&sender)
                     && !blocked.contains_key(&sender)
                 {
-                    let row = self.backend.row(own, RowKey::Contact(id)).await?;
+                    let row = self.cluster_port.row(own, RowKey::Contact(id)).await?;
                     let contact = match row.and_then(|row| row.value) {
                         Some(row::Value::Contact(value)) => value,
                         _ => ContactValue::default(),
@@ -191,9 +191,9 @@ impl Push {
         let Some(notification) = describe(shown, &target.language, target.hide_text) else {
             return Sent::Done;
         };
-        let (key, now_ms) = (self.key(), self.backend.wall_ms());
+        let (key, now_ms) = (self.key(), self.cluster_port.wall_ms());
         let mut id = [0; 16];
-        self.backend.random(&mut id);
+        self.cluster_port.random(&mut id);
         let id = format!("push_{:032x}", u128::from_be_bytes(id));
         let sent = self
             .services

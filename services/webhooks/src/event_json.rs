@@ -1,7 +1,7 @@
 //! An event as JSON: a CloudEvent.
 
 use bytes::Bytes;
-use folkmoot_backend::events::Event;
+use folkmoot_ports::events::Event;
 use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::proto::{
     Attachment, Cipher, Content, CreateBody, EntryHeader, JoinBody, Kind, MuteBody, ProfileBody,

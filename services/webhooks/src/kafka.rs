@@ -7,8 +7,8 @@ use std::time::{Duration, Instant, SystemTime};
 
 use async_trait::async_trait;
 use chrono::DateTime;
-use folkmoot_backend::events::{Consumer, Event, NotTaken};
 use folkmoot_outgoing::CLOUD_EVENT;
+use folkmoot_ports::events::{Consumer, Event, NotTaken};
 use folkmoot_wire::proto::EntryHeader;
 use folkmoot_wire::{Code, Fault, GroupId};
 use rskafka::BackoffConfig;

@@ -14,10 +14,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_backend::Backend;
-use folkmoot_backend::events::{Consumer, ConsumerId, Consumers};
 use folkmoot_outgoing::reqwest::Url;
 use folkmoot_outgoing::{Caller, Networks, Reach, SigningKey};
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::events::{Consumer, ConsumerId, Consumers};
 use folkmoot_wire::proto::{EntryHeader, Hook};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -38,7 +38,7 @@ const LOOK: Duration = Duration::from_millis(500);
 
 /// The hooks of the cluster, on this node.
 pub struct Hooks {
-    backend: Arc<dyn Backend>,
+    cluster_port: Arc<dyn ClusterPort>,
     consumers: Arc<Consumers>,
     subs: Arc<Subs>,
     caller: Caller,
@@ -51,13 +51,13 @@ impl Hooks {
     /// # Errors
     /// When TLS cannot be set up.
     pub fn new(
-        backend: Arc<dyn Backend>,
+        cluster_port: Arc<dyn ClusterPort>,
         consumers: Arc<Consumers>,
         networks: Networks,
     ) -> Result<Self, folkmoot_outgoing::reqwest::Error> {
         Ok(Self {
-            subs: Arc::new(Subs::new(Arc::clone(&backend))),
-            backend,
+            subs: Arc::new(Subs::new(Arc::clone(&cluster_port))),
+            cluster_port,
             consumers,
             caller: Caller::new(Reach::Public(networks.clone()), ANSWER_WAIT)?,
             networks,
@@ -90,7 +90,7 @@ impl Hooks {
             Ok(group.to_bytes())
         });
         let mut random = [0; 32];
-        self.backend.random(&mut random);
+        self.cluster_port.random(&mut random);
         let hook = Hook {
             url: url.to_owned(),
             secret: SigningKey::secret(&random),
@@ -105,7 +105,7 @@ impl Hooks {
     pub async fn run(self: Arc<Self>) {
         let mut known: BTreeMap<ConsumerId, Hook> = BTreeMap::new();
         loop {
-            let placement = self.backend.placement();
+            let placement = self.cluster_port.placement();
             let hooks = placement.state().hooks.as_ref();
             let hooks = hooks.map_or(&[][..], |hooks| &hooks.hooks);
             let is_on = |hook: &&Hook| hook.off.is_empty();
@@ -150,10 +150,15 @@ impl Hooks {
         }
         let url = self.caller.check(&hook.url).map_err(|why| invalid(&why))?;
         let key = SigningKey::parse(&hook.secret).map_err(|why| invalid(&why))?;
-        let backend = Arc::clone(&self.backend);
+        let cluster_port = Arc::clone(&self.cluster_port);
         let caller = self.caller.clone();
         Ok(Arc::new(Webhook::new(
-            backend, caller, wanted, subs, url, key,
+            cluster_port,
+            caller,
+            wanted,
+            subs,
+            url,
+            key,
         )))
     }
 }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use folkmoot_backend::Backend;
-use folkmoot_backend::events::Event;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::events::Event;
 use folkmoot_wire::proto::row;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId};
@@ -93,7 +93,7 @@ impl Subs {
 }
 
 #[async_trait]
-impl SubStore for Arc<dyn Backend> {
+impl SubStore for Arc<dyn ClusterPort> {
     /// Reads again only while the event is new, so that the waits of a group do not add up.
     async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault> {
         let age = Duration::from_millis(self.wall_ms().saturating_sub(event_ms));

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use folkmoot_backend::Backend;
-use folkmoot_backend::events::{Consumer, Event, NotTaken};
 use folkmoot_outgoing::reqwest::{StatusCode, Url};
 use folkmoot_outgoing::{Caller, SigningKey};
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::events::{Consumer, Event, NotTaken};
 use folkmoot_wire::proto::{ChangeHook, EntryHeader, meta_command};
 use folkmoot_wire::{Code, Fault, GroupId};
 use serde_json::Value;
@@ -24,7 +24,7 @@ const RETRY_MAX: Duration = Duration::from_hours(1);
 
 /// Another system that receives signed calls.
 pub(crate) struct Webhook {
-    backend: Arc<dyn Backend>,
+    cluster_port: Arc<dyn ClusterPort>,
     caller: Caller,
     wanted: Wanted,
     subs: Arc<Subs>,
@@ -35,7 +35,7 @@ pub(crate) struct Webhook {
 
 impl Webhook {
     pub(crate) fn new(
-        backend: Arc<dyn Backend>,
+        cluster_port: Arc<dyn ClusterPort>,
         caller: Caller,
         wanted: Wanted,
         subs: Arc<Subs>,
@@ -43,7 +43,7 @@ impl Webhook {
         key: SigningKey,
     ) -> Self {
         Self {
-            backend,
+            cluster_port,
             caller,
             wanted,
             subs,
@@ -83,7 +83,7 @@ impl Webhook {
             off: "the address answered with 410 Gone".to_owned(),
         };
         let change = meta_command::Op::ChangeHook(change);
-        match self.backend.change_cluster(change).await {
+        match self.cluster_port.change_cluster(change).await {
             Ok(_) => {
                 tracing::warn!(
                     hook,

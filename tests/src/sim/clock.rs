@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
-use folkmoot_cluster::ports::Clock;
+use folkmoot_cluster::environment::Clock;
 use tokio::time::Instant;
 
 /// The start of every history, in milliseconds since 1970.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use folkmoot_client::{GroupId, SendOptions};
-use folkmoot_cluster::ports::Clock;
+use folkmoot_cluster::environment::Clock;
 use folkmoot_wire::proto::{JoinBody, Kind, MemberSelf, MuteBody, SlowBody};
 use prost::Message;
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use folkmoot_cluster::environment::SeededRandom;
 use folkmoot_cluster::join::{JoinToken, Numeric, ask};
-use folkmoot_cluster::ports::SeededRandom;
 use folkmoot_node::node::Node;
 use folkmoot_transport::sim::{SIM_CA, SimNet, SimOptions};
 use folkmoot_wire::limits;

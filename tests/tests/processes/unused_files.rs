@@ -2,12 +2,12 @@
 //! node another time.
 
 use bytes::Bytes;
-use folkmoot_backend::Backend;
 use folkmoot_client::proto::{Append, Content, Kind, command};
 use folkmoot_client::{Client, ClientMsgId, MessageId, NewGroup, NodeId, Post, Upload};
 use folkmoot_edge::{Grant, SigningKey, issue};
 use folkmoot_node::config::{Config, Layers};
 use folkmoot_node::{boot, http};
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::ObjectId;
 use prost::Message;
 
@@ -34,8 +34,8 @@ fn files_that_no_message_names_disappear_after_a_day() {
     runtime().block_on(async {
         let (running, sockets) = boot::start(&config).await.expect("a node");
         let http = http::serve(sockets.https, None, &running, None).expect("a server");
-        let backend = &running.node.cluster.backend;
-        let now = backend.wall_ms();
+        let cluster_port = &running.node.cluster.cluster_port;
+        let now = cluster_port.wall_ms();
         let grant = Grant {
             subject: "ann",
             issuer: &running.issuer,
@@ -74,7 +74,7 @@ fn files_that_no_message_names_disappear_after_a_day() {
             .await;
         let seq = post.expect("committed").seq;
         // The owner of the files does not learn of this message.
-        let stamp = backend.stamp().expect("a clock");
+        let stamp = cluster_port.stamp().expect("a clock");
         let content = Content {
             text: "more notes".into(),
             attachments: vec![missed.clone(), sent.clone()],
@@ -94,7 +94,7 @@ fn files_that_no_message_names_disappear_after_a_day() {
             holds: 2,
             ..Append::default()
         };
-        let said = backend
+        let said = cluster_port
             .propose(group.id(), command::Op::Append(append))
             .await;
         said.expect("committed");

@@ -1,4 +1,4 @@
-//! The backend of the simulated edge: one group with a million members, to which every
+//! The cluster of the simulated edge: one group with a million members, to which every
 //! user belongs. It answers the requests at the start of a session; everything else
 //! arrives in the replayed pushes.
 
@@ -7,10 +7,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_backend::{
-    Backend, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
-};
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::{
+    ClusterPort, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
+};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::presence::{Answer, PresenceUpdate};
 use folkmoot_wire::page::LogPage;
@@ -50,7 +50,7 @@ fn nobody_asks() -> Fault {
 }
 
 #[async_trait]
-impl Backend for OneGroup {
+impl ClusterPort for OneGroup {
     fn node(&self) -> NodeId {
         NodeId(1)
     }

@@ -8,8 +8,8 @@ use folkmoot_wire::{NodeId, limits};
 use tokio::time::{Instant, advance};
 
 use super::{ClockSync, Trouble, median};
-use crate::ports::tests::stamps;
-use crate::ports::{Clock, Stamps};
+use crate::environment::tests::stamps;
+use crate::environment::{Clock, Stamps};
 
 const NOW: u64 = 1_800_000_000_000;
 

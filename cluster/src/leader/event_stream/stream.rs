@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_backend::events::{Consumer, ConsumerId, Event, NotTaken};
+use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
 use folkmoot_replication::apply::{away, home_record};
 use folkmoot_replication::events::{Start, first_missing, kept_positions};
 use folkmoot_replication::placement::has_slot;

@@ -10,8 +10,8 @@ use folkmoot_wire::proto::{MetaState, NodeRecord};
 use tokio_util::sync::CancellationToken;
 
 use super::NameResolver;
+use crate::environment::Names;
 use crate::peers::dialer::Dialer;
-use crate::ports::Names;
 use crate::view::ClusterView;
 
 const PORT: u16 = 7400;

@@ -1,4 +1,4 @@
-use folkmoot_backend::LogRange;
+use folkmoot_ports::LogRange;
 use folkmoot_replication::rows::digest_key;
 use folkmoot_storage::{Batch, MemStore};
 use folkmoot_wire::proto::{

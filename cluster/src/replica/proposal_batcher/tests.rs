@@ -12,8 +12,8 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 use super::*;
-use crate::ports::Clock;
-use crate::ports::tests::stamps;
+use crate::environment::Clock;
+use crate::environment::tests::stamps;
 use crate::replica::fair_queue::{QueueSender, fair};
 
 struct Noon;

@@ -71,7 +71,7 @@ const SIMULATED_IMPURE: &[&str] = &[
     "OsRng",
 ];
 /// Where the system's clock and chance are taken, and what never runs there.
-const OUTSIDE: &[&str] = &["cluster/src/ports.rs", "node/src/cli"];
+const OUTSIDE: &[&str] = &["cluster/src/environment.rs", "node/src/cli"];
 
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     let sources = || repo.files.iter().filter(|file| file.is("rs") && !file.test);

@@ -131,7 +131,7 @@ fn replication_knows_no_engine_and_the_node_takes_time_at_its_ports() {
             "use folkmoot_storage::RocksStore;",
         ),
         ("services/edge/src/x.rs", clock),
-        ("cluster/src/ports.rs", clock),
+        ("cluster/src/environment.rs", clock),
     ]);
     assert_eq!(
         lines(&cores::check(&repo)),

@@ -66,7 +66,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     };
     Ok(Greeting {
         id,
-        stamp: core.backend.stamp().map_err(fault)?,
+        stamp: core.cluster_port.stamp().map_err(fault)?,
         user,
         realm: identity.realm,
         subject: identity.subject,
@@ -83,10 +83,13 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
 
 /// Checks a token, and finds the user whom it names.
 pub(crate) async fn authenticate(core: &Core, token: &str) -> Result<(Identity, UserId), Fault> {
-    let now = core.backend.wall_ms();
+    let now = core.cluster_port.wall_ms();
     let checked = core.auth.check_with_new_keys(token, now).await;
     let identity = checked.inspect_err(|_| Counters::add(&core.counters.refused_tokens))?;
-    let user = match core.backend.known_user(&identity.realm, &identity.subject) {
+    let user = match core
+        .cluster_port
+        .known_user(&identity.realm, &identity.subject)
+    {
         Some(user) => user,
         None => resolve_user(core, &identity).await?,
     };
@@ -100,7 +103,7 @@ async fn resolve_user(core: &Core, identity: &Identity) -> Result<UserId, Fault>
     let Some(_admitted) = core.user_lookups.enter().await else {
         return Err(core.retry_within(limits::GREETING_WAIT, Code::Busy));
     };
-    core.backend
+    core.cluster_port
         .resolve_user(&identity.realm, &identity.subject)
         .await
 }
@@ -114,19 +117,19 @@ impl Session {
         let prepared = activation::prepare(self, &hello.active).await;
         let chooses = greeting.features.iter().any(|f| f == version::EDGES);
         let edges = chooses.then(|| best_edges(&self.core, self.connection.remote().ip()));
-        let backend = &self.core.backend;
+        let cluster_port = &self.core.cluster_port;
         let mut welcome = Welcome {
             version: greeting.version,
             features: greeting.features,
             user: self.user.to_bytes(),
-            node: backend.node().0,
-            region: backend.region(),
+            node: cluster_port.node().0,
+            region: cluster_port.region(),
             stamp: greeting.stamp.as_u64(),
             heartbeat_ms: limits::HEARTBEAT.as_millis() as u32,
             changed: Some(changed),
             active: Vec::new(),
             max_frame: limits::CLIENT_FRAME_MAX as u32,
-            cluster: backend.cluster(),
+            cluster: cluster_port.cluster(),
             edges,
         };
         // `Welcome` is the first frame, because the new session delays all pushes.

@@ -96,7 +96,7 @@ impl Session {
             }
             Some(Request::Ping(_)) => {
                 self.recipient.outbound.end_idle_streams();
-                let pong = self.core.backend.stamp().map(|stamp| {
+                let pong = self.core.cluster_port.stamp().map(|stamp| {
                     let stamp = stamp.as_u64();
                     server_frame::Body::Pong(Pong { stamp })
                 });

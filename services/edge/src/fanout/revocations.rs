@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, without};
 
-use folkmoot_backend::{refusal, removed_user};
+use folkmoot_ports::{refusal, removed_user};
 
 /// The version of a membership, in the order of the member rows: the seq of an entry, and
 /// then `quiet`, which counts the rows that were written without an entry.

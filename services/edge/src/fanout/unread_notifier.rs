@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use super::group::{GroupState, Passive};
 use super::{Fanout, Lookups, PASSIVE_GROUPS_MAX};
 use crate::outbound::recipient::{Recipient, SessionId};
-use folkmoot_backend::ReadState;
+use folkmoot_ports::ReadState;
 
 /// How long sessions wait for the entries of a new head before the edge checks their access
 /// and tells them to fetch.

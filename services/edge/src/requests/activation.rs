@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::LogRange;
+use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::{
     Activate, Activated, Deactivate, Head, MemberAuthority, Ok as Done, Resume, server_frame,
 };
@@ -132,7 +132,7 @@ pub(crate) fn tentative(session: &Session, replies: &[Activated]) -> Vec<Bytes> 
         .collect();
     let share = TENTATIVE_BYTES / groups.len().max(1);
     let frames = groups.into_iter().flat_map(|group| {
-        let entries = session.core.backend.tentative(&group);
+        let entries = session.core.cluster_port.tentative(&group);
         let mut room = share;
         let fits = move |frame: &Bytes| {
             let left = room.checked_sub(frame.len());
@@ -245,7 +245,12 @@ async fn end_before(session: &Session, group: GroupId, seq: u64) -> Option<u64> 
         return None;
     }
     sleep(ASK_HOME_AFTER).await;
-    let head = session.core.backend.confirmed_head(group).await.ok()??;
+    let head = session
+        .core
+        .cluster_port
+        .confirmed_head(group)
+        .await
+        .ok()??;
     (head.seq < seq).then_some(head.seq)
 }
 
@@ -309,7 +314,7 @@ async fn can_resume(
         backward: false,
         reader: None,
     };
-    let page = session.core.backend.log(group, range).await?;
+    let page = session.core.cluster_port.log(group, range).await?;
     if page.slice.gone {
         return Ok(false);
     }

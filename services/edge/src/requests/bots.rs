@@ -1,6 +1,6 @@
 //! Webhooks that post into a group, and the bots that serve it.
 
-use folkmoot_backend::bots::{bots_of, serving, webhook_hash, webhook_path};
+use folkmoot_ports::bots::{bots_of, serving, webhook_hash, webhook_path};
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::{
     ChangeBots, CreateWebhook, GetBots, GroupBots, IncomingWebhook, NewWebhook, RevokeWebhook,
@@ -11,16 +11,16 @@ use folkmoot_wire::{Fault, limits};
 
 use super::arguments::{group_id, invalid};
 use super::contacts::text_line;
-use super::done;
+use super::ok_or_refusal;
 use crate::session::Session;
 
 pub(super) async fn get(session: &Session, request: &GetBots) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let member = session.member(group).await?;
     let is_admin = member.authority.unwrap_or_default().role >= Role::Admin as i32;
-    let backend = &session.core.backend;
-    let value = bots_of(backend.row_at_home(group, RowKey::Bots).await?);
-    let placement = backend.placement();
+    let cluster_port = &session.core.cluster_port;
+    let value = bots_of(cluster_port.row_at_home(group, RowKey::Bots).await?);
+    let placement = cluster_port.placement();
     let bots = serving(&value, placement.state());
     Ok(server_frame::Body::GroupBots(GroupBots {
         bots: bots.filter_map(|record| record.bot.clone()).collect(),
@@ -45,14 +45,14 @@ pub(super) async fn create_webhook(
         hash: webhook_hash(&request.secret),
         name,
         by: session.user.to_bytes(),
-        created_ms: session.core.backend.wall_ms(),
+        created_ms: session.core.cluster_port.wall_ms(),
     };
     let change = ChangeBots {
         user: session.user.to_bytes(),
         change: Some(Change::AddWebhook(new)),
     };
     let change = command::Op::ChangeBots(change);
-    done(session.core.backend.propose(group, change).await?)?;
+    ok_or_refusal(session.core.cluster_port.propose(group, change).await?)?;
     let path = webhook_path(group, &request.secret);
     Ok(server_frame::Body::NewWebhook(NewWebhook { path }))
 }
@@ -66,5 +66,5 @@ pub(super) async fn revoke_webhook(
         user: session.user.to_bytes(),
         change: Some(Change::RevokeWebhook(request.hash)),
     });
-    done(session.core.backend.propose(group, change).await?)
+    ok_or_refusal(session.core.cluster_port.propose(group, change).await?)
 }

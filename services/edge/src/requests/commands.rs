@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use folkmoot_backend::bots::{CommandCall, bots_of, serving};
-use folkmoot_backend::member_of;
+use folkmoot_ports::bots::{CommandCall, bots_of, serving};
+use folkmoot_ports::member_of;
 use folkmoot_replication::apply::{begins_thread, may_post, must_wait};
 use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row, server_frame};
 use folkmoot_wire::row::RowKey;
@@ -31,11 +31,11 @@ pub(super) async fn find(session: &Session, group: GroupId, line: &str) -> Optio
         let mut commands = record.bot.iter().flat_map(|bot| &bot.commands);
         commands.any(|command| command.name == name)
     };
-    let backend = &session.core.backend;
-    let placement = backend.placement();
+    let cluster_port = &session.core.cluster_port;
+    let placement = cluster_port.placement();
     // Most messages with a slash end here, without a look at the group.
     placement.state().bots.iter().find(knows)?;
-    let row = backend.row(group, RowKey::Bots).await.ok()?;
+    let row = cluster_port.row(group, RowKey::Bots).await.ok()?;
     let value = bots_of(row);
     let bot = serving(&value, placement.state()).find(knows)?.clone();
     Some(Command {
@@ -89,22 +89,22 @@ impl Session {
         };
         let service = self.core.options.commands.as_ref();
         let service = service.ok_or(Code::UnknownRequest)?;
-        service.run(Arc::clone(&self.core.backend), call)
+        service.run(Arc::clone(&self.core.cluster_port), call)
     }
 
     /// Checks the rules for messages, as the home of the group knows them. Returns the user's nick.
     async fn may_write(&self, group: GroupId, thread: u64) -> Result<String, Fault> {
-        let backend = &self.core.backend;
+        let cluster_port = &self.core.cluster_port;
         let (member, value) = futures_util::try_join!(
-            backend.row_at_home(group, RowKey::Member(self.user)),
-            backend.row_at_home(group, RowKey::Group),
+            cluster_port.row_at_home(group, RowKey::Member(self.user)),
+            cluster_port.row_at_home(group, RowKey::Group),
         )?;
         let member = member_of(member)?;
         let Some(row::Value::Group(value)) = value.and_then(|row| row.value) else {
             return Err(Code::NotFound.into());
         };
         let authority = member.authority.unwrap_or_default();
-        let now = backend.wall_ms();
+        let now = cluster_port.wall_ms();
         let (role, until) = (authority.role, authority.muted_until_ms);
         if value.dissolved {
             return Err(Code::Dissolved.into());
@@ -137,7 +137,7 @@ impl Session {
             seqs: vec![root],
             ..GetMessages::default()
         };
-        let found = self.core.backend.messages(group, wanted, visible_from);
+        let found = self.core.cluster_port.messages(group, wanted, visible_from);
         let found = found.await?;
         let root = found.entries.first().map(|entry| entry.decode_header());
         Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))

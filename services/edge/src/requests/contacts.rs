@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, user_id};
 use super::create::exists;
-use super::done;
+use super::ok_or_refusal;
 use super::people::person;
 use crate::fanout::{contact, is_friend};
 use crate::session::Session;
@@ -45,9 +45,13 @@ pub(super) async fn update(
     let remark = remark
         .map(|remark| text_line("remark", remark))
         .transpose()?;
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     // The outbox could never deliver an effect to an unknown region.
-    if backend.placement().region_name(user.region()).is_none() {
+    if cluster_port
+        .placement()
+        .region_name(user.region())
+        .is_none()
+    {
         return Err(Fault::new(Code::NotFound, "there is no such user"));
     }
     if request.friend == Some(true) {
@@ -56,7 +60,7 @@ pub(super) async fn update(
     let own = session.user.self_group();
     let set = command::Op::SetContact(SetContact {
         user: user.to_bytes(),
-        hlc: backend.stamp()?.as_u64(),
+        hlc: cluster_port.stamp()?.as_u64(),
         wants: request.friend,
         text,
         name: session.recipient.name.lock().clone(),
@@ -64,14 +68,14 @@ pub(super) async fn update(
         blocked: request.blocked,
         decline: request.decline,
     });
-    match backend.propose(own, set).await.and_then(done) {
+    match cluster_port.propose(own, set).await.and_then(done) {
         // The self group is created a moment after its user.
         Err(fault) if fault.code == Code::NotFound => {
             return Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS));
         }
         answer => drop(answer?),
     }
-    let now = backend.row_at_home(own, RowKey::Contact(user)).await?;
+    let now = cluster_port.row_at_home(own, RowKey::Contact(user)).await?;
     let now = now.and_then(value).unwrap_or_default();
     Ok(server_frame::Body::Contacts(Contacts {
         contacts: vec![contact(user, &now)],
@@ -103,9 +107,9 @@ fn value(row: Row) -> Option<ContactValue> {
 
 /// Checks the limits of a user who sends or accepts a friend request.
 async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let own = session.user.self_group();
-    let known = backend.row(own, RowKey::Contact(user)).await;
+    let known = cluster_port.row(own, RowKey::Contact(user)).await;
     let known = match known {
         Err(fault) if fault.code != Code::NotFound => return Err(fault),
         known => known.ok().flatten().and_then(value).unwrap_or_default(),
@@ -119,12 +123,12 @@ async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
             let after = wait.as_millis() as u64 + 1;
             return Err(Fault::from(Code::TooManyRequests).retry_after(after));
         }
-        if !exists(&**backend, user).await? {
+        if !exists(&**cluster_port, user).await? {
             return Err(Fault::new(Code::NotFound, "there is no such user"));
         }
     }
     let (mut friends, mut asked) = (0, 0);
-    let (mut after, now) = (Bytes::new(), backend.wall_ms());
+    let (mut after, now) = (Bytes::new(), cluster_port.wall_ms());
     loop {
         let (contacts, next) = page(session, after).await?;
         for (other, value) in &contacts {
@@ -158,7 +162,10 @@ async fn page(
 ) -> Result<(Vec<(UserId, ContactValue)>, bool), Fault> {
     let own = session.user.self_group();
     let kind = Some(RowKind::Contact);
-    let page = session.core.backend.rows(own, kind, after, PAGE_CONTACTS);
+    let page = session
+        .core
+        .cluster_port
+        .rows(own, kind, after, PAGE_CONTACTS);
     let (rows, next) = match page.await {
         Err(fault) if fault.code == Code::NotFound => return Ok((Vec::new(), false)),
         page => page?,
@@ -197,7 +204,7 @@ pub(super) async fn get_contacts(
     let changed = contacts.iter().filter(|(_, value)| value.changed > since);
     let latest = contacts.iter().map(|(_, value)| value.changed).max();
     let card = match is_first {
-        true => person(&*session.core.backend, session.user).await?,
+        true => person(&*session.core.cluster_port, session.user).await?,
         false => None,
     };
     Ok(server_frame::Body::Contacts(Contacts {

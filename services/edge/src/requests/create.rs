@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{
     Append, CreateBody, CreateGroup, GroupCreated, GroupKind, Kind, OpenDirect, Outcome, command,
     outcome, server_frame,
@@ -78,7 +78,7 @@ async fn propose(session: &Session, group: GroupId, append: Append) -> Result<Ou
         return Err(too_many("the daily number of new groups", wait));
     }
     let op = command::Op::Append(append);
-    let outcome = session.core.backend.propose(group, op).await;
+    let outcome = session.core.cluster_port.propose(group, op).await;
     let result = outcome.as_ref().ok().and_then(|it| it.result.as_ref());
     let is_new = matches!(result, Some(outcome::Result::Committed(new)) if !new.duplicate);
     if charged.is_ok() && !is_new {
@@ -89,12 +89,12 @@ async fn propose(session: &Session, group: GroupId, append: Append) -> Result<Ou
 
 /// The region with this name, or this node's region without one.
 pub(super) fn home(session: &Session, region: &str) -> Result<RegionId, Fault> {
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let name = match region {
-        "" => backend.region(),
+        "" => cluster_port.region(),
         name => name.to_owned(),
     };
-    let id = backend.placement().region_id(&name);
+    let id = cluster_port.placement().region_id(&name);
     id.ok_or_else(|| Fault::new(Code::UnknownRegion, name))
 }
 
@@ -111,7 +111,7 @@ fn new_group_id(session: &Session, home: RegionId, client_msg_id: &[u8]) -> Grou
 /// The id of a group that somebody may create later.
 pub(super) fn random_group_id(session: &Session, home: RegionId) -> GroupId {
     let mut bytes = [0; 32];
-    session.core.backend.random(&mut bytes);
+    session.core.cluster_port.random(&mut bytes);
     group_id_from(home, &bytes)
 }
 
@@ -140,14 +140,14 @@ fn created(group: GroupId, outcome: Outcome) -> Result<server_frame::Body, Fault
 
 /// Whether a user exists. Every user has a self group, but that of a new user is created a moment
 /// after the first Hello. A missing one is therefore looked up again.
-pub(super) async fn exists(backend: &dyn Backend, user: UserId) -> Result<bool, Fault> {
+pub(super) async fn exists(cluster_port: &dyn ClusterPort, user: UserId) -> Result<bool, Fault> {
     for pause in NEW_USER {
-        if backend.head(user.self_group()).await?.is_some() {
+        if cluster_port.head(user.self_group()).await?.is_some() {
             return Ok(true);
         }
         sleep(pause).await;
     }
-    Ok(backend.head(user.self_group()).await?.is_some())
+    Ok(cluster_port.head(user.self_group()).await?.is_some())
 }
 
 /// Returns the direct group with another user. Creates the group if necessary.
@@ -160,8 +160,8 @@ pub(super) async fn open_direct(
     if peer == session.user {
         return Err(invalid("a direct group needs two members"));
     }
-    let backend = &session.core.backend;
-    if !exists(&**backend, peer).await? {
+    let cluster_port = &session.core.cluster_port;
+    if !exists(&**cluster_port, peer).await? {
         return Err(Fault::new(Code::NotFound, "there is no such user"));
     }
     let group = GroupId::direct(&session.user, &peer);

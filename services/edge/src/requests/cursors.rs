@@ -10,7 +10,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
 use crate::session::Session;
-use folkmoot_backend::LogRange;
+use folkmoot_ports::LogRange;
 
 /// Number of cursors that are read at the same time.
 const AT_ONCE: usize = 16;
@@ -27,12 +27,12 @@ pub(super) async fn mark_read(
     let mut head = session.head(group).await?;
     if request.seq > head.seq {
         // The client may have received the entry from another edge, before it arrived here.
-        let latest = session.core.backend.home_head(group).await?;
+        let latest = session.core.cluster_port.home_head(group).await?;
         head = latest.ok_or(Code::NotFound)?;
     }
     if request.seq > head.seq {
         // The voter that answered may lag too, and clients do not repeat a refused cursor.
-        let latest = session.core.backend.confirmed_head(group).await?;
+        let latest = session.core.cluster_port.confirmed_head(group).await?;
         head = latest.ok_or(Code::NotFound)?;
     }
     if request.seq > head.seq {
@@ -40,7 +40,10 @@ pub(super) async fn mark_read(
         return Err(Fault::new(Code::CursorAhead, detail));
     }
     let core = &session.core;
-    if !core.backend.move_cursor(group, session.user, request.seq) {
+    if !core
+        .cluster_port
+        .move_cursor(group, session.user, request.seq)
+    {
         return Err(core.retry_within(limits::CURSORS_RETRY, Code::Busy));
     }
     if core.fanout.is_passive(&session.user, &group) || core.presence.has_other_edges(&session.user)
@@ -68,7 +71,7 @@ async fn count_at(session: &Session, group: GroupId, seq: u64) -> Option<u64> {
         backward: false,
         reader: None,
     };
-    let page = session.core.backend.log(group, range).await.ok()?;
+    let page = session.core.cluster_port.log(group, range).await.ok()?;
     Some(page.entries().next()?.decode_header().ok()?.count)
 }
 
@@ -109,7 +112,7 @@ async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec
         asks.push(
             session
                 .core
-                .backend
+                .cluster_port
                 .row(group, RowKey::Cursor(user_id(user)?)),
         );
     }
@@ -128,8 +131,8 @@ async fn all(session: &Session, group: GroupId) -> Result<Vec<Row>, Fault> {
         return Err(invalid(detail));
     }
     // One page is enough, although users who have left keep their cursors.
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let kind = Some(RowKind::Cursor);
-    let page = backend.rows(group, kind, Bytes::new(), limits::PAGE_ROWS);
+    let page = cluster_port.rows(group, kind, Bytes::new(), limits::PAGE_ROWS);
     Ok(page.await?.0)
 }

@@ -7,7 +7,7 @@ use folkmoot_wire::{Fault, GroupId, limits};
 
 use super::arguments::group_id;
 use crate::session::Session;
-use folkmoot_backend::row_digests::RowDigests;
+use folkmoot_ports::row_digests::RowDigests;
 
 /// Most rows for which the edge computes the digests by kind. For larger groups, the reply
 /// contains only the digest of all rows, which is part of the head.
@@ -36,11 +36,11 @@ pub(super) async fn digest_rows(
 }
 
 async fn row_digests(session: &Session, group: GroupId) -> Result<RowDigests, Fault> {
-    let backend = &session.core.backend;
-    let mut digests = RowDigests::new(&backend.cluster(), group);
+    let cluster_port = &session.core.cluster_port;
+    let mut digests = RowDigests::new(&cluster_port.cluster(), group);
     let mut after = Bytes::new();
     loop {
-        let page = backend.rows(group, None, after, limits::PAGE_ROWS);
+        let page = cluster_port.rows(group, None, after, limits::PAGE_ROWS);
         let (rows, next) = page.await?;
         for row in &rows {
             digests.add(row)?;

@@ -30,7 +30,7 @@ pub(super) fn find_edges(session: &Session, request: &FindEdges) -> server_frame
 pub(crate) fn best_edges(core: &Core, client: IpAddr) -> Edges {
     let seed = core.random();
     let steering = &core.options.steering;
-    let chosen = steering.choose(client, Some(core.backend.node()), EDGES_MAX, seed);
+    let chosen = steering.choose(client, Some(core.cluster_port.node()), EDGES_MAX, seed);
     let edges: Vec<EdgeInfo> = chosen
         .iter()
         .map(|(edge, host, choice)| EdgeInfo {
@@ -51,7 +51,7 @@ pub(crate) fn best_edges(core: &Core, client: IpAddr) -> Edges {
 /// The best edges for a client that has to leave this edge.
 pub(crate) fn other_edges(core: &Core, client: IpAddr) -> Edges {
     let mut others = best_edges(core, client);
-    let here = core.backend.node().0;
+    let here = core.cluster_port.node().0;
     others.edges.retain(|edge| edge.node != here);
     others.measure = false;
     others

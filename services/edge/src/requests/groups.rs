@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::{HeadCounters, ReadState};
+use folkmoot_ports::{HeadCounters, ReadState};
 use folkmoot_wire::proto::{
     GetUnread, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue, Row, Unread,
     UnreadCount, row, server_frame,
@@ -67,8 +67,8 @@ impl Session {
         limit: u32,
     ) -> Result<(Vec<(GroupId, ListedValue)>, Bytes), Fault> {
         let own = self.user.self_group();
-        let backend = &self.core.backend;
-        let page = backend.rows(own, Some(RowKind::Listed), after, limit);
+        let cluster_port = &self.core.cluster_port;
+        let page = cluster_port.rows(own, Some(RowKind::Listed), after, limit);
         let (rows, next) = match page.await {
             Ok(page) => page,
             // The self group is created shortly after a new user.
@@ -92,7 +92,11 @@ impl Session {
         let mut listed = Vec::with_capacity(groups.len());
         for group in groups {
             let group = group_id(group)?;
-            let row = self.core.backend.row(own, RowKey::Listed(group)).await?;
+            let row = self
+                .core
+                .cluster_port
+                .row(own, RowKey::Listed(group))
+                .await?;
             if let Some(row::Value::Listed(value)) = row.and_then(|row| row.value) {
                 listed.push((group, value));
             }
@@ -117,8 +121,11 @@ impl Session {
     async fn with_standings(&self, groups: Vec<(GroupId, ListedValue)>) -> Vec<ListedGroup> {
         let listed = groups.iter().filter(|(_, listed)| listed.listed);
         let wanted: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
-        let backend = &self.core.backend;
-        let mut standings = backend.read_states(self.user, &wanted).await.into_iter();
+        let cluster_port = &self.core.cluster_port;
+        let mut standings = cluster_port
+            .read_states(self.user, &wanted)
+            .await
+            .into_iter();
         let with_standing = |(group, listed): (GroupId, ListedValue)| {
             let standing = match listed.listed {
                 true => self.newest(&group, standings.next().flatten().unwrap_or_default()),
@@ -153,7 +160,7 @@ impl Session {
     }
 
     fn shard_of(&self, group: &GroupId) -> Option<ShardId> {
-        self.core.backend.home_of(group).map(|shard| shard.id)
+        self.core.cluster_port.home_of(group).map(|shard| shard.id)
     }
 
     /// Returns the highest version in each shard, and reads older heads again.
@@ -178,7 +185,7 @@ impl Session {
         };
         let older: Vec<&mut ListedGroup> = groups.iter_mut().filter(is_older).collect();
         let wanted: Vec<GroupId> = older.iter().map(|one| one.group).collect();
-        let standings = self.core.backend.read_states(self.user, &wanted).await;
+        let standings = self.core.cluster_port.read_states(self.user, &wanted).await;
         for (one, standing) in older.into_iter().zip(standings) {
             one.standing = standing.unwrap_or_default();
         }
@@ -219,7 +226,7 @@ pub(crate) async fn changed_since(session: &Arc<Session>, since: &[u8]) -> Group
 async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fault> {
     let own = session.user.self_group();
     // Read before the list, so that the next token covers later changes of the list.
-    let (list, collected) = match session.core.backend.head(own).await {
+    let (list, collected) = match session.core.cluster_port.head(own).await {
         Ok(head) => head.map_or((0, 0), |head| (head.version, head.tombstones)),
         Err(fault) if fault.code == Code::NotFound => (0, 0),
         Err(fault) => return Err(fault),
@@ -285,7 +292,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
 async fn is_undone(session: &Session, version: u64) -> bool {
     let confirmed = session
         .core
-        .backend
+        .cluster_port
         .confirmed_head(session.user.self_group());
     let confirmed = timeout(limits::WELCOME_LIST / 2, confirmed).await;
     matches!(confirmed, Ok(Ok(Some(head))) if head.version < version)
@@ -293,7 +300,11 @@ async fn is_undone(session: &Session, version: u64) -> bool {
 
 /// The version of the user's list of groups.
 pub(super) async fn list_version(session: &Session) -> Result<u64, Fault> {
-    let head = session.core.backend.head(session.user.self_group()).await?;
+    let head = session
+        .core
+        .cluster_port
+        .head(session.user.self_group())
+        .await?;
     Ok(head.map_or(0, |head| head.version))
 }
 
@@ -395,7 +406,11 @@ pub(super) async fn get_unread(
     }
     let listed = groups.iter().filter(|(_, value)| value.listed);
     let listed: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
-    let counts = session.core.backend.counts(session.user, &listed).await;
+    let counts = session
+        .core
+        .cluster_port
+        .counts(session.user, &listed)
+        .await;
     let mut unread = Unread {
         next,
         ..Unread::default()
@@ -469,10 +484,10 @@ pub(super) async fn get_group(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(group)?;
     let me = session.member(group).await?;
-    let placement = session.core.backend.placement();
+    let placement = session.core.cluster_port.placement();
     let home = session
         .core
-        .backend
+        .cluster_port
         .home_of(&group)
         .and_then(|shard| placement.region_name(shard.region))
         .unwrap_or_default()

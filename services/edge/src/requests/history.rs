@@ -6,7 +6,7 @@ use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 use super::arguments::group_id;
 use crate::session::Session;
-use folkmoot_backend::LogRange;
+use folkmoot_ports::LogRange;
 
 pub(crate) async fn history(session: &Session, request: &History) -> Result<LogPage, Fault> {
     let group = group_id(&request.group)?;
@@ -18,7 +18,7 @@ pub(crate) async fn history(session: &Session, request: &History) -> Result<LogP
                 reader: Some(session.user),
                 ..range
             };
-            let page = session.core.backend.log(group, range).await;
+            let page = session.core.cluster_port.log(group, range).await;
             if let Err(fault) = &page
                 && matches!(fault.code, Code::NotFound | Code::Banned)
                 && session.core.fanout.is_active(&session.recipient, &group)
@@ -52,7 +52,12 @@ fn empty(head: Head) -> LogPage {
 /// The empty page for a range after the last entry at the home. `None`: the entries may exist,
 /// and the client should ask again.
 async fn past_the_end(session: &Session, group: GroupId, range: &LogRange) -> Option<LogPage> {
-    let head = session.core.backend.confirmed_head(group).await.ok()??;
+    let head = session
+        .core
+        .cluster_port
+        .confirmed_head(group)
+        .await
+        .ok()??;
     (head.seq < range.after).then(|| empty(head.for_others()))
 }
 
@@ -77,7 +82,7 @@ fn range(request: &History, visible_from: u64) -> Option<LogRange> {
     })
 }
 
-/// Removes all entries before `visible_from`, in case the backend returned more than it was
+/// Removes all entries before `visible_from`, in case the cluster returned more than it was
 /// asked for.
 fn visible(mut page: LogPage, visible_from: u64) -> LogPage {
     let Some(covers) = &mut page.slice.covers else {

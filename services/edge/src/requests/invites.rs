@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_backend::{applicant_of, entrance, invites_of};
+use folkmoot_ports::{applicant_of, entrance, invites_of};
 use folkmoot_replication::apply::is_valid;
 use folkmoot_wire::proto::{
     AnswerApplicant, Append, Applicant, AskToJoin, ChangeInvite, GetInvites, GroupPreview, Invite,
@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use super::arguments::{group_id, invalid, user_id};
 use super::contacts::{text, text_line};
 use super::create::exists;
-use super::done;
+use super::ok_or_refusal;
 use crate::session::Session;
 use crate::session::send_queue::reply_to;
 
@@ -30,7 +30,13 @@ pub(super) async fn preview(
     request: &PreviewGroup,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    let found = entrance(&*session.core.backend, group, session.user, &request.secret).await?;
+    let found = entrance(
+        &*session.core.cluster_port,
+        group,
+        session.user,
+        &request.secret,
+    )
+    .await?;
     Ok(server_frame::Body::GroupPreview(GroupPreview {
         group: group.to_bytes(),
         name: found.group.name,
@@ -49,7 +55,13 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
         nick if nick.is_empty() => session.recipient.name.lock().clone(),
         nick => nick,
     };
-    let found = entrance(&*session.core.backend, group, session.user, &request.secret).await?;
+    let found = entrance(
+        &*session.core.cluster_port,
+        group,
+        session.user,
+        &request.secret,
+    )
+    .await?;
     let asks = found.approval && !found.member;
     let mut seq = 0;
     if asks {
@@ -59,7 +71,7 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
             name: nick,
             reason,
         });
-        done(session.core.backend.propose(group, ask).await?)?;
+        ok_or_refusal(session.core.cluster_port.propose(group, ask).await?)?;
     } else if !found.member {
         let pass = request.secret;
         seq = add(session, group, nick, |append| Append { pass, ..append }).await?;
@@ -79,15 +91,17 @@ async fn add(
     nick: String,
     fill: impl FnOnce(Append) -> Append,
 ) -> Result<u64, Fault> {
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let body = JoinBody { nick, role: 0 };
     let append = fill(Append {
-        client_msg_id: ClientMsgId::new(backend.stamp()?, session.core.random()).to_bytes(),
+        client_msg_id: ClientMsgId::new(cluster_port.stamp()?, session.core.random()).to_bytes(),
         kind: Kind::Join as i32,
         body: body.encode_to_vec().into(),
         ..session.append()?
     });
-    let outcome = backend.propose(group, command::Op::Append(append)).await?;
+    let outcome = cluster_port
+        .propose(group, command::Op::Append(append))
+        .await?;
     Ok(match reply_to(outcome)? {
         server_frame::Body::Sent(sent) => sent.seq,
         _ => 0,
@@ -100,7 +114,7 @@ pub(super) async fn change(
     request: ChangeInvite,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let valid_ms = match request.valid_ms {
         0 => limits::INVITE_MS,
         ms if ms > limits::INVITE_MAX_MS => {
@@ -125,8 +139,11 @@ pub(super) async fn change(
                 return Err(Fault::from(Code::TooManyRequests).retry_after(after));
             }
             // The outbox could never deliver an effect to an unknown region.
-            let region = backend.placement().region_name(user.region()).is_some();
-            if !region || !exists(&**backend, user).await? {
+            let region = cluster_port
+                .placement()
+                .region_name(user.region())
+                .is_some();
+            if !region || !exists(&**cluster_port, user).await? {
                 return Err(Fault::new(Code::NotFound, "there is no such user"));
             }
         }
@@ -135,7 +152,7 @@ pub(super) async fn change(
         user: if is_link { Bytes::new() } else { request.user },
         secret: request.secret,
         by: session.user.to_bytes(),
-        until_ms: backend.wall_ms() + valid_ms,
+        until_ms: cluster_port.wall_ms() + valid_ms,
         uses: request.uses,
         used: 0,
         approval: request.approval,
@@ -145,7 +162,7 @@ pub(super) async fn change(
         invite: Some(invite.clone()),
         withdrawn: request.withdraw,
     });
-    done(backend.propose(group, set).await?)?;
+    ok_or_refusal(cluster_port.propose(group, set).await?)?;
     Ok(server_frame::Body::Invites(Invites {
         invites: if request.withdraw {
             Vec::new()
@@ -161,14 +178,14 @@ pub(super) async fn list(
     request: &GetInvites,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let is_admin = is_admin(session, group).await?;
     let mut answer = Invites::default();
     let mut after = Bytes::new();
     if request.page.is_empty() {
         let (all, now) = (
-            backend.row_at_home(group, RowKey::Invites).await?,
-            backend.wall_ms(),
+            cluster_port.row_at_home(group, RowKey::Invites).await?,
+            cluster_port.wall_ms(),
         );
         let me = session.user.to_bytes();
         let shown = |one: &Invite| is_valid(one, now) && (is_admin || one.by == me);
@@ -178,7 +195,9 @@ pub(super) async fn list(
     }
     if is_admin {
         let kind = Some(RowKind::Applicant);
-        let (rows, next) = backend.rows(group, kind, after, PAGE_APPLICANTS).await?;
+        let (rows, next) = cluster_port
+            .rows(group, kind, after, PAGE_APPLICANTS)
+            .await?;
         if let Some(Ok(RowKey::Applicant(last))) =
             rows.last().map(|row| RowKey::from_slice(&row.key))
             && !next.is_empty()
@@ -213,18 +232,20 @@ pub(super) async fn answer(
     request: AnswerApplicant,
 ) -> Result<server_frame::Body, Fault> {
     let (group, user) = (group_id(&request.group)?, user_id(&request.user)?);
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     if !request.add {
         let turn = command::Op::TurnDown(TurnDown {
             by: session.user.to_bytes(),
             user: request.user,
         });
-        return done(backend.propose(group, turn).await?);
+        return ok_or_refusal(cluster_port.propose(group, turn).await?);
     }
     if !is_admin(session, group).await? {
         return Err(Fault::new(Code::Forbidden, "only admins answer applicants"));
     }
-    let asked = backend.row_at_home(group, RowKey::Applicant(user)).await?;
+    let asked = cluster_port
+        .row_at_home(group, RowKey::Applicant(user))
+        .await?;
     if let Some(applicant) = asked.and_then(applicant_of) {
         let subject = request.user;
         // The user wants to be added, whatever its settings say about invitations.

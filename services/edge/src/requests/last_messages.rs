@@ -127,7 +127,7 @@ async fn read(session: &Session, group: Bytes) -> Details {
 
 /// The picture of a group and the number of its applicants.
 async fn look(session: &Session, group: GroupId) -> Option<(Bytes, u32)> {
-    let row = session.core.backend.row(group, RowKey::Group).await;
+    let row = session.core.cluster_port.row(group, RowKey::Group).await;
     match row.ok()??.value? {
         row::Value::Group(value) => Some((value.picture, value.applicants)),
         _ => None,
@@ -138,7 +138,7 @@ async fn look(session: &Session, group: GroupId) -> Option<(Bytes, u32)> {
 async fn name(session: &Session, group: GroupId) -> Option<String> {
     let row = session
         .core
-        .backend
+        .cluster_port
         .row(group, RowKey::Profile)
         .await
         .ok()??;
@@ -152,7 +152,10 @@ async fn name(session: &Session, group: GroupId) -> Option<String> {
 /// The other member of a direct group.
 async fn peer(session: &Session, group: GroupId) -> Option<UserId> {
     let members = Some(RowKind::Member);
-    let rows = session.core.backend.rows(group, members, Bytes::new(), 2);
+    let rows = session
+        .core
+        .cluster_port
+        .rows(group, members, Bytes::new(), 2);
     let (rows, _) = rows.await.ok()?;
     let users = rows
         .iter()

@@ -61,7 +61,7 @@ pub(super) async fn enter(
         member_cap: limits::MEETING_PEOPLE,
         ..CreateBody::default()
     };
-    let id = ClientMsgId::new(session.core.backend.stamp()?, session.core.random());
+    let id = ClientMsgId::new(session.core.cluster_port.stamp()?, session.core.random());
     match create(session, group, id.to_bytes(), &body).await {
         Err(fault) if fault.code != Code::AlreadyExists => return Err(fault),
         _ => {}
@@ -141,7 +141,7 @@ async fn visit(
         session.count_meeting(digits, place)?;
     }
     let mut secret = [0; limits::SECRET_LEN];
-    session.core.backend.random(&mut secret);
+    session.core.cluster_port.random(&mut secret);
     let door = Door {
         group: random_group_id(session, home(session, "")?).to_bytes(),
         secret: Bytes::copy_from_slice(&secret),
@@ -156,7 +156,7 @@ async fn visit(
         kind: kind as i32,
         ..Visit::default()
     };
-    session.core.backend.visit(visit).await
+    session.core.cluster_port.visit(visit).await
 }
 
 impl Session {

@@ -11,10 +11,10 @@ use folkmoot_wire::{Fault, GroupId, UserId, limits, text};
 use super::arguments::{group_id, invalid};
 use crate::fanout::seen_by_others;
 use crate::session::Session;
-use folkmoot_backend::{MembersWanted, is_member};
+use folkmoot_ports::{MembersWanted, is_member};
 
 /// Returns a page of members. The token for the next page is opaque to clients. In the order
-/// by user it is the last user id; in other orders the backend creates it.
+/// by user it is the last user id; in other orders the cluster creates it.
 pub(super) async fn get_members(
     session: &Session,
     request: &GetMembers,
@@ -73,9 +73,11 @@ async fn by_user(
             .map(|user| RowKey::Member(user).to_bytes())
             .map_err(|_| invalid_page())?,
     };
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let kind = Some(RowKind::Member);
-    let (rows, more) = backend.rows(group, kind, after, limit(request)).await?;
+    let (rows, more) = cluster_port
+        .rows(group, kind, after, limit(request))
+        .await?;
     let last = rows.last().and_then(user_of);
     let next = match last {
         Some(user) if !more.is_empty() => user.to_bytes(),
@@ -103,7 +105,7 @@ async fn by_index(
         after: request.page.clone(),
         limit: limit(request),
     };
-    let found = session.core.backend.members(group, &wanted).await?;
+    let found = session.core.cluster_port.members(group, &wanted).await?;
     let counts = match request.page.is_empty() {
         true => counts(&found.by_role),
         false => Vec::new(),

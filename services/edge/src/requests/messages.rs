@@ -15,6 +15,9 @@ pub(super) async fn get_messages(
         return Err(invalid(format!("seqs: at most {}", limits::MESSAGES)));
     }
     let visible_from = session.visible_from(group).await?;
-    let found = session.core.backend.messages(group, request, visible_from);
+    let found = session
+        .core
+        .cluster_port
+        .messages(group, request, visible_from);
     Ok(server_frame::Body::Messages(found.await?))
 }

@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, Fault, limits};
 use prost::Message;
 
 use super::arguments::{group_id, invalid};
-use super::done;
+use super::ok_or_refusal;
 use super::send::check_id;
 use crate::session::Session;
 use crate::session::send_queue::reply_to;
@@ -29,9 +29,11 @@ pub(super) async fn send(
     session.visible_from(group).await?;
     let payment = payment(session, &request);
     let append = append(session, &request, &payment)?;
-    let (backend, ledger) = (&session.core.backend, &session.core.ledger);
+    let (cluster_port, ledger) = (&session.core.cluster_port, &session.core.ledger);
     ledger.pay(&payment).await?;
-    let outcome = backend.propose(group, command::Op::Append(append)).await;
+    let outcome = cluster_port
+        .propose(group, command::Op::Append(append))
+        .await;
     if let Ok(outcome) = &outcome
         && let Some(outcome::Result::Committed(committed)) = &outcome.result
         && committed.read_count > 0
@@ -125,7 +127,7 @@ fn append(session: &Session, request: &SendPacket, payment: &Payment) -> Result<
             cents: request.cents,
             shares: request.shares,
             equal: request.equal,
-            ends_at_ms: session.core.backend.wall_ms() + life_ms,
+            ends_at_ms: session.core.cluster_port.wall_ms() + life_ms,
         }),
         payment: Some(payment.clone()),
         ..session.append()?
@@ -144,10 +146,10 @@ pub(super) async fn take(
         issuer: session.realm.clone(),
         subject: session.subject.clone(),
     });
-    let outcome = session.core.backend.propose(group, op).await?;
+    let outcome = session.core.cluster_port.propose(group, op).await?;
     match outcome.result {
         Some(outcome::Result::Taken(taken)) => Ok(server_frame::Body::Taken(taken)),
-        _ => done(outcome).and(Err(Code::Internal.into())),
+        _ => ok_or_refusal(outcome).and(Err(Code::Internal.into())),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{
     FindUser, GetPeople, People, Person, PersonValue, SetAccess, SetCard, SetPerson, command, row,
     server_frame,
@@ -15,7 +15,7 @@ use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, too_many, user_id};
-use super::done;
+use super::ok_or_refusal;
 use crate::session::Session;
 
 /// Number of names that are read at the same time.
@@ -27,10 +27,10 @@ const TRIES: (u32, Duration) = (5, Duration::from_secs(2));
 const SUB_PAUSES_MS: [u64; 7] = [50, 150, 400, 1_000, 2_000, 4_000, 8_000];
 
 pub(super) async fn person(
-    backend: &dyn Backend,
+    cluster_port: &dyn ClusterPort,
     user: UserId,
 ) -> Result<Option<PersonValue>, Fault> {
-    match backend.row(user.self_group(), RowKey::Person).await {
+    match cluster_port.row(user.self_group(), RowKey::Person).await {
         Ok(row) => Ok(match row.and_then(|row| row.value) {
             Some(row::Value::Person(person)) => Some(person),
             _ => None,
@@ -47,7 +47,7 @@ pub(super) async fn names(session: &Session, users: Vec<UserId>) -> BTreeMap<Use
         if let Some(name) = core.names.get(&user) {
             return Some((user, name));
         }
-        let name = person(&*core.backend, user).await.ok()?;
+        let name = person(&*core.cluster_port, user).await.ok()?;
         let name = name.map_or_else(String::new, |person| person.name);
         core.names.put(user, name.clone());
         Some((user, name))
@@ -92,15 +92,17 @@ pub(super) async fn find_user(
     if !core.options.find_users {
         return nobody();
     }
-    let nodes = core.backend.placement().nodes().count() as u32;
+    let nodes = core.cluster_port.placement().nodes().count() as u32;
     if let Err(wait) = session.quota.may_find(nodes, Instant::now()) {
         return Err(too_many("the daily number of look-ups", wait));
     }
-    let found = core.backend.find_user(&session.realm, &request.subject);
+    let found = core
+        .cluster_port
+        .find_user(&session.realm, &request.subject);
     let Some(user) = found.await? else {
         return nobody();
     };
-    match person(&*core.backend, user).await? {
+    match person(&*core.cluster_port, user).await? {
         Some(person) if person.unlisted && user != session.user => nobody(),
         person => {
             let name = person.map_or_else(String::new, |person| person.name);
@@ -121,7 +123,7 @@ pub(super) async fn set_card(
     let name = text::clean_name(name);
     let held = match (request.unlisted, request.friends_only) {
         (Some(_), Some(_)) => None,
-        _ => person(&*session.core.backend, session.user).await?,
+        _ => person(&*session.core.cluster_port, session.user).await?,
     };
     let held = held.unwrap_or_default();
     let card = PersonValue {
@@ -149,17 +151,17 @@ impl Session {
         person: PersonValue,
         by_token: bool,
     ) -> Result<server_frame::Body, Fault> {
-        let backend = &self.core.backend;
+        let cluster_port = &self.core.cluster_port;
         let name = person.name.clone();
         let op = command::Op::SetPerson(SetPerson {
             person: Some(PersonValue {
-                hlc: backend.stamp()?.as_u64(),
-                node: backend.node().0,
+                hlc: cluster_port.stamp()?.as_u64(),
+                node: cluster_port.node().0,
                 ..person
             }),
             by_token,
         });
-        let answer = done(backend.propose(self.user.self_group(), op).await?)?;
+        let answer = ok_or_refusal(cluster_port.propose(self.user.self_group(), op).await?)?;
         self.core.names.put(self.user, name.clone());
         *self.recipient.name.lock() = name;
         Ok(answer)
@@ -169,9 +171,9 @@ impl Session {
 /// Stores the `sub` of the token in the row of the user, where events and the HTTP API find it. If
 /// this fails, the next session tries again.
 pub(crate) async fn store_sub(session: &Session) {
-    let backend = &*session.core.backend;
+    let cluster_port = &*session.core.cluster_port;
     for pause_ms in SUB_PAUSES_MS {
-        match person(backend, session.user).await {
+        match person(cluster_port, session.user).await {
             Ok(held) if held.as_ref().is_none_or(|held| held.sub.is_empty()) => {}
             _ => return,
         }
@@ -179,7 +181,7 @@ pub(crate) async fn store_sub(session: &Session) {
             sub: session.subject.clone(),
             ..SetAccess::default()
         });
-        let outcome = backend.propose(session.user.self_group(), op).await;
+        let outcome = cluster_port.propose(session.user.self_group(), op).await;
         match outcome.and_then(done) {
             // The self group is created a moment after its user, and a new cluster supports the
             // command after some seconds.
@@ -194,7 +196,7 @@ pub(crate) async fn store_sub(session: &Session) {
 /// unless the user has chosen another one.
 pub(crate) async fn learn_name(session: &Arc<Session>) {
     for _ in 0..TRIES.0 {
-        let held = person(&*session.core.backend, session.user).await;
+        let held = person(&*session.core.cluster_port, session.user).await;
         if let Ok(Some(held)) = &held {
             // The application may have disabled the user before this node followed the row.
             session.recipient.update(held);

@@ -7,7 +7,7 @@ use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, limits};
 
 use super::arguments::{group_id, invalid};
-use super::done;
+use super::ok_or_refusal;
 use crate::session::Session;
 
 /// Checks the form of a poll in an entry of this kind.
@@ -53,14 +53,14 @@ pub(super) async fn vote(session: &Session, request: VoteIn) -> Result<server_fr
         let detail = format!("choices: {}, at most {most}", request.choices.len());
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let op = command::Op::Vote(Vote {
         user: session.user.to_bytes(),
         seq: request.seq,
         choices: request.choices,
-        hlc: backend.stamp()?.as_u64(),
+        hlc: cluster_port.stamp()?.as_u64(),
     });
-    done(backend.propose(group, op).await?)
+    ok_or_refusal(cluster_port.propose(group, op).await?)
 }
 
 pub(super) async fn end(session: &Session, request: &EndPoll) -> Result<server_frame::Body, Fault> {
@@ -69,5 +69,5 @@ pub(super) async fn end(session: &Session, request: &EndPoll) -> Result<server_f
         user: session.user.to_bytes(),
         seq: request.seq,
     });
-    done(session.core.backend.propose(group, op).await?)
+    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
 }

@@ -93,7 +93,7 @@ pub(super) async fn typing(
         return Err(invalid(detail));
     }
     let me = session.member(group).await?.authority.unwrap_or_default();
-    if me.muted_until_ms > session.core.backend.wall_ms() {
+    if me.muted_until_ms > session.core.cluster_port.wall_ms() {
         return Err(Code::Muted.into());
     }
     let group = (!request.stopped).then_some(group);

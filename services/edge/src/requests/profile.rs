@@ -9,7 +9,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault};
 
 use super::arguments::{group_id, invalid};
-use super::done;
+use super::ok_or_refusal;
 use crate::session::Session;
 
 pub(super) async fn get_profile(
@@ -18,7 +18,11 @@ pub(super) async fn get_profile(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(group)?;
     session.member(group).await?;
-    let row = session.core.backend.row(group, RowKey::Profile).await?;
+    let row = session
+        .core
+        .cluster_port
+        .row(group, RowKey::Profile)
+        .await?;
     let document = match row.and_then(|r| r.value) {
         Some(row::Value::Profile(document)) => document,
         _ => return Err(Fault::new(Code::NotFound, "the group has no profile")),
@@ -44,10 +48,10 @@ pub(super) async fn update_self(
         // Older clients do not know this setting.
         own.notify = held.notify;
     }
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     // The clock of the edge orders concurrent changes, because clocks of clients are unreliable.
-    own.hlc = backend.stamp()?.as_u64();
-    own.node = backend.node().0;
+    own.hlc = cluster_port.stamp()?.as_u64();
+    own.node = cluster_port.node().0;
     own.nick = String::new();
     let op = command::Op::SelfRows(SelfRows {
         changes: vec![SelfRowChange {
@@ -55,7 +59,7 @@ pub(super) async fn update_self(
             self_: Some(own),
         }],
     });
-    let changed = done(backend.propose(group, op).await?)?;
+    let changed = ok_or_refusal(cluster_port.propose(group, op).await?)?;
     (session.core).own_state_changed(session.user, group, None);
     Ok(changed)
 }

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use folkmoot_backend::push::PushService;
+use folkmoot_ports::push::PushService;
 use folkmoot_wire::proto::{ChangePush, SetPush, command, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 
-use super::done;
+use super::ok_or_refusal;
 use crate::session::Session;
 
 fn service(session: &Session) -> Result<&Arc<dyn PushService>, Fault> {
@@ -38,7 +38,7 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
     let own = session.user.self_group();
     match session
         .core
-        .backend
+        .cluster_port
         .propose(own, change)
         .await
         .and_then(done)

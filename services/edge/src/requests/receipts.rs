@@ -7,7 +7,7 @@ use folkmoot_wire::{Fault, limits};
 use super::arguments::{group_id, invalid};
 use super::members::visible_members;
 use crate::session::Session;
-use folkmoot_backend::ReadersWanted;
+use folkmoot_ports::ReadersWanted;
 
 /// Refuses requests about entries that the user may not see.
 fn check_visible(from: u64, seq: u64) -> Result<(), Fault> {
@@ -39,7 +39,11 @@ pub(super) async fn get_receipts(
         .seqs
         .iter()
         .try_for_each(|seq| check_visible(from, *seq))?;
-    let found = session.core.backend.readers(group, &request.seqs).await?;
+    let found = session
+        .core
+        .cluster_port
+        .readers(group, &request.seqs)
+        .await?;
     Ok(server_frame::Body::Receipts(Receipts {
         group: group.to_bytes(),
         readers: found.by_seq,
@@ -74,7 +78,11 @@ pub(super) async fn get_readers(
             limit => limit.min(limits::PAGE_ROWS),
         },
     };
-    let found = session.core.backend.find_readers(group, &wanted).await?;
+    let found = session
+        .core
+        .cluster_port
+        .find_readers(group, &wanted)
+        .await?;
     Ok(server_frame::Body::Readers(Readers {
         group: group.to_bytes(),
         members: visible_members(session, found.rows),

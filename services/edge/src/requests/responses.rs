@@ -13,7 +13,7 @@ use folkmoot_wire::{Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
-use super::done;
+use super::ok_or_refusal;
 use crate::fanout::{message_reactions, own_reactions};
 use crate::session::Session;
 
@@ -30,17 +30,17 @@ pub(super) async fn react(
     if !request.remove || emoji.len() > limits::EMOJI_MAX {
         check_reaction(&emoji)?;
     }
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let op = command::Op::React(React {
         user: session.user.to_bytes(),
         seq: request.seq,
         reaction: Some(Reaction {
             emoji,
-            hlc: backend.stamp()?.as_u64(),
+            hlc: cluster_port.stamp()?.as_u64(),
             removed: request.remove,
         }),
     });
-    done(backend.propose(group, op).await?)
+    ok_or_refusal(cluster_port.propose(group, op).await?)
 }
 
 pub(super) async fn get_responses(
@@ -61,7 +61,7 @@ pub(super) async fn get_responses(
         ..Responses::default()
     };
     if from <= request.to {
-        let threads = session.core.backend.threads(group, from, request.to);
+        let threads = session.core.cluster_port.threads(group, from, request.to);
         let reactions = reactions(session, group, from, request.to);
         let (threads, mut messages) = tokio::try_join!(threads, reactions)?;
         for thread in threads.threads {
@@ -84,12 +84,14 @@ async fn reactions(
     from: u64,
     to: u64,
 ) -> Result<BTreeMap<u64, MessageResponses>, Fault> {
-    let backend = &session.core.backend;
+    let cluster_port = &session.core.cluster_port;
     let kind = Some(RowKind::Reactions);
     let mut after = RowKey::Reactions(from - 1).to_bytes();
     let mut messages = BTreeMap::new();
     while !after.is_empty() {
-        let (rows, next) = backend.rows(group, kind, after, limits::PAGE_ROWS).await?;
+        let (rows, next) = cluster_port
+            .rows(group, kind, after, limits::PAGE_ROWS)
+            .await?;
         after = next;
         for row in rows {
             match message_reactions(&row) {
@@ -100,7 +102,7 @@ async fn reactions(
         }
     }
     let own = messages.keys().copied().collect::<Vec<_>>().into_iter();
-    let own = own.map(|seq| backend.row(group, RowKey::Reaction(seq, session.user)));
+    let own = own.map(|seq| cluster_port.row(group, RowKey::Reaction(seq, session.user)));
     let own: Vec<Option<Row>> = stream::iter(own).buffered(AT_ONCE).try_collect().await?;
     for (message, row) in messages.values_mut().zip(own) {
         message.own = row.as_ref().and_then(own_reactions);
@@ -131,8 +133,8 @@ pub(super) async fn get_reactors(
         after.extend_from_slice(user_id(&request.page)?.as_bytes());
     }
     let kind = Some(RowKind::Reaction);
-    let backend = &session.core.backend;
-    let page = backend.rows(group, kind, after.into(), limits::PAGE_ROWS);
+    let cluster_port = &session.core.cluster_port;
+    let page = cluster_port.rows(group, kind, after.into(), limits::PAGE_ROWS);
     let (rows, more) = page.await?;
     let of_message = |row: &Row| match RowKey::from_slice(&row.key) {
         Ok(RowKey::Reaction(seq, user)) if seq == request.seq => Some(user),
@@ -182,7 +184,7 @@ pub(super) async fn get_reactors(
 
 /// The reactions to a message and its poll, as all members see them.
 async fn counted(session: &Session, group: GroupId, seq: u64) -> Result<ReactionsValue, Fault> {
-    let row = session.core.backend.row(group, RowKey::Reactions(seq));
+    let row = session.core.cluster_port.row(group, RowKey::Reactions(seq));
     Ok(match row.await?.and_then(|row| row.value) {
         Some(row::Value::Reactions(all)) => all,
         _ => ReactionsValue::default(),

@@ -173,13 +173,13 @@ pub(super) async fn change_profile(
 impl Session {
     /// An append by this session, with the fields that the edge sets in every append.
     pub(super) fn append(&self) -> Result<Append, Fault> {
-        let backend = &self.core.backend;
+        let cluster_port = &self.core.cluster_port;
         let id = MessageId {
-            hlc: backend.stamp()?,
-            node: backend.node(),
+            hlc: cluster_port.stamp()?,
+            node: cluster_port.node(),
         };
         let mut salt = [0; SALT_LEN];
-        backend.random(&mut salt);
+        cluster_port.random(&mut salt);
         Ok(Append {
             id: id.to_bytes(),
             sender: self.user.to_bytes(),
@@ -195,7 +195,7 @@ impl Session {
 /// list of groups, and would keep it for ever.
 fn check_subject(session: &Session, subject: &[u8]) -> Result<(), Fault> {
     let user = user_id(subject)?;
-    let placement = session.core.backend.placement();
+    let placement = session.core.cluster_port.placement();
     match placement.region_name(user.region()) {
         Some(_) => Ok(()),
         None => Err(Fault::new(Code::NotFound, "there is no such user")),

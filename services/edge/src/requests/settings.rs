@@ -21,13 +21,13 @@ pub(super) async fn get_settings(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(group)?;
     session.member(group).await?;
-    let backend = &session.core.backend;
-    let row = backend.row(group, RowKey::Group).await?;
+    let cluster_port = &session.core.cluster_port;
+    let row = cluster_port.row(group, RowKey::Group).await?;
     let value = match row.and_then(|row| row.value) {
         Some(row::Value::Group(value)) => value,
         _ => return Err(Code::NotFound.into()),
     };
-    let row = backend.row(group, RowKey::Profile).await?;
+    let row = cluster_port.row(group, RowKey::Profile).await?;
     let profile = row.and_then(|row| profile_content(&group, &row));
     Ok(server_frame::Body::Settings(Settings {
         value: Some(value),

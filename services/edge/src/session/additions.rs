@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_backend::member_of;
+use folkmoot_ports::member_of;
 use folkmoot_wire::proto::{Kind, Outcome, command, outcome};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -105,7 +105,11 @@ impl Session {
 
     /// Whether the nearest copy of the group knows a user as a member.
     async fn is_member(&self, group: GroupId, user: UserId) -> bool {
-        let row = self.core.backend.row(group, RowKey::Member(user)).await;
+        let row = self
+            .core
+            .cluster_port
+            .row(group, RowKey::Member(user))
+            .await;
         row.is_ok_and(|row| member_of(row).is_ok())
     }
 

@@ -1,6 +1,6 @@
 //! What the commands of a session do to uploaded files.
 
-use folkmoot_backend::media::{files, files_of};
+use folkmoot_ports::media::{files, files_of};
 use folkmoot_wire::proto::{Attachment, GetMessages};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 
@@ -51,7 +51,12 @@ impl Session {
             seqs: vec![seq],
             ..GetMessages::default()
         };
-        let found = self.core.backend.messages(group, wanted, 0).await.ok()?;
+        let found = self
+            .core
+            .cluster_port
+            .messages(group, wanted, 0)
+            .await
+            .ok()?;
         let all = found.entries.iter().chain(&found.changes);
         let named =
             all.filter_map(|entry| Some((entry.decode_header().ok()?.seq, files_of(entry))));

@@ -26,14 +26,14 @@ impl Session {
 
     /// The head of a group. The caller has checked that the user is a member.
     pub(crate) async fn head(&self, group: GroupId) -> Result<Head, Fault> {
-        let head = self.core.backend.head(group).await?;
+        let head = self.core.cluster_port.head(group).await?;
         head.ok_or_else(|| Code::NotFound.into())
     }
 
     /// The user's cursor, or `None` if the user has not read anything yet.
     pub(crate) async fn own_cursor(&self, group: GroupId) -> Result<Option<CursorValue>, Fault> {
         let key = RowKey::Cursor(self.user);
-        let row = self.core.backend.row(group, key).await?;
+        let row = self.core.cluster_port.row(group, key).await?;
         Ok(match row.and_then(|r| r.value) {
             Some(row::Value::Cursor(cursor)) => Some(cursor),
             _ => None,
@@ -42,7 +42,7 @@ impl Session {
 
     /// The row of the group itself.
     pub(crate) async fn group_value(&self, group: GroupId) -> Result<GroupValue, Fault> {
-        let row = self.core.backend.row(group, RowKey::Group).await?;
+        let row = self.core.cluster_port.row(group, RowKey::Group).await?;
         match row.and_then(|r| r.value) {
             Some(row::Value::Group(value)) => Ok(value),
             _ => Err(Code::NotFound.into()),

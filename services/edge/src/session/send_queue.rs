@@ -201,9 +201,12 @@ impl Session {
                 .unzip();
             let retries: Vec<Option<Bytes>> = ops.iter().map(retry_id).collect();
             let first: Vec<bool> = ops.iter().map(may_overtake).collect();
-            let (backend, tentative) = (&self.core.backend, self.recipient.tentative);
+            let (cluster_port, tentative) = (&self.core.cluster_port, self.recipient.tentative);
             let (mut results, files) = match files {
-                Ok(files) => (backend.propose_many(group, ops, tentative).await, files),
+                Ok(files) => (
+                    cluster_port.propose_many(group, ops, tentative).await,
+                    files,
+                ),
                 Err(fault) => (vec![Err(fault)], None),
             };
             results.resize_with(requests.len(), || Err(Code::Internal.into()));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{SetAccess, command, row};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use folkmoot_backend::Backend;
-use folkmoot_backend::bots::{CommandCall, CommandService};
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::bots::{CommandCall, CommandService};
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ChangeBots, GroupRules, Kind, Send, SettingsChange, command};
@@ -21,7 +21,7 @@ use crate::EdgeOptions;
 struct Threads(Mutex<Vec<u64>>);
 
 impl CommandService for Threads {
-    fn run(&self, _: Arc<dyn Backend>, call: CommandCall) -> Result<(), Fault> {
+    fn run(&self, _: Arc<dyn ClusterPort>, call: CommandCall) -> Result<(), Fault> {
         self.0.lock().push(call.thread);
         Ok(())
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::Frontend;
+use folkmoot_ports::EdgePort;
 use folkmoot_replication::presence::{Nudge, States};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;

@@ -4,7 +4,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::Frontend;
+use folkmoot_ports::EdgePort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Goodbye, History, Kind, MarkRead, Ping, Send};

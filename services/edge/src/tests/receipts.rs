@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, GroupId, limits, version};
 
 use super::client::{Client, error};
 use super::world::World;
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 
 async fn ask(client: &mut Client, group: GroupId, seqs: &[u64]) -> Body {
     let (group, seqs) = (group.to_bytes(), seqs.to_vec());

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_backend::Frontend;
+use folkmoot_ports::EdgePort;
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::server_frame::Body;
 

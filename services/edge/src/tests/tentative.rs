@@ -1,7 +1,7 @@
 //! Tentative entries, which are in no log yet, and their outcomes.
 
 use bytes::Bytes;
-use folkmoot_backend::Frontend;
+use folkmoot_ports::EdgePort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Activate, EntryHeader, Hello, Resume, SealedEntry, Settled, Tentative};

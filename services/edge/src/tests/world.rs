@@ -1,6 +1,6 @@
 //! A node in memory with one shard, one edge, and the real state machine.
 
-mod backend;
+mod cluster_port;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -28,7 +28,7 @@ pub(super) use super::fixtures::{EPOCH_MS, SECRET, token};
 use super::merged_pushes::merged;
 use crate::auth::Auth;
 use crate::{Edge, EdgeOptions};
-use folkmoot_backend::{Backend, Frontend};
+use folkmoot_ports::{ClusterPort, EdgePort};
 
 const CLUSTER: [u8; 16] = [3; 16];
 
@@ -114,7 +114,7 @@ impl World {
             meetings: Mutex::default(),
         });
         let auth = Auth::new("app", "folkmoot").with_hs256("k", &SECRET);
-        let edge = Edge::new(Arc::clone(&world) as Arc<dyn Backend>, auth, options);
+        let edge = Edge::new(Arc::clone(&world) as Arc<dyn ClusterPort>, auth, options);
         assert!(world.edge.set(edge).is_ok());
         world
     }

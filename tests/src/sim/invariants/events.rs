@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use folkmoot_backend::events::{Consumer, Event, NotTaken};
 use folkmoot_client::GroupId;
+use folkmoot_ports::events::{Consumer, Event, NotTaken};
 use folkmoot_wire::proto::EntryHeader;
 use folkmoot_wire::{Code, Fault};
 use parking_lot::Mutex;

@@ -1,4 +1,4 @@
-//! Implements the backend of the edge with the store of a [`World`].
+//! Implements the cluster of the edge with the store of a [`World`].
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -22,12 +22,12 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserI
 
 use super::super::fixtures::EPOCH_MS;
 use super::{CLUSTER, World};
-use folkmoot_backend::{
-    Backend, FoundMembers, Frontend, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
+use folkmoot_ports::{
+    ClusterPort, EdgePort, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
 };
 
 #[async_trait]
-impl Backend for World {
+impl ClusterPort for World {
     fn node(&self) -> NodeId {
         NodeId(1)
     }

@@ -1,6 +1,6 @@
 //! Reads messages and threads, which needs a copy with all entries, and the user directory.
 
-use folkmoot_backend::Backend;
+use folkmoot_ports::ClusterPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Place;
 use folkmoot_wire::proto::{
@@ -8,10 +8,10 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
-use crate::backend::NodeBackend;
-use crate::backend::reads::is_unreachable;
+use crate::cluster_port::NodePort;
+use crate::cluster_port::reads::is_unreachable;
 
-impl NodeBackend {
+impl NodePort {
     pub(crate) async fn messages_of(
         &self,
         shard: &Shard,

@@ -4,15 +4,15 @@
 use std::sync::{Arc, OnceLock, Weak};
 
 use async_trait::async_trait;
-use folkmoot_backend::push::{Connected, PUSH_TOKEN_REALM, PushBackend, PushService};
+use folkmoot_ports::push::{Connected, PUSH_TOKEN_REALM, PushPort, PushService};
 use folkmoot_wire::proto::{
     AbsentNews, ClaimPushToken, Command, Done, MetaCommand, SetSetting, Setting, command,
     meta_command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId, limits};
 
+use crate::environment::Stamps;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::ports::Stamps;
 use crate::presence::PresenceTracker;
 use crate::replica::leader_search::{ask_leader, leading_term};
 use crate::replica::local_replica::LocalReplicas;
@@ -82,7 +82,7 @@ impl AbsentUsers {
 }
 
 #[async_trait]
-impl PushBackend for AbsentUsers {
+impl PushPort for AbsentUsers {
     fn connected(&self, user: &UserId) -> Connected {
         self.presences.connected(user)
     }

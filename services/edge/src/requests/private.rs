@@ -18,8 +18,8 @@ use tokio::time::Instant;
 
 use super::arguments::{group_id, invalid, user_id};
 use super::contacts::{followed, since_before};
-use super::done;
 use super::history::history;
+use super::ok_or_refusal;
 use crate::fanout::own_state;
 use crate::session::Session;
 
@@ -57,24 +57,24 @@ pub(super) async fn update(
             counted: last.before + last.counted,
         });
     }
-    let backend = &session.core.backend;
-    let (own, now_ms) = (session.user.self_group(), backend.wall_ms());
+    let cluster_port = &session.core.cluster_port;
+    let (own, now_ms) = (session.user.self_group(), cluster_port.wall_ms());
     let set = command::Op::SetOwn(SetOwn {
         group: group.to_bytes(),
         draft: request.draft,
         after: request.after,
         hide,
         muted_until_ms: request.mute_for_ms.map(|time| now_ms.saturating_add(time)),
-        hlc: backend.stamp()?.as_u64(),
+        hlc: cluster_port.stamp()?.as_u64(),
     });
-    match backend.propose(own, set).await.and_then(done) {
+    match cluster_port.propose(own, set).await.and_then(done) {
         // The self group is created a moment after its user.
         Err(fault) if fault.code == Code::NotFound => {
             return Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS));
         }
         answer => drop(answer?),
     }
-    let now = backend.row_at_home(own, RowKey::Own(group)).await?;
+    let now = cluster_port.row_at_home(own, RowKey::Own(group)).await?;
     let now = now.and_then(value).unwrap_or_default();
     Ok(server_frame::Body::Own(OwnStates {
         groups: vec![own_state(now_ms, group, &now)],
@@ -127,7 +127,10 @@ pub(super) async fn get(session: &Session, request: &GetOwn) -> Result<server_fr
         after = RowKey::Own(group_id(&request.page)?).to_bytes();
     }
     let (rows, more) = session.own_page(after, PAGE.0).await?;
-    let (since, now) = (since_before(request.since), session.core.backend.wall_ms());
+    let (since, now) = (
+        since_before(request.since),
+        session.core.cluster_port.wall_ms(),
+    );
     let mut answer = OwnStates {
         since: request.since,
         ..OwnStates::default()
@@ -170,7 +173,7 @@ pub(super) async fn tell(
         text: text.to_owned(),
         ..Tell::default()
     });
-    done(session.core.backend.propose(group, tell).await?)
+    ok_or_refusal(session.core.cluster_port.propose(group, tell).await?)
 }
 
 impl Session {
@@ -181,7 +184,7 @@ impl Session {
         limit: u32,
     ) -> Result<(Vec<(GroupId, OwnValue)>, bool), Fault> {
         let (own, kind) = (self.user.self_group(), Some(RowKind::Own));
-        let page = self.core.backend.rows(own, kind, after, limit);
+        let page = self.core.cluster_port.rows(own, kind, after, limit);
         match page.await {
             Err(fault) if fault.code == Code::NotFound => Ok((Vec::new(), false)),
             page => {
@@ -198,7 +201,7 @@ impl Session {
     pub(super) async fn hidden_in(&self, group: GroupId) -> Vec<HiddenRange> {
         let row = self
             .core
-            .backend
+            .cluster_port
             .row(self.user.self_group(), RowKey::Own(group));
         let own = row.await.ok().flatten().and_then(value);
         own.unwrap_or_default().hidden

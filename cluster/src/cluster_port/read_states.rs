@@ -1,13 +1,13 @@
 //! Reads the heads of many groups, and how far a user has read in each: with one request to
 //! each shard that has no local copy.
 
-use folkmoot_backend::{Backend, HeadCounters, ReadState};
+use folkmoot_ports::{ClusterPort, HeadCounters, ReadState};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{self, FetchStandings, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
 
-use crate::backend::NodeBackend;
+use crate::cluster_port::NodePort;
 use crate::view::IndexedGroups;
 
 /// Most requests at the same time.
@@ -16,7 +16,7 @@ const AT_ONCE: usize = 32;
 /// The states that were found, each with the group's position in the request.
 type Found<H> = Vec<(usize, ReadState<H>)>;
 
-impl NodeBackend {
+impl NodePort {
     pub(crate) async fn read_states_of<H: HeadCounters>(
         &self,
         user: UserId,

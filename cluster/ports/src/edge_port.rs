@@ -17,11 +17,11 @@ pub struct Sessions {
 
 /// The side of a node that serves clients, as the cluster sees it. No method waits.
 ///
-/// The cluster holds a weak reference, because the frontend owns the
-/// [`Backend`](crate::Backend), which the cluster implements.
-pub trait Frontend: Send + Sync + 'static {
+/// The cluster holds a weak reference, because the edge owns the
+/// [`ClusterPort`](crate::ClusterPort), which the cluster implements.
+pub trait EdgePort: Send + Sync + 'static {
     /// Delivers new data of this node to the sessions: for each group contiguous
-    /// entries in order, rows, or a head alone. The backend must be able to read
+    /// entries in order, rows, or a head alone. The cluster must be able to read
     /// the entries before this call.
     fn publish(&self, pushes: &[GroupPush]);
 

@@ -5,9 +5,9 @@ use folkmoot_wire::entry::{APPEND_PACKET, APPEND_POLL};
 use folkmoot_wire::proto::{Kind, command};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
-use super::NodeBackend;
+use super::NodePort;
 
-impl NodeBackend {
+impl NodePort {
     /// The position of the first command that has to wait for disk space, and the reason. The
     /// commands after it wait too, so that they keep their order.
     pub(super) fn first_without_space(

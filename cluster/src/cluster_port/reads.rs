@@ -1,14 +1,14 @@
 //! Reads rows, members and entries from the local copy or from the home.
 
 use bytes::Bytes;
-use folkmoot_backend::{FoundMembers, LogRange, MembersWanted, Readers, ReadersWanted, is_member};
+use folkmoot_ports::{FoundMembers, LogRange, MembersWanted, Readers, ReadersWanted, is_member};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{FetchLog, FetchRows, Row, node_reply, node_request, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 
-use crate::backend::{NodeBackend, RowsWanted};
+use crate::cluster_port::{NodePort, RowsWanted};
 use crate::read::local_reads::{count_question, find_question, question};
 
 /// Whether a local copy may answer instead: the home is unreachable, and the group has not
@@ -17,7 +17,7 @@ pub(super) fn is_unreachable(fault: &Fault) -> bool {
     fault.code.temporary() && fault.code != Code::Moved
 }
 
-impl NodeBackend {
+impl NodePort {
     /// Reads one row. With `at_home`, the home has to answer: an old copy cannot prove that a user
     /// is no member. Never returns an older row than the local copy has.
     pub(crate) async fn row_of(
@@ -179,7 +179,7 @@ impl NodeBackend {
     }
 }
 
-impl NodeBackend {
+impl NodePort {
     pub(crate) async fn readers_of(
         &self,
         shard: &Shard,

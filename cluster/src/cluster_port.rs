@@ -1,4 +1,4 @@
-//! Implements [`Backend`] for the edge: the router sends commands to the shard leader, and
+//! Implements [`ClusterPort`] for the edge: the router sends commands to the shard leader, and
 //! reads use the local copy or the home.
 
 pub mod absent;
@@ -11,10 +11,10 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_backend::{
-    Backend, Counts, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
-};
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::{
+    ClusterPort, Counts, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
+};
 use folkmoot_replication::meta::is_long_bot;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::presence::{Answer, PresenceUpdate};
@@ -28,9 +28,9 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, Slot, UserId, limits, version};
 use moka::sync::Cache;
 
+use crate::environment::{Random, Stamps};
 use crate::meetings::MeetingKeeper;
 use crate::peers::rpc_client::Class;
-use crate::ports::{Random, Stamps};
 use crate::presence::PresenceTracker;
 use crate::read::local_reads::storage;
 use crate::read::read_router::ReadRouter;
@@ -46,7 +46,7 @@ use crate::write::store_and_forward::StoreAndForward;
 const USERS: u64 = 100_000;
 
 /// The cluster as the edge sees it.
-pub struct NodeBackend {
+pub struct NodePort {
     region: String,
     cluster: [u8; 16],
     view: Arc<ClusterView>,
@@ -62,8 +62,8 @@ pub struct NodeBackend {
     users: Cache<(String, String), UserId>,
 }
 
-/// The parts of a [`NodeBackend`].
-pub struct BackendParts {
+/// The parts of a [`NodePort`].
+pub struct NodePortParts {
     pub region: String,
     pub cluster: [u8; 16],
     pub copies: Arc<ReadRouter>,
@@ -76,10 +76,10 @@ pub struct BackendParts {
     pub random: Arc<dyn Random>,
 }
 
-impl NodeBackend {
+impl NodePort {
     /// Combines the parts.
     #[must_use]
-    pub fn new(parts: BackendParts) -> Self {
+    pub fn new(parts: NodePortParts) -> Self {
         let copies = &parts.copies;
         let meetings = MeetingKeeper::new(
             Arc::clone(&copies.peers),
@@ -113,7 +113,7 @@ impl NodeBackend {
 }
 
 #[async_trait]
-impl Backend for NodeBackend {
+impl ClusterPort for NodePort {
     fn node(&self) -> NodeId {
         self.copies.peers.me()
     }
@@ -251,7 +251,7 @@ impl Backend for NodeBackend {
 
     async fn head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 let request = node_request::Request::FetchHead(FetchHead {
                     group: group.to_bytes(),
                     shard: shard.id.0,
@@ -269,7 +269,7 @@ impl Backend for NodeBackend {
 
     async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.copies.home_head(&shard, group).await
             })
             .await
@@ -277,7 +277,7 @@ impl Backend for NodeBackend {
 
     async fn confirmed_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 let leader = self.router.confirm_leader(&shard).await?;
                 self.copies.head_at_voter(leader, &shard, group).await
             })
@@ -294,7 +294,7 @@ impl Backend for NodeBackend {
 
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.row_of(&shard, &group, key, false).await
             })
             .await
@@ -302,7 +302,7 @@ impl Backend for NodeBackend {
 
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.row_of(&shard, &group, key, true).await
             })
             .await
@@ -318,7 +318,7 @@ impl Backend for NodeBackend {
         let page = RowsWanted { kind, after, limit };
         let page = &page;
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.rows_of(&shard, &group, page).await
             })
             .await
@@ -326,7 +326,7 @@ impl Backend for NodeBackend {
 
     async fn members(&self, group: GroupId, wanted: &MembersWanted) -> Result<FoundMembers, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.members_of(&shard, &group, wanted).await
             })
             .await
@@ -334,7 +334,7 @@ impl Backend for NodeBackend {
 
     async fn readers(&self, group: GroupId, seqs: &[u64]) -> Result<Readers, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.readers_of(&shard, &group, seqs).await
             })
             .await
@@ -346,7 +346,7 @@ impl Backend for NodeBackend {
         wanted: &ReadersWanted,
     ) -> Result<FoundMembers, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.find_readers_of(&shard, &group, wanted).await
             })
             .await
@@ -363,7 +363,7 @@ impl Backend for NodeBackend {
             ..wanted
         };
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 let fetch = FetchMessages {
                     shard: shard.id.0,
                     as_voter: true,
@@ -377,7 +377,7 @@ impl Backend for NodeBackend {
 
     async fn threads(&self, group: GroupId, from: u64, to: u64) -> Result<Threads, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 let fetch = FetchThreads {
                     group: group.to_bytes(),
                     shard: shard.id.0,
@@ -392,7 +392,7 @@ impl Backend for NodeBackend {
 
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.log_of(&shard, &group, range).await
             })
             .await
@@ -400,7 +400,7 @@ impl Backend for NodeBackend {
 
     async fn want(&self, group: GroupId) -> Result<(), Fault> {
         self.copies
-            .at_home(&group, |shard| async move {
+            .with_home_of(&group, |shard| async move {
                 self.copies.want(&shard, group).await
             })
             .await
@@ -419,7 +419,7 @@ impl Backend for NodeBackend {
         owner: NodeId,
         request: MediaRequest,
     ) -> Result<media_reply::What, Fault> {
-        let deadline = folkmoot_backend::media::deadline(&request);
+        let deadline = folkmoot_ports::media::deadline(&request);
         let request = node_request::Request::Media(request);
         let peers = &self.copies.peers;
         let call = peers.call_living(owner, Class::Media, request, deadline);
@@ -442,7 +442,7 @@ impl Backend for NodeBackend {
     }
 }
 
-impl NodeBackend {
+impl NodePort {
     /// Proposes commands, and waits until their effects are visible on this node.
     ///
     /// # Errors
