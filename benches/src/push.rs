@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
+use folkmoot_chat::rows::digest_key;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::deps::{Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
@@ -22,7 +23,6 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_push::{Push, PushOptions};
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_replication::rows::digest_key;
 use folkmoot_storage::{CommitOptions, Indexed, RocksOptions, RocksStore, ThreadCommit};
 use folkmoot_transport::{QuicConfig, QuicEndpoint, Trust};
 use folkmoot_wire::proto::{InitCluster, MetaCommand, MetaState, NodeRecord, meta_command};

@@ -12,12 +12,12 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_ports::{
     ClusterPort, Counts, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
 };
 use folkmoot_replication::meta::is_long_bot;
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_replication::presence::{Answer, PresenceUpdate};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
     Command, Committed, FetchHead, FetchMessages, FetchThreads, GetMessages, Head, MediaRequest,

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_chat::ApplyError;
 use folkmoot_consensus::{ConsensusError, RaftOptions};
 use folkmoot_gossip::{Datagrams, GossipError, Keyring, StateKind, SwimConfig};
 use folkmoot_ports::ledger::Ledger;
-use folkmoot_replication::apply::ApplyError;
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_storage::{Batch, Commit, Store, StoreError, Table, keys};
 use folkmoot_transport::Dial;

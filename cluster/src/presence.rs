@@ -1,6 +1,6 @@
 //! Which users are online. This node keeps the presence of the users whose shards it leads, and
 //! asks the leaders of other shards about all other users. The protocol is described in
-//! [`folkmoot_replication::presence`].
+//! [`folkmoot_ports::presence`].
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::EdgePort;
-use folkmoot_ports::push::Connected;
-use folkmoot_replication::presence::{
+use folkmoot_ports::presence::{
     Answer, BOUNDS, Home, Nudge, Presence, PresenceUpdate, Push, Stamp, States,
 };
+use folkmoot_ports::push::Connected;
 use folkmoot_wire::proto::{
     self, Done, PresenceAnswer, PresenceNews, PresenceStates, TypingUser, UserState, node_reply,
     node_request,

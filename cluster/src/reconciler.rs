@@ -8,13 +8,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use folkmoot_chat::rows::digest_key;
 use folkmoot_consensus::{LinkError, Mark, RaftLink, RaftOptions, RaftShard};
 use folkmoot_ports::events::Consumers;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::follow::follower::{Config as FollowerConfig, Follower};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_replication::rows::digest_key;
 use folkmoot_storage::{Commit, Store};
 use folkmoot_wire::proto::{RaftMessage, node_reply, node_request};
 use folkmoot_wire::{Code, NodeId, ShardId};

@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use folkmoot_ports::EdgePort;
-use folkmoot_replication::placement::{Slots, has_slot};
+use folkmoot_storage::keys::slots::{Slots, has_slot};
 use folkmoot_wire::proto::{GroupPush, Moved};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId};
 use parking_lot::Mutex;

@@ -22,6 +22,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_api::Commands;
+use folkmoot_chat::rows::digest_key;
 use folkmoot_consensus::RaftOptions;
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
 use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
@@ -30,7 +31,6 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_ports::bots::CommandService;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_replication::rows::digest_key;
 use folkmoot_steering::Steering;
 use folkmoot_storage::{
     CommitOptions, Indexed, RocksOptions, RocksStore, Table, ThreadCommit, keys,

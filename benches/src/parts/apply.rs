@@ -6,8 +6,8 @@ use std::time::Instant;
 
 use anyhow::ensure;
 use bytes::Bytes;
+use folkmoot_chat::{At, ChatMachine, ShardConfig, encode_outcomes};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_replication::apply::{At, ShardApply, ShardConfig, encode_outcomes};
 use folkmoot_storage::{Batch, MemStore, Store};
 use folkmoot_wire::proto::{
     Append, Command, CommandBatch, CreateBody, GroupKind, Kind, SetApplyVersion, command,
@@ -55,7 +55,7 @@ fn group(number: u64) -> GroupId {
 /// A replica, and the commands that it gets.
 struct Replica {
     store: Arc<MemStore>,
-    apply: ShardApply,
+    apply: ChatMachine,
     index: u64,
     /// Number of appends so far.
     appends: u64,
@@ -73,7 +73,7 @@ impl Replica {
             digest_key: [9; 32],
         };
         Ok(Self {
-            apply: ShardApply::open(config, Arc::clone(&store) as _)?,
+            apply: ChatMachine::open(config, Arc::clone(&store) as _)?,
             store,
             index: 0,
             appends: 0,

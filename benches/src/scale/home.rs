@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use anyhow::ensure;
 use bytes::Bytes;
+use folkmoot_chat::{At, ChatMachine, ShardConfig};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_replication::apply::{At, ShardApply, ShardConfig};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Batch, MemStore, Read, Store, log};
 use folkmoot_wire::proto::{
@@ -34,7 +34,7 @@ pub(super) fn user(n: u32) -> UserId {
 pub(super) struct Home {
     pub(super) store: Arc<MemStore>,
     pub(super) group: GroupId,
-    apply: ShardApply,
+    apply: ChatMachine,
     leader: NodeId,
     index: u64,
     number: u64,
@@ -54,7 +54,7 @@ impl Home {
         };
         let read = Arc::clone(&store) as Arc<dyn Read>;
         Ok(Self {
-            apply: ShardApply::open(config, read)?,
+            apply: ChatMachine::open(config, read)?,
             store,
             group,
             leader: shard.voters.first().copied().unwrap_or(NodeId(1)),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_replication::presence::States;
+use crate::presence::States;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};
 

@@ -1,6 +1,6 @@
 //! What users may know of a group before they join it.
 
-use folkmoot_replication::apply::invitation;
+use folkmoot_chat::invitation;
 use folkmoot_wire::proto::{ApplicantValue, GroupKind, GroupValue, InvitesValue, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};

@@ -7,17 +7,19 @@ mod entrance;
 pub mod events;
 pub mod ledger;
 pub mod media;
+pub mod meetings;
+pub mod presence;
 pub mod push;
 pub mod row_digests;
 
 use std::sync::Arc;
 
+use crate::presence::{Answer, PresenceUpdate};
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_chat::departure;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_replication::apply::departure;
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_replication::presence::{Answer, PresenceUpdate};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
     CursorValue, EntryHeader, GetMessages, Head, MediaRequest, MemberPage, MemberStatus,

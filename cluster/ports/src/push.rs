@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use folkmoot_wire::proto::{AbsentNews, PushOffer, PushTarget};
 use folkmoot_wire::{Fault, UserId};
 
-pub use folkmoot_replication::apply::PUSH_TOKEN_REALM;
+pub use folkmoot_chat::PUSH_TOKEN_REALM;
 
 /// Whether a user has a session at any node. Only the leader of the user's home knows it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 //! that two copies differ; these digests show in which rows.
 
 use bytes::Bytes;
+use folkmoot_chat::rows::fingerprint;
 use folkmoot_crdt::digest::RowSetDigest;
-use folkmoot_replication::rows::fingerprint;
 use folkmoot_wire::proto::{Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};

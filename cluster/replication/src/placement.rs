@@ -8,14 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use folkmoot_storage::Place;
-use folkmoot_storage::keys::slots;
+use folkmoot_storage::keys::slots::{self, Slots, has_slot};
 use folkmoot_wire::proto::{MetaState, NodeRecord, ShardRecord};
 use folkmoot_wire::{GroupId, NodeId, RegionId, ShardId, Slot};
 
-use crate::apply::directory_place;
-
-/// The first and the last slot of a range.
-pub type Slots = (Slot, Slot);
+use folkmoot_chat::directory_place;
 
 /// A shard, as the meta shard placed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -86,12 +83,6 @@ impl Shard {
     pub fn was_split(&self) -> bool {
         self.parent.is_some() || self.made != self.own
     }
-}
-
-/// Whether the slot of a group is in the range, whatever its region.
-#[must_use]
-pub fn has_slot((first, last): Slots, group: &GroupId) -> bool {
-    (first..=last).contains(&group.slot())
 }
 
 impl From<&ShardRecord> for Shard {

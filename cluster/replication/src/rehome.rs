@@ -1,6 +1,6 @@
 //! Moves a group from one shard to another. The leader of the source shard runs
 //! this core, which decides what to propose next and where. The shards' own
-//! records contain all decisions (see [`crate::apply`]). This state only saves
+//! records contain all decisions (see [`folkmoot_chat`]). This state only saves
 //! work, so a new leader can continue without it.
 
 mod rows;
@@ -15,8 +15,8 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{ClientMsgId, Code, DeviceId, Fault, GroupId, ShardId, limits};
 
-use crate::apply::{HomeRecord, applied};
-use crate::events::owed;
+use folkmoot_chat::events::owed;
+use folkmoot_chat::{HomeRecord, applied};
 use rows::Rows;
 
 /// Entries that may still be missing at the target when the group is fenced.

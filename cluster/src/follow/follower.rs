@@ -9,7 +9,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_replication::apply::ApplyError;
+use folkmoot_chat::ApplyError;
 use folkmoot_replication::follow::follower::{Entries, Event, Fetch, Follower, Output};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::relay::{Upstream, upstream};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use folkmoot_replication::follow::follower::Reconciled;
-use folkmoot_replication::placement::{Slots, has_slot};
+use folkmoot_storage::keys::slots::{Slots, has_slot};
 use folkmoot_wire::{GroupId, NodeId, ShardId};
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, watch};

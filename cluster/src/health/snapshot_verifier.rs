@@ -4,9 +4,9 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_chat::slots_held;
 use folkmoot_consensus::{Inspector, InvalidState, Range, StateOrigin};
-use folkmoot_replication::apply::slots_held;
-use folkmoot_replication::placement::Slots;
+use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{Direction, Place, Read, StoreError, Table, keys, log};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, ShardId, limits, without};

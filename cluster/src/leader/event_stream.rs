@@ -14,9 +14,9 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_chat::events::{Position, kept_positions};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumer, ConsumerId, Consumers};
-use folkmoot_replication::events::{Position, kept_positions};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{Command, ConsumerStatus, KeepPositions, KeptPosition, command};
 use folkmoot_wire::{Code, Fault, RegionId, ShardId};

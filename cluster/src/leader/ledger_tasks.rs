@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_chat::{Due, dues};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::ledger::Ledger;
-use folkmoot_replication::apply::{Due, dues};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{
     Command, DueDone, PacketState, Payment, PaymentStep, SettlePacket, StoredDue, command,

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_chat::{Pending, pending};
 use folkmoot_consensus::Sequencer;
-use folkmoot_replication::apply::{Pending, pending};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{Command, OutboxAck, command};

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use folkmoot_chat::{HomeRecord, home_record, home_records};
 use folkmoot_consensus::Sequencer;
-use folkmoot_replication::apply::{HomeRecord, home_record, home_records};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::rehome::{At, Next, Rehoming, leftovers};
 use folkmoot_storage::{Keyspace, Store, StoreError};

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_chat::applied;
 use folkmoot_consensus::Sequencer;
-use folkmoot_replication::apply::applied;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_chat::{applied, home_record, tombstones};
 use folkmoot_consensus::Sequencer;
-use folkmoot_replication::apply::{applied, home_record, tombstones};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Place, Store, StoreError, find_tombstones, keys};
 use folkmoot_wire::proto::{CollectRows, Command, HomePhase, StoredApplied, command};

@@ -6,12 +6,13 @@ mod tests;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_chat::ApplyError;
 use folkmoot_ports::{
     FoundMembers, HeadCounters, MembersWanted, ReadState, Readers, ReadersWanted,
 };
-use folkmoot_replication::apply::{self, ApplyError};
-use folkmoot_replication::placement::{Placement, Shard, has_slot};
+use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::reconcile::{self, RowSums, SHAPE};
+use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{
     Direction, Keyspace, Place, Read, ReadersOf, Sorted, Store, StoreError, Table, find_readers,
     keys, log, member_counts, members, mentions, readers, value,
@@ -102,9 +103,10 @@ impl LocalReads {
             }));
         }
         if keeps.is_none_or(|keeps| keeps.moves) {
-            let record = apply::home_record(&*self.store, shard.id, group).map_err(storage)?;
+            let record =
+                folkmoot_chat::home_record(&*self.store, shard.id, group).map_err(storage)?;
             if let Some(record) = record {
-                return Ok(apply::away(&record));
+                return Ok(folkmoot_chat::away(&record));
             }
         }
         let stranger =
@@ -117,7 +119,7 @@ impl LocalReads {
     /// # Errors
     /// When the store fails.
     pub fn home(&self, shard: &Shard, group: &GroupId) -> Result<HomeState, Fault> {
-        let home = apply::home_record(&*self.store, shard.id, group).map_err(storage)?;
+        let home = folkmoot_chat::home_record(&*self.store, shard.id, group).map_err(storage)?;
         let home = home.unwrap_or_default();
         let head = self.head(&shard.place(*group))?;
         Ok(HomeState {

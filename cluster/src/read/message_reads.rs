@@ -1,6 +1,6 @@
 //! Reads messages, threads and the user directory from the store of this node.
 
-use folkmoot_replication::apply::directory_place;
+use folkmoot_chat::directory_place;
 use folkmoot_storage::{Place, Table, keys, log, messages, threads, value};
 use folkmoot_wire::proto::{
     FetchMessages, FetchThreads, LookUpUser, Messages, StoredUser, Threads,

@@ -3,10 +3,12 @@
 
 use std::sync::Arc;
 
+use folkmoot_chat::rows::digest_key;
+use folkmoot_chat::{ChatMachine, ShardConfig, slots_held};
 use folkmoot_consensus::{RaftShard, Sequencer, delete_replica, has_replica, is_installing};
-use folkmoot_replication::apply::{ShardApply, ShardConfig, slots_held, state_ranges};
-use folkmoot_replication::placement::{Placement, Shard, Slots};
-use folkmoot_replication::rows::digest_key;
+use folkmoot_replication::placement::{Placement, Shard};
+use folkmoot_replication::state_ranges;
+use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{Batch, StoreError, Table, keys};
 use folkmoot_wire::proto::DirectoryRange;
 use folkmoot_wire::{ShardId, safeguard};
@@ -160,7 +162,7 @@ impl Reconciler {
             Some(slots) => slots,
             None => self.slots_at_first(shard)?,
         };
-        let apply = ShardApply::open(
+        let apply = ChatMachine::open(
             ShardConfig {
                 shard: shard.id,
                 region: shard.region,

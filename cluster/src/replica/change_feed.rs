@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use folkmoot_replication::apply::{Owed, away_groups, moved_groups};
-use folkmoot_replication::events::Position;
+use folkmoot_chat::events::Position;
+use folkmoot_chat::{Owed, away_groups, moved_groups};
 use folkmoot_replication::follow::feed::{Event, Feed, SubscriberId};
-use folkmoot_replication::placement::{Shard, Slots};
+use folkmoot_replication::placement::Shard;
+use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{Keyspace, Store, StoreError, keys, log};
 use folkmoot_wire::proto::{FollowOpen, FollowPush, FollowUpdate, GroupPush};
 use folkmoot_wire::{GroupId, ShardId, limits};

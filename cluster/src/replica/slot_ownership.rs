@@ -8,7 +8,7 @@ mod tests;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
-use folkmoot_replication::placement::Slots;
+use folkmoot_storage::keys::slots::Slots;
 use folkmoot_wire::Slot;
 
 use crate::view::ClusterView;

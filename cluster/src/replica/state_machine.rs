@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_chat::{At, ChatMachine, encode_outcomes};
 use folkmoot_consensus::{Inspector, Machine, MachineError, Position, Room};
-use folkmoot_replication::apply::{At, ShardApply, encode_outcomes, state_ranges};
 use folkmoot_replication::meta;
 use folkmoot_replication::placement::Shard;
+use folkmoot_replication::state_ranges;
 use folkmoot_storage::{Batch, Read, Store, Table, keys, value};
 use folkmoot_wire::ShardId;
 use folkmoot_wire::proto::{DirectoryRange, GroupPush, MetaCommand, MetaState};
@@ -20,7 +21,7 @@ use crate::view::ClusterView;
 /// The state machine of a shard. After each batch is written, it sends the changes to the
 /// change feed.
 pub struct ShardMachine {
-    apply: ShardApply,
+    apply: ChatMachine,
     shard: Shard,
     directory: Vec<DirectoryRange>,
     staged: Vec<GroupPush>,
@@ -35,7 +36,7 @@ impl ShardMachine {
     /// Creates a machine that sends its changes to `feed`. The `inspector` verifies snapshots.
     #[must_use]
     pub fn new(
-        apply: ShardApply,
+        apply: ChatMachine,
         shard: Shard,
         directory: Vec<DirectoryRange>,
         inspector: Arc<dyn Inspector>,

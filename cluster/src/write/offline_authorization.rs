@@ -4,8 +4,8 @@
 //! so far. Only the home can refuse a message for good, so a sender without permission gets an
 //! error that allows a retry.
 
+use folkmoot_chat::{begins_thread, may_post, may_set, must_wait};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_replication::apply::{begins_thread, may_post, may_set, must_wait};
 use folkmoot_replication::tentative::{PendingMembership, Tentative};
 use folkmoot_wire::proto::{
     FetchMessages, GetMessages, GroupValue, Kind, MemberAuthority, MemberStatus, MemberValue, Role,

@@ -16,8 +16,8 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_chat::{sender_name, unplaced};
 use folkmoot_ports::EdgePort;
-use folkmoot_replication::apply::{sender_name, unplaced};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::tentative::{
     Attempt, Bounds, Page, PendingMembership, Tentative, Tentatives, Told,

@@ -2,17 +2,18 @@
 //! verifies the checksums, and then checks the chain and the head of each group, the number
 //! and the digest of its rows, and the Raft log of each replica.
 
+use folkmoot_chat::rows::{digest_key, fingerprint};
 use folkmoot_consensus::{check, has_replica};
 use folkmoot_crdt::digest::RowSetDigest;
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_replication::rows::{digest_key, fingerprint};
 use folkmoot_storage::{Direction, Keyspace, Read, Store, StoreError, Table, keys, log};
 use folkmoot_wire::entry::{Chain, chain_from, genesis};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, NodeId, ShardId, Slot, limits};
 use serde::Serialize;
 
-use folkmoot_replication::apply::{slots_held, state_ranges};
+use folkmoot_chat::slots_held;
+use folkmoot_replication::state_ranges;
 
 /// Records per read.
 const PAGE: usize = 1_024;

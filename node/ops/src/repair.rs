@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
-use folkmoot_replication::apply::state_ranges;
 use folkmoot_replication::placement::Placement;
+use folkmoot_replication::state_ranges;
 use folkmoot_storage::{
     Batch, Direction, RocksOptions, RocksStore, Store, StoreError, Table, keys,
 };

@@ -42,8 +42,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use folkmoot_ports::presence::States;
 use folkmoot_ports::{ClusterPort, EdgePort, MediaService, Sessions};
-use folkmoot_replication::presence::States;
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
 use folkmoot_wire::proto::{GroupPush, NetworkMedians, SealedEntry, Settled};

@@ -1,15 +1,13 @@
 //! Which users are connected to this edge, and which users its clients watch.
 //!
-//! [`folkmoot_replication::presence`] describes how presence works.
+//! [`folkmoot_ports::presence`] describes how presence works.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ports::presence::{Answer, BOUNDS, PresenceUpdate, States, Table, Told, TooMany};
 use folkmoot_replication::placement::Placement;
-use folkmoot_replication::presence::{
-    Answer, BOUNDS, PresenceUpdate, States, Table, Told, TooMany,
-};
 use folkmoot_wire::proto::{Presences, UserPresence, server_frame};
 use folkmoot_wire::{GroupId, NodeId, ShardId, UserId};
 use parking_lot::Mutex;

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_replication::presence::{Answer, PresenceUpdate, States};
+use folkmoot_ports::presence::{Answer, PresenceUpdate, States};
 use folkmoot_wire::proto::UserPresence;
 use folkmoot_wire::{Fault, GroupId, NodeId, ShardId, UserId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};

@@ -4,6 +4,15 @@
 use bytes::Bytes;
 use folkmoot_wire::{GroupId, RegionId, Slot};
 
+/// The first and the last slot of a range.
+pub type Slots = (Slot, Slot);
+
+/// Whether the slot of a group is in the range, whatever its region.
+#[must_use]
+pub fn has_slot((first, last): Slots, group: &GroupId) -> bool {
+    (first..=last).contains(&group.slot())
+}
+
 /// Tables whose keys begin with a group.
 pub const TABLES: [crate::Table; 5] = [
     crate::Table::Log,

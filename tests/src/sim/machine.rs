@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
+use folkmoot_chat::rows::digest_key;
 use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
 use folkmoot_cluster::environment::{Blocking, Clock, SeededRandom};
 use folkmoot_cluster::join::{Authority, Joining};
@@ -16,7 +17,6 @@ use folkmoot_edge::Auth;
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig};
 use folkmoot_node::node::{Node, NodeParts};
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_replication::rows::digest_key;
 use folkmoot_storage::{Commit, CommitOptions, Crash, Indexed, Store, TaskCommit};
 use folkmoot_transport::sim::{SimNet, SimOptions};
 use folkmoot_wire::proto::{

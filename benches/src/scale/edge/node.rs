@@ -8,11 +8,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_ports::{
     ClusterPort, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
 };
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_replication::presence::{Answer, PresenceUpdate};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
     GetMessages, GroupValue, Head, ListedValue, MemberAuthority, MemberStatus, MemberValue,

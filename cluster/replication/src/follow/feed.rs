@@ -9,12 +9,12 @@ mod subscriber;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use folkmoot_storage::keys::slots::{Slots, has_slot};
 use folkmoot_wire::proto::{FollowOpen, FollowPush, FollowUpdate, GroupMoved, GroupPush, Head};
 use folkmoot_wire::{GroupId, ShardId};
 
 use self::subscriber::{Subscriber, Wanted};
 use super::compact_push;
-use crate::placement::{Slots, has_slot};
 
 /// Heads in one push of a backlog.
 const HEADS_PER_PUSH: usize = 500;

@@ -18,6 +18,7 @@ mod rows;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{Batch, Keyspace, Place, Read, StoreError, Table, keys, value};
 use folkmoot_wire::proto::{
     FollowOpen, FollowPush, GroupMoved, GroupPush, Head, LogSlice, ReconcileRows, RowDiff,
@@ -25,11 +26,10 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{GroupId, RegionId, ShardId, safeguard};
 
-use crate::apply::{ApplyError, moved_groups};
-use crate::placement::Slots;
 use crate::reconcile::RowSums;
 use copy::Copies;
 use fetch::{Fetches, RowComparison};
+use folkmoot_chat::{ApplyError, moved_groups};
 
 /// The configuration of a follower.
 #[derive(Debug, Clone)]

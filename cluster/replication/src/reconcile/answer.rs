@@ -11,7 +11,7 @@ use super::local_rows::between;
 use super::span::{Span, rising};
 use super::sums::Sums;
 use super::{Range, Shape, fingerprint_word, sum_word};
-use crate::apply::ApplyError;
+use folkmoot_chat::ApplyError;
 
 /// Rows of a list that are read at once.
 const CHUNK: usize = 512;

@@ -7,8 +7,8 @@ use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::Row;
 
 use super::{Range, span};
-use crate::apply::ApplyError;
-use crate::rows::fingerprint;
+use folkmoot_chat::ApplyError;
+use folkmoot_chat::rows::fingerprint;
 
 /// Rows to read at once.
 const CHUNK: usize = 512;

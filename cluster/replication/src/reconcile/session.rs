@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{ListedRows, ReconcileRows, Row, RowDiff, RowList};
 use super::span::{Span, rising};
 use super::sums::Sums;
 use super::{Range, Shape, fingerprint_word, sum_word};
-use crate::apply::ApplyError;
+use folkmoot_chat::ApplyError;
 
 /// A range to compare, or a range that is known to differ.
 #[derive(Debug, Clone)]

@@ -11,7 +11,7 @@ use folkmoot_wire::GroupId;
 
 use super::local_rows::{self, FingerprintedRow};
 use super::{Range, local_rows::between};
-use crate::apply::ApplyError;
+use folkmoot_chat::ApplyError;
 
 /// Rows in a new block.
 const FILL: usize = 128;

@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{Append, Cipher, JoinBody, Kind, ProfileBody, Settings
 use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, MessageId, UserId};
 use prost::Message;
 
-use crate::apply::needs_home;
+use folkmoot_chat::needs_home;
 
 /// Identifies a message across retries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

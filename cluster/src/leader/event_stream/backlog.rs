@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_replication::events::{Position, Start};
+use folkmoot_chat::events::{Position, Start};
 use folkmoot_storage::Place;
 use folkmoot_wire::{GroupId, RegionId, retry, without};
 use tokio::time::Instant;

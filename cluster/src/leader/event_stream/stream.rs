@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_chat::events::{Start, first_missing, kept_positions};
+use folkmoot_chat::{away, home_record};
 use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
-use folkmoot_replication::apply::{away, home_record};
-use folkmoot_replication::events::{Start, first_missing, kept_positions};
-use folkmoot_replication::placement::has_slot;
+use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, StoreError, keys, log};
 use folkmoot_wire::{Fault, GroupId};
 use futures_util::stream::{FuturesUnordered, StreamExt};

@@ -1,5 +1,5 @@
+use folkmoot_chat::rows::digest_key;
 use folkmoot_ports::LogRange;
-use folkmoot_replication::rows::digest_key;
 use folkmoot_storage::{Batch, MemStore};
 use folkmoot_wire::proto::{
     Covers, EntryHeader, FetchLog, Floor, Kind, MemberAuthority, MemberStatus, MemberValue,

@@ -9,7 +9,10 @@ use crate::repo::{File, Repo};
 const CORES: &[&str] = &[
     "crdt/src/",
     "wire/src/",
+    "chat/src/",
     "cluster/replication/src/",
+    "cluster/ports/src/meetings",
+    "cluster/ports/src/presence",
     "gossip/src/membership",
     "gossip/src/seal",
     "client-sdk/rust/src/core",
@@ -40,7 +43,7 @@ const IMPURE: &[&str] = &[
 /// Their order differs from run to run.
 const UNORDERED: &[&str] = &["HashMap", "HashSet"];
 /// Files with such maps that are looked into by key and never walked.
-const NEVER_WALKED: &[&str] = &["cluster/replication/src/apply/view.rs"];
+const NEVER_WALKED: &[&str] = &["chat/src/view.rs"];
 
 /// Of storage the cores know the port, not the engines.
 const ENGINES: &[&str] = &[
@@ -83,11 +86,11 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
                 find(file, UNORDERED, "a core", &mut findings);
             }
         }
-        if file.path.starts_with("cluster/replication/src/") {
+        if starts(file, &["chat/src/", "cluster/replication/src/"]) {
             find(
                 file,
                 ENGINES,
-                "replication, which knows the port only,",
+                "a core, which knows the port only,",
                 &mut findings,
             );
         }

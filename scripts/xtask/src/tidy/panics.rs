@@ -9,6 +9,7 @@ const PLACES: &[&str] = &[
     "crdt/src/",
     "wire/src/",
     "cluster/replication/src/",
+    "chat/src/",
     "storage/src/",
     "wire/transport/src/",
     "gossip/src/",

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
+use folkmoot_chat::{begins_thread, may_post, must_wait};
 use folkmoot_ports::bots::{CommandCall, bots_of, serving};
 use folkmoot_ports::member_of;
-use folkmoot_replication::apply::{begins_thread, may_post, must_wait};
 use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};

@@ -68,7 +68,7 @@ pub(super) async fn update(
         blocked: request.blocked,
         decline: request.decline,
     });
-    match cluster_port.propose(own, set).await.and_then(done) {
+    match cluster_port.propose(own, set).await.and_then(ok_or_refusal) {
         // The self group is created a moment after its user.
         Err(fault) if fault.code == Code::NotFound => {
             return Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS));

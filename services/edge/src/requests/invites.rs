@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_chat::is_valid;
 use folkmoot_ports::{applicant_of, entrance, invites_of};
-use folkmoot_replication::apply::is_valid;
 use folkmoot_wire::proto::{
     AnswerApplicant, Append, Applicant, AskToJoin, ChangeInvite, GetInvites, GroupPreview, Invite,
     Invites, JoinBody, JoinBy, Joined, Kind, Ok as Done, PreviewGroup, Role, Row, SetInvite,

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_replication::meetings::check;
+use folkmoot_ports::meetings::check;
 use folkmoot_wire::proto::{
     ChangeInvite, CreateBody, Door, EnterMeeting, GroupCreated, GroupKind, JoinBy, LeaveMeeting,
     Meet, Meeting, Ok as Done, Place, Visit, VisitKind, Visited, server_frame,

@@ -182,7 +182,7 @@ pub(crate) async fn store_sub(session: &Session) {
             ..SetAccess::default()
         });
         let outcome = cluster_port.propose(session.user.self_group(), op).await;
-        match outcome.and_then(done) {
+        match outcome.and_then(ok_or_refusal) {
             // The self group is created a moment after its user, and a new cluster supports the
             // command after some seconds.
             Err(fault) if [Code::NotFound, Code::UnknownRequest].contains(&fault.code) => {}

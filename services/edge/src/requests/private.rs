@@ -67,7 +67,7 @@ pub(super) async fn update(
         muted_until_ms: request.mute_for_ms.map(|time| now_ms.saturating_add(time)),
         hlc: cluster_port.stamp()?.as_u64(),
     });
-    match cluster_port.propose(own, set).await.and_then(done) {
+    match cluster_port.propose(own, set).await.and_then(ok_or_refusal) {
         // The self group is created a moment after its user.
         Err(fault) if fault.code == Code::NotFound => {
             return Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS));

@@ -41,7 +41,7 @@ pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_fr
         .cluster_port
         .propose(own, change)
         .await
-        .and_then(done)
+        .and_then(ok_or_refusal)
     {
         // The self group is created a moment after its user.
         Err(fault) if fault.code == Code::NotFound => {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_ports::EdgePort;
-use folkmoot_replication::presence::{Nudge, States};
+use folkmoot_ports::presence::{Nudge, States};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetUnread, Kind, LastMessage, ListGroups, MarkRead, Send};

@@ -8,11 +8,11 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_chat::{At, ChatMachine, ShardConfig, pending};
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_replication::apply::{At, ShardApply, ShardConfig, pending};
-use folkmoot_replication::meetings::Meetings;
+use folkmoot_ports::meetings::Meetings;
+use folkmoot_ports::presence::{BOUNDS, Home};
 use folkmoot_replication::placement::Placement;
-use folkmoot_replication::presence::{BOUNDS, Home};
 use folkmoot_storage::{Batch, Indexed, MemStore, Read, Store, Table, keys, value};
 use folkmoot_wire::proto::{
     Command, CommandBatch, GroupPush, Head, OutboxAck, Outcome, SealedEntry, command,
@@ -34,7 +34,7 @@ const CLUSTER: [u8; 16] = [3; 16];
 
 pub(super) struct World {
     store: Arc<dyn Store>,
-    apply: Mutex<ShardApply>,
+    apply: Mutex<ChatMachine>,
     index: AtomicU64,
     stamps: AtomicU64,
     random: AtomicU64,
@@ -86,7 +86,7 @@ impl World {
             cluster: CLUSTER,
             digest_key: [4; 32],
         };
-        let apply = ShardApply::open(config, Arc::clone(&store) as Arc<dyn Read>).unwrap();
+        let apply = ChatMachine::open(config, Arc::clone(&store) as Arc<dyn Read>).unwrap();
         let world = Arc::new(Self {
             store,
             apply: Mutex::new(apply),
@@ -149,7 +149,7 @@ impl World {
 
     fn apply_one(
         &self,
-        apply: &mut ShardApply,
+        apply: &mut ChatMachine,
         commands: Vec<Command>,
     ) -> (Vec<Outcome>, Vec<GroupPush>) {
         let at = At {

@@ -1,9 +1,9 @@
 //! Rows converge: once the network is quiet, a node with the head of a group has
 //! exactly the rows of its digest. The reactions to each message are counted correctly.
 
+use folkmoot_chat::rows::{digest_key, digest_of, fingerprint};
+use folkmoot_chat::tally::Tally;
 use folkmoot_crdt::digest::RowSetDigest;
-use folkmoot_replication::reactions::Tally;
-use folkmoot_replication::rows::{digest_key, digest_of, fingerprint};
 use folkmoot_storage::{Direction, Read, Table, keys, log, value};
 use folkmoot_wire::proto::Row;
 

@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use folkmoot_storage::keys::slots::Slots;
 use folkmoot_wire::proto::SlotRange;
 use folkmoot_wire::{GroupId, limits};
-
-use crate::placement::Slots;
 
 #[derive(Default)]
 pub(super) struct Subscriber {

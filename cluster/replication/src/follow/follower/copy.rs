@@ -11,9 +11,9 @@ use folkmoot_wire::row::{self as row_key, RowKey};
 use folkmoot_wire::{GroupId, without};
 
 use super::Output;
-use crate::apply::ApplyError;
 use crate::follow::compact_push;
-use crate::rows::{digest_of, fingerprint};
+use folkmoot_chat::ApplyError;
+use folkmoot_chat::rows::{digest_of, fingerprint};
 
 pub(super) struct Copies {
     pub(super) store: Arc<dyn Read>,

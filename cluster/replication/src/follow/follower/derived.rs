@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{EntryHeader, MemberAuthority, MemberValue, Row, row};
 use folkmoot_wire::row::RowKey;
 
 use super::copy::Copies;
-use crate::apply::{ApplyError, departure, implied_cursor};
+use folkmoot_chat::{ApplyError, departure, implied_cursor};
 
 impl Copies {
     /// The rows that follow from these entries.

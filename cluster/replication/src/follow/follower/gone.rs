@@ -8,8 +8,8 @@ use folkmoot_wire::row::{self, RowKey};
 
 use super::Output;
 use super::copy::Copies;
-use crate::apply::ApplyError;
-use crate::rows::{digest_of, fingerprint};
+use folkmoot_chat::ApplyError;
+use folkmoot_chat::rows::{digest_of, fingerprint};
 
 impl Copies {
     /// Deletes the rows that a push names as deleted, and pushes the deletions

@@ -9,7 +9,7 @@ use folkmoot_wire::{GroupId, entry, limits};
 use super::copy::Copies;
 use super::fetch::{Need, Open};
 use super::{Entries, Follower, Output, lacks_chain, newer};
-use crate::apply::ApplyError;
+use folkmoot_chat::ApplyError;
 
 impl Follower {
     /// Handles an answer with entries.

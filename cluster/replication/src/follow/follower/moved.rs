@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{GroupMoved, GroupPush, HomePhase, StoredHome};
 
 use super::copy::Copies;
 use super::{Follower, Output};
-use crate::apply::ApplyError;
+use folkmoot_chat::ApplyError;
 
 impl Follower {
     /// The upstream reports that the home of the group is another shard.

@@ -1,12 +1,12 @@
 //! Handles pushes: full ones, and compact ones whose head the follower derives.
 
+use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{GroupPush, Head, HeadMark};
 
 use super::{Follower, Output};
-use crate::apply::ApplyError;
 use crate::follow::compact_push;
-use crate::placement::has_slot;
+use folkmoot_chat::ApplyError;
 
 impl Follower {
     pub(super) fn take(&mut self, push: GroupPush, out: &mut Output) -> Result<(), ApplyError> {

@@ -12,8 +12,8 @@ use folkmoot_wire::{GroupId, without};
 
 use super::Output;
 use super::copy::Copies;
-use crate::apply::ApplyError;
-use crate::rows::fingerprint;
+use folkmoot_chat::ApplyError;
+use folkmoot_chat::rows::fingerprint;
 
 impl Copies {
     /// Whether the head matches the stored log. This is checked once per group,

@@ -10,7 +10,7 @@ use prost::Message;
 
 use super::fetch::{Need, Open, RowComparison};
 use super::{Fetch, Follower, Output, newer};
-use crate::apply::ApplyError;
+use folkmoot_chat::ApplyError;
 
 impl Follower {
     /// Starts as many fetches as are allowed.

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use folkmoot_wire::proto::GroupPush;
 
 use crate::follow::follower::{Event, Fetch};
-use crate::testing::{Home, SHARD, dump, group, user};
+use folkmoot_chat::testing::{Home, SHARD, dump, group, user};
 
 use super::net::{Net, Tail};
 
@@ -58,7 +58,7 @@ fn entries_that_do_not_match_the_mark_are_not_taken() {
         let mut net = settled();
         let say = |net: &mut Net| {
             let append = net.home.fresh(user(2), folkmoot_wire::proto::Kind::Message);
-            crate::testing::command(group(1), append)
+            folkmoot_chat::testing::command(group(1), append)
         };
         let two = vec![say(&mut net), say(&mut net)];
         net.run(two);
@@ -112,7 +112,7 @@ fn a_different_row_is_noticed_by_the_mark() {
     let held = net.tails[0].follower.watermark();
     assert!(held < net.home.index);
     assert_eq!(net.tails[0].diverged, 0);
-    let seq = crate::testing::head(&*net.tails[0].store, group(1)).seq;
+    let seq = folkmoot_chat::testing::head(&*net.tails[0].store, group(1)).seq;
     assert_eq!(seq, net.home.head(group(1)).seq);
     net.quiesce();
     net.assert_copies();

@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{Command, CreateBody, CursorBatch, CursorChange, Kind,
 use folkmoot_wire::{limits, version};
 use proptest::prelude::*;
 
-use crate::testing::{Got, Home, append, group, open_body, user};
+use folkmoot_chat::testing::{Got, Home, append, group, open_body, user};
 
 use super::net::{Net, Tail};
 
@@ -123,18 +123,18 @@ fn take(net: &mut Net, step: Step, number: &mut u64) {
             times,
         } => {
             let commands = (0..times)
-                .map(|_| crate::testing::command(group(g), fresh(net, user, Kind::Message)))
+                .map(|_| folkmoot_chat::testing::command(group(g), fresh(net, user, Kind::Message)))
                 .collect();
             net.run(commands);
         }
         Step::Join { group: g, user } => {
             let mut join = fresh(net, user, Kind::Join);
             join.body.clear();
-            net.run(vec![crate::testing::command(group(g), join)]);
+            net.run(vec![folkmoot_chat::testing::command(group(g), join)]);
         }
         Step::Leave { group: g, user } => {
             let leave = fresh(net, user, Kind::Leave);
-            net.run(vec![crate::testing::command(group(g), leave)]);
+            net.run(vec![folkmoot_chat::testing::command(group(g), leave)]);
         }
         Step::Collect { group: g } => {
             let collect = net.home.collectable(group(g));
@@ -229,7 +229,7 @@ fn a_new_follower_fetches_a_long_log_completely() {
 fn live_pushes_alone_need_no_fetch() {
     let mut net = Net::new(Home::new(), vec![Tail::new(true), Tail::new(true)]);
     net.home
-        .create(group(1), user(1), crate::testing::open_body());
+        .create(group(1), user(1), folkmoot_chat::testing::open_body());
     net.publish();
     for n in 0..20 {
         match n % 3 {

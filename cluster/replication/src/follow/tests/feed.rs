@@ -10,7 +10,7 @@ use prost::Message;
 
 use crate::follow::feed::{Event, Feed, Send};
 use crate::follow::follower;
-use crate::testing::{SHARD, group, user};
+use folkmoot_chat::testing::{SHARD, group, user};
 
 use super::net::{ALL, Tail};
 

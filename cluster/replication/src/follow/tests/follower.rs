@@ -9,7 +9,7 @@ use folkmoot_wire::{RegionId, Slot};
 
 use crate::follow::follower::{Config, Entries, Event, Fetch, Follower};
 use crate::reconcile::RowSums;
-use crate::testing::{CLUSTER, DIGEST_KEY, Home, SHARD, group, head, user};
+use folkmoot_chat::testing::{CLUSTER, DIGEST_KEY, Home, SHARD, group, head, user};
 
 use super::net::{Net, Tail};
 use super::serve::serve;

@@ -14,7 +14,7 @@ use folkmoot_wire::row::RowKey;
 use proptest::prelude::*;
 
 use crate::follow::follower::Event;
-use crate::testing::{CLUSTER, Home, SHARD, group, user};
+use folkmoot_chat::testing::{CLUSTER, Home, SHARD, group, user};
 
 use super::net::{Net, Tail};
 
@@ -272,7 +272,7 @@ proptest! {
 fn forged_entries_are_not_taken() {
     let mut net = Net::new(home(), vec![Tail::new(true)]);
     net.quiesce();
-    let before = crate::testing::dump(&*net.tails[0].store);
+    let before = folkmoot_chat::testing::dump(&*net.tails[0].store);
     let honest = net.home.head(group(1));
     let header = EntryHeader {
         seq: honest.seq + 1,
@@ -302,5 +302,5 @@ fn forged_entries_are_not_taken() {
             ..FollowPush::default()
         }),
     );
-    assert_eq!(crate::testing::dump(&*net.tails[0].store), before);
+    assert_eq!(folkmoot_chat::testing::dump(&*net.tails[0].store), before);
 }

@@ -5,7 +5,7 @@ use folkmoot_storage::log;
 use folkmoot_wire::proto::{Covers, LogSlice};
 
 use crate::follow::follower::{Entries, Event, Fetch};
-use crate::testing::{Home, group, head, user};
+use folkmoot_chat::testing::{Home, group, head, user};
 
 use super::net::{Net, Tail};
 

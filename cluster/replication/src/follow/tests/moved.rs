@@ -8,9 +8,9 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::version;
 
-use crate::apply::moved_groups;
 use crate::follow::follower::Event;
-use crate::testing::{Home, SHARD, dump, group, user};
+use folkmoot_chat::moved_groups;
+use folkmoot_chat::testing::{Home, SHARD, dump, group, user};
 
 use super::net::{Net, Tail};
 

@@ -10,11 +10,11 @@ use folkmoot_storage::{MemStore, Store, log};
 use folkmoot_wire::proto::{Command, FollowOpen, FollowPush, GroupMoved, GroupPush};
 use folkmoot_wire::{GroupId, RegionId, Slot, limits};
 
-use crate::apply::moved_groups;
 use crate::follow::feed::{self, Feed};
 use crate::follow::follower::{Config, Entries, Event, Fetch, Follower, Output, Reconciled};
 use crate::reconcile::RowSums;
-use crate::testing::{CLUSTER, DIGEST_KEY, Home, SHARD};
+use folkmoot_chat::moved_groups;
+use folkmoot_chat::testing::{CLUSTER, DIGEST_KEY, Home, SHARD};
 
 use super::serve::serve;
 

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 
 use crate::follow::follower::{Event, Fetch};
-use crate::testing::{Home, SHARD, group, head, user};
+use folkmoot_chat::testing::{Home, SHARD, group, head, user};
 
 use super::net::Tail;
 use super::serve::serve;

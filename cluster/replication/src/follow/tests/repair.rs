@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{CursorValue, FollowPush, GroupPush, Head, Kind, Row, 
 use folkmoot_wire::row::RowKey;
 
 use crate::follow::follower::Event;
-use crate::testing::{Home, SHARD, group, user};
+use folkmoot_chat::testing::{Home, SHARD, group, user};
 
 use super::net::{Net, Tail};
 
@@ -210,7 +210,7 @@ fn an_outdated_upstream() {
     let mut net = settled();
     let mut fresh = Home::new();
     fresh.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
-    let before = crate::testing::dump(&*net.tails[0].store);
+    let before = folkmoot_chat::testing::dump(&*net.tails[0].store);
     let (ahead, held) = (net.home.index, net.tails[0].follower.watermark());
     assert_eq!(ahead, held);
     let tail = net.tails.remove(0);
@@ -223,7 +223,10 @@ fn an_outdated_upstream() {
     lagging.home.one(group(1), stale);
     lagging.publish();
     lagging.quiesce();
-    assert_eq!(crate::testing::dump(&*lagging.tails[0].store), before);
+    assert_eq!(
+        folkmoot_chat::testing::dump(&*lagging.tails[0].store),
+        before
+    );
     assert_eq!(lagging.tails[0].diverged, 0);
     assert_eq!(lagging.tails[0].follower.watermark(), held);
 }

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{Covers, LogSlice};
 
 use crate::follow::follower::{Entries, Event, Fetch};
 use crate::reconcile::{RowSums, Shape, answer};
-use crate::testing::{CLUSTER, DIGEST_KEY};
+use folkmoot_chat::testing::{CLUSTER, DIGEST_KEY};
 
 /// Small pages, so that an answer needs several.
 const ENTRIES: usize = 3;

@@ -7,7 +7,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::version;
 
 use crate::follow::follower::Event;
-use crate::testing::{Home, group, rows_of, user};
+use folkmoot_chat::testing::{Home, group, rows_of, user};
 
 use super::net::{Net, Tail};
 

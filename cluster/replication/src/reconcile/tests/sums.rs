@@ -13,8 +13,8 @@ use proptest::prelude::*;
 
 use super::world::{Holder, cursor};
 use crate::reconcile::{Range, RowSums};
-use crate::rows::fingerprint;
-use crate::testing::{DIGEST_KEY, group};
+use folkmoot_chat::rows::fingerprint;
+use folkmoot_chat::testing::{DIGEST_KEY, group};
 
 fn digest(rows: &BTreeMap<Bytes, Row>, range: &Range) -> RowSetDigest {
     let prints: Vec<_> = rows

@@ -12,8 +12,8 @@ use folkmoot_wire::{RegionId, Slot, UserId};
 use prost::Message;
 
 use crate::reconcile::{Found, RowSums, Session, Shape, answer};
-use crate::rows::fingerprint;
-use crate::testing::{DIGEST_KEY, group};
+use folkmoot_chat::rows::fingerprint;
+use folkmoot_chat::testing::{DIGEST_KEY, group};
 
 /// Small enough that a few rows need several levels.
 pub(super) const SMALL: Shape = Shape {

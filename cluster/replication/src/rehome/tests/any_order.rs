@@ -11,7 +11,7 @@ use proptest::sample::Index;
 
 use super::world::World;
 use crate::rehome::Rehoming;
-use crate::testing::{Got, START_MS};
+use folkmoot_chat::testing::{Got, START_MS};
 
 /// A shard, and one of two nodes that both believe to lead it.
 type Leader = (usize, usize);

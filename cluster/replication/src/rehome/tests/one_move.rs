@@ -12,10 +12,10 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, version};
 
 use super::world::World;
-use crate::apply::tombstones;
-use crate::events::{Position, Start, first_missing};
 use crate::rehome::{Next, Rehoming};
-use crate::testing::{Got, Home, START_MS, append, command, got, group, head, user};
+use folkmoot_chat::events::{Position, Start, first_missing};
+use folkmoot_chat::testing::{Got, Home, START_MS, append, command, got, group, head, user};
+use folkmoot_chat::tombstones;
 
 fn begun(from: usize, to: u32) -> World {
     let mut world = World::new();

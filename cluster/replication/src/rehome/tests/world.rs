@@ -12,19 +12,19 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId, entry, version};
 use prost::Message;
 
-use crate::apply::{At as Position, HomeRecord, ShardApply, ShardConfig, home_records};
 use crate::rehome::{At, Next, Rehoming, leftovers};
-use crate::testing::{
+use folkmoot_chat::testing::{
     CLUSTER, Got, START_MS, append, at, command, config, digest, dump, got, group, head, open_body,
     payload, rows_of, user,
 };
+use folkmoot_chat::{At as Position, ChatMachine, HomeRecord, ShardConfig, home_records};
 
 /// Payloads that the second replica applies before it writes.
 const LAZY: usize = 7;
 
 struct Lazy {
     store: Arc<MemStore>,
-    apply: ShardApply,
+    apply: ChatMachine,
     waiting: Vec<Batch>,
 }
 
@@ -38,18 +38,18 @@ impl Lazy {
 }
 
 struct Shard {
-    apply: ShardApply,
+    apply: ChatMachine,
     index: u64,
     lazy: Lazy,
 }
 
-fn open(n: usize, store: &Arc<MemStore>) -> ShardApply {
+fn open(n: usize, store: &Arc<MemStore>) -> ChatMachine {
     let config = ShardConfig {
         shard: ShardId(n as u32),
         region: RegionId(n as u16),
         ..config()
     };
-    ShardApply::open(config, Arc::clone(store) as Arc<dyn Read>).expect("opens")
+    ChatMachine::open(config, Arc::clone(store) as Arc<dyn Read>).expect("opens")
 }
 
 /// Shards 1 to 3 in regions 1 to 3.

@@ -6,8 +6,8 @@ use std::sync::atomic::Ordering;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_replication::presence::{Answer, PresenceUpdate};
 use folkmoot_storage::{
     Direction, Place, Table, find_readers, keys, log, member_counts, members, mentions, messages,
     readers, threads, value,

@@ -5,7 +5,7 @@ use folkmoot_storage::{MemStore, Table, log};
 use folkmoot_wire::GroupId;
 
 use super::Net;
-use crate::testing::{check_laws, dump, head};
+use folkmoot_chat::testing::{check_laws, dump, head};
 
 impl Net {
     /// Tail `n` has everything up to its watermark.

@@ -1,0 +1,29 @@
+//! Apply over a store in memory.
+
+mod access;
+mod application;
+mod bots;
+mod bulk_joins;
+mod contacts;
+mod dedup;
+mod invites;
+mod members;
+mod order;
+mod outbox;
+mod packets;
+mod person;
+mod polls;
+mod posting;
+mod private;
+mod profile;
+mod push;
+mod reactions;
+mod replicas;
+mod roles;
+mod row_commands;
+mod say;
+mod settings;
+mod slow;
+mod split;
+mod tombstones;
+mod versions;

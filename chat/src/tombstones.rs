@@ -1,0 +1,94 @@
+//! Deletes tombstones: rows whose only content is that something was removed.
+//! The leader names rows that all voters have on disk. Apply then checks that
+//! they are still tombstones.
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::{Read, StoreError, log};
+use folkmoot_wire::proto::{CollectRows, HomePhase, Tombstone};
+use folkmoot_wire::row::{self, RowKey};
+use folkmoot_wire::{Code, GroupId, limits, version};
+
+use super::{Answer, ApplyError, ChatMachine, done, refuse};
+
+/// Rows of a group that can be deleted.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Collectable {
+    /// The rows to propose.
+    pub rows: Vec<Tombstone>,
+    /// The shard version that is at least as new as all of them.
+    pub version: u64,
+}
+
+/// Selects the tombstones among these rows.
+///
+/// # Errors
+/// When the store fails or a row does not decode.
+pub fn tombstones(
+    read: &dyn Read,
+    group: &GroupId,
+    keys: &[RowKey],
+) -> Result<Collectable, StoreError> {
+    let mut rows = Vec::with_capacity(keys.len());
+    for key in keys {
+        rows.extend(log::read_row(read, group, key)?);
+    }
+    // Read the head after the rows, so that no row is newer.
+    let Some(head) = log::read_head(read, group)? else {
+        return Ok(Collectable::default());
+    };
+    let time = Hlc::from_u64(head.hlc);
+    let rows = rows.iter().filter_map(|row| row::tombstone(row, time));
+    Ok(Collectable {
+        rows: rows.collect(),
+        version: head.version,
+    })
+}
+
+impl ChatMachine {
+    /// Deletes the named rows. A row that has changed since the proposal stays.
+    pub(super) fn collect(&mut self, group: GroupId, collect: &CollectRows) -> Answer {
+        if self.applied.apply_version < version::APPLY_COLLECTS {
+            return refuse(
+                Code::UnknownRequest,
+                "the apply version of this shard does not support the command",
+            );
+        }
+        // The new home may already have the rows, and this shard cannot delete
+        // them there.
+        if self.applied.apply_version >= version::APPLY_KEEPS_LEAVING
+            && self.home(&group)?.phase() == HomePhase::Leaving
+        {
+            return done();
+        }
+        let Some(head) = self.view.head(&group)? else {
+            return done();
+        };
+        let time = Hlc::from_u64(head.hlc);
+        for asked in collect.rows.iter().take(limits::COLLECT_ROWS) {
+            if let Ok(key) = RowKey::from_slice(&asked.key) {
+                self.collect_row(group, key, asked, time)?;
+            }
+        }
+        done()
+    }
+
+    fn collect_row(
+        &mut self,
+        group: GroupId,
+        key: RowKey,
+        asked: &Tombstone,
+        time: Hlc,
+    ) -> Result<(), ApplyError> {
+        let held = self.view.row(&group, key)?;
+        let now = held.and_then(|held| row::tombstone(&held, time));
+        if now.as_ref() != Some(asked) {
+            return Ok(());
+        }
+        self.view.delete_row(group, key)?;
+        if let RowKey::Member(user) = key {
+            // A user who joins again starts like a new member.
+            self.view.delete_row(group, RowKey::Cursor(user))?;
+        }
+        Ok(())
+    }
+}
