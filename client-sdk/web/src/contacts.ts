@@ -5,10 +5,19 @@ import { asError, LocalCode } from "./errors.ts";
 import { ContactState, GetContactsSchema, type Contact as WireContact, type Contacts as WireContacts } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdText, hlcMillis, hlcText, sameBytes, selfGroupBytes, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_RETRY_MS } from "./limits.ts";
-import type { Card } from "./people.ts";
 import { PresenceWatch } from "./presence.ts";
 import type { PushBody, Session } from "./session.ts";
 import type { BrowserStore } from "./store.ts";
+
+/** What other users see of this user. */
+export interface Card {
+  /** At most 64 characters. If it is empty, others see the nick in the user's token. */
+  readonly name: string;
+  /** Others cannot find this user with `find`. Default: as before. */
+  readonly unlisted?: boolean;
+  /** Only friends can begin a direct chat with this user and add this user to groups. Default: as before. */
+  readonly friendsOnly?: boolean;
+}
 
 /** `asked`: this user sent a request. `asks`: the other user sent one. */
 export type Relation = "none" | "friend" | "asked" | "asks";

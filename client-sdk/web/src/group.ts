@@ -24,10 +24,10 @@ import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } f
 import type { GroupEvents, GroupHead, GroupOptions, Post } from "./group_types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
-import { Outbox, type Outgoing } from "./outbox.ts";
+import { Outbox, type KeptMessage, type Outgoing } from "./outbox.ts";
 import type { NewPacket } from "./packets.ts";
 import { pollAgain } from "./polls.ts";
-import { Reacting } from "./reacting.ts";
+import { RequestQueue } from "./request_queue.ts";
 import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
@@ -36,7 +36,7 @@ import { clearedTo, hiddenUnread, isHidden, type Notice } from "./own_values.ts"
 import { PresenceWatch } from "./presence.ts";
 import type { Session } from "./session.ts";
 import { Settings, type OwnSettings } from "./settings.ts";
-import type { BrowserStore, KeptMessage } from "./store.ts";
+import type { BrowserStore } from "./store.ts";
 import { Sync } from "./sync.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
@@ -61,7 +61,7 @@ export class Group extends Emitter<GroupEvents> {
   readonly #sync: Sync;
   readonly #outbox: Outbox;
   readonly #reading: Reading;
-  readonly #reacting: Reacting;
+  readonly #requestQueue: RequestQueue;
   readonly #responses: ResponseRequests;
   readonly #settings: Settings;
   readonly #live: LiveSettings;
@@ -124,7 +124,7 @@ export class Group extends Emitter<GroupEvents> {
       random: options.random,
     });
     this.#reading = new Reading(bytes, options.random);
-    this.#reacting = new Reacting(bytes, options.random);
+    this.#requestQueue = new RequestQueue(bytes, options.random);
     this.#responses = new ResponseRequests(bytes, options.random, () => this.#view);
     this.#settings = new Settings(bytes, { session: () => this.#need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes, (settings) => this.emit("settings", settings));
@@ -300,14 +300,14 @@ export class Group extends Emitter<GroupEvents> {
   /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
   async hide(seqs: readonly number[]): Promise<void> {
     for (let at = 0; at < seqs.length; at += HIDE_AT_ONCE) {
-      this.#own.take(await this.#reacting.keep({ hide: seqs.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
+      this.#own.take(await this.#requestQueue.keep({ hide: seqs.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
     }
   }
 
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
   async clear(): Promise<void> {
     if (this.#head.seq === 0) await this.info();
-    this.#own.take(await this.#reacting.keep({ clearTo: BigInt(this.#head.seq) }));
+    this.#own.take(await this.#requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
   }
 
   /**
@@ -315,7 +315,7 @@ export class Group extends Emitter<GroupEvents> {
    * user id.
    */
   async tell(user: string, text: string): Promise<void> {
-    await this.#reacting.tell(userIdBytes(user), text, newClientMsgId(this.#need().stamp));
+    await this.#requestQueue.tell(userIdBytes(user), text, newClientMsgId(this.#need().stamp));
   }
 
   /** @internal The user keeps something else about this group. */
@@ -340,7 +340,7 @@ export class Group extends Emitter<GroupEvents> {
    * even if the client has to reconnect first. Rejects after 30 seconds without success.
    */
   async react(seq: number, emoji: string, on: boolean = true): Promise<void> {
-    await this.#reacting.react(seq, emoji, on);
+    await this.#requestQueue.react(seq, emoji, on);
   }
 
   /**
@@ -348,12 +348,12 @@ export class Group extends Emitter<GroupEvents> {
    * Resolves and rejects like `react`.
    */
   async vote(seq: number, choices: readonly number[]): Promise<void> {
-    await this.#reacting.vote(seq, choices);
+    await this.#requestQueue.vote(seq, choices);
   }
 
   /** Closes a poll for good. Only its author and admins can do this. */
   async closePoll(seq: number): Promise<void> {
-    await this.#reacting.closePoll(seq);
+    await this.#requestQueue.closePoll(seq);
   }
 
   /**
@@ -361,7 +361,7 @@ export class Group extends Emitter<GroupEvents> {
    * `too_large` if the account contains less.
    */
   async sendPacket(packet: NewPacket): Promise<number> {
-    const { seq } = await this.#reacting.sendPacket(packet, newClientMsgId(this.#need().stamp));
+    const { seq } = await this.#requestQueue.sendPacket(packet, newClientMsgId(this.#need().stamp));
     return Number(seq);
   }
 
@@ -370,7 +370,7 @@ export class Group extends Emitter<GroupEvents> {
    * late. A second call returns the same share.
    */
   async take(seq: number): Promise<number | undefined> {
-    const { cents } = await this.#reacting.take(seq);
+    const { cents } = await this.#requestQueue.take(seq);
     return cents === 0n ? undefined : Number(cents);
   }
 
@@ -417,7 +417,7 @@ export class Group extends Emitter<GroupEvents> {
 
   /** Changes settings of the group. Resolves and rejects like `react`. */
   async set(change: SettingsChange): Promise<void> {
-    await this.#reacting.set(changeToWire(change));
+    await this.#requestQueue.set(changeToWire(change));
     this.#changed();
     // A group that is not open gets no news of the change.
     if (this.#live.known !== undefined && this.#session !== undefined) await this.#live.read(this.#session).catch(() => {});
@@ -430,7 +430,7 @@ export class Group extends Emitter<GroupEvents> {
   async setOwn({ mutedFor, ...wanted }: Partial<OwnSettings> & { readonly mutedFor?: number }): Promise<void> {
     const isMuted = this.#own.get(this.id).mutedUntil > Date.now();
     const time = mutedFor ?? (wanted.muted !== undefined && isMuted ? 0 : undefined);
-    if (time !== undefined) this.#own.take(await this.#reacting.keep({ muteForMs: BigInt(time) }));
+    if (time !== undefined) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
     if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
   }
 
@@ -556,7 +556,7 @@ export class Group extends Emitter<GroupEvents> {
     if (this.#store !== undefined) await this.restored;
     this.#session = session;
     this.#outside = false;
-    this.#reacting.attach(session);
+    this.#requestQueue.attach(session);
     this.#tentative.clear(); // the server sends them again
     this.#outbox.again();
     const answer = await this.#sync.attach(session, activated);
@@ -587,7 +587,7 @@ export class Group extends Emitter<GroupEvents> {
   detach(): void {
     this.#session = undefined;
     this.#reading.detach();
-    this.#reacting.detach();
+    this.#requestQueue.detach();
     this.#responses.detach();
     this.presence.detach();
     this.#sync.detach();
@@ -639,7 +639,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#stopped = why;
     this.detach();
     this.#reading.close(why);
-    this.#reacting.close(why);
+    this.#requestQueue.close(why);
     this.#outbox.close(why);
   }
 

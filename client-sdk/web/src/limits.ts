@@ -73,8 +73,8 @@ export const STORE_RETRY_MS = 5_000;
 export const TAB_ANSWER_MS = 3_000;
 /** Entries that a search reads at once. */
 export const STORE_SCAN = 500;
-/** The client tries for this time to send a reaction. */
-export const REACT_MS = 30_000;
+/** The client tries for this time to send a request of the `RequestQueue`, such as a reaction. */
+export const QUEUED_REQUEST_MS = 30_000;
 /** Time until a store keeps changed reactions. */
 export const KEEP_RESPONSES_MS = 500;
 /** Messages for whose reactions and replies a request can ask. */

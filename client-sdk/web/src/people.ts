@@ -1,20 +1,10 @@
 /** The users of the cluster: their names, and the friends of this user. */
 import { create } from "@bufbuild/protobuf";
-import type { Contact, Contacts } from "./contacts.ts";
+import type { Card, Contact, Contacts } from "./contacts.ts";
 import { FindUserSchema, GetPeopleSchema, SetCardSchema, UpdateContactSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, userIdBytes, userIdText } from "./ids.ts";
 import { NAMED_PEOPLE } from "./limits.ts";
 import type { Session } from "./session.ts";
-
-/** What other users see of this user. */
-export interface Card {
-  /** At most 64 characters. If it is empty, others see the nick in the user's token. */
-  readonly name: string;
-  /** Others cannot find this user with `find`. Default: as before. */
-  readonly unlisted?: boolean;
-  /** Only friends can begin a direct chat with this user and add this user to groups. Default: as before. */
-  readonly friendsOnly?: boolean;
-}
 
 /** A user whom `find` found. */
 export interface FoundUser {

@@ -3,12 +3,13 @@
  * browser refuses it, the client works from memory, and `problem` says why.
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { NO_EXTRAS, type Extras } from "./attachments.ts";
+import { NO_EXTRAS } from "./attachments.ts";
 import { bodyHash, follows, readEntry, type Entry } from "./entry.ts";
 import { asError } from "./errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { hex, randomBytes, sameBytes } from "./ids.ts";
 import { STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN } from "./limits.ts";
+import type { KeptMessage } from "./outbox.ts";
 import { isHidden, type Kept } from "./own_values.ts";
 import { livingTabs, liveAs } from "./platform.ts";
 import { contains, searchForm } from "./search.ts";
@@ -30,21 +31,6 @@ export interface StoreOptions {
 export interface Owner {
   readonly cluster: string;
   readonly user: string;
-}
-
-/** A message that is not in the log yet. */
-export interface KeptMessage extends Extras {
-  /** Identifies the message in the store. */
-  readonly id: string;
-  readonly group: string;
-  readonly text: string;
-  readonly action: boolean;
-  readonly mentions: readonly string[];
-  readonly replyTo: number | undefined;
-  readonly thread: number | undefined;
-  readonly clientMsgId: Uint8Array | undefined;
-  /** Why a server refused the message. */
-  readonly error: { code: number; name: string; message: string; temporary: boolean } | undefined;
 }
 
 interface EntryRow {

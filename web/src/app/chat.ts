@@ -6,7 +6,7 @@ import { useEvents } from "./hooks.ts";
 import { LocalValues } from "./local_values.ts";
 import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
-import { Names } from "./names.ts";
+import { NameCache } from "./name_cache.ts";
 import { endNotifications } from "./push_subscription.ts";
 import { BrowserStore, Folkmoot, type ConnectOptions, type Conversation, type Group } from "./sdk.ts";
 import type { ThreadMarks } from "./timeline/unread.ts";
@@ -26,7 +26,7 @@ export class Chat {
   readonly config: Config;
   readonly store: BrowserStore;
   readonly client: Folkmoot;
-  readonly names: Names;
+  readonly names: NameCache;
   readonly previews: Previews;
   readonly uploads: Uploads;
   /** By `draftKey`. */
@@ -69,7 +69,7 @@ export class Chat {
       client: "folkmoot-app/0.1.0",
       ...connect,
     });
-    this.names = new Names(this.client, this.store.name);
+    this.names = new NameCache(this.client, this.store.name);
     this.drafts = new LocalValues(`drafts in ${this.store.name}`);
     this.threadMarks = new LocalValues(`threads in ${this.store.name}`);
     this.previews = new Previews(this.store.name);

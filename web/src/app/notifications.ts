@@ -5,7 +5,8 @@ import { lineOf } from "./media/files.ts";
 import { withBotLabel } from "./names.ts";
 import { tell } from "./parts/popover.tsx";
 import { preferencesNow, setPreferences, t } from "./preferences.ts";
-import { endNotifications, registration, subscribe } from "./push_subscription.ts";
+import { keepRenewal } from "./push_renewal.ts";
+import { endNotifications, registration } from "./push_subscription.ts";
 import { go } from "./route.ts";
 import { FolkmootError, hlcMillis, notifies, readNews, type Conversation, type LastLine } from "./sdk.ts";
 
@@ -22,6 +23,16 @@ async function show(title: string, body: string, group: string): Promise<void> {
   // Without `renotify`, a notification that replaces another one makes no sound.
   const options = { body, tag: group, renotify: true, icon: "icon-192.png", data: { group } };
   await (await registration())?.showNotification(title, options);
+}
+
+/** Lets this browser receive notifications while the app is closed. */
+async function subscribe(chat: Chat): Promise<void> {
+  const { client, config } = chat;
+  const worker = await registration();
+  if (worker === undefined) throw new Error("no service worker");
+  await client.push.subscribe(worker, { language: t.language });
+  // Without it, the next visit renews the subscription.
+  await keepRenewal({ account: chat.account, signIn: config.signIn, device: String(client.device), language: t.language }).catch(() => {});
 }
 
 /** Turns notifications on or off. The browser asks the user first. */

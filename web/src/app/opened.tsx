@@ -1,6 +1,6 @@
 /** What the messages of a conversation open: an answer, a menu, a profile or a picture. */
 import { lazy, Suspense, useCallback, useMemo, useRef, useState, type ReactNode, type RefObject } from "react";
-import { useAbout, type About } from "./composer/drafts.ts";
+import { useAbout, type About } from "./composer/about.ts";
 import type { Viewed } from "./media/viewer.tsx";
 import { MessageMenu, type Opened } from "./message_menu.tsx";
 import { tell, type Anchor } from "./parts/popover.tsx";

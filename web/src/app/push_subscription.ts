@@ -1,23 +1,11 @@
 /** The subscription of this browser for notifications while the app is closed. */
-import type { Chat } from "./chat.ts";
-import { t } from "./preferences.ts";
-import { forgetRenewal, keepRenewal } from "./push_renewal.ts";
+import { forgetRenewal } from "./push_renewal.ts";
 import type { Folkmoot } from "./sdk.ts";
 
 /** Longest time that a user waits for the server when signing out, in milliseconds. */
 const END_MS = 2_000;
 
 export const registration = (): Promise<ServiceWorkerRegistration | undefined> => navigator.serviceWorker?.getRegistration() ?? Promise.resolve(undefined);
-
-/** Lets this browser receive notifications while the app is closed. */
-export async function subscribe(chat: Chat): Promise<void> {
-  const { client, config } = chat;
-  const worker = await registration();
-  if (worker === undefined) throw new Error("no service worker");
-  await client.push.subscribe(worker, { language: t.language });
-  // Without it, the next visit renews the subscription.
-  await keepRenewal({ account: chat.account, signIn: config.signIn, device: String(client.device), language: t.language }).catch(() => {});
-}
 
 /** Ends the notifications of this browser, so that its next user does not get them. */
 export async function endNotifications(client: Folkmoot): Promise<void> {

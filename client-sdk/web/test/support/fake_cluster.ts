@@ -6,7 +6,7 @@ import {
   type Head, type SealedEntry,
 } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes, sameBytes, userIdBytes } from "../../src/ids.ts";
-import { FakeReactions } from "./fake_chat.ts";
+import { FakeReactions } from "./fake_reactions.ts";
 
 export interface Said {
   kind?: Kind;

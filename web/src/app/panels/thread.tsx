@@ -2,7 +2,7 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import { Composer, type ComposerHandle } from "../composer/composer.tsx";
-import { useAbout } from "../composer/drafts.ts";
+import { useAbout } from "../composer/about.ts";
 import { useEvents, useLoaded, useVisible } from "../hooks.ts";
 import { useMe } from "../names.ts";
 import { t } from "../preferences.ts";

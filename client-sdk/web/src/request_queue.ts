@@ -1,7 +1,6 @@
 /**
- * Sends the reactions, votes and red packets of the user in one group, and changes of its settings, in the order of the
- * calls. If the server is busy or the session ends,
- * it tries again for some time.
+ * Sends the requests of the user in one group, in the order of the calls: reactions, votes, red packets, settings and
+ * private state. If the server is busy or the session ends, the queue tries again for some time.
  */
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
@@ -12,11 +11,11 @@ import {
 import type { SettingsChange, Taken } from "./gen/folkmoot/v1/entry_pb.ts";
 import { TellMemberSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { newClientMsgId } from "./ids.ts";
-import { REACT_MS } from "./limits.ts";
+import { QUEUED_REQUEST_MS } from "./limits.ts";
 import type { NewPacket } from "./packets.ts";
 import type { Reply, ReplyCase, Request, Session } from "./session.ts";
 
-export class Reacting {
+export class RequestQueue {
   readonly #group: Uint8Array;
   readonly #random: () => number;
   #session: Session | undefined;
@@ -69,7 +68,7 @@ export class Reacting {
   }
 
   #queue<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>> {
-    const end = Date.now() + REACT_MS;
+    const end = Date.now() + QUEUED_REQUEST_MS;
     // A late attempt must not undo what the user did after it.
     const done = this.#last.then(() => this.#send(request, expect, end));
     this.#last = done.catch(() => {});
