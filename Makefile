@@ -6,13 +6,14 @@
 # make chaos-events  the same while other systems receive all events, and fail too
 # make upgrade      upgrades nine nodes of the released version under load
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
+# make bench        checks the benchmarks, and runs some of them briefly against a real node
 # make package      a Debian package, with the optimised build
 # make audit        known vulnerabilities of the Rust and npm dependencies, where the network allows
 # make help         this
 
 SHELL := /bin/bash
 
-.PHONY: help demo release package api-fuzz test sim sim-mutants chaos chaos-events upgrade fmt lint rust-tests web-tests deny audit deps deps-web deps-chaos deps-brokers
+.PHONY: help demo release package api-fuzz bench test sim sim-mutants chaos chaos-events upgrade fmt lint rust-tests web-tests deny audit deps deps-web deps-chaos deps-brokers
 .NOTPARALLEL:
 
 help:
@@ -46,10 +47,8 @@ sim-mutants: deps
 	cargo run --locked --release --quiet --package folkmoot-tests --bin folkmoot-sim -- --mutants $(MUTANTS)
 
 # In its own network namespaces: as root, or where users may create them.
-# Builds the whole workspace, as the tests do: parts of it would compile the
-# dependencies again, with other features.
 chaos: deps deps-chaos
-	cargo build --locked --quiet --workspace --bins
+	cargo build --locked --quiet --bin folkmoot-chaos --bin folkmoot-under-test
 	"$$(scripts/target-dir.sh)/debug/folkmoot-chaos" $(CHAOS)
 
 # Installs the receivers first: chaos cannot reach the network.
@@ -58,6 +57,14 @@ chaos-events: deps-brokers
 
 upgrade: deps deps-chaos
 	@scripts/upgrade-test.sh $(CHAOS)
+
+# folkmoot-tests is named so that the dependencies keep the features that they have in `make test`.
+BENCH = --locked --package folkmoot-bench --package folkmoot-tests
+
+bench: deps
+	cargo clippy $(BENCH) --all-targets -- -D warnings
+	cargo build --locked --quiet --bin folkmoot
+	@scripts/rust-tests.sh $(BENCH) --bin folkmoot-bench --test smoke
 
 # Missing tools are reported first, not after the long builds.
 test: deps deps-web deps-chaos fmt lint deny audit rust-tests web-tests
@@ -81,8 +88,8 @@ fmt:
 	@scripts/check-shell.sh
 
 lint: deps
-	cargo run --locked --quiet --package xtask -- tidy
-	cargo clippy --locked --workspace --all-targets -- -D warnings
+	cargo xtask tidy
+	cargo clippy --locked --all-targets -- -D warnings
 
 DENY = "$$(scripts/ensure-tool.sh cargo-deny 0.20.2)"
 

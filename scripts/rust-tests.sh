@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# All of Rust's tests, with cargo-nextest where it is installed.
+# Rust's tests. Arguments select packages and targets.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-if command -v cargo-nextest >/dev/null; then
-    cargo nextest run --locked --workspace --no-fail-fast
-    # nextest does not run the examples in the documentation.
-    cargo test --locked --workspace --doc
-else
-    cargo test --locked --workspace --no-fail-fast
+if [ $# -gt 0 ]; then
+    exec cargo nextest run --no-fail-fast "$@"
 fi
+cargo nextest run --locked --no-fail-fast
+# nextest does not run the examples in the documentation.
+cargo test --locked --doc

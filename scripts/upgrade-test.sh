@@ -23,7 +23,7 @@ if [ ! -x "$old" ]; then
     mv "$target/released/build/debug/folkmoot" "$old"
     rm -rf "$target/released/build"
 fi
-cargo build --locked --quiet --package folkmoot-node --package folkmoot-tests --bins
+cargo build --locked --quiet --bin folkmoot --bin folkmoot-chaos
 if [ $# -eq 0 ]; then
     set -- --seconds 60
 fi

@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # The tests run real nodes: the same program as in the Rust tests.
-cargo build --locked --quiet --workspace --bin folkmoot-under-test
+cargo build --locked --quiet --bin folkmoot-under-test
 FOLKMOOT="$(scripts/target-dir.sh)/debug/folkmoot-under-test"
 export FOLKMOOT
 (cd client-sdk/web && npm ci --no-audit --no-fund && npm test && npm run check:fresh)

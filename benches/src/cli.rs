@@ -96,8 +96,7 @@ enum What {
 }
 
 /// Runs the command of this process.
-#[must_use]
-pub fn main() -> ExitCode {
+pub(crate) fn main() -> ExitCode {
     // Fails only if a provider is already set.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let done = match Arguments::parse().what {

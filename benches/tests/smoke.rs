@@ -1,4 +1,4 @@
-//! Runs the benchmark as a process, against a node as a process.
+//! Runs the benchmark as a process, against the `folkmoot` that `make bench` builds beside it.
 
 use std::process::Command;
 
@@ -7,11 +7,9 @@ use serde_json::Value;
 /// The JSON report of the benchmark with `args`.
 fn report(args: &[&str]) -> Value {
     let folder = tempfile::tempdir().expect("a folder");
-    let output = Command::new(env!("CARGO_BIN_EXE_folkmoot-bench-under-test"))
+    let output = Command::new(env!("CARGO_BIN_EXE_folkmoot-bench"))
         .args(args)
         .arg("--json")
-        .arg("--folkmoot")
-        .arg(env!("CARGO_BIN_EXE_folkmoot-under-test"))
         .arg("--data")
         .arg(folder.path())
         .output()
