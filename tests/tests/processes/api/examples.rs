@@ -11,20 +11,38 @@ use super::App;
 use crate::node::Node;
 use crate::people::runtime;
 
-/// An example for this node, and a key of it.
-fn example(name: &str, node: &Node, key: &str) -> Command {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let tools = Command::new(root.join("scripts/ensure-python.sh"))
-        .args(["requests", "requests==2.34.2"])
+/// The packages that the examples need.
+const PACKAGES: [&str; 5] = [
+    "blake3==1.0.12",
+    "grpcio-tools==1.86.0",
+    "protobuf==7.37.1",
+    "requests==2.34.2",
+    "websockets==17.4",
+];
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// Python with these packages.
+fn python() -> Command {
+    let tools = Command::new(root().join("scripts/ensure-python.sh"))
+        .arg("examples")
+        .args(PACKAGES)
         .output()
         .expect("the script runs");
     assert!(tools.status.success(), "{tools:?}");
     let tools = PathBuf::from(String::from_utf8(tools.stdout).expect("a path").trim());
+    Command::new(tools.join("python3"))
+}
+
+/// An example for this node, and a key of it.
+fn example(name: &str, node: &Node, key: &str) -> Command {
     let address = node.json(&["status"])["local_http"].clone();
     let address = address.as_str().expect("an address");
-    let mut command = Command::new(tools.join("python3"));
+    let mut command = python();
     command
-        .arg(root.join("docs/examples").join(name))
+        .arg(root().join("docs/examples").join(name))
         .env("FOLKMOOT_KEY", key)
         .env("FOLKMOOT_URL", format!("http://{address}"));
     command
@@ -102,6 +120,33 @@ fn the_example_of_an_application_server_works() {
         "{said}"
     );
     assert!(said.contains("mute shop"), "{said}");
+}
+
+#[test]
+fn the_example_of_a_client_works() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let schema = ["bots", "client", "entry", "invites", "own", "push"];
+    let generated = python()
+        .current_dir(root().join("wire/proto"))
+        .args(["-m", "grpc_tools.protoc", "-I."])
+        .arg(format!("--python_out={}", folder.path().display()))
+        .args(schema.map(|name| format!("folkmoot/v1/{name}.proto")))
+        .output()
+        .expect("python runs");
+    assert!(generated.status.success(), "{generated:?}");
+    let flags = ["--local-http", "127.0.0.1:0"];
+    let node = Node::start(&folder.path().join("node"), &flags, &[]);
+    let output = example("client.py", &node, "")
+        .env("FOLKMOOT_TOKEN", node.at.token("ann"))
+        .env("PYTHONPATH", folder.path())
+        .env("PYTHONUTF8", "1")
+        .output()
+        .expect("python runs");
+    assert!(output.status.success(), "{output:?}");
+    assert_eq!(
+        String::from_utf8_lossy(&output.stdout),
+        "2 <ann> hello\n  👍 1\n3 <ann> the menu\n  menu.txt: green tea\n"
+    );
 }
 
 #[test]
