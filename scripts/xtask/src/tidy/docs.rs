@@ -1,5 +1,5 @@
 //! Manuals that say what there is: each configuration key, each error code
-//! with its name, and no path that leads nowhere.
+//! with its name, each request and feature, and no path that leads nowhere.
 
 use super::Finding;
 use crate::repo::Repo;
@@ -7,6 +7,8 @@ use crate::repo::Repo;
 const KEYS: &str = "node/src/config/keys.rs";
 const OPERATING: &str = "docs/operating/configuration.md";
 const CODES: &str = "wire/src/error.rs";
+const SCHEMA: &str = "wire/proto/folkmoot/v1/client.proto";
+const FEATURES: &str = "wire/src/version.rs";
 const PROTOCOL: &str = "docs/protocol.md";
 
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
@@ -22,6 +24,21 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
         if !said(PROTOCOL).contains(&format!("| {code} | `{name}` |")) {
             let what = format!("{code} `{name}` is missing in {PROTOCOL}");
             findings.push(Finding::line(CODES, line, what));
+        }
+    }
+    for (path, kind, names) in [
+        (SCHEMA, "request", requests(said(SCHEMA))),
+        (FEATURES, "feature", features(said(FEATURES))),
+    ] {
+        if names.is_empty() && repo.file(path).is_some() {
+            let what = format!("tidy finds no {kind} here, so it cannot check {PROTOCOL}");
+            findings.push(Finding::line(path, 1, what));
+        }
+        for (line, name) in names {
+            if !said(PROTOCOL).contains(&format!("\n| `{name}` |")) {
+                let what = format!("the {kind} `{name}` has no row in {PROTOCOL}");
+                findings.push(Finding::line(path, line, what));
+            }
         }
     }
     for file in repo.files.iter().filter(|file| file.is("md")) {
@@ -132,5 +149,35 @@ fn codes(text: &str) -> Vec<(usize, &str, &str)> {
             code.parse::<u32>().ok()?;
             Some((at + 1, code, name))
         })
+        .collect()
+}
+
+/// The types in `oneof request`, from lines as `Ping ping = 3;`.
+fn requests(schema: &str) -> Vec<(usize, &str)> {
+    (1..)
+        .zip(schema.lines().map(str::trim))
+        .skip_while(|(_, line)| *line != "oneof request {")
+        .skip(1)
+        .take_while(|(_, line)| *line != "}")
+        .filter(|(_, line)| !line.starts_with("//"))
+        .filter_map(|(number, line)| Some((number, line.split_once(' ')?.0)))
+        .collect()
+}
+
+/// The items of `FEATURES`. Each is a string, or the name of a constant in the same file.
+fn features(text: &str) -> Vec<(usize, &str)> {
+    let constant = |name: &str| {
+        let (before, rest) = text.split_once(&format!("const {name}:"))?;
+        let value = rest.split_once('=')?.1.split_once(';')?.0;
+        Some((before.split('\n').count(), value))
+    };
+    let Some((line, list)) = constant("FEATURES") else {
+        return Vec::new();
+    };
+    list.split(['&', '[', ',', ']'])
+        .map(str::trim)
+        .filter(|item| !item.is_empty())
+        .map(|item| constant(item).unwrap_or((line, item)))
+        .map(|(line, value)| (line, value.trim().trim_matches('"')))
         .collect()
 }

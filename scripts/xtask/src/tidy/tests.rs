@@ -199,6 +199,30 @@ fn what_a_manual_leaves_out_is_found() {
 }
 
 #[test]
+fn a_request_or_feature_without_a_row_is_found() {
+    let schema = "  oneof request {\n    Hello hello = 2;\n    // A comment.\n    Ping ping = 3;\n  }\n  Pong pong = 4;\n";
+    let version = "pub const FEATURES: &[&str] = &[\n    \"rows\", \"bumps\", EDGES, CHAT,\n];\npub const EDGES: &str = \"edges\";\npub const CHAT: &str = \"chat\";\n";
+    let page = "\n| `Hello` | `Ping` |\n| `rows` | `chat` |\n| `edges` | x |\n";
+    let findings = |schema, version| {
+        docs::check(&repo(&[
+            ("docs/protocol.md", page),
+            ("wire/proto/folkmoot/v1/client.proto", schema),
+            ("wire/src/version.rs", version),
+        ]))
+    };
+    let found = findings(schema, version);
+    let names: Vec<_> = (found.iter())
+        .map(|finding| (finding.line, finding.what.split('`').nth(1)))
+        .collect();
+    assert_eq!(
+        names,
+        [(4, Some("Ping")), (1, Some("bumps")), (5, Some("chat"))]
+    );
+    // The rule must not fall silent when the lists get another form.
+    assert_eq!(findings("oneof call {\n", "const OTHER: u8 = 1;").len(), 2);
+}
+
+#[test]
 fn a_path_that_leads_nowhere_is_found() {
     let manual = "See `wire/src/a.rs`, `wire/src/{a,b}.rs`, `wire/`.\n`wire/src/gone.rs`\n[a](../wire/src/a.rs#x) and [b](b.md)\n[c](https://example.org/c)\n";
     let repo = repo(&[("docs/manual.md", manual), ("wire/src/a.rs", "//! A.\n")]);
