@@ -258,9 +258,8 @@ impl Messages {
         if let Some(root) = root.filter(|root| self.refresh(*root)) {
             changes.push(Change::Responses(root));
         }
-        if changed != seq {
-            self.refresh(changed); // a recalled message has no reactions
-        }
+        // Reactions can arrive before their message, and a recalled one has none.
+        self.refresh(changed);
         self.drop_oldest();
         changes
     }
