@@ -47,8 +47,6 @@ pub struct Message {
     pub replies: u64,
     /// The seq of the latest one.
     pub last_reply: Option<u64>,
-    /// The seq of the entry that recalled the message.
-    pub(super) recalled_by: u64,
 }
 
 impl Message {
@@ -65,7 +63,6 @@ impl Message {
             reactions: Vec::new(),
             replies: 0,
             last_reply: None,
-            recalled_by: 0,
             entry,
         }
     }
@@ -108,7 +105,6 @@ impl Message {
         }
         if by.kind() == Kind::Recall {
             self.recalled = true;
-            self.recalled_by = by.seq();
             self.text = None;
             self.attachments.clear();
             self.poll = None;
@@ -233,6 +229,12 @@ impl Messages {
         self.messages.binary_search_by_key(&seq, Message::seq).ok()
     }
 
+    /// The seq of the entry that recalled a message, if the view has it.
+    pub(super) fn recall_of(&self, seq: u64) -> Option<u64> {
+        let mut changes = self.changes.get(&seq)?.iter();
+        changes.find(|by| by.kind() == Kind::Recall).map(Entry::seq)
+    }
+
     /// Adds the next entry of the log. Returns what users notice.
     pub(crate) fn append(&mut self, entry: Entry) -> Vec<Change> {
         if !entry.follows {
@@ -247,12 +249,11 @@ impl Messages {
             self.add(entry);
             return vec![Change::Restarted];
         }
-        let seq = entry.seq();
-        let change = self.add(entry);
-        let changed = match change {
-            Some(Change::Recalled(target)) => target,
-            _ => seq,
+        let changed = match entry.kind() {
+            Kind::Recall => entry.header.target,
+            _ => entry.seq(),
         };
+        let change = self.add(entry);
         let root = self.get(changed).and_then(Message::thread);
         let mut changes: Vec<Change> = change.into_iter().collect();
         if let Some(root) = root.filter(|root| self.refresh(*root)) {
@@ -337,14 +338,14 @@ impl Messages {
         for message in older.messages.into_iter().rev() {
             self.messages.push_front(message);
         }
+        for (target, mut changes) in older.changes {
+            changes.extend(self.changes.remove(&target).unwrap_or_default());
+            self.changes.insert(target, changes);
+        }
         let first = self.base.seq;
         let roots: Vec<u64> = self.messages.iter().filter_map(Message::thread).collect();
         for root in roots.into_iter().filter(|root| *root > first) {
             self.refresh(root);
-        }
-        for (target, mut changes) in older.changes {
-            changes.extend(self.changes.remove(&target).unwrap_or_default());
-            self.changes.insert(target, changes);
         }
     }
 

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use folkmoot_wire::proto::{self, MessageReactions, OwnReactions};
+use folkmoot_wire::proto::{self, Kind, MessageReactions, OwnReactions};
 
 use super::messages::{Message, Messages};
 
@@ -130,13 +130,18 @@ impl Messages {
         let none = Told::default();
         let told = self.told.get(&seq).unwrap_or(&none);
         let (mut replies, mut last) = (told.replies, told.last_reply);
+        if self.get(last).is_some_and(|reply| reply.recalled) {
+            last = 0;
+        }
         for message in self.all().iter().skip(at + 1) {
-            if message.thread() != Some(seq) {
+            let is_reply = matches!(message.entry.kind(), Kind::Message | Kind::Action);
+            if message.thread() != Some(seq) || !is_reply {
                 continue;
             }
             let is_counted = message.seq() <= told.counted_to;
             if message.recalled {
-                let was_counted = is_counted && message.recalled_by > told.counted_to;
+                let recall = self.recall_of(message.seq());
+                let was_counted = is_counted && recall.is_some_and(|by| by > told.counted_to);
                 replies = replies.saturating_sub(u64::from(was_counted));
             } else {
                 replies += u64::from(!is_counted);
