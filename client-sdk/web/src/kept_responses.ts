@@ -37,7 +37,7 @@ export async function keepResponses(store: BrowserStore, group: string, view: Vi
   const kept = await store.responses(group);
   if (kept !== undefined && view.moment === 0) { // otherwise a server has already answered
     const answer = fromBinary(ResponsesSchema, kept);
-    view.respond(answer, { from: 1, to: Number(answer.countedTo), since: 0 });
+    view.respond(answer, { from: view.messages[0]?.seq ?? 1, to: Number(answer.countedTo), since: 0 });
   }
   let timer: ReturnType<typeof setTimeout> | undefined;
   view.on("change", (changes) => {

@@ -102,6 +102,12 @@ export class Responses {
       this.#counted.delete(seq);
       seqs.add(seq);
     }
+    // An answer leaves out the threads in which the server has counted no reply.
+    for (const seq of this.#threads.keys()) {
+      if (seq < asked.from || seq > asked.to) continue;
+      this.#counted.set(seq, { ...NOT_COUNTED, to: Number(countedTo) });
+      seqs.add(seq);
+    }
     for (const { seq, replies, lastReply } of messages) {
       if (replies > 0n) this.#counted.set(Number(seq), { replies: Number(replies), to: Number(countedTo), last: Number(lastReply) });
     }
@@ -150,7 +156,7 @@ export class Responses {
       if (recall === undefined && seq > counted.to) replies++;
       if (recall !== undefined && seq <= counted.to && recall > counted.to) replies--;
     }
-    return { replies: Math.max(0, replies), lastReply: last === 0 ? undefined : last };
+    return replies <= 0 ? NO_REPLIES : { replies, lastReply: last === 0 ? undefined : last };
   }
 
   /** Forgets the messages before `first`. */

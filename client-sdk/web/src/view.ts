@@ -98,6 +98,8 @@ function changed(message: Message, by: Entry): Message {
 }
 
 const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";
+const isReply = (message: Message): message is Message & { readonly thread: number } =>
+  message.thread !== undefined && (message.kind === "message" || message.kind === "action");
 /** Entries of newer kinds, and those for programs. */
 const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed";
 
@@ -164,7 +166,7 @@ export class View extends Emitter<ViewEvents> {
         messages.push(message);
         changes.push({ kind: "added", seq: entry.seq });
         answered.add(entry.seq); // reactions can arrive before their message
-        if (message.thread === undefined) continue;
+        if (!isReply(message)) continue;
         this.#responses.reply(message.thread, entry.seq);
         answered.add(message.thread);
         continue;
@@ -175,10 +177,11 @@ export class View extends Emitter<ViewEvents> {
       const before = at === undefined ? undefined : messages[at];
       if (at === undefined || before === undefined) continue;
       const after = changed(before, entry);
+      // Also if the reply arrived erased: the server may have counted it before the recall.
+      if (after.recalled && after.thread !== undefined) answered.add(after.thread);
       if (after === before) continue;
       messages[at] = after;
       changes.push({ kind: after.recalled ? "recalled" : "edited", seq: target });
-      if (after.recalled && after.thread !== undefined) answered.add(after.thread);
     }
     const full = (messages[0]?.seq ?? first) < first;
     if (full) this.#forget(first);
@@ -197,7 +200,7 @@ export class View extends Emitter<ViewEvents> {
     for (const [target, changes] of older.#changes) {
       this.#changes.set(target, [...changes, ...(this.#changes.get(target) ?? [])]);
     }
-    for (const { thread, seq } of messages) if (thread !== undefined) this.#responses.reply(thread, seq);
+    for (const { thread, seq } of messages.filter(isReply)) this.#responses.reply(thread, seq);
     this.#messages = [...messages, ...this.#messages];
     this.#refresh(messages.map((message) => message.seq));
     this.emit("change", [{ kind: "older" }]);
@@ -248,7 +251,8 @@ export class View extends Emitter<ViewEvents> {
   /** The seq of the entry that recalled a message, or 0 if the view does not have this entry. */
   #recallOf(seq: number): number | undefined {
     const recall = this.#changes.get(seq)?.find((entry) => entry.kind === "recall");
-    return recall?.seq ?? (this.get(seq)?.recalled === true ? 0 : undefined);
+    const message = this.#messages[this.#place(this.#messages, seq) ?? -1]; // also one that the user has deleted
+    return recall?.seq ?? (message?.recalled === true ? 0 : undefined);
   }
 
   /** Forgets the changes before `first`. Later ones stay: their messages can be loaded again. */
