@@ -1,7 +1,7 @@
 //! The errors of the SDK.
 
 use folkmoot_transport::TransportError;
-use folkmoot_wire::{Code, Fault, UserId};
+use folkmoot_wire::{Code, Fault, UserId, proto};
 
 use crate::core::outbox::Full;
 use crate::store::StoreError;
@@ -65,6 +65,17 @@ pub enum ClientError {
     /// The client was closed.
     #[error("the client is closed")]
     Closed,
+}
+
+/// Reads the error that answers a request. A code of a newer version becomes
+/// `Internal` if it is temporary, and otherwise `Invalid`, which nobody repeats.
+pub(crate) fn fault_of(error: &proto::Error) -> Fault {
+    match Code::from_u32(error.code) {
+        None if !error.temporary => {
+            Fault::new(Code::Invalid, &error.message).retry_after(error.retry_after_ms)
+        }
+        _ => Fault::from(error),
+    }
 }
 
 impl ClientError {

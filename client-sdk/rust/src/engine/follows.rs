@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 use super::due::Due;
 use super::{Engine, Open};
 use crate::core::timeline::{Note, Output, Point, Start, Timeline};
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, fault_of};
 use crate::event::Event;
 use crate::feed::Feed;
 use crate::store::Record;
@@ -183,7 +183,7 @@ impl Engine {
 
     pub(super) fn activated(&mut self, group: GroupId, answer: &Activated, now: Duration) {
         if let Some(error) = &answer.error {
-            self.activation_failed(group, Fault::from(error), now);
+            self.activation_failed(group, fault_of(error), now);
             return;
         }
         let Some(identity) = self.identity else {

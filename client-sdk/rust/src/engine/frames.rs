@@ -9,7 +9,7 @@ use folkmoot_wire::{Code, Fault, GroupId, proto};
 use prost::Message;
 
 use super::{End, Engine, Open};
-use crate::error::ClientError;
+use crate::error::{ClientError, fault_of};
 use crate::event::Event;
 
 impl Engine {
@@ -53,7 +53,7 @@ impl Engine {
         match (open, body) {
             (Open::Hello, Body::Welcome(welcome)) => self.welcome(welcome, now)?,
             (Open::Hello, Body::Error(error)) => {
-                return Err(End::new(ClientError::Fault(Fault::from(&error))));
+                return Err(End::new(ClientError::Fault(fault_of(&error))));
             }
             (Open::Ping, Body::Pong(pong)) => self.note_stamp(pong.stamp),
             (Open::Edges, Body::Edges(edges)) => self.output.edges = Some(edges),
@@ -61,21 +61,21 @@ impl Engine {
             (Open::Ping | Open::Deactivate | Open::Edges, _) => {}
             (Open::Send(local), Body::Sent(sent)) => self.sent(local, &sent, now)?,
             (Open::Send(local), Body::Error(error)) => {
-                self.send_failed(local, Fault::from(&error), now);
+                self.send_failed(local, fault_of(&error), now);
             }
             (Open::Call(id), Body::Error(error)) => {
-                self.call_failed(id, Fault::from(&error), now);
+                self.call_failed(id, fault_of(&error), now);
             }
             (Open::Call(id), body) => self.call_answered(id, body),
             (Open::Activate(group), Body::Activated(activated)) => {
                 self.activated(group, &activated, now);
             }
             (Open::Activate(group), Body::Error(error)) => {
-                self.activation_failed(group, Fault::from(&error), now);
+                self.activation_failed(group, fault_of(&error), now);
             }
             (Open::Fetch(group), Body::Log(slice)) => self.fetched(group, &slice, now),
             (Open::Fetch(group), Body::Error(error)) => {
-                let fault = Fault::from(&error);
+                let fault = fault_of(&error);
                 // A group without history means that this user has no access.
                 // The push with this information may have been lost with an
                 // earlier session.
@@ -87,7 +87,7 @@ impl Engine {
             }
             (Open::Watch(group), Body::Presences(answer)) => self.watched(group, &answer),
             (Open::Watch(group), Body::Error(error)) => {
-                self.watch_failed(group, &Fault::from(&error), now);
+                self.watch_failed(group, &fault_of(&error), now);
             }
             (open, _) => {
                 return Err(End::protocol(format!(

@@ -13,7 +13,7 @@ use tokio::sync::oneshot;
 
 use super::{End, Engine, Open};
 use crate::core::outbox::{Item, LocalId, Verdict};
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, fault_of};
 use crate::event::{Event, TentativeEntry};
 use crate::receipt::Sent;
 use crate::store::Record;
@@ -143,7 +143,7 @@ impl Engine {
             return;
         };
         let result = match &settled.error {
-            Some(error) => Err(Fault::from(error)),
+            Some(error) => Err(fault_of(error)),
             None => Ok(Sent {
                 seq: settled.seq,
                 hlc: Hlc::from_u64(settled.hlc),
