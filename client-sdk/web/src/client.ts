@@ -7,7 +7,7 @@ import { EdgeFinder, EdgeList, type ClusterName } from "./edges.ts";
 import { Contacts } from "./contacts.ts";
 import { Conversations } from "./conversations.ts";
 import { Emitter } from "./emitter.ts";
-import { Code, FolkmootError, LocalCode, asError, closedError, deadlineError, disconnected } from "./errors.ts";
+import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, deadlineError, disconnected } from "./errors.ts";
 import {
   CreateGroupSchema, GetBalanceSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema,
   type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
@@ -492,7 +492,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         error = asError(thrown);
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
-        if (!error.temporary && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
+        if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
           return this.#refused(error);
         }
       }

@@ -46,6 +46,9 @@ export const protocolError = (what: string): FolkmootError =>
   new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
 export const deadlineError = (): FolkmootError => FolkmootError.of(Code.Deadline);
 
+/** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */
+export const canSucceedLater = (error: FolkmootError): boolean => error.temporary || error.code === Code.StorageFailed;
+
 /** Turns any thrown value into a FolkmootError. */
 export function asError(thrown: unknown): FolkmootError {
   if (thrown instanceof FolkmootError) return thrown;

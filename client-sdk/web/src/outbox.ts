@@ -6,7 +6,7 @@
  */
 import { NO_EXTRAS, type Extras } from "./attachments.ts";
 import { fullJitter } from "./backoff.ts";
-import { Code, FolkmootError, LocalCode, asError } from "./errors.ts";
+import { Code, FolkmootError, LocalCode, asError, canSucceedLater } from "./errors.ts";
 import type { Sent } from "./gen/folkmoot/v1/client_pb.ts";
 import { clientMsgIdText, hex, randomBytes } from "./ids.ts";
 import { ACCEPTED_ASK_MS, OUTBOX_MAX } from "./limits.ts";
@@ -273,7 +273,7 @@ export class Outbox {
           if (item.state !== "sending") continue; // its entry arrived in the meantime
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return; // the next session calls `kick`
-          if (error.temporary && !REFUSED.has(error.code)) {
+          if (canSucceedLater(error) && !REFUSED.has(error.code)) {
             const wait = Math.max(error.retryAfterMs, fullJitter(attempt++, this.#hooks.random));
             await new Promise((resolve) => setTimeout(resolve, wait));
           } else {

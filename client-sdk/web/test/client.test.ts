@@ -244,3 +244,11 @@ test("the client reconnects after a text frame or a malformed frame", async () =
   }
   w.close();
 });
+
+test("a client connects again if a node with a failed disk answers its Hello", async () => {
+  const w = world();
+  w.edge.refuse.hello = [Code.StorageFailed];
+  await w.connect().ready;
+  assert.equal(w.network.dialled.length, 2);
+  w.close();
+});
