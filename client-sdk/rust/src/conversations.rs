@@ -15,9 +15,9 @@ use tokio::sync::{broadcast, watch};
 use tokio::time::{Instant, sleep_until};
 
 use crate::client::{Client, unexpected_answer};
+use crate::core::own::Owned;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
-use crate::own::Own;
 
 /// Groups that the edge accepts in one request.
 const AT_ONCE: usize = 50;
@@ -25,6 +25,8 @@ const AT_ONCE: usize = 50;
 const PAUSE: Duration = Duration::from_secs(1);
 /// The same after a failure.
 const RETRY: Duration = Duration::from_secs(5);
+
+pub(crate) type Summaries = BTreeMap<GroupId, GroupSummary>;
 
 /// One conversation of the user.
 #[derive(Debug, Clone, PartialEq)]
@@ -65,14 +67,14 @@ pub struct Conversation {
 }
 
 impl Conversation {
-    fn new(summary: &GroupSummary, own: &Own) -> Option<Self> {
+    fn new(summary: &GroupSummary, own: &Owned) -> Option<Self> {
         let group = GroupId::from_slice(&summary.group).ok()?;
         let hidden = own.hidden(&group);
-        let is_shown = |last: &LastMessage| !is_hidden(&hidden, last.seq);
+        let is_shown = |last: &LastMessage| !is_hidden(hidden, last.seq);
         Some(Self {
             group,
-            muted_until_ms: own.muted_until_ms(&group),
-            draft: own.draft(&group),
+            muted_until_ms: own.get(&group).map_or(0, |value| value.muted_until_ms),
+            draft: own.draft(&group).to_owned(),
             name: summary.name.clone(),
             peer: UserId::from_slice(&summary.peer).ok(),
             picture: summary.picture.clone(),
@@ -115,7 +117,7 @@ fn time(summary: &GroupSummary) -> Hlc {
 pub struct Conversations {
     client: Client,
     list: Vec<Conversation>,
-    groups: BTreeMap<GroupId, GroupSummary>,
+    groups: Summaries,
     events: Events,
     changed: broadcast::Receiver<GroupId>,
     /// Reports what the user keeps about groups.
@@ -273,26 +275,34 @@ impl Conversations {
         }
     }
 
-    /// Adds groups. If the edge could not read the last message of one, because
-    /// the home is unreachable, the one from `before` stays.
-    fn update(&mut self, groups: Vec<GroupSummary>, before: &BTreeMap<GroupId, GroupSummary>) {
-        for mut summary in groups {
-            if let Ok(group) = GroupId::from_slice(&summary.group) {
-                let known = before.get(&group).and_then(|known| known.last.clone());
-                summary.last = summary.last.or(known);
-                self.groups.insert(group, summary);
-            }
-        }
+    fn update(&mut self, groups: Vec<GroupSummary>, before: &Summaries) {
+        self.groups.extend(with_last_messages(groups, before));
         self.show();
     }
 
     fn show(&mut self) {
-        let mut newest: Vec<&GroupSummary> = self.groups.values().collect();
-        newest.sort_by_key(|summary| std::cmp::Reverse((summary.pinned, time(summary))));
-        let own = self.client.own();
-        let newest = newest.into_iter();
-        self.list = newest
-            .filter_map(|summary| Conversation::new(summary, own))
-            .collect();
+        self.list = in_order(&self.groups, &self.client.own().lock());
     }
+}
+
+/// The groups of an answer. If the edge could not read the last message of one,
+/// because the home is unreachable, the one from `before` stays.
+pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) -> Summaries {
+    let complete = |mut summary: GroupSummary| {
+        let group = GroupId::from_slice(&summary.group).ok()?;
+        let known = before.get(&group).and_then(|known| known.last.clone());
+        summary.last = summary.last.or(known);
+        Some((group, summary))
+    };
+    groups.into_iter().filter_map(complete).collect()
+}
+
+/// The pinned conversations first, then by the newest message.
+pub(crate) fn in_order(groups: &Summaries, own: &Owned) -> Vec<Conversation> {
+    let mut newest: Vec<&GroupSummary> = groups.values().collect();
+    newest.sort_by_key(|summary| std::cmp::Reverse((summary.pinned, time(summary))));
+    let newest = newest.into_iter();
+    newest
+        .filter_map(|summary| Conversation::new(summary, own))
+        .collect()
 }

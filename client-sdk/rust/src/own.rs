@@ -234,12 +234,8 @@ impl Own {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Owned> {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, Owned> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(crate) fn draft(&self, group: &GroupId) -> String {
-        self.lock().draft(group).to_owned()
     }
 
     pub(crate) fn hidden(&self, group: &GroupId) -> Vec<HiddenRange> {
@@ -250,10 +246,6 @@ impl Own {
         let state = self.lock();
         let notices = state.get(group).map_or(&[][..], |own| &own.notices);
         notices.iter().map(Notice::new).collect()
-    }
-
-    pub(crate) fn muted_until_ms(&self, group: &GroupId) -> u64 {
-        self.lock().get(group).map_or(0, |own| own.muted_until_ms)
     }
 
     /// Reports each change of the state.
