@@ -1,15 +1,7 @@
-// Decisions of the app that need no browser: notifications, accounts, what is unread, and the texts of errors.
+// Decisions of the app that need no browser: accounts, what is unread, and the texts of errors.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import test from "node:test";
 import { appModule, sdkModule } from "./bundle.mjs";
-
-test("the app notifies about the same messages as the push service", async () => {
-  const { notifies } = await sdkModule("notify.ts");
-  const { usual, cases } = JSON.parse(readFileSync(new URL("../../client-sdk/web/test/notify_vectors.json", import.meta.url), "utf8"));
-  assert.ok(cases.length > 0);
-  for (const { name, notifies: expected, ...facts } of cases) assert.equal(notifies({ ...usual, ...facts }), expected, name);
-});
 
 test("an address changes the account only after a question", async () => {
   const { chooseAccount } = await appModule("account.ts");

@@ -66,6 +66,8 @@ mod receipt;
 mod responses;
 mod settings;
 mod store;
+#[cfg(test)]
+mod tests;
 mod token;
 mod unsent;
 mod view;

@@ -61,7 +61,7 @@ impl Post {
         self
     }
 
-    fn request(self) -> SendOptions {
+    pub(crate) fn request(self) -> SendOptions {
         let mut content = self.content;
         if content.text.is_empty() {
             content.text = match &content.poll {
