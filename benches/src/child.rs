@@ -1,7 +1,5 @@
 //! Runs a measurement as a separate process of this program, as a user would run it.
 
-pub(crate) mod report;
-
 use std::path::Path;
 use std::process::Stdio;
 use std::time::Instant;
@@ -19,22 +17,6 @@ pub(crate) struct Said {
     pub(crate) command: String,
     pub(crate) seconds: f64,
     pub(crate) report: Value,
-}
-
-#[cfg(test)]
-impl Said {
-    /// The output that a command would have produced.
-    pub(crate) fn made(command: &str, mut report: Value) -> Self {
-        report["machine"] = serde_json::json!({
-            "cpu": "a machine", "cores": 2, "kernel": "6", "server_core": 0,
-            "generator_core": 1, "on_disk": true,
-        });
-        Self {
-            command: command.to_owned(),
-            seconds: 1.0,
-            report,
-        }
-    }
 }
 
 /// Runs this program with these arguments, `--json` and the common flags.

@@ -7,8 +7,8 @@ use clap::{Parser, Subcommand};
 
 use crate::crowd::{FloorOptions, serve_floor};
 use crate::{
-    all, compare, counts, cursors, download, failover, fanout, floor, herd, idle, members, parts,
-    path, process, push, scale, split, storm, upload,
+    all, counts, cursors, download, failover, fanout, idle, local_store, members, path, process,
+    push, scale, split, storm,
 };
 
 /// Measures Folkmoot, and other systems on the same machine
@@ -23,12 +23,6 @@ struct Arguments {
 enum What {
     /// Measure every figure that has a target, in one run
     All(all::Options),
-    /// Run the same workloads on all systems, over many sizes and rates, and write
-    /// tables and plots to a folder
-    Compare(compare::Options),
-    /// Measure the minimum cost on this machine with bare loops, and Folkmoot's cost
-    /// beside it
-    Floor(floor::Options),
     /// Measure the path of a message: the delays until commit and delivery, and the
     /// highest committed rate; beside JetStream and Redis Streams
     Path(path::Options),
@@ -38,12 +32,9 @@ enum What {
     /// Split a shard under load: measure the pause of its groups, and count lost and
     /// duplicated messages
     Split(split::Options),
-    /// Measure the cost of sending one user's messages to many listeners; beside Redis,
-    /// NATS and Mosquitto, and beside bare loops that write the same bytes
+    /// Measure the cost of sending one user's messages to many listeners; beside Redis
+    /// and NATS, and beside bare loops that write the same bytes
     Fanout(fanout::Options),
-    /// Measure many clients that ask at once for the newest messages of a group; beside
-    /// JetStream and Redis Streams, and beside the same loops
-    Herd(herd::Options),
     /// Measure how long the unread counts of a thousand groups take
     Counts(counts::Options),
     /// Measure read marks: how many an edge accepts, and what it sends to the group's
@@ -59,24 +50,12 @@ enum What {
     Storm(storm::Options),
     /// Measure the memory of idle connections; beside the same systems
     Connections(idle::Options),
-    /// Send a large file over a connection that breaks, and check that it arrives whole
-    Upload(upload::Options),
     /// Read a large file through a node in another region, for the first time and from
     /// its cache; beside the speed of the link between the regions
     Download(download::Options),
-    /// Measure one part alone: records per second that the store's group commit syncs
-    /// to this disk
-    Commit(parts::commit::Options),
-    /// Measure one part alone: how long one replica takes to apply a message
-    Apply(parts::apply::Options),
-    /// Measure one part alone: proposals per second of a shard with one voter
-    Propose(parts::propose::Options),
-    /// Measure the bytes, round trips and time to find and transfer the rows that
-    /// differ between two copies
-    Reconcile(parts::reconcile::Options),
-    /// Measure one part alone: how long a user waits for conversations and a timeline from
+    /// Measure how long a user waits for conversations and a timeline from
     /// the client's local store
-    LocalStore(parts::local_store::Options),
+    LocalStore(local_store::Options),
     /// Simulate clusters of up to a thousand nodes and a group of a million members
     /// with the product's own code: costs and limits
     Scale(scale::Options),
@@ -101,27 +80,19 @@ pub(crate) fn main() -> ExitCode {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let done = match Arguments::parse().what {
         What::All(options) => all::run(&options),
-        What::Compare(options) => compare::run(&options),
-        What::Floor(options) => floor::run(&options),
         What::Path(options) => path::run(options),
         What::Failover(options) => failover::run(&options),
         What::Split(options) => split::run(&options),
         What::Fanout(options) => fanout::run(&options),
-        What::Herd(options) => herd::run(&options),
         What::Counts(options) => counts::run(&options),
         What::Cursors(options) => cursors::run(&options),
         What::Members(options) => members::run(&options),
         What::Push(options) => push::run(&options),
         What::Storm(options) => storm::run(&options),
         What::Connections(options) => idle::run(&options),
-        What::Upload(options) => upload::run(&options),
         What::Download(options) => download::run(&options),
         What::AsFloor(options) => serve_floor(&options),
-        What::Commit(options) => parts::commit::run(&options),
-        What::Apply(options) => parts::apply::run(&options),
-        What::Propose(options) => parts::propose::run(&options),
-        What::Reconcile(options) => parts::reconcile::run(&options),
-        What::LocalStore(options) => parts::local_store::run(&options),
+        What::LocalStore(options) => local_store::run(&options),
         What::Scale(options) => scale::run(&options),
         What::AsServer {
             core,

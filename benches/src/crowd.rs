@@ -1,11 +1,9 @@
-//! The ports for servers with many connections: a room with one speaker and many
-//! listeners, and a shelf of messages that many clients read.
+//! The port for servers with many connections: a room with one speaker and many
+//! listeners.
 
-mod ejabberd;
 mod floor;
 mod folkmoot;
 mod hosts;
-mod mosquitto;
 mod nats;
 mod plain;
 mod records;
@@ -90,19 +88,6 @@ pub(crate) trait Host: Product {
     async fn open(&self, setup: &Setup) -> anyhow::Result<Box<dyn Room>>;
 }
 
-/// A product that stores messages.
-#[async_trait]
-pub(crate) trait Archive: Product {
-    /// Starts a server with a log of `messages` messages, numbered from 0. Clients will
-    /// read the `newest` of these at once.
-    async fn shelf(
-        &self,
-        setup: &Setup,
-        messages: Tag,
-        newest: usize,
-    ) -> anyhow::Result<Box<dyn Shelf>>;
-}
-
 /// A running server with its room. Dropping it kills it.
 #[async_trait]
 pub(crate) trait Room: Send {
@@ -141,32 +126,6 @@ pub(crate) trait Speaker: Send {
 pub(crate) trait Listener: Send {
     /// Waits for at least one message, and appends all that have arrived.
     async fn hear(&mut self, heard: &mut Vec<Tag>) -> anyhow::Result<()>;
-}
-
-/// A running server with its log. Dropping it kills it.
-#[async_trait]
-pub(crate) trait Shelf: Send {
-    fn pids(&self) -> Vec<u32>;
-
-    /// Connects all readers, which do everything that a client does before it reads.
-    async fn readers(&mut self) -> anyhow::Result<Vec<Box<dyn Reader>>>;
-
-    /// Call this just before the readers start.
-    async fn begin(&mut self) -> anyhow::Result<()> {
-        Ok(())
-    }
-
-    /// Fails if the server has ended.
-    fn must_run(&mut self) -> anyhow::Result<()>;
-
-    async fn stop(self: Box<Self>) -> anyhow::Result<()>;
-}
-
-/// Reads the messages that it missed.
-#[async_trait]
-pub(crate) trait Reader: Send {
-    /// Requests the newest messages, and appends all of them, oldest first.
-    async fn catch_up(&mut self, read: &mut Vec<Tag>) -> anyhow::Result<()>;
 }
 
 /// The name of a peer with its carrier.

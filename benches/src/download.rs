@@ -1,14 +1,17 @@
 //! `folkmoot-bench download`: reads a large file through a node in another region. Measures how
 //! much of the link between the regions the first read uses, and the next one from the cache.
 
+use std::io::Write;
+use std::path::Path;
 use std::time::Instant;
 
-use anyhow::bail;
+use anyhow::{Context, bail};
 use folkmoot_client::{Client, Group, NewGroup, Upload};
 use folkmoot_demo::cluster::{Cluster, Member};
 use folkmoot_demo::regions::round_trip_ms;
 use folkmoot_demo::supervisor::{Plan, Supervisor};
 use folkmoot_demo::wan::Wan;
+use rand::{RngCore, SeedableRng, rngs::SmallRng};
 use serde::Serialize;
 
 use crate::flags::Common;
@@ -16,7 +19,8 @@ use crate::machine::{Cores, Machine};
 use crate::peer::{Folkmoot, Peer};
 use crate::run;
 use crate::table::titled;
-use crate::upload::{MB, make_file};
+
+const MB: u64 = 1_000_000;
 
 /// Flags of `folkmoot-bench download`.
 #[derive(Debug, clap::Args)]
@@ -151,4 +155,17 @@ async fn read(group: &Group, file: &[u8], hash: blake3::Hash) -> anyhow::Result<
         first_byte_ms: first_byte.unwrap_or_default().as_secs_f64() * 1_000.0,
         seconds: start.elapsed().as_secs_f64(),
     })
+}
+
+/// Writes a file of `size` bytes that do not compress, and returns its hash.
+fn make_file(path: &Path, size: u64) -> anyhow::Result<blake3::Hash> {
+    let mut file = std::fs::File::create(path).context("the file to send")?;
+    let (mut random, mut hasher) = (SmallRng::seed_from_u64(1), blake3::Hasher::new());
+    let mut piece = vec![0; MB as usize];
+    for _ in 0..size / MB {
+        random.fill_bytes(&mut piece);
+        hasher.update(&piece);
+        file.write_all(&piece)?;
+    }
+    Ok(hasher.finalize())
 }

@@ -21,7 +21,7 @@ pub(crate) use report::Report;
 pub(crate) use table::print;
 
 /// The systems that can be measured.
-const HOSTS: [Which; 13] = [
+const HOSTS: [Which; 10] = [
     Which::Websocket,
     Which::WebsocketNoWindow,
     Which::Quic,
@@ -29,9 +29,6 @@ const HOSTS: [Which; 13] = [
     Which::RedisTls,
     Which::Nats,
     Which::NatsTls,
-    Which::Mosquitto,
-    Which::MosquittoTls,
-    Which::Ejabberd,
     Which::FloorTcp,
     Which::FloorTls,
     Which::FloorQuic,

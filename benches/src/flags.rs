@@ -32,11 +32,3 @@ pub(crate) struct RedisAt {
     #[arg(long, value_name = "PATH")]
     pub(crate) redis_server: Option<PathBuf>,
 }
-
-/// The program of Mosquitto.
-#[derive(Debug, Default, clap::Args)]
-pub(crate) struct MosquittoAt {
-    /// [default: `mosquitto`, as Debian installs it]
-    #[arg(long, value_name = "PATH")]
-    pub(crate) mosquitto: Option<PathBuf>,
-}

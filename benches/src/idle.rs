@@ -19,13 +19,11 @@ const SETTLE: Duration = Duration::from_secs(60);
 const SETTLE_QUICKLY: Duration = Duration::from_secs(3);
 
 /// The systems that can be measured.
-const HOSTS: [Which; 7] = [
+const HOSTS: [Which; 5] = [
     Which::Websocket,
     Which::Quic,
     Which::Redis,
     Which::Nats,
-    Which::Mosquitto,
-    Which::Ejabberd,
     Which::FloorTcp,
 ];
 

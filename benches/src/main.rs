@@ -4,15 +4,14 @@
 //! | module | measures |
 //! |---|---|
 //! | [`all`] | every figure that has a target |
-//! | [`compare`] | all systems, over many sizes and rates |
-//! | [`floor`] | the minimum cost, with bare loops |
 //! | [`path`] | commits and deliveries |
 //! | [`failover`], [`split`] | pauses when a leader dies or a shard is split |
-//! | [`fanout`], [`herd`], [`idle`] | many listeners, many clients that catch up, idle connections |
+//! | [`fanout`], [`idle`] | many listeners, idle connections |
 //! | [`counts`], [`cursors`], [`members`] | unread counts, read marks, large groups |
-//! | [`upload`], [`download`] | a large file over a connection that breaks, and from another region |
+//! | [`download`] | a large file from another region |
+//! | [`push`] | notifications to a large group |
 //! | [`storm`] | a real channel at high speed, over several regions |
-//! | [`parts`] | single parts of a node |
+//! | [`local_store`] | the local store of a client |
 //! | [`scale`] | simulated clusters that are too large for one machine |
 //!
 //! [`crowd`] is the port for servers with many connections, [`peer`] the port for
@@ -22,7 +21,6 @@
 mod all;
 mod child;
 mod cli;
-mod compare;
 mod counts;
 mod crowd;
 mod cursors;
@@ -30,13 +28,11 @@ mod download;
 mod failover;
 mod fanout;
 mod flags;
-mod floor;
-mod herd;
 mod idle;
 mod load;
+mod local_store;
 mod machine;
 mod members;
-mod parts;
 mod path;
 mod peer;
 mod plot;
@@ -49,7 +45,6 @@ mod split;
 mod stats;
 mod storm;
 mod table;
-mod upload;
 
 fn main() -> std::process::ExitCode {
     cli::main()

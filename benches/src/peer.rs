@@ -10,12 +10,11 @@ mod socket;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use anyhow::Context;
 use async_trait::async_trait;
 
-pub(crate) use folkmoot::{Cluster, Folkmoot, publisher};
-pub(crate) use jetstream::{JetStream, JetStreamShelf, prepare as prepare_nats};
-pub(crate) use redis::{Redis, RedisShelf, version as redis_version};
+pub(crate) use folkmoot::{Cluster, Folkmoot, flags_without_limits, publisher};
+pub(crate) use jetstream::{JetStream, prepare as prepare_nats};
+pub(crate) use redis::{Redis, version as redis_version};
 pub(crate) use replicated::Replicated;
 
 /// The number of a message, unique since the start of its servers.
@@ -121,23 +120,4 @@ pub(crate) trait Subscriber: Send {
 /// Names of targets: `bench.17`.
 fn target_names(count: usize) -> Arc<[String]> {
     (0..count).map(|target| format!("bench.{target}")).collect()
-}
-
-/// Stores this many messages, in order.
-async fn fill(servers: &mut dyn Servers, messages: Tag) -> anyhow::Result<()> {
-    /// Messages to send before waiting for their acknowledgements.
-    const AT_ONCE: Tag = 200;
-    let mut publishers = servers.publishers(1).await?;
-    let publisher = publishers.first_mut().context("no publisher")?;
-    let (mut sent, mut stored, mut done) = (0, 0, Vec::new());
-    while stored < messages {
-        while sent < messages && sent - stored < AT_ONCE {
-            publisher.send(0, sent).await?;
-            sent += 1;
-        }
-        publisher.flush().await?;
-        publisher.done(&mut done).await?;
-        stored += done.drain(..).count() as Tag;
-    }
-    Ok(())
 }

@@ -35,9 +35,6 @@ use report::Report;
 /// The group.
 const GROUP: &str = "storm";
 const SHARDS: u32 = 4;
-/// A limit for sends that no speaker reaches at any speed: the benchmark measures the
-/// nodes, not the limit that protects them.
-const SENDS: u32 = 100_000_000;
 /// Time in which all regions and listeners must have everything, after the last
 /// message.
 const AGREE: Duration = Duration::from_secs(120);
@@ -104,24 +101,17 @@ impl Options {
         Ok(log)
     }
 
-    fn plan(&self, program: PathBuf, folder: PathBuf) -> Plan {
-        Plan {
+    async fn plan(&self, program: PathBuf, folder: PathBuf) -> anyhow::Result<Plan> {
+        let mut flags = peer::flags_without_limits(&program).await?;
+        flags.push("--log=warn".to_owned());
+        Ok(Plan {
             program,
             regions: self.regions,
             per_region: 1,
             shards: SHARDS,
             folder,
-            flags: vec![
-                format!("--sends-per-second={SENDS}"),
-                format!("--sends-burst={SENDS}"),
-                format!("--messages-daily-mb={SENDS}"),
-                format!("--groups-daily={SENDS}"),
-                format!("--adds-daily={SENDS}"),
-                format!("--added-daily={SENDS}"),
-                "--work-ms=1000000".to_owned(),
-                "--log=warn".to_owned(),
-            ],
-        }
+            flags,
+        })
     }
 }
 
@@ -159,7 +149,9 @@ async fn measure(options: &Options) -> anyhow::Result<Report> {
     let cores = Cores::choose()?;
     let folder = run::folder(options.common.data.as_deref())?;
     let wan = Wan::new(options.regions, options.wan);
-    let plan = options.plan(product.program().to_owned(), folder.path().to_owned());
+    let plan = options
+        .plan(product.program().to_owned(), folder.path().to_owned())
+        .await?;
     let progress = Progress::show(log.script.steps.len());
     progress.says("starting the regions");
     let (mut supervisor, cluster) = Supervisor::start(&plan, &wan).await?;

@@ -72,12 +72,6 @@ fn idle_connections_stay_and_are_measured() {
 }
 
 #[test]
-fn a_file_arrives_over_a_connection_that_breaks() {
-    let report = report(&["upload", "--mb", "30", "--breaks", "3"]);
-    assert_eq!(report["breaks"], 3);
-}
-
-#[test]
 fn a_file_is_read_through_another_region() {
     let report = report(&["download", "--mb", "10"]);
     for read in ["first", "cached"] {

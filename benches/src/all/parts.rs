@@ -33,7 +33,7 @@ const fn part(name: &'static str, quick: &'static str, long: &'static str, rows:
 pub(super) const ALL: &[Part] = &[
     part(
         "fanout",
-        "fanout --listeners 1000 --rates 100 --seconds 3 --only websocket,websocket-no-window,quic,redis,redis-tls,nats,nats-tls,mosquitto,floor-tls,floor-quic",
+        "fanout --listeners 1000 --rates 100 --seconds 3 --only websocket,websocket-no-window,quic,redis,redis-tls,nats,nats-tls,floor-tls,floor-quic",
         "fanout --listeners 1000,5000 --rates 100 --seconds 10",
         rows::fanout,
     ),
@@ -49,7 +49,6 @@ pub(super) const ALL: &[Part] = &[
         "fanout --listeners 1000 --rates 1000 --no-most --seconds 40 --slow 0,10 --only websocket",
         rows::slow,
     ),
-    part("herd", "herd --rounds 2", "herd --rounds 7", rows::herd),
     part(
         "connections",
         "connections --quick --connections 1000",

@@ -274,31 +274,6 @@ pub(super) fn slow(report: &Value) -> anyhow::Result<Vec<Row>> {
     ])
 }
 
-pub(super) fn herd(report: &Value) -> anyhow::Result<Vec<Row>> {
-    const RATE: &str = "/messages_per_second/median";
-    let hosts = Hosts::new(list(report, "rows")?, |_| true);
-    let ours = hosts.figure(WEBSOCKET, RATE)?;
-    let what = "catch-up of many clients, WebSocket over TLS";
-    let row = |wanted| Row::new(what, "messages per second", ours, wanted);
-    let floor = || hosts.named("floor, tls", RATE);
-    let memory = hosts.figure(WEBSOCKET, "/memory_more")? / MIB;
-    Ok(vec![
-        row(Wanted::LeastTimes(3.0))
-            .beside(hosts.named("jetstream", RATE))
-            .over(floor()),
-        row(Wanted::LeastTimes(1.0))
-            .beside(hosts.named("redis streams", RATE))
-            .over(floor()),
-        Row::new(
-            "the longest wait of a client",
-            "ms",
-            hosts.figure(WEBSOCKET, "/wait_ms/most")?,
-            Wanted::Most(2_000.0),
-        ),
-        Row::new("growth of the server's memory", "MiB", memory, MOST_MORE),
-    ])
-}
-
 pub(super) fn connections(report: &Value) -> anyhow::Result<Vec<Row>> {
     let count = number(report, "/connections")?;
     let hosts = list(report, "rows")?;

@@ -3,7 +3,6 @@
 //! nothing.
 
 mod serve;
-mod shelf;
 #[cfg(test)]
 mod tests;
 
@@ -87,18 +86,10 @@ impl Product for Floor {
 #[async_trait]
 impl Host for Floor {
     async fn open(&self, setup: &Setup) -> anyhow::Result<Box<dyn Room>> {
-        Ok(Box::new(self.run(setup, None)?))
-    }
-}
-
-impl Floor {
-    /// Starts the loop. With `whole`, each frame has this many messages, like a page of
-    /// history, and waits for the last of them.
-    fn run(self, setup: &Setup, whole: Option<usize>) -> anyhow::Result<Running> {
         Certificate::make(&setup.folder)?;
         let mut ports = Ports::new(std::process::id());
         let (listen, speak) = (ports.free()?, ports.free()?);
-        let mut args = vec![
+        let args = vec![
             "as-floor".to_owned(),
             self.value().to_owned(),
             format!("--listen={listen}"),
@@ -106,17 +97,16 @@ impl Floor {
             format!("--listeners={}", setup.listeners),
             format!("--folder={}", setup.folder.display()),
         ];
-        args.extend(whole.map(|messages| format!("--whole={messages}")));
         let own = std::env::current_exe().context("the path of this program")?;
         let server = Server::start("floor", &own, &args, &setup.folder, setup.core)?;
-        Ok(Running {
-            floor: self,
+        Ok(Box::new(Running {
+            floor: *self,
             server,
             listen,
             speak,
             trust: Certificate::trust(&setup.folder)?,
             listeners: setup.listeners,
-        })
+        }))
     }
 }
 

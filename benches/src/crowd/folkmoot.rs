@@ -6,8 +6,6 @@ mod client;
 mod joins;
 mod known;
 mod marks;
-mod pages;
-mod shelf;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;

@@ -3,13 +3,10 @@
 use anyhow::bail;
 use clap::ValueEnum;
 
-use super::ejabberd::Ejabberd;
-use super::mosquitto::Mosquitto;
 use super::nats::Nats;
 use super::redis::Redis;
-use super::{Archive, Floor, Folkmoot, Host, Over};
-use crate::flags::{Common, MosquittoAt, NatsAt, RedisAt};
-use crate::peer;
+use super::{Floor, Folkmoot, Host, Over};
+use crate::flags::{Common, NatsAt, RedisAt};
 
 /// A system.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -19,13 +16,8 @@ pub(crate) enum Which {
     Quic,
     Redis,
     RedisTls,
-    RedisStreams,
     Nats,
     NatsTls,
-    Jetstream,
-    Mosquitto,
-    MosquittoTls,
-    Ejabberd,
     FloorTcp,
     FloorTls,
     FloorQuic,
@@ -41,8 +33,6 @@ pub(crate) struct Hosts {
     nats: NatsAt,
     #[command(flatten)]
     redis: RedisAt,
-    #[command(flatten)]
-    mosquitto: MosquittoAt,
 }
 
 impl Hosts {
@@ -52,7 +42,6 @@ impl Hosts {
             only: vec![Which::Websocket, Which::Quic, Which::Nats],
             nats,
             redis: RedisAt::default(),
-            mosquitto: MosquittoAt::default(),
         }
     }
 
@@ -81,12 +70,12 @@ impl Hosts {
         all: &[Which],
     ) -> anyhow::Result<Vec<Box<dyn Host>>> {
         let wanted = self.wanted(all)?;
-        wanted.into_iter().map(|it| self.host(common, it)).collect()
+        Ok(wanted.into_iter().map(|it| self.host(common, it)).collect())
     }
 
-    fn host(&self, common: &Common, which: Which) -> anyhow::Result<Box<dyn Host>> {
+    fn host(&self, common: &Common, which: Which) -> Box<dyn Host> {
         let program = || common.folkmoot.clone();
-        Ok(match which {
+        match which {
             Which::Websocket => Box::new(Folkmoot::new(program(), Over::WebSocket, true)),
             Which::WebsocketNoWindow => Box::new(Folkmoot::new(program(), Over::WebSocket, false)),
             Which::Quic => Box::new(Folkmoot::new(program(), Over::Quic, true)),
@@ -98,49 +87,9 @@ impl Hosts {
                 let program = self.nats.nats_server.clone();
                 Box::new(Nats::new(program, which == Which::NatsTls))
             }
-            Which::Mosquitto | Which::MosquittoTls => {
-                let program = self.mosquitto.mosquitto.clone();
-                Box::new(Mosquitto::new(program, which == Which::MosquittoTls))
-            }
-            Which::Ejabberd => Box::new(Ejabberd::default()),
             Which::FloorTcp => Box::new(Floor::Tcp),
             Which::FloorTls => Box::new(Floor::Tls),
             Which::FloorQuic => Box::new(Floor::Quic),
-            Which::RedisStreams | Which::Jetstream => {
-                bail!("{which:?} does not send to many listeners")
-            }
-        })
-    }
-
-    /// The selected systems that store messages.
-    pub(crate) fn archives(
-        &self,
-        common: &Common,
-        all: &[Which],
-    ) -> anyhow::Result<Vec<Box<dyn Archive>>> {
-        let wanted = self.wanted(all)?;
-        let archive = |which| self.archive(common, which);
-        wanted.into_iter().map(archive).collect()
-    }
-
-    fn archive(&self, common: &Common, which: Which) -> anyhow::Result<Box<dyn Archive>> {
-        let program = || common.folkmoot.clone();
-        Ok(match which {
-            Which::Websocket => Box::new(Folkmoot::new(program(), Over::WebSocket, true)),
-            Which::Quic => Box::new(Folkmoot::new(program(), Over::Quic, true)),
-            Which::RedisStreams => Box::new(peer::RedisShelf::new(self.redis.redis_server.clone())),
-            Which::Jetstream => Box::new(peer::JetStreamShelf::new(self.nats.nats_server.clone())),
-            Which::FloorTcp => Box::new(Floor::Tcp),
-            Which::FloorTls => Box::new(Floor::Tls),
-            Which::FloorQuic => Box::new(Floor::Quic),
-            Which::WebsocketNoWindow
-            | Which::Redis
-            | Which::RedisTls
-            | Which::Nats
-            | Which::NatsTls
-            | Which::Mosquitto
-            | Which::MosquittoTls
-            | Which::Ejabberd => bail!("{which:?} does not store messages"),
-        })
+        }
     }
 }

@@ -74,9 +74,8 @@ impl Host for Nats {
 }
 
 const LANGUAGE: Language = Language {
-    login: |_| Vec::new(),
-    listen: |_| format!("{CONNECT}SUB room 1\r\n").into_bytes(),
-    idle: |_, rooms| {
+    listen: || format!("{CONNECT}SUB room 1\r\n").into_bytes(),
+    idle: |rooms| {
         let subscribe = |room| format!("SUB room.{room} {room}\r\n");
         let all: String = (1..=rooms).map(subscribe).collect();
         format!("{CONNECT}{all}").into_bytes()

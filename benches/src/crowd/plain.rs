@@ -17,19 +17,13 @@ use crate::load::payload::Payloads;
 use crate::peer::Tag;
 use crate::process::{self, Server};
 
-/// Maximum length of a server's answer during the login, in bytes.
-const LOGIN: usize = 256 * 1024;
-
 /// The protocol of a server. The room is called `room`.
 pub(super) struct Language {
-    /// The login of every client: each line is sent when the server's answer contains
-    /// the text beside the line before.
-    pub(super) login: fn(&str) -> Vec<(String, &'static str)>,
-    /// The subscription of a listener, by its number.
-    pub(super) listen: fn(usize) -> Vec<u8>,
+    /// The subscription of a listener.
+    pub(super) listen: fn() -> Vec<u8>,
     /// The subscriptions of an idle client: to this many rooms, none of which is
     /// `room`.
-    pub(super) idle: fn(usize, usize) -> Vec<u8>,
+    pub(super) idle: fn(usize) -> Vec<u8>,
     /// The messages that a listener receives.
     pub(super) form: fn() -> Form,
     /// The first line of the speaker.
@@ -74,41 +68,9 @@ impl Plain {
         }))
     }
 
-    /// A connection that has logged in.
-    async fn line(&self, who: &str) -> anyhow::Result<Line> {
-        let mut line = dial(self.addr, self.trust.as_ref()).await?;
-        for (said, answer) in (self.language.login)(who) {
-            line.write_all(said.as_bytes()).await?;
-            line.flush().await?;
-            until(&mut line, answer).await?;
-        }
-        Ok(line)
+    async fn line(&self) -> anyhow::Result<Line> {
+        dial(self.addr, self.trust.as_ref()).await
     }
-}
-
-/// Reads until the server has sent this text.
-async fn until(line: &mut Line, answer: &str) -> anyhow::Result<()> {
-    let (mut heard, mut chunk) = (Vec::new(), [0; 4_096]);
-    let is_there = |heard: &[u8]| {
-        let mut windows = heard.windows(answer.len());
-        windows.any(|window| window == answer.as_bytes())
-    };
-    while !is_there(&heard) {
-        match line.read(&mut chunk).await? {
-            0 => bail!(
-                "the server closed the connection after {:?}",
-                String::from_utf8_lossy(&heard)
-            ),
-            len => heard.extend_from_slice(&chunk[..len]),
-        }
-        if heard.len() > LOGIN {
-            bail!(
-                "{answer:?} is missing in {} bytes of the answer",
-                heard.len()
-            );
-        }
-    }
-    Ok(())
 }
 
 /// A connection over any carrier.
@@ -137,11 +99,11 @@ impl Room for Plain {
     async fn listeners(&mut self) -> anyhow::Result<Vec<Box<dyn Listener>>> {
         let form = Arc::new((self.language.form)());
         let this = &*self;
-        let connect = |number: usize| {
+        let connect = |_| {
             let form = Arc::clone(&form);
             async move {
-                let mut line = this.line(&format!("listener-{number}")).await?;
-                line.write_all(&(this.language.listen)(number)).await?;
+                let mut line = this.line().await?;
+                line.write_all(&(this.language.listen)()).await?;
                 line.flush().await?;
                 Ok(Box::new(Records::over(line, form)) as Box<dyn Listener>)
             }
@@ -155,9 +117,9 @@ impl Room for Plain {
 
     async fn idlers(&mut self, rooms: usize) -> anyhow::Result<Vec<Box<dyn Listener>>> {
         let this = &*self;
-        let connect = |number: usize| async move {
-            let mut line = this.line(&format!("idler-{number}")).await?;
-            line.write_all(&(this.language.idle)(number, rooms)).await?;
+        let connect = |_| async move {
+            let mut line = this.line().await?;
+            line.write_all(&(this.language.idle)(rooms)).await?;
             line.flush().await?;
             Ok(Box::new(Idler(line)) as Box<dyn Listener>)
         };
@@ -175,7 +137,7 @@ impl Room for Plain {
             after,
             ..
         } = self.language;
-        let line = self.line("speaker").await?;
+        let line = self.line().await?;
         let greeting = greet();
         let mouth = Mouth::over(line, &greeting, before(), after);
         Ok(Box::new(mouth.await?))

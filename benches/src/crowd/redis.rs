@@ -93,9 +93,8 @@ impl Host for Redis {
 }
 
 const LANGUAGE: Language = Language {
-    login: |_| Vec::new(),
-    listen: |_| SUBSCRIBE.to_vec(),
-    idle: |_, rooms| {
+    listen: || SUBSCRIBE.to_vec(),
+    idle: |rooms| {
         let mut greeting = format!("*{}\r\n$9\r\nSUBSCRIBE\r\n", rooms + 1);
         for room in 0..rooms {
             let name = format!("room.{room}");

@@ -3,6 +3,7 @@
 mod clients;
 mod cluster;
 mod lasting;
+mod limits;
 
 use std::path::{Path, PathBuf};
 
@@ -15,6 +16,7 @@ use crate::process;
 pub(crate) use clients::publisher;
 use clients::{Reader, Sender};
 pub(crate) use cluster::Cluster;
+pub(crate) use limits::flags_without_limits;
 
 /// Number of shards of a new region, unless its first node sets another one.
 const SHARDS: usize = 4;

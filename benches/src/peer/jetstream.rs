@@ -4,7 +4,6 @@
 mod lasting;
 mod protocol;
 mod session;
-mod shelf;
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -20,7 +19,6 @@ use super::{Peer, Publisher, Replicated, Servers, Setup, Subscriber, Tag, target
 use crate::process::{self, Server};
 use lasting::Lasting;
 use session::{Receiver, Sender, Session};
-pub(crate) use shelf::JetStreamShelf;
 
 const STREAM: &str = "BENCH";
 /// After servers died, the creation of a consumer may take this long.

@@ -3,7 +3,6 @@
 //! no mode with three copies.
 
 mod resp;
-mod shelf;
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -19,7 +18,6 @@ use super::{Peer, Publisher, Servers, Setup, Subscriber, Tag, target_names};
 use crate::load::payload::{Payloads, tag_of};
 use crate::process::{self, Server};
 use resp::Value;
-pub(crate) use shelf::RedisShelf;
 
 /// Maximum number of entries per answer.
 const ENTRIES: usize = 1_000;

@@ -1,6 +1,6 @@
 use serde_json::json;
 
-use super::{Wanted, connections, counts, fanout, herd, slow};
+use super::{Wanted, connections, counts, fanout, quiet, slow};
 
 fn cell(
     host: &str,
@@ -53,17 +53,14 @@ fn fan_out_is_compared_with_the_best_peer_and_the_floor() {
 
 #[test]
 fn a_missing_peer_is_not_compared() {
-    let row = |host: &str, kind: &str, rate: f64| {
-        json!({
-            "host": host, "kind": kind, "messages_per_second": { "median": rate },
-            "wait_ms": { "most": 1_400.0 }, "memory_more": 0,
-        })
-    };
-    let ours = row("folkmoot websocket", "ours", 1.1e6);
-    let rows = herd(&json!({ "rows": [ours, row("redis streams", "peer", 1.0e6)] })).expect("rows");
-    assert!(!rows[0].holds, "JetStream was not measured");
-    assert!(rows[1].holds && rows[2].holds && rows[3].holds);
-    assert!(herd(&json!({ "rows": [] })).is_err());
+    let ours = |host| cell(host, "ours", Some(20.0), 1.0, 2e4);
+    let mut cells = vec![ours("folkmoot websocket"), ours("folkmoot quic")];
+    let rows = quiet(&json!({ "cells": cells })).expect("rows");
+    assert!(rows.iter().all(|row| !row.holds), "NATS was not measured");
+    cells.push(cell("nats core", "peer", Some(20.0), 2.0, 2e4));
+    let rows = quiet(&json!({ "cells": cells })).expect("rows");
+    assert!(rows.iter().all(|row| row.holds));
+    assert!(quiet(&json!({ "cells": [] })).is_err());
 }
 
 #[test]
@@ -83,7 +80,7 @@ fn figures_without_a_peer_are_compared_with_their_targets() {
     let rows = json!({ "connections": 1000, "rows": [
         { "host": "folkmoot websocket", "server": 18.0 * 1024.0 },
         { "host": "folkmoot quic", "server": 20.0 * 1024.0 },
-        { "host": "mosquitto", "server": 6.0 * 1024.0 },
+        { "host": "redis pub/sub", "server": 6.0 * 1024.0 },
         { "host": "floor, tcp", "server": 1024.0 },
     ] });
     let rows = connections(&rows).expect("rows");

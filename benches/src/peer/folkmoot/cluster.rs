@@ -12,14 +12,11 @@ use folkmoot_ops::AdminClient;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
-use super::Folkmoot;
+use super::{Folkmoot, flags_without_limits};
 use crate::peer::Setup;
 use crate::process::{self, Server};
 
 const REGION: &str = "bench";
-/// A limit for sends that no publisher reaches: the benchmark measures the node, not
-/// the limit that protects it.
-const SENDS: u32 = 100_000_000;
 /// Interval between two requests to the nodes.
 const LOOK: Duration = Duration::from_millis(5);
 /// Time within which a new leader has taken over.
@@ -59,6 +56,7 @@ impl Cluster {
         flags: Vec<String>,
     ) -> anyhow::Result<Self> {
         let program = product.program();
+        let flags = [flags_without_limits(program).await?, flags].concat();
         let mut ports = Ports::new(std::process::id());
         write_certificate(&setup.folder)?;
         let mut cluster = Self {
@@ -295,13 +293,6 @@ impl Node {
             format!("--gossip={}", self.gossip),
             format!("--admin={}", self.admin),
             format!("--voters={voters}"),
-            format!("--sends-per-second={SENDS}"),
-            format!("--sends-burst={SENDS}"),
-            format!("--messages-daily-mb={SENDS}"),
-            format!("--groups-daily={SENDS}"),
-            format!("--adds-daily={SENDS}"),
-            format!("--added-daily={SENDS}"),
-            "--work-ms=1000000".to_owned(),
             "--log=warn".to_owned(),
         ]
     }

@@ -88,30 +88,6 @@ impl Session {
         Ok(subject)
     }
 
-    /// Requests several messages at once; appends those that arrive before the end of
-    /// the batch.
-    pub(super) async fn batch(
-        &mut self,
-        subject: &str,
-        inbox: &str,
-        question: &[u8],
-        read: &mut Vec<Tag>,
-    ) -> anyhow::Result<()> {
-        protocol::publish(&mut self.socket.output, subject, inbox, None, question);
-        let before = read.len();
-        loop {
-            let (_, payload) = self.message().await?;
-            if payload.is_empty() {
-                break;
-            }
-            read.push(tag_of(&payload).context("received a message that was never sent")?);
-        }
-        if read.len() == before {
-            bail!("a batch without messages");
-        }
-        Ok(())
-    }
-
     /// Calls a service of the server.
     pub(super) async fn ask(&mut self, subject: &str, question: &[u8]) -> anyhow::Result<Value> {
         self.questions += 1;

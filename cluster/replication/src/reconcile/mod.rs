@@ -28,8 +28,7 @@ pub use watch::RowSums;
 use bytes::Bytes;
 use folkmoot_crdt::digest::{Fingerprint, RowSetDigest};
 
-/// How ranges are split. `folkmoot-bench reconcile` measures the
-/// alternatives.
+/// How ranges are split.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shape {
     /// Parts in the first message.
