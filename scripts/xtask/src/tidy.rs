@@ -2,6 +2,7 @@
 //! that shows it firing.
 
 mod cores;
+mod default_members;
 mod docs;
 mod edges;
 mod modules;
@@ -62,6 +63,7 @@ pub fn check(repo: &Repo) -> Result<Vec<Finding>> {
     findings.extend(words::check(repo));
     findings.extend(panics::check(repo));
     findings.extend(docs::check(repo));
+    findings.extend(default_members::check(repo)?);
     findings.extend(unused::check(repo)?);
     Ok(findings)
 }

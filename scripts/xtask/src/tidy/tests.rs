@@ -233,6 +233,19 @@ fn a_path_that_leads_nowhere_is_found() {
 }
 
 #[test]
+fn a_crate_whose_tests_would_not_run_is_found() {
+    let repo = repo(&[
+        ("Cargo.toml", "[workspace]\ndefault-members = [\"a\"]\n"),
+        ("a/Cargo.toml", ""),
+        ("a/inner/Cargo.toml", ""),
+        ("benches/Cargo.toml", ""),
+    ]);
+    let findings = super::default_members::check(&repo).unwrap();
+    assert_eq!(lines(&findings), [("Cargo.toml", 0)]);
+    assert!(findings[0].what.contains("`a/inner`"));
+}
+
+#[test]
 fn a_dependency_that_nothing_uses_is_found() {
     let root = "[workspace.dependencies]\nserde-x = \"1\"\nother = \"1\"\n";
     let a = manifest("folkmoot-a", "serde-x.workspace = true\nunused = \"1\"");
