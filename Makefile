@@ -4,7 +4,7 @@
 # make sim-mutants  removes one safeguard at a time and shows that the simulator notices
 # make chaos        nine real nodes under every fault for ten minutes; CHAOS='--seconds 60' and more
 # make chaos-events  the same while other systems receive all events, and fail too
-# make upgrade      upgrades nine nodes of the released version under load
+# make upgrade      upgrades nine nodes under load, from each released version; RELEASED=80ed165 from one
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
 # make package      a Debian package, with the optimised build
@@ -13,7 +13,7 @@
 
 SHELL := /bin/bash
 
-.PHONY: help demo release package api-fuzz bench test sim sim-mutants chaos chaos-events upgrade fmt lint rust-tests web-tests deny audit deps deps-web deps-chaos deps-brokers
+.PHONY: help demo release package api-fuzz bench test sim sim-mutants chaos chaos-events upgrade fmt lint rust-tests web-tests deny audit deps deps-node deps-nextest deps-web deps-chaos deps-brokers
 .NOTPARALLEL:
 
 help:
@@ -59,19 +59,26 @@ upgrade: deps deps-chaos
 	@scripts/upgrade-test.sh $(CHAOS)
 
 # folkmoot-tests is named so that the dependencies keep the features that they have in `make test`.
-BENCH = --locked --package folkmoot-bench --package folkmoot-tests
+BENCH = --package folkmoot-bench --package folkmoot-tests
 
-bench: deps
-	cargo clippy $(BENCH) --all-targets -- -D warnings
+bench: deps deps-node
+	cargo clippy --locked $(BENCH) --all-targets -- -D warnings
 	cargo build --locked --quiet --bin folkmoot
 	@scripts/rust-tests.sh $(BENCH) --bin folkmoot-bench --test smoke
 
 # Missing tools are reported first, not after the long builds.
-test: deps deps-web deps-chaos fmt lint deny audit rust-tests web-tests
+test: deps deps-web deps-chaos deps-nextest fmt lint deny audit deps-brokers
+	@node scripts/retry/suites.mjs scripts/rust-tests.sh scripts/web-tests.sh
 
 deps:
 	@scripts/ensure-deps.sh build
 	@scripts/ensure-rocksdb.sh
+
+deps-node:
+	@scripts/ensure-deps.sh node
+
+deps-nextest:
+	@scripts/ensure-nextest.sh >/dev/null
 
 deps-web:
 	@scripts/ensure-deps.sh web
@@ -101,8 +108,8 @@ deny:
 audit:
 	@scripts/audit.sh $(DENY)
 
-rust-tests: deps deps-chaos deps-brokers
-	@scripts/rust-tests.sh
+rust-tests: deps deps-node deps-chaos deps-brokers
+	@node scripts/retry/suites.mjs scripts/rust-tests.sh
 
-web-tests: deps-web
-	@scripts/web-tests.sh
+web-tests: deps deps-web
+	@node scripts/retry/suites.mjs scripts/web-tests.sh

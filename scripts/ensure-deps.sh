@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what is missing, from Debian's packages, when it may; otherwise
-# says what to do. ensure-deps.sh build|web|chaos|python|unpack
+# says what to do. ensure-deps.sh build|node|web|chaos|python|unpack
 set -euo pipefail
 
 as_root() {
@@ -78,7 +78,7 @@ TEXT
     exit 1
 }
 
-ensure_web() {
+ensure_node() {
     # Debian 13 has a Node that is new enough; that of Debian 12 is too old.
     if ! has_node && may_install && [ "$(apt-cache madison nodejs 2>/dev/null | awk '{split($3, v, "."); if (v[1] + 0 >= 20) print "yes"; exit}')" = yes ]; then
         install nodejs npm
@@ -86,7 +86,7 @@ ensure_web() {
     if ! has_node; then
         cat >&2 <<TEXT
 Node 20.19 or newer with npm is missing (found: $(node --version 2>/dev/null || echo none)).
-It checks the TypeScript client and the demo's page. Debian 12's own nodejs (18) is too old:
+It runs the tests, and checks the web parts. Debian 12's own nodejs (18) is too old:
 install a newer one with a version manager, or from conda-forge into a folder of yours:
 
     micromamba create -p ~/.cache/folkmoot/node -c conda-forge nodejs
@@ -96,6 +96,10 @@ Then run make again.
 TEXT
         exit 1
     fi
+}
+
+ensure_web() {
+    ensure_node
     local wanted=()
     has_chromium || wanted+=(chromium)
     has_firefox || wanted+=(firefox-esr)
@@ -167,12 +171,13 @@ unpack() {
 
 case "${1:-}" in
     build) ensure_build ;;
+    node) ensure_node ;;
     web) ensure_web ;;
     chaos) ensure_chaos ;;
     python) ensure_python ;;
     unpack) unpack "${@:2}" ;;
     *)
-        echo "usage: $0 build|web|chaos|python|unpack" >&2
+        echo "usage: $0 build|node|web|chaos|python|unpack" >&2
         exit 2
         ;;
 esac

@@ -1,10 +1,14 @@
 #!/usr/bin/env bash
-# Rust's tests. Arguments select packages and targets.
+# Rust's tests: all of them, or those of the packages and targets that Cargo's flags select.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-if [ $# -gt 0 ]; then
-    exec cargo nextest run --no-fail-fast "$@"
+PATH="$PATH:$(scripts/ensure-nextest.sh)"
+if [ $# -eq 0 ]; then
+    # The script below decides whether a run passes, so it has tests too.
+    node --test --test-reporter=spec scripts/retry/test.mjs
 fi
-cargo nextest run --locked --no-fail-fast
-# nextest does not run the examples in the documentation.
-cargo test --locked --doc
+node scripts/retry/rust.mjs --locked "$@"
+if [ $# -eq 0 ]; then
+    # nextest does not run the examples in the documentation.
+    cargo test --locked --doc
+fi

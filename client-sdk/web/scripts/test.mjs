@@ -33,6 +33,6 @@ await Promise.all([
   }),
 ]);
 const files = readdirSync(".test-out").map((name) => `.test-out/${name}`);
-const flags = ["--enable-source-maps", "--test", "--test-concurrency=3", "--test-force-exit", "--test-timeout=120000"];
-const run = spawnSync(process.execPath, [...flags, ...files], { stdio: "inherit" });
+const flags = ["--enable-source-maps", "--test-concurrency=3", "--test-force-exit", "--test-timeout=120000"];
+const run = spawnSync(process.execPath, ["../../scripts/retry/node.mjs", ...flags, ...files], { stdio: "inherit" });
 process.exit(run.status ?? 1);
