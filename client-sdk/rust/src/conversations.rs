@@ -286,12 +286,19 @@ impl Conversations {
 }
 
 /// The groups of an answer. If the edge could not read the last message of one,
-/// because the home is unreachable, the one from `before` stays.
+/// because the home is unreachable, the one from `before` stays. So do the picture
+/// and the user's settings, if the edge could not read the head either.
 pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) -> Summaries {
     let complete = |mut summary: GroupSummary| {
         let group = GroupId::from_slice(&summary.group).ok()?;
-        let known = before.get(&group).and_then(|known| known.last.clone());
-        summary.last = summary.last.or(known);
+        if let Some(known) = before.get(&group).filter(|_| summary.last.is_none()) {
+            summary.last.clone_from(&known.last);
+            if summary.head.is_none() {
+                summary.picture.clone_from(&known.picture);
+                (summary.muted, summary.notify) = (known.muted, known.notify);
+                (summary.pinned, summary.hidden) = (known.pinned, known.hidden);
+            }
+        }
         Some((group, summary))
     };
     groups.into_iter().filter_map(complete).collect()

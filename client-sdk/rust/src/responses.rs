@@ -1,7 +1,5 @@
 //! Reactions to messages, threads, and single messages.
 
-use std::ops::RangeInclusive;
-
 use bytes::Bytes;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
@@ -13,6 +11,7 @@ use tokio::sync::{broadcast, mpsc};
 
 use crate::client::{Client, unexpected_answer};
 use crate::core::messages::Message;
+use crate::core::responses::Asked;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
@@ -133,7 +132,7 @@ impl Group {
 /// News about the messages of a view.
 pub(crate) enum News {
     Push(Responses),
-    Answer(RangeInclusive<u64>, Responses),
+    Answer(Asked, Responses),
     /// Pushes may have been missed: ask again.
     Missed,
 }
@@ -145,8 +144,8 @@ pub(crate) struct ResponseFeed {
     group: GroupId,
     events: Events,
     pushes: broadcast::Receiver<Responses>,
-    answers: mpsc::UnboundedReceiver<(RangeInclusive<u64>, Responses)>,
-    asked: mpsc::UnboundedSender<(RangeInclusive<u64>, Responses)>,
+    answers: mpsc::UnboundedReceiver<(Asked, Responses)>,
+    asked: mpsc::UnboundedSender<(Asked, Responses)>,
 }
 
 impl ResponseFeed {
@@ -164,7 +163,7 @@ impl ResponseFeed {
 
     /// Asks for the responses to these messages. Without a connection there is
     /// no answer: the next session asks again.
-    pub(crate) fn ask(&self, first: u64, last: u64) {
+    pub(crate) fn ask(&self, first: u64, last: u64, since: u64) {
         let from = first
             .max((last + 1).saturating_sub(limits::RESPONSES))
             .max(1);
@@ -173,10 +172,11 @@ impl ResponseFeed {
             from,
             to: last,
         });
+        let seqs = from..=last;
         let (client, asked) = (self.client.clone(), self.asked.clone());
         tokio::spawn(async move {
             match client.call(request).await {
-                Ok(Body::Responses(answer)) => drop(asked.send((from..=last, answer))),
+                Ok(Body::Responses(answer)) => drop(asked.send((Asked { seqs, since }, answer))),
                 Err(ClientError::Fault(fault)) if fault.code == Code::UnknownRequest => {}
                 other => tracing::debug!(?other, "no reactions for a view"),
             }
@@ -193,7 +193,7 @@ impl ResponseFeed {
                     Err(RecvError::Lagged(_)) => return News::Missed,
                     Err(RecvError::Closed) => std::future::pending().await,
                 },
-                Some((range, answer)) = self.answers.recv() => return News::Answer(range, answer),
+                Some((asked, answer)) = self.answers.recv() => return News::Answer(asked, answer),
                 event = self.events.next() => match event {
                     Some(Event::Connected { .. } | Event::Missed(_)) => return News::Missed,
                     Some(_) => {}

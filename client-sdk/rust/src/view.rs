@@ -2,9 +2,9 @@
 
 use std::collections::VecDeque;
 
-use folkmoot_wire::GroupId;
 use folkmoot_wire::entry::chain_from;
 use folkmoot_wire::proto::LogSlice;
+use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 
 use crate::core::messages::{Change, Message, Messages};
@@ -200,7 +200,7 @@ impl View {
                 news = self.responses.next() => {
                     let changed = match news {
                         News::Push(push) => self.messages.react(&push),
-                        News::Answer(asked, answer) => self.messages.answer(asked, &answer),
+                        News::Answer(asked, answer) => self.messages.answer(&asked, &answer),
                         News::Missed => {
                             self.ask_for_responses();
                             Vec::new()
@@ -222,6 +222,8 @@ impl View {
             let changes = self.messages.append(entry);
             if changes.contains(&Change::Restarted) {
                 self.complete = false;
+                // The view has one entry now, and the others are still to come.
+                self.ask_up_to(self.messages.first() + limits::RESPONSES - 1);
             }
             self.changes.extend(changes);
         }
@@ -236,8 +238,13 @@ impl View {
 
     fn ask_for_responses(&self) {
         if let Some(last) = self.messages.all().back() {
-            self.responses.ask(self.messages.first(), last.seq());
+            self.ask_up_to(last.seq());
         }
+    }
+
+    fn ask_up_to(&self, last: u64) {
+        self.responses
+            .ask(self.messages.first(), last, self.messages.moment);
     }
 
     /// Adds up to `limit` older entries at the start. Returns whether there may
@@ -252,7 +259,7 @@ impl View {
         let before = self.messages.first();
         self.load_before(before, limit).await?;
         if self.messages.first() < before {
-            self.responses.ask(self.messages.first(), before - 1);
+            self.ask_up_to(before - 1);
         }
         Ok(!self.complete && !self.messages.is_cleared())
     }

@@ -253,20 +253,21 @@ export class Conversations extends Emitter<ConversationsEvents> {
   }
 
   /**
-   * Adds groups. If a group's home is unreachable, its last message and the user's settings are missing, and those from
-   * `before` stay.
+   * Adds groups. If the last message of one is missing, the one from `before` stays. If its head is missing too, the
+   * home is unreachable, and the picture and the user's settings also stay.
    */
   #update(groups: readonly GroupSummary[], before: ReadonlyMap<string, Known>): void {
     for (const summary of groups) {
       const now = knownOf(summary);
       const { shown } = now;
       const known = before.get(shown.group);
-      if (shown.last !== undefined || known?.shown.last === undefined) {
+      if (shown.last !== undefined || known === undefined) {
         this.#groups.set(shown.group, now);
         continue;
       }
       const { last, picture, muted, notify, pinned, hidden } = known.shown;
-      this.#groups.set(shown.group, { ...now, shown: { ...shown, last, picture, muted, notify, pinned, hidden }, time: known.time });
+      const kept = summary.head === undefined ? { last, picture, muted, notify, pinned, hidden } : { last };
+      this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time: last === undefined ? now.time : known.time });
     }
     this.#show();
   }

@@ -165,6 +165,8 @@ pub(crate) struct Messages {
     pub(super) messages: VecDeque<Message>,
     /// What the edge told about reactions and threads, by message.
     pub(super) told: BTreeMap<u64, Told>,
+    /// The number of answers and pushes about them until now.
+    pub(crate) moment: u64,
     /// The edits and recalls, by the seq of the message that they change. Some
     /// of these messages may be on older pages.
     changes: BTreeMap<u64, Vec<Entry>>,
@@ -182,6 +184,7 @@ impl Messages {
             base,
             messages: VecDeque::new(),
             told: BTreeMap::new(),
+            moment: 0,
             changes: BTreeMap::new(),
             limit,
             hidden: Vec::new(),
@@ -244,6 +247,7 @@ impl Messages {
             };
             *self = Self {
                 hidden: std::mem::take(&mut self.hidden),
+                moment: self.moment,
                 ..Self::new(self.group, base, self.limit)
             };
             self.add(entry);

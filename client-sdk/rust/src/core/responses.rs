@@ -23,11 +23,22 @@ pub struct Reaction {
     pub own: bool,
 }
 
+/// A request for the responses to messages.
+#[derive(Debug)]
+pub(crate) struct Asked {
+    pub(crate) seqs: RangeInclusive<u64>,
+    /// The [`Messages::moment`] at which the view sent it.
+    pub(crate) since: u64,
+}
+
 /// What the edge told about one message.
 #[derive(Debug, Default)]
 pub(super) struct Told {
     reactions: MessageReactions,
     own: OwnReactions,
+    /// The moments at which `reactions` and `own` arrived.
+    reactions_moment: u64,
+    own_moment: u64,
     /// The replies in its thread up to the entry `counted_to`.
     replies: u64,
     last_reply: u64,
@@ -36,16 +47,30 @@ pub(super) struct Told {
 
 impl Told {
     /// An answer can be older than a push before it, so the higher change wins.
-    fn update(&mut self, news: &proto::MessageResponses) {
+    fn update(&mut self, news: &proto::MessageResponses, moment: u64) {
         if let Some(reactions) = &news.reactions
             && reactions.change >= self.reactions.change
         {
             self.reactions.clone_from(reactions);
+            self.reactions_moment = moment;
         }
         if let Some(own) = &news.own
             && own.change >= self.own.change
         {
             self.own.clone_from(own);
+            self.own_moment = moment;
+        }
+    }
+
+    /// Forgets what an answer leaves out, unless it arrived after the request.
+    /// A restored backup can lack reactions that the view has.
+    fn forget_omitted(&mut self, answer: Option<&proto::MessageResponses>, since: u64) {
+        if self.reactions_moment <= since && answer.is_none_or(|answer| answer.reactions.is_none())
+        {
+            self.reactions = MessageReactions::default();
+        }
+        if self.own_moment <= since && answer.is_none_or(|answer| answer.own.is_none()) {
+            self.own = OwnReactions::default();
         }
     }
 
@@ -63,9 +88,13 @@ impl Told {
 impl Messages {
     /// Adds changed reactions. Returns the messages that look different now.
     pub(crate) fn react(&mut self, news: &proto::Responses) -> Vec<u64> {
+        self.moment += 1;
         for message in &news.messages {
             if message.seq >= self.first() {
-                self.told.entry(message.seq).or_default().update(message);
+                self.told
+                    .entry(message.seq)
+                    .or_default()
+                    .update(message, self.moment);
             }
         }
         let changed = news.messages.iter().map(|message| message.seq);
@@ -90,21 +119,22 @@ impl Messages {
 
     /// Adds the answer for the messages in `asked`. Returns the messages that
     /// look different now.
-    pub(crate) fn answer(
-        &mut self,
-        asked: RangeInclusive<u64>,
-        answer: &proto::Responses,
-    ) -> Vec<u64> {
+    pub(crate) fn answer(&mut self, asked: &Asked, answer: &proto::Responses) -> Vec<u64> {
+        self.moment += 1;
         let threads = answer.messages.iter().map(|message| (message.seq, message));
         let threads: BTreeMap<u64, _> = threads.collect();
         let all = self.all().iter().map(Message::seq);
-        let all: Vec<u64> = all.filter(|seq| asked.contains(seq)).collect();
+        // An answer can arrive before its messages.
+        let all = all.chain(threads.keys().chain(self.told.keys()).copied());
+        let all = all.filter(|seq| asked.seqs.contains(seq) && *seq >= self.first());
+        let all: BTreeSet<u64> = all.collect();
         for seq in &all {
             let told = self.told.entry(*seq).or_default();
             let thread = threads.get(seq);
             if let Some(message) = thread {
-                told.update(message);
+                told.update(message, self.moment);
             }
+            told.forget_omitted(thread.copied(), asked.since);
             told.counted_to = answer.counted_to;
             told.replies = thread.map_or(0, |message| message.replies);
             told.last_reply = thread.map_or(0, |message| message.last_reply);
@@ -112,7 +142,7 @@ impl Messages {
         // Most messages have no responses, and a refresh looks at all later messages.
         let roots: BTreeSet<u64> = self.all().iter().filter_map(Message::thread).collect();
         let had = |message: &Message| message.replies > 0 || !message.reactions.is_empty();
-        let mut changed = all;
+        let mut changed = Vec::from_iter(all);
         changed.retain(|seq| {
             let may_change =
                 roots.contains(seq) || threads.contains_key(seq) || self.get(*seq).is_some_and(had);

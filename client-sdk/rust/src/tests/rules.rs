@@ -30,6 +30,7 @@ pub(super) fn run_conversations(mut case: Fields) {
         unread: summary.get("unread"),
         mentions: summary.get("mentions"),
         pinned: summary.get("pinned"),
+        muted: summary.get("muted"),
         head: summary.object("head").map(|mut head| Head {
             hlc: head.get("hlc"),
             count: head.get("count"),
@@ -50,6 +51,7 @@ pub(super) fn run_conversations(mut case: Fields) {
             "unread": conversation.unread,
             "mentions": conversation.mentions,
             "pinned": conversation.pinned,
+            "muted": conversation.muted,
         }))
     };
     let (mut groups, mut own) = (Summaries::new(), Owned::default());

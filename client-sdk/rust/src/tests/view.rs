@@ -13,11 +13,12 @@ use super::log::{Log, group};
 use crate::core::messages::{Change, Message, Messages};
 use crate::core::packets::RedPacket;
 use crate::core::polls::{Poll, PollOption};
-use crate::core::responses::Reaction;
+use crate::core::responses::{Asked, Reaction};
 
 pub(super) fn run(mut case: Fields) {
     let log = Log::new(case.objects("log").into_iter().map(entry));
     let mut view = None;
+    let mut request_moment = None;
     for (number, mut step) in (1..).zip(case.objects("steps")) {
         let append: Option<(u64, u64)> = step.optional("append");
         let view = view.get_or_insert_with(|| {
@@ -41,12 +42,19 @@ pub(super) fn run(mut case: Fields) {
         if let Some((from, to)) = step.optional("older") {
             view.prepend(&log.page(from, to)).expect("a true page");
         }
+        if step.get("request") {
+            request_moment = Some(view.moment);
+        }
         if let Some(push) = step.object("push") {
             responses.extend(view.react(&read_responses(push)));
         }
         if let Some(answer) = step.object("answer") {
             let (from, to) = step.get("asked");
-            responses.extend(view.answer(from..=to, &read_responses(answer)));
+            let asked = Asked {
+                seqs: from..=to,
+                since: request_moment.take().unwrap_or(view.moment),
+            };
+            responses.extend(view.answer(&asked, &read_responses(answer)));
         }
         if step.has("hide") && view.hide(step.hidden_ranges("hide")) {
             changes.push("hidden".into());

@@ -3,6 +3,7 @@
 
 mod edges;
 mod support;
+mod view;
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;

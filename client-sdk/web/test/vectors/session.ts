@@ -84,8 +84,8 @@ export async function runConversations({ steps, ...rest }: Fields, test: TestCon
     await edge.connect(false);
     await edge.connect(true);
     await edge.wait(LIST_PAUSE_MS);
-    const list = conversations.list.map(({ group, last, unread, mentions, pinned }) => (
-      withoutEmpty({ group: groupIdBytes(group).at(-1), last: last?.text, unread, mentions, pinned })
+    const list = conversations.list.map(({ group, last, unread, mentions, pinned, muted }) => (
+      withoutEmpty({ group: groupIdBytes(group).at(-1), last: last?.text, unread, mentions, pinned, muted })
     ));
     assert.deepEqual(list, shown, `step ${at + 1}`);
   }

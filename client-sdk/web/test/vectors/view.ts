@@ -41,12 +41,17 @@ export function runView({ log, steps, shown: atEnd, ...rest }: Fields): void {
   const view = new View();
   const reported: string[] = [];
   view.on("change", (changes) => reported.push(...changes.filter(({ kind }) => kind !== "older").map(nameOf)));
-  for (const [at, { append, older, push, answer, asked, hide, changes = [], shown, ...unknown }] of (steps as Fields[]).entries()) {
+  let requestMoment: number | undefined;
+  for (const [at, { append, older, request, push, answer, asked, hide, changes = [], shown, ...unknown }] of (steps as Fields[]).entries()) {
     noMore(unknown);
     if (append !== undefined) view.append(page(append), 1);
     if (older !== undefined) view.prepend(page(older));
+    if (request === true) requestMoment = view.moment;
     if (push !== undefined) view.respond(fromJson(ResponsesSchema, push));
-    if (answer !== undefined) view.respond(fromJson(ResponsesSchema, answer), { from: asked[0], to: asked[1], since: view.moment });
+    if (answer !== undefined) {
+      view.respond(fromJson(ResponsesSchema, answer), { from: asked[0], to: asked[1], since: requestMoment ?? view.moment });
+      requestMoment = undefined;
+    }
     if (hide !== undefined) view.hide((seq) => isHidden(ownValue({ hidden: hide }), seq));
     assert.deepEqual(reported.splice(0), changes, `step ${at + 1}`);
     if (shown !== undefined) assert.deepEqual(view.messages.map(shownOf), shown, `step ${at + 1}`);

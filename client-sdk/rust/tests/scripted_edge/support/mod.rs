@@ -13,8 +13,8 @@ use bytes::Bytes;
 use folkmoot_client::proto::server_frame::Body;
 use folkmoot_client::proto::{
     AccessLost, Activated, Closing, Covers, Deliver, EdgeInfo, Edges, EntryHeader, Error, Gap,
-    GroupSummary, Groups, Head, Hello, History, LastMessage, LogSlice, Resume, RoundTrip,
-    SealedEntry, Send, Sent, ServerFrame, Settled, Tentative, Welcome,
+    GroupSummary, Groups, Head, Hello, History, LastMessage, LogSlice, MessageResponses, Resume,
+    RoundTrip, SealedEntry, Send, Sent, ServerFrame, Settled, Tentative, Welcome,
 };
 use folkmoot_client::{
     Backoff, Client, ClientBuilder, ClientMsgId, Code, Fault, GroupId, MemoryStore, UserId,
@@ -96,6 +96,8 @@ pub struct State {
     pub lists: usize,
     /// The round trips that clients reported.
     pub round_trips: Vec<RoundTrip>,
+    /// The reactions to the messages of the log.
+    pub responses: Vec<MessageResponses>,
 }
 
 #[derive(Clone)]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use folkmoot_client::proto::client_frame::Request;
 use folkmoot_client::proto::server_frame::Body;
-use folkmoot_client::proto::{ClientFrame, GroupCreated, Pong, ServerFrame};
+use folkmoot_client::proto::{ClientFrame, GroupCreated, Pong, Responses, ServerFrame};
 use folkmoot_client::{ClientMsgId, Code};
 use folkmoot_transport::{Connection, FrameSend};
 use prost::Message;
@@ -50,6 +50,11 @@ impl Edge {
                         }
                         Request::History(history) => Some(self.history(&history)),
                         Request::ListGroups(_) => Some(Body::Groups(self.conversations())),
+                        Request::GetResponses(request) => {
+                            let mut messages = self.state().responses.clone();
+                            messages.retain(|message| (request.from..=request.to).contains(&message.seq));
+                            Some(Body::Responses(Responses { messages, ..Responses::default() }))
+                        }
                         Request::CreateGroup(create) => {
                             assert_eq!(create.client_msg_id.len(), ClientMsgId::LEN);
                             Some(Body::GroupCreated(GroupCreated {
