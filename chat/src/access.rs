@@ -10,7 +10,7 @@ use super::{Answer, ApplyError, ChatMachine, Step, done, refuse};
 
 impl ChatMachine {
     pub(super) fn supports_applications(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_APPLICATIONS
+        self.apply_version() >= version::APPLY_CHAT
     }
 
     pub(super) fn set_access(&mut self, step: &Step, group: GroupId, set: SetAccess) -> Answer {
@@ -28,7 +28,7 @@ impl ChatMachine {
         }
         let before = self.person(&group)?.unwrap_or_default();
         let now = self.now(step, &group)?;
-        let stores_sub = self.applied.apply_version >= version::APPLY_SUBS && before.sub.is_empty();
+        let stores_sub = self.apply_version() >= version::APPLY_SUBS && before.sub.is_empty();
         let after = PersonValue {
             disabled: set.disabled.unwrap_or(before.disabled),
             signed_out_ms: match set.end_sessions {

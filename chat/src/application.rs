@@ -42,7 +42,7 @@ impl ChatMachine {
                 Err(error) => return refuse(Code::Invalid, error.to_string()),
             },
         };
-        let writer = match self.applied.apply_version >= version::APPLY_NAMES_WRITERS {
+        let writer = match self.apply_version() >= version::APPLY_NAMES_WRITERS {
             true => Writer {
                 key_name: asked.key_name,
                 webhook_name: asked.webhook_name,

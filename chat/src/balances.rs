@@ -17,7 +17,7 @@ impl ChatMachine {
         group: GroupId,
         change: ChangeAccount,
     ) -> Answer {
-        if self.applied.apply_version < version::APPLY_PACKETS {
+        if self.apply_version() < version::APPLY_CHAT {
             return refuse(Code::UnknownRequest, "not all nodes support accounts yet");
         }
         let Some(payment) = change.payment else {

@@ -12,7 +12,7 @@ use super::{Answer, ApplyError, ChatMachine, done, refuse};
 
 impl ChatMachine {
     pub(super) fn supports_bots(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_BOTS
+        self.apply_version() >= version::APPLY_CHAT
     }
 
     /// Adds or removes a webhook or a bot.
@@ -46,7 +46,7 @@ impl ChatMachine {
         group: GroupId,
         user: UserId,
     ) -> Result<(), ApplyError> {
-        if self.applied.apply_version < version::APPLY_ENDS_WEBHOOKS {
+        if self.apply_version() < version::APPLY_ENDS_WEBHOOKS {
             return Ok(());
         }
         let mut value = self.bots(&group)?;

@@ -1,8 +1,8 @@
 //! Joins into large groups. They change rows but make no entry, so that members
 //! do not receive every single join of a large crowd.
 
+use folkmoot_wire::limits;
 use folkmoot_wire::proto::{CursorValue, GroupValue, MemberAuthority, MemberStatus};
-use folkmoot_wire::{limits, version};
 
 use super::authority::MemberState;
 use super::group::{Age, Stamp, named};
@@ -11,8 +11,7 @@ use super::{Answer, ChatMachine, Step, done};
 
 impl ChatMachine {
     pub(super) fn allows_bulk_joins(&self, group: &GroupValue) -> bool {
-        self.applied.apply_version >= version::APPLY_JOINS_QUIETLY
-            && group.member_cap > limits::LARGE_GROUP
+        group.member_cap > limits::LARGE_GROUP
     }
 
     /// Makes the subject a member. The caller has checked that the subject may
@@ -38,10 +37,7 @@ impl ChatMachine {
                 false => 1,
             },
             muted_until_ms: before.authority.muted_until_ms,
-            cursor_base: match self.applied.apply_version >= version::APPLY_CURSOR_BASE {
-                true => head.seq,
-                false => 0,
-            },
+            cursor_base: head.seq,
             posted_ms: before.authority.posted_ms,
             changed_seq: 0,
             only_added: self.is_only_added(request, user) && !self.has_asked(&id, user)?,

@@ -21,7 +21,7 @@ use super::{Answer, ApplyError, ChatMachine, Step, done, refuse};
 
 impl ChatMachine {
     pub(super) fn supports_contacts(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_CONTACTS
+        self.apply_version() >= version::APPLY_CHAT
     }
 
     /// Stores what the user of a self group decided about another user.

@@ -155,7 +155,7 @@ impl ChatMachine {
 
 /// A salt that is the same on every replica. It hides nothing, and it need not:
 /// these bodies contain no secrets.
-pub(super) fn system_salt(step: &Step, group: &GroupId) -> bytes::Bytes {
+fn system_salt(step: &Step, group: &GroupId) -> bytes::Bytes {
     let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 system salt");
     hasher.update(group.as_bytes());
     hasher.update(&step.at.index.to_be_bytes());

@@ -113,7 +113,7 @@ impl ChatMachine {
         request: &Request,
         id: &ClientMsgId,
     ) -> Result<bool, ApplyError> {
-        if self.applied.apply_version < version::APPLY_ONE_SENDER_PER_ID
+        if self.apply_version() < version::APPLY_ONE_SENDER_PER_ID
             || self.is_expired(request, id)?
         {
             return Ok(false);
@@ -168,8 +168,7 @@ impl ChatMachine {
             Err(fault) if self.is_final(fault.code) => fault.code as u32,
             _ => return Ok(()),
         };
-        let may = self.applied.apply_version >= version::APPLY_REMEMBERS;
-        if may && request.kind != Kind::Create && self.may_know_group(request)? {
+        if request.kind != Kind::Create && self.may_know_group(request)? {
             let record = StoredDedup {
                 content_hash: content_hash(request),
                 code,
@@ -183,8 +182,7 @@ impl ChatMachine {
     /// A mute ends, but clients treat it as a final answer. A delayed attempt
     /// must not post the message hours later.
     fn is_final(&self, code: Code) -> bool {
-        let mutes = self.applied.apply_version >= version::APPLY_REMEMBERS_MUTES;
-        !code.temporary() || (mutes && code == Code::Muted)
+        !code.temporary() || code == Code::Muted
     }
 
     /// Remembers that `request` made the entry with this header.

@@ -72,7 +72,7 @@ impl ChatMachine {
     /// Answers with the owner of the token afterwards. It changes only if the claim names the
     /// former owner, so that nobody takes a token and leaves it in the devices of another user.
     pub(super) fn claim_push_token(&mut self, claim: ClaimPushToken) -> Answer {
-        if self.applied.apply_version < version::APPLY_PUSH_OWNERS {
+        if self.apply_version() < version::APPLY_PUSH_OWNERS {
             let detail = "not all nodes know the owners of push tokens yet";
             return refuse(Code::UnknownRequest, detail);
         }

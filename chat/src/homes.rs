@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{
     Epoch, GroupMoved, GroupPush, HomePhase, HomeState, Moved, Outcome, StoredHome, command,
     outcome,
 };
-use folkmoot_wire::{Code, Fault, GroupId, ShardId, safeguard, version};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, safeguard};
 
 use super::home_records::{away, moved};
 use super::{Answer, ApplyError, ChatMachine, Step, refuse};
@@ -154,15 +154,6 @@ impl ChatMachine {
 
     /// Runs one step of a move.
     pub(super) fn move_command(&mut self, group: GroupId, op: command::Op) -> Answer {
-        if self.applied.apply_version < version::APPLY_MOVES {
-            return refuse(
-                Code::Unavailable,
-                format!(
-                    "moving a group needs apply version {}",
-                    version::APPLY_MOVES
-                ),
-            );
-        }
         if group.class() == Class::SelfGroup {
             return refuse(Code::Invalid, "self groups cannot move");
         }

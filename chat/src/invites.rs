@@ -53,7 +53,7 @@ pub fn may_invite(group: &GroupValue, role: i32) -> bool {
 
 impl ChatMachine {
     fn supports_invites(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_INVITES
+        self.apply_version() >= version::APPLY_CHAT
     }
 
     /// Adds an invitation, or removes it.

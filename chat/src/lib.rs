@@ -166,6 +166,7 @@ impl ChatMachine {
         let applied = match store.get(Table::Shards, &keys::shards::key(config.shard))? {
             Some(bytes) => value::decode_value(bytes)?,
             None => StoredApplied {
+                // Released builds store this until the log raises the version.
                 apply_version: 1,
                 next_outbox: 1,
                 ..StoredApplied::default()
@@ -265,6 +266,11 @@ impl ChatMachine {
         self.homes.settled();
     }
 
+    /// The apply version whose rules apply.
+    fn apply_version(&self) -> u32 {
+        self.applied.apply_version.max(version::APPLY_OLDEST)
+    }
+
     fn command(&mut self, step: &Step, command: Command) -> Answer {
         let Some(op) = command.op else {
             return refuse(Code::UnknownRequest, "the command has no operation");
@@ -341,25 +347,20 @@ impl ChatMachine {
         mut append: sequence::Append,
         source: &sequence::Source,
     ) -> Answer {
-        let poll = match polls::take_rules(&mut append, self.applied.apply_version) {
+        let poll = match polls::take_rules(&mut append, self.apply_version()) {
             Ok(poll) => poll,
             Err(fault) => return Ok(Err(fault)),
         };
-        if let Err(fault) = settings::take_kind(&mut append, self.applied.apply_version) {
+        if let Err(fault) = settings::take_kind(&mut append, self.apply_version()) {
             return Ok(Err(fault));
         }
-        if let Err(fault) = packets::check_rules(&mut append, self.applied.apply_version) {
+        if let Err(fault) = packets::check_rules(&mut append, self.apply_version()) {
             return Ok(Err(fault));
         }
         let mut request = match sequence::Request::check(step, group, append, poll, source) {
             Ok(request) => request,
             Err(fault) => return Ok(Err(fault)),
         };
-        if request.kind == Kind::Slow && !self.supports_slow_mode() {
-            // Versions without slow mode give the same answer and do not
-            // remember it.
-            return refuse(Code::Invalid, format!("unknown kind {}", Kind::Slow as i32));
-        }
         let known = match source {
             sequence::Source::Application {
                 earlier: Some(earlier),

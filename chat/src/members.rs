@@ -6,7 +6,7 @@ use folkmoot_wire::proto::{
     MemberStatus, MuteBody, RenameBody, Role, RoleBody,
 };
 use folkmoot_wire::text::Unit;
-use folkmoot_wire::{Code, Fault, UserId, limits, version};
+use folkmoot_wire::{Code, Fault, UserId, limits};
 
 use super::authority::{Actor, Checked, MemberState};
 use super::group::{Age, Stamp, named};
@@ -51,8 +51,7 @@ impl ChatMachine {
         } else {
             1
         };
-        let begins_here =
-            group.history_from_join && self.applied.apply_version >= version::APPLY_READ_UNSEEN;
+        let begins_here = group.history_from_join;
         let authority = MemberAuthority {
             seq: header.seq,
             status: MemberStatus::Member as i32,
@@ -98,9 +97,7 @@ impl ChatMachine {
     /// members must not see the presence of a user who was only added or
     /// written to.
     pub(super) fn is_only_added(&self, request: &Request, user: UserId) -> bool {
-        self.applied.apply_version >= version::APPLY_ONLY_ADDED
-            && user != request.sender
-            && !request.by_application
+        user != request.sender && !request.by_application
     }
 
     /// Every user may join an open group, and invited users a closed one. Admins may also add
@@ -195,9 +192,7 @@ impl ChatMachine {
     /// read-only, and cannot post again by leaving and joining.
     fn role_after_leaving(&self, before: &MemberState) -> Role {
         match before.authority.role() {
-            Role::ReadOnly if self.applied.apply_version >= version::APPLY_READ_ONLY_LASTS => {
-                Role::ReadOnly
-            }
+            Role::ReadOnly => Role::ReadOnly,
             _ => Role::None,
         }
     }

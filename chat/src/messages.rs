@@ -1,7 +1,7 @@
 //! Messages, and commands that change messages.
 
 use folkmoot_wire::proto::{EntryHeader, Kind, MemberAuthority, Role};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::authority::{Actor, Checked};
 use super::packets::has_money;
@@ -66,9 +66,7 @@ impl ChatMachine {
             Ok(actor) => actor,
             Err(fault) => return Ok(Err(fault)),
         };
-        if self.applied.apply_version >= version::APPLY_MUTES_NOTICES
-            && let Err(fault) = self.require_poster(request)?
-        {
+        if let Err(fault) = self.require_poster(request)? {
             return Ok(Err(fault));
         }
         self.say(step, request, &actor)

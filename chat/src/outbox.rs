@@ -7,14 +7,11 @@ use bytes::Bytes;
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    Command, EntryHeader, Kind, ListedBody, ListedEffect, ListedValue, OutboxDelivery, Row,
-    StoredOutbox, command, row,
+    Command, ListedBody, ListedEffect, ListedValue, OutboxDelivery, Row, StoredOutbox, command, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, ShardId, UserId, version};
-use prost::Message;
+use folkmoot_wire::{Code, GroupId, ShardId, UserId};
 
-use super::create::system_salt;
 use super::group::Age;
 use super::split::applied;
 use super::{Answer, ApplyError, ChatMachine, Step, done, refuse};
@@ -174,7 +171,7 @@ impl ChatMachine {
         match &delivery.effect {
             Some(Effect::Listed(effect)) => {
                 if let Some(listed) = &effect.listed {
-                    self.listed(step, target, listed)?;
+                    self.listed(target, listed)?;
                 }
             }
             Some(Effect::Contact(effect)) => self.contact_told(step, target, effect)?,
@@ -187,12 +184,7 @@ impl ChatMachine {
         done()
     }
 
-    fn listed(
-        &mut self,
-        step: &Step,
-        target: GroupId,
-        listed: &ListedBody,
-    ) -> Result<(), ApplyError> {
+    fn listed(&mut self, target: GroupId, listed: &ListedBody) -> Result<(), ApplyError> {
         let Ok(group) = GroupId::from_slice(&listed.group) else {
             return Ok(());
         };
@@ -201,14 +193,6 @@ impl ChatMachine {
             && (held.source_seq, held.source_quiet) >= (listed.source_seq, listed.source_quiet)
         {
             return Ok(());
-        }
-        if self.applied.apply_version < version::APPLY_JOINS_QUIETLY {
-            let header = EntryHeader {
-                kind: Kind::Listed as i32,
-                ..EntryHeader::default()
-            };
-            let body = Bytes::from(listed.encode_to_vec());
-            self.place(step, target, header, system_salt(step, &target), body)?;
         }
         let row = Row {
             key: key.to_bytes(),

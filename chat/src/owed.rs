@@ -28,7 +28,7 @@ impl ChatMachine {
     }
 
     pub(super) fn supports_events(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_EVENTS
+        self.apply_version() >= version::APPLY_CHAT
     }
 
     pub(super) fn position_of(&self, step: &Step) -> Position {

@@ -26,7 +26,7 @@ pub(super) fn check_rules(append: &mut Append, apply_version: u32) -> Result<(),
         return Ok(());
     }
     // Older builds refuse this kind too, with the same code.
-    if apply_version < version::APPLY_PACKETS {
+    if apply_version < version::APPLY_CHAT {
         return Err(Fault::new(
             Code::Invalid,
             "not all nodes support red packets yet: try again after the upgrade",
@@ -111,7 +111,7 @@ impl ChatMachine {
 
     /// Gives a member a share.
     pub(super) fn take(&mut self, step: &Step, group: GroupId, take: Take) -> Answer {
-        if self.applied.apply_version < version::APPLY_PACKETS {
+        if self.apply_version() < version::APPLY_CHAT {
             return refuse(
                 Code::UnknownRequest,
                 "not all nodes support red packets yet",
@@ -183,7 +183,7 @@ impl ChatMachine {
         group: GroupId,
         settle: SettlePacket,
     ) -> Answer {
-        if self.applied.apply_version < version::APPLY_PACKETS {
+        if self.apply_version() < version::APPLY_CHAT {
             return refuse(
                 Code::UnknownRequest,
                 "not all nodes support red packets yet",

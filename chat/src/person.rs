@@ -19,7 +19,7 @@ pub fn sender_name<'a>(append: &'a Append, nick: &'a str, unit: Unit) -> &'a str
 
 impl ChatMachine {
     pub(super) fn set_person(&mut self, step: &Step, group: GroupId, set: SetPerson) -> Answer {
-        if self.applied.apply_version < version::APPLY_NAMES {
+        if self.apply_version() < version::APPLY_CHAT {
             return refuse(
                 Code::UnknownRequest,
                 "not all nodes support names of users yet",

@@ -23,7 +23,7 @@ pub(super) fn take_rules(
         return Ok(None);
     }
     // Older builds refuse this kind too, with the same code.
-    if apply_version < version::APPLY_POLLS {
+    if apply_version < version::APPLY_CHAT {
         return Err(Fault::new(
             Code::Invalid,
             "not all nodes support polls yet: try again after the upgrade",
@@ -61,7 +61,7 @@ impl ChatMachine {
 
     /// Replaces the vote of a member.
     pub(super) fn vote(&mut self, step: &Step, group: GroupId, mut vote: Vote) -> Answer {
-        if self.applied.apply_version < version::APPLY_POLLS {
+        if self.apply_version() < version::APPLY_CHAT {
             return refuse(Code::UnknownRequest, "not all nodes support polls yet");
         }
         let Ok(user) = UserId::from_slice(&vote.user) else {
@@ -118,7 +118,7 @@ impl ChatMachine {
 
     /// Closes a poll. Members close their own polls, and admins all polls.
     pub(super) fn close_poll(&mut self, group: GroupId, close: &ClosePoll) -> Answer {
-        if self.applied.apply_version < version::APPLY_POLLS {
+        if self.apply_version() < version::APPLY_CHAT {
             return refuse(Code::UnknownRequest, "not all nodes support polls yet");
         }
         let Ok(user) = UserId::from_slice(&close.user) else {

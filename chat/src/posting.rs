@@ -67,7 +67,7 @@ pub(super) fn rules(group: &GroupValue) -> GroupRules {
 impl ChatMachine {
     /// What the limits of names and short texts count.
     pub(super) fn text_unit(&self) -> Unit {
-        Unit::of(self.applied.apply_version)
+        Unit::of(self.apply_version())
     }
 
     /// Refuses a message of a member in a group where only admins post, unless it answers in a

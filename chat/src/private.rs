@@ -15,7 +15,7 @@ use super::{Answer, ApplyError, ChatMachine, Step, done, refuse};
 
 impl ChatMachine {
     fn supports_own(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_OWN
+        self.apply_version() >= version::APPLY_CHAT
     }
 
     /// Changes what the user of this self group keeps about another group.
@@ -152,7 +152,7 @@ impl ChatMachine {
         if own.notices.len() > limits::NOTICES {
             own.notices.remove(0);
         }
-        if self.applied.apply_version >= version::APPLY_CHARACTERS {
+        if self.apply_version() >= version::APPLY_CHARACTERS {
             // A page of these rows must fit into a frame.
             let size = |notice: &PrivateNotice| notice.text.len() + notice.bot.len();
             while own.notices.iter().map(size).sum::<usize>() > limits::NOTICES_BYTES {

@@ -17,7 +17,7 @@ impl ChatMachine {
         group: GroupId,
         mut change: ChangePush,
     ) -> Answer {
-        if self.applied.apply_version < version::APPLY_PUSH {
+        if self.apply_version() < version::APPLY_CHAT {
             let detail = "not all nodes support push notifications yet";
             return refuse(Code::UnknownRequest, detail);
         }
@@ -36,14 +36,14 @@ impl ChatMachine {
         if self.group_value(&group)?.is_none() {
             return refuse(Code::NotFound, "");
         }
-        change.claimed &= self.applied.apply_version >= version::APPLY_PUSH_OWNERS;
+        change.claimed &= self.apply_version() >= version::APPLY_PUSH_OWNERS;
         self.update_devices(step, group, |before| changed(before, change))?;
         done()
     }
 
     /// Removes all devices of the user of this self group, because the user's sessions have ended.
     pub(super) fn end_push(&mut self, step: &Step, group: GroupId) -> Result<(), ApplyError> {
-        if self.applied.apply_version < version::APPLY_SIGN_OUT_ENDS_PUSH {
+        if self.apply_version() < version::APPLY_SIGN_OUT_ENDS_PUSH {
             return Ok(());
         }
         self.update_devices(step, group, |_| Vec::new())

@@ -23,13 +23,13 @@ const EARLIER_EMOJI_MAX: usize = 32;
 impl ChatMachine {
     /// Adds a reaction of a member to a message, or removes it.
     pub(super) fn react(&mut self, step: &Step, group: GroupId, react: React) -> Answer {
-        if self.applied.apply_version < version::APPLY_REACTS {
+        if self.apply_version() < version::APPLY_CHAT {
             return refuse(Code::UnknownRequest, "not all nodes support reactions yet");
         }
         let (Ok(user), Some(reaction)) = (UserId::from_slice(&react.user), react.reaction) else {
             return refuse(Code::Invalid, "the user or the reaction is missing");
         };
-        let max = match self.applied.apply_version >= version::APPLY_CHARACTERS {
+        let max = match self.apply_version() >= version::APPLY_CHARACTERS {
             true => limits::EMOJI_MAX,
             false => EARLIER_EMOJI_MAX,
         };
@@ -133,7 +133,7 @@ impl ChatMachine {
     /// Removes the reactions to a message that is recalled, and its poll, and refuses further
     /// reactions and votes.
     pub(super) fn close_reactions(&mut self, group: GroupId, seq: u64) -> Result<(), ApplyError> {
-        if self.applied.apply_version < version::APPLY_REACTS {
+        if self.apply_version() < version::APPLY_CHAT {
             return Ok(());
         }
         let all = self.reactions(&group, seq)?;
@@ -159,7 +159,7 @@ impl ChatMachine {
     fn delete_reactions(&mut self, group: GroupId, seq: u64) -> Result<(), ApplyError> {
         // The new home of a moving group may already have the rows, and this shard cannot delete
         // them there.
-        if self.applied.apply_version < version::APPLY_DELETES_REACTIONS
+        if self.apply_version() < version::APPLY_DELETES_REACTIONS
             || self.home(&group)?.phase() == HomePhase::Leaving
         {
             return Ok(());

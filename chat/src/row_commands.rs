@@ -105,7 +105,7 @@ impl ChatMachine {
         };
         // The log decides about nicks: a rename is an entry.
         own.nick = value.self_.take().unwrap_or_default().nick;
-        if self.applied.apply_version < version::APPLY_PUSH {
+        if self.apply_version() < version::APPLY_CHAT {
             // Older replicas do not know this field.
             own.notify = 0;
         }

@@ -196,7 +196,7 @@ impl ChatMachine {
         let append = &request.append;
         // The name of an application is in `sender_name`.
         let nick = if request.by_application { "" } else { nick };
-        let nick = match self.applied.apply_version >= version::APPLY_NAMES {
+        let nick = match self.apply_version() >= version::APPLY_CHAT {
             true => sender_name(append, nick, self.text_unit()),
             false => nick,
         };
@@ -206,7 +206,7 @@ impl ChatMachine {
         if !header.webhook_name.is_empty() {
             header.nick = entry::webhook_nick(nick, &header.webhook_name);
         }
-        if self.applied.apply_version < version::APPLY_HOLDS {
+        if self.apply_version() < version::APPLY_CHAT {
             header.holds = 0;
         }
         let header = self.place(

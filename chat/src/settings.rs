@@ -18,7 +18,7 @@ pub(super) fn take_kind(append: &mut Append, apply_version: u32) -> Result<(), F
         return Ok(());
     }
     // Older builds refuse this kind too, with the same code.
-    if apply_version < version::APPLY_SETTINGS {
+    if apply_version < version::APPLY_CHAT {
         return Err(Fault::new(
             Code::Invalid,
             "not all nodes support changes of settings yet: try again after the upgrade",
@@ -30,7 +30,7 @@ pub(super) fn take_kind(append: &mut Append, apply_version: u32) -> Result<(), F
 
 impl ChatMachine {
     pub(super) fn supports_settings(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_SETTINGS
+        self.apply_version() >= version::APPLY_CHAT
     }
 
     pub(super) fn set(&mut self, step: &Step, request: &Request, change: SettingsChange) -> Answer {

@@ -6,7 +6,7 @@
 //! home is unreachable.
 
 use folkmoot_wire::proto::{GroupKind, GroupValue, MemberAuthority, Role, SlowBody};
-use folkmoot_wire::{Code, Fault, MessageId, limits, version};
+use folkmoot_wire::{Code, Fault, MessageId, limits};
 
 use super::authority::Actor;
 use super::sequence::Request;
@@ -24,10 +24,6 @@ pub fn must_wait(group: &GroupValue, who: &MemberAuthority, said_ms: u64) -> Opt
 }
 
 impl ChatMachine {
-    pub(super) fn supports_slow_mode(&self) -> bool {
-        self.applied.apply_version >= version::APPLY_SLOWS
-    }
-
     /// Sets the interval, or ends slow mode.
     pub(super) fn slow(&mut self, step: &Step, request: &Request) -> Answer {
         let body: SlowBody = match request.body() {

@@ -8,7 +8,7 @@
 
 use folkmoot_storage::{Read, StoreError, Table, keys, value};
 use folkmoot_wire::proto::{HomePhase, SlotRange, SplitOff, StoredApplied, StoredHome};
-use folkmoot_wire::{Code, GroupId, ShardId, Slot, version};
+use folkmoot_wire::{Code, GroupId, ShardId, Slot};
 
 use super::{Answer, ApplyError, ChatMachine, Step, done, refuse};
 use folkmoot_storage::keys::slots::{Slots, has_slot};
@@ -56,15 +56,6 @@ impl ChatMachine {
     }
 
     pub(super) fn split_off(&mut self, step: &Step, split: &SplitOff) -> Answer {
-        if self.applied.apply_version < version::APPLY_SPLITS {
-            return refuse(
-                Code::Unavailable,
-                format!(
-                    "splitting a shard needs apply version {}",
-                    version::APPLY_SPLITS
-                ),
-            );
-        }
         let (first, last) = self.slots();
         let at = Slot(split.from as u16);
         if at > last {

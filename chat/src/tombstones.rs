@@ -6,9 +6,9 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Read, StoreError, log};
 use folkmoot_wire::proto::{CollectRows, HomePhase, Tombstone};
 use folkmoot_wire::row::{self, RowKey};
-use folkmoot_wire::{Code, GroupId, limits, version};
+use folkmoot_wire::{GroupId, limits};
 
-use super::{Answer, ApplyError, ChatMachine, done, refuse};
+use super::{Answer, ApplyError, ChatMachine, done};
 
 /// Rows of a group that can be deleted.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -47,17 +47,9 @@ pub fn tombstones(
 impl ChatMachine {
     /// Deletes the named rows. A row that has changed since the proposal stays.
     pub(super) fn collect(&mut self, group: GroupId, collect: &CollectRows) -> Answer {
-        if self.applied.apply_version < version::APPLY_COLLECTS {
-            return refuse(
-                Code::UnknownRequest,
-                "the apply version of this shard does not support the command",
-            );
-        }
         // The new home may already have the rows, and this shard cannot delete
         // them there.
-        if self.applied.apply_version >= version::APPLY_KEEPS_LEAVING
-            && self.home(&group)?.phase() == HomePhase::Leaving
-        {
+        if self.home(&group)?.phase() == HomePhase::Leaving {
             return done();
         }
         let Some(head) = self.view.head(&group)? else {

@@ -7,6 +7,11 @@ pub const NODE: u32 = 1;
 /// The highest apply version that this build supports. It determines the rules by which
 /// all replicas apply commands.
 pub const APPLY: u32 = 15;
+/// The lowest apply version of a released build. A new shard starts with it.
+pub const APPLY_OLDEST: u32 = 12;
+/// From this apply version on, the rules of the whole chat apply: reactions, polls, red packets,
+/// contacts, invitations, notifications, events, applications and bots.
+pub const APPLY_CHAT: u32 = 14;
 /// From this apply version on, tombstones are collected.
 pub const APPLY_COLLECTS: u32 = 2;
 /// From this apply version on, groups can move to another shard.

@@ -45,7 +45,7 @@ fn person(home: &Home) -> PersonValue {
 
 #[test]
 fn a_new_name_does_not_enable_a_disabled_user() {
-    let mut home = home(version::APPLY_APPLICATIONS);
+    let mut home = home(version::APPLY_CHAT);
     assert_eq!(set(&mut home, Some(true), true), Got::Done);
     let before = person(&home);
     assert!(before.disabled && before.signed_out_ms > 0);
@@ -100,7 +100,7 @@ fn the_first_sub_stays_and_does_not_win_over_a_name() {
 
 #[test]
 fn only_existing_users_can_be_disabled() {
-    let mut home = home(version::APPLY_APPLICATIONS);
+    let mut home = home(version::APPLY_CHAT);
     home.open_group(group(1), user(1), &[]);
     for other in [group(1), user(2).self_group()] {
         let set = command::Op::SetAccess(SetAccess::default());
@@ -114,7 +114,7 @@ fn only_existing_users_can_be_disabled() {
 
 #[test]
 fn older_versions_refuse_the_command() {
-    let mut home = home(version::APPLY_APPLICATIONS - 1);
+    let mut home = home(version::APPLY_OLDEST);
     let refused = Got::No(Code::UnknownRequest);
     assert_eq!(set(&mut home, Some(true), false), refused);
 }

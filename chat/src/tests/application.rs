@@ -15,7 +15,7 @@ use crate::testing::{Got, Home, got, group, user};
 
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_APPLICATIONS);
+    home.raise(version::APPLY_CHAT);
     home
 }
 

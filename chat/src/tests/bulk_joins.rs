@@ -64,17 +64,8 @@ fn a_join_into_a_large_group_makes_no_entry() {
 }
 
 #[test]
-fn older_apply_versions_make_an_entry_for_every_join() {
+fn a_join_into_a_smaller_group_makes_an_entry() {
     let mut home = Home::new();
-    let body = CreateBody {
-        member_cap: limits::MEMBER_CAP_MAX,
-        ..open_body()
-    };
-    home.create(group(1), user(1), body);
-    assert_eq!(home.join(group(1), user(2)), Got::Seq(2));
-    home.raise(version::APPLY);
-    assert_eq!(home.join(group(1), user(3)), Got::Done);
-    // A join of a smaller group still makes an entry.
     let body = CreateBody {
         member_cap: limits::LARGE_GROUP,
         ..open_body()

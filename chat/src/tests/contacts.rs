@@ -17,7 +17,7 @@ use crate::testing::{Got, Home, SHARD, check_laws, got, open_body, user};
 /// A home with the self groups of users 1 and 2.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_CONTACTS);
+    home.raise(version::APPLY_CHAT);
     for n in 1..=2 {
         let user = user(n);
         let create = OutboxDelivery {

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use folkmoot_storage::{Batch, Direction, Read, Store, Table, keys};
 use folkmoot_wire::proto::{Append, CreateBody, JoinBody, Kind, MuteBody};
-use folkmoot_wire::{Code, limits, version};
+use folkmoot_wire::{Code, limits};
 use prost::Message;
 
 use crate::testing::{
@@ -172,15 +172,6 @@ fn ids_with_a_future_timestamp_are_refused_until_that_time() {
 }
 
 #[test]
-fn a_refusal_is_not_remembered() {
-    let mut home = chatting();
-    let message = home.fresh(user(3), Kind::Message);
-    assert_eq!(home.one(group(1), message.clone()), Got::No(Code::NotFound));
-    home.join(group(1), user(3));
-    assert_eq!(home.one(group(1), message), Got::Seq(4));
-}
-
-#[test]
 fn a_creation_is_deduplicated_too() {
     let mut home = Home::new();
     let body = CreateBody { ..open_body() };
@@ -232,7 +223,6 @@ fn expired_records_are_deleted() {
 #[test]
 fn a_refusal_is_final() {
     let mut home = chatting();
-    home.raise(version::APPLY_REMEMBERS);
     home.act(group(1), Kind::Leave, user(1), user(2), &());
     let refused = home.fresh(user(2), Kind::Message);
     assert_eq!(home.one(group(1), refused.clone()), Got::No(Code::NotFound));
@@ -254,22 +244,10 @@ fn a_refusal_is_final() {
     assert_eq!(home.say(group(1), user(2)), Got::No(Code::NotFound));
 }
 
-/// Replicas of an older version would not remember the refusal.
-#[test]
-fn refusals_are_remembered_once_every_replica_can() {
-    let mut home = chatting();
-    home.act(group(1), Kind::Leave, user(1), user(2), &());
-    let refused = home.fresh(user(2), Kind::Message);
-    assert_eq!(home.one(group(1), refused.clone()), Got::No(Code::NotFound));
-    assert!(matches!(home.join(group(1), user(2)), Got::Seq(_)));
-    assert!(matches!(home.one(group(1), refused), Got::Seq(_)));
-}
-
 /// Another attempt can arrive when the mute is over.
 #[test]
 fn a_message_refused_because_of_a_mute_is_never_committed() {
     let mut home = chatting();
-    home.raise(version::APPLY_REMEMBERS_MUTES);
     let mute = |home: &mut Home, until_ms| {
         let body = MuteBody { until_ms };
         home.act(group(1), Kind::Mute, user(1), user(2), &body)
@@ -287,7 +265,6 @@ fn a_message_refused_because_of_a_mute_is_never_committed() {
 #[test]
 fn answers_to_outsiders_are_not_stored() {
     let mut home = Home::new();
-    home.raise(version::APPLY_REMEMBERS);
     let body = CreateBody {
         open: false,
         ..open_body()

@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{
     Append, Cipher, CreateBody, CursorValue, GroupKind, JoinBody, Kind, MemberStatus, Role, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, limits, version};
+use folkmoot_wire::{Code, GroupId, limits};
 use prost::Message;
 
 use crate::testing::{Got, Home, check_laws, group, open_body, user};
@@ -305,7 +305,6 @@ fn a_dissolved_group_refuses_changes() {
 #[test]
 fn only_added_lasts_until_the_first_message() {
     let mut home = Home::new();
-    home.raise(version::APPLY_ONLY_ADDED);
     let large = CreateBody {
         member_cap: limits::MEMBER_CAP_MAX,
         ..open_body()
@@ -341,19 +340,8 @@ fn only_added_lasts_until_the_first_message() {
 }
 
 #[test]
-fn older_apply_versions_do_not_set_only_added() {
-    let mut home = Home::new();
-    home.raise(version::APPLY_SLOWS);
-    home.open_group(group(1), user(1), &[]);
-    home.act(group(1), Kind::Join, user(1), user(2), &JoinBody::default());
-    let added = home.member(group(1), user(2)).authority.expect("authority");
-    assert!(!added.only_added);
-}
-
-#[test]
 fn hidden_entries_are_not_unread() {
     let mut home = Home::new();
-    home.raise(version::APPLY_READ_UNSEEN);
     let body = CreateBody {
         history_from_join: true,
         ..open_body()

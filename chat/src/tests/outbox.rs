@@ -121,23 +121,6 @@ fn the_list_of_groups_follows_joins_and_leaves() {
     check_laws(&*home.store);
 }
 
-/// Entries without an id from an edge still get unique ids.
-#[test]
-fn entries_of_one_payload_have_unique_ids() {
-    let mut home = Home::new();
-    home.open_group(group(1), user(1), &[]);
-    home.open_group(group(2), user(1), &[]);
-    let commands: Vec<Command> = waiting(&home).into_iter().map(|p| p.command).collect();
-    home.run(commands);
-    let own = user(1).self_group();
-    let entries = log::read_entries(&*home.store, &own, 0, 0, 99, usize::MAX).expect("reads");
-    let ids: std::collections::BTreeSet<_> = entries
-        .iter()
-        .map(|(_, e)| e.decode_header().expect("a header").id)
-        .collect();
-    assert_eq!((entries.len(), ids.len()), (3, 3));
-}
-
 #[test]
 fn an_old_delivery_does_not_undo_a_newer_one() {
     let mut home = Home::new();

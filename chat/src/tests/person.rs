@@ -14,7 +14,7 @@ use crate::testing::{Got, Home, got, group, open_body, user};
 /// A home with the self group of user 1.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_NAMES);
+    home.raise(version::APPLY_CHAT);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,

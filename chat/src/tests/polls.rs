@@ -15,7 +15,7 @@ const POLL: u64 = 5;
 /// A group of four users, in which the second one asks.
 fn asked(rules: PollRules) -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_POLLS);
+    home.raise(version::APPLY_CHAT);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     assert_eq!(ask(&mut home, rules), Got::Seq(POLL));
     home
@@ -133,7 +133,7 @@ fn only_members_who_are_not_muted_vote_and_only_in_polls() {
     assert_eq!(close(&mut home, user(9)), Got::No(Code::NotFound));
 
     let mut home = Home::new();
-    home.raise(version::APPLY_POLLS);
+    home.raise(version::APPLY_CHAT);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     home.say(group(1), user(1));
     assert_eq!(

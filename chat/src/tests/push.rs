@@ -14,7 +14,7 @@ use crate::testing::{Got, Home, check_laws, got, user};
 /// A home with the self group of user 1.
 fn home() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_PUSH);
+    home.raise(version::APPLY_CHAT);
     let create = OutboxDelivery {
         source_shard: 9,
         number: 1,
@@ -96,7 +96,7 @@ fn the_oldest_device_makes_room() {
 #[test]
 fn older_replicas_refuse_it() {
     let mut home = Home::new();
-    home.raise(version::APPLY_PUSH - 1);
+    home.raise(version::APPLY_OLDEST);
     let refused = change(&mut home, 1, target("a"), false);
     assert_eq!(refused, Got::No(Code::UnknownRequest));
 }

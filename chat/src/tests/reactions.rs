@@ -12,7 +12,7 @@ use crate::testing::{Got, Home, check_laws, got, group, user};
 /// A group of four users with a message at seq 5.
 fn chatting() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_REACTS);
+    home.raise(version::APPLY_CHAT);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     home.say(group(1), user(1));
     home
@@ -152,7 +152,7 @@ fn the_longest_emoji_need_the_apply_version_that_allows_them() {
 #[test]
 fn a_recall_deletes_the_rows_of_the_members() {
     for (apply_version, left) in [
-        (version::APPLY_REACTS, 2),
+        (version::APPLY_CHAT, 2),
         (version::APPLY_DELETES_REACTIONS, 0),
     ] {
         let mut home = chatting();

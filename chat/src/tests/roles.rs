@@ -2,7 +2,7 @@
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{Append, CreateBody, Kind, MuteBody, RenameBody, Role, RoleBody};
-use folkmoot_wire::{Code, limits, version};
+use folkmoot_wire::{Code, limits};
 use prost::Message;
 
 use crate::testing::{Got, Home, check_laws, group, open_body, user};
@@ -242,7 +242,6 @@ fn members_only_rename_themselves() {
 #[test]
 fn a_read_only_member_stays_read_only_after_joining_again() {
     let mut home = Home::new();
-    home.raise(version::APPLY_READ_ONLY_LASTS);
     let large = CreateBody {
         member_cap: limits::MEMBER_CAP_MAX,
         ..open_body()

@@ -218,7 +218,6 @@ fn a_user_posts_in_the_self_group_and_cannot_dissolve_it() {
 #[test]
 fn a_muted_admin_cannot_send_notices() {
     let mut home = chatting();
-    home.raise(version::APPLY_MUTES_NOTICES);
     let role = RoleBody {
         role: Role::Admin as u32,
     };
@@ -234,7 +233,7 @@ fn a_muted_admin_cannot_send_notices() {
 fn entries_say_what_they_hold_once_all_nodes_know_this() {
     let mut home = Home::new();
     home.open_group(group(1), user(1), &[]);
-    for (version, holds) in [(version::APPLY_HOLDS - 1, 0), (version::APPLY_HOLDS, 3)] {
+    for (version, holds) in [(version::APPLY_OLDEST, 0), (version::APPLY_CHAT, 3)] {
         home.raise(version);
         let append = Append {
             holds: 3,

@@ -15,7 +15,7 @@ use crate::testing::{Got, Home, check_laws, group, user};
 /// User 1 is the owner, 2 an admin, and 3 a member.
 pub(super) fn managed() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_SETTINGS);
+    home.raise(version::APPLY_CHAT);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     let admin = RoleBody {
         role: Role::Admin as u32,
@@ -210,7 +210,7 @@ fn raw(profile: &mut Profile, actor: u32, topic: &str) -> ProfileBody {
 #[test]
 fn a_profile_is_never_full_for_old_and_new_clients() {
     let mut home = Home::new();
-    home.raise(version::APPLY_SETTINGS - 1);
+    home.raise(version::APPLY_OLDEST);
     home.open_group(group(1), user(1), &[]);
     let old = |home: &mut Home, n: u32| {
         let body = raw(&mut document(home), n, &format!("{n} ").repeat(2_000));
@@ -225,7 +225,7 @@ fn a_profile_is_never_full_for_old_and_new_clients() {
     assert!(full.is_some());
     assert_eq!(set(&mut home, 1, topic(0)), Got::No(Code::Invalid));
 
-    home.raise(version::APPLY_SETTINGS);
+    home.raise(version::APPLY_CHAT);
     let before = document(&home);
     for n in 200..230 {
         assert!(matches!(old(&mut home, n), Got::Seq(_)), "{n}");

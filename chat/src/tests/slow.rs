@@ -1,7 +1,7 @@
 //! Slow mode: who has to wait, and for how long.
 
 use folkmoot_wire::proto::{Append, Kind, Role, RoleBody, SlowBody, outcome};
-use folkmoot_wire::{Code, limits, version};
+use folkmoot_wire::{Code, limits};
 use prost::Message;
 
 use crate::testing::{Got, Home, check_laws, command, group, user};
@@ -11,7 +11,6 @@ const EVERY_MS: u64 = 5_000;
 /// User 1 is the owner, 2 and 3 are members.
 fn talkers() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_SLOWS);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home
 }
@@ -142,22 +141,9 @@ fn messages_from_an_outage_count_by_the_time_of_sending() {
 }
 
 #[test]
-fn the_interval_is_limited_and_older_apply_versions_refuse_it() {
+fn the_interval_is_limited() {
     let mut home = talkers();
     let most = limits::SLOW_MAX.as_millis() as u64;
     assert_eq!(slow(&mut home, 1, most + 1), Got::No(Code::Invalid));
     assert!(matches!(slow(&mut home, 1, most), Got::Seq(_)));
-
-    let mut old = Home::new();
-    old.open_group(group(1), user(1), &[]);
-    let asked = Append {
-        body: SlowBody { interval_ms: 1 }.encode_to_vec().into(),
-        ..old.fresh(user(1), Kind::Slow)
-    };
-    assert_eq!(old.one(group(1), asked.clone()), Got::No(Code::Invalid));
-    old.raise(version::APPLY_SLOWS);
-    assert!(
-        matches!(old.one(group(1), asked), Got::Seq(_)),
-        "not remembered"
-    );
 }

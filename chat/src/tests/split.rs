@@ -215,8 +215,6 @@ fn a_repeated_split_changes_nothing_and_no_shard_loses_all_slots() {
     assert_eq!(split_off(&mut home, slot(3), CHILD), Got::Done);
     assert_eq!(home.apply.slots(), slots);
     assert_eq!(split_off(&mut home, 0, ShardId(10)), Got::No(Code::Invalid));
-    let mut old = Home::new();
-    assert_eq!(split_off(&mut old, 5, CHILD), Got::No(Code::Unavailable));
 }
 
 /// Later commands of the same payload see the split, and so do payloads that

@@ -5,15 +5,14 @@ use folkmoot_wire::proto::{
     MemberStatus, MuteBody, SelfRowChange, SelfRows, command, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, UserId, version};
+use folkmoot_wire::{Code, UserId};
 
 use crate::pending;
-use crate::testing::{Got, Home, SHARD, check_laws, dump, got, group, user};
+use crate::testing::{Got, Home, SHARD, check_laws, got, group, user};
 
 /// A group with four members. The third one posted and then left.
 fn left() -> Home {
     let mut home = Home::new();
-    home.raise(version::APPLY_COLLECTS);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
     assert_eq!(home.say(group(1), user(3)), Got::Seq(5));
     assert_eq!(leave(&mut home, user(3)), Got::Seq(6));
@@ -164,20 +163,4 @@ fn the_row_of_a_group_removed_from_a_list_is_deleted() {
     home.run(commands);
     assert_eq!(listed(&home), None);
     check_laws(&*home.store);
-}
-
-/// During a rolling upgrade, old voters refuse the unknown command.
-#[test]
-fn older_apply_versions_delete_nothing() {
-    let mut home = Home::new();
-    home.open_group(group(1), user(1), &[user(3)]);
-    leave(&mut home, user(3));
-    let before = dump(&*home.store);
-    let collect = home.collectable(group(1));
-    let outcome = home.run(vec![collect]).remove(0);
-    assert_eq!(got(&outcome), Got::No(Code::UnknownRequest));
-    let changed = dump(&*home.store)
-        .into_iter()
-        .filter(|(key, value)| before.get(key) != Some(value));
-    assert_eq!(changed.count(), 1, "what was applied");
 }

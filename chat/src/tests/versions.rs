@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_storage::{Batch, MemStore, Store, Table, keys, value};
-use folkmoot_wire::proto::{Command, SetApplyVersion, StoredApplied, command};
-use folkmoot_wire::version;
+use folkmoot_wire::proto::{Command, CreateBody, SetApplyVersion, StoredApplied, command};
+use folkmoot_wire::{limits, version};
 
-use crate::testing::{SHARD, START_MS, at, config, payload};
-use crate::{ApplyError, ChatMachine};
+use crate::testing::{Got, Home, SHARD, START_MS, at, config, group, open_body, payload, user};
+use crate::{ApplyError, ChatMachine, applied};
 
 const NEWER: u32 = version::APPLY + 1;
 
@@ -50,4 +50,26 @@ fn an_older_build_refuses_a_shard_with_a_newer_apply_version() {
     store.write(batch).expect("written");
     let opened = ChatMachine::open(config(), store);
     assert!(is_newer(&opened.err().expect("unknown rules")));
+}
+
+/// Replicas of released builds must store the same record.
+#[test]
+fn a_new_shard_has_the_oldest_rules_and_stores_the_version_of_its_log() {
+    let stored = |home: &Home| {
+        let applied = applied(&*home.store, SHARD).expect("reads");
+        applied.expect("a record").apply_version
+    };
+    let mut home = Home::new();
+    let large = CreateBody {
+        member_cap: limits::MEMBER_CAP_MAX,
+        ..open_body()
+    };
+    home.create(group(1), user(1), large);
+    // By the rules of version 1, this join would make an entry.
+    assert_eq!(home.join(group(1), user(2)), Got::Done);
+    assert_eq!(stored(&home), 1);
+    for (raised, expected) in [(3, 3), (12, 12), (14, 14), (12, 14)] {
+        home.raise(raised);
+        assert_eq!(stored(&home), expected);
+    }
 }
