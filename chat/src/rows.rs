@@ -6,7 +6,7 @@ use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Head, Row};
 use folkmoot_wire::row;
 
-use crate::ApplyError;
+use crate::answer::ApplyError;
 
 /// The key of row fingerprints. All nodes of a cluster have the same key.
 #[must_use]
@@ -26,10 +26,7 @@ pub fn digest_of(head: &Head) -> RowSetDigest {
 
 /// The fingerprint of one row of a group, with the cluster's key.
 pub fn fingerprint(key: &[u8; 32], group: &GroupId, row: &Row) -> Result<Fingerprint, ApplyError> {
-    let input = row::fingerprint_input(row).map_err(|error| ApplyError::Corrupt {
-        group: *group,
-        what: error.to_string(),
-    })?;
+    let input = row::fingerprint_input(row).map_err(|error| ApplyError::corrupt(*group, error))?;
     let mut id = Vec::with_capacity(GroupId::LEN + row.key.len());
     id.extend_from_slice(group.as_bytes());
     id.extend_from_slice(&row.key);

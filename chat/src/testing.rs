@@ -130,6 +130,12 @@ pub struct Home {
     pub pushes: Vec<GroupPush>,
 }
 
+impl Default for Home {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl Home {
     pub fn new() -> Self {
         let store = Arc::new(MemStore::new());

@@ -43,7 +43,7 @@ const IMPURE: &[&str] = &[
 /// Their order differs from run to run.
 const UNORDERED: &[&str] = &["HashMap", "HashSet"];
 /// Files with such maps that are looked into by key and never walked.
-const NEVER_WALKED: &[&str] = &["chat/src/view.rs"];
+const NEVER_WALKED: &[&str] = &["chat/src/state/view.rs"];
 
 /// Of storage the cores know the port, not the engines.
 const ENGINES: &[&str] = &[

@@ -1,0 +1,134 @@
+//! Applies the batches of a shard's Raft log.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::keys::slots::Slots;
+use folkmoot_storage::{Batch, Read};
+use folkmoot_wire::ShardId;
+use folkmoot_wire::proto::{CommandBatch, GroupPush, Outcome};
+use prost::Message;
+
+use crate::answer::{ApplyError, outcome_of};
+use crate::commands;
+use crate::events::Position;
+use crate::state::{At, Owed, ShardConfig, State, Step};
+
+/// The state machine of one shard.
+pub struct ChatMachine {
+    store: Arc<dyn Read>,
+    state: State,
+    /// The last batch.
+    position: Position,
+}
+
+impl ChatMachine {
+    /// Opens the state machine on the state in the store.
+    ///
+    /// # Errors
+    /// When the store fails or its record does not decode.
+    pub fn open(config: ShardConfig, store: Arc<dyn Read>) -> Result<Self, ApplyError> {
+        Ok(Self {
+            state: State::open(config, Arc::clone(&store))?,
+            store,
+            position: Position::default(),
+        })
+    }
+
+    /// Drops all cached state, because the store was replaced.
+    ///
+    /// # Errors
+    /// As [`ChatMachine::open`].
+    pub fn reload(&mut self) -> Result<(), ApplyError> {
+        *self = Self::open(self.state.config.clone(), Arc::clone(&self.store))?;
+        Ok(())
+    }
+
+    /// Applies one committed batch. Writes all changes into `batch`, and
+    /// returns one outcome for each command, in order, and the pushes for the
+    /// followers.
+    ///
+    /// # Errors
+    /// Only errors that must stop the replica. A refused command is an outcome.
+    pub fn apply(
+        &mut self,
+        at: At,
+        payload: &Bytes,
+        batch: &mut Batch,
+    ) -> Result<(Vec<Outcome>, Vec<GroupPush>), ApplyError> {
+        // The commands share the memory of the payload, so copy what apply
+        // keeps.
+        let decoded =
+            CommandBatch::decode(payload.clone()).map_err(|source| ApplyError::Batch {
+                index: at.index,
+                source,
+            })?;
+        let step = Step {
+            at,
+            proposed: Hlc::from_u64(decoded.proposed_hlc),
+        };
+        self.position = Position {
+            index: at.index,
+            generation: self.state.config.generation,
+            term: at.term,
+            hlc: step.proposed,
+        };
+        self.state.begin(at);
+        let mut outcomes = Vec::with_capacity(decoded.commands.len());
+        for command in decoded.commands {
+            outcomes.push(outcome_of(commands::run(&mut self.state, &step, command))?);
+        }
+        let pushes = self.state.finish(at, batch)?;
+        Ok((outcomes, self.state.visible_pushes(pushes)?))
+    }
+
+    /// The store has written everything that was applied so far, so apply can
+    /// drop its staged copies.
+    pub fn settled(&mut self) {
+        self.state.settled();
+    }
+
+    /// The shard.
+    #[must_use]
+    pub fn shard(&self) -> ShardId {
+        self.state.config.shard
+    }
+
+    /// Index of the last applied batch.
+    #[must_use]
+    pub fn applied_index(&self) -> u64 {
+        self.state.applied.index
+    }
+
+    /// The position of the last batch; the smallest one before the first batch since the start.
+    #[must_use]
+    pub fn position(&self) -> Position {
+        self.position
+    }
+
+    /// The first and last slot of the shard now.
+    #[must_use]
+    pub fn slots(&self) -> Slots {
+        self.state.slots()
+    }
+
+    /// Whether the shard has records of moved groups.
+    #[must_use]
+    pub fn has_moves(&self) -> bool {
+        self.state.applied.moves
+    }
+
+    /// The shard that was split off since the last call.
+    pub fn take_child(&mut self) -> Option<ShardId> {
+        self.state.child.take()
+    }
+
+    /// The entries that came with moved groups since the last call.
+    pub fn take_owed(&mut self) -> Vec<Owed> {
+        std::mem::take(&mut self.state.owed)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,32 @@
+//! The rules of the chat, one file for each feature.
+//!
+//! A rule is a function over one [`Group`](crate::state::group::Group). It reads only stored data
+//! and the command, and it checks everything before it writes: a refusal undoes nothing. When a
+//! rule changes, [`supports`](crate::state::group::Group::supports) chooses between the old and
+//! the new one, so that replicas of all builds agree.
+
+pub(crate) mod access;
+pub(crate) mod applicants;
+pub(crate) mod application;
+pub(crate) mod balances;
+pub(crate) mod bots;
+pub(crate) mod contacts;
+pub(crate) mod create;
+pub(crate) mod group_list;
+pub(crate) mod invites;
+pub(crate) mod joins;
+pub(crate) mod members;
+pub(crate) mod messages;
+pub(crate) mod packets;
+pub(crate) mod person;
+pub(crate) mod polls;
+pub(crate) mod posting;
+pub(crate) mod private;
+mod profile;
+pub(crate) mod push;
+pub(crate) mod reactions;
+pub(crate) mod roles;
+pub(crate) mod row_commands;
+pub(crate) mod settings;
+pub(crate) mod slow;
+pub(crate) mod tombstones;

@@ -1,0 +1,45 @@
+//! Decides whether a user may connect. The edges of the user read the result in the user's row.
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::{PersonValue, SetAccess};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::version;
+
+use super::push;
+use crate::answer::{Answer, done};
+use crate::state::group::Group;
+
+/// Disables or enables the user of this self group, or ends the user's sessions.
+pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
+    group.require_self_group()?;
+    if set.end_sessions && group.supports(version::APPLY_SIGN_OUT_ENDS_PUSH) {
+        push::remove_devices(group)?;
+    }
+    let before: PersonValue = group.row_or_default(RowKey::Person)?;
+    let now = group.now()?;
+    let mut person = before.clone();
+    if let Some(disabled) = set.disabled {
+        person.disabled = disabled;
+    }
+    if set.end_sessions {
+        person.signed_out_ms = now.millis();
+    }
+    if group.supports(version::APPLY_SUBS) && before.sub.is_empty() {
+        person.sub = set.sub;
+    }
+    if person == before {
+        return done();
+    }
+    // It must win over the current value, which an edge may have stamped ahead of the log.
+    let lowest = Hlc::from_u64(before.hlc).next();
+    person.hlc = match set.disabled.is_some() || set.end_sessions {
+        true => now.max(lowest).as_u64(),
+        // The `sub` alone must not win over a new name that is on its way.
+        false => lowest.as_u64(),
+    };
+    group.put(RowKey::Person, person)?;
+    done()
+}
+
+#[cfg(test)]
+mod tests;

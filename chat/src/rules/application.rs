@@ -1,0 +1,45 @@
+//! Commands of application servers. An application acts as one of its users, or by itself.
+
+use folkmoot_wire::proto::{Append, ForApplication, Kind};
+use folkmoot_wire::{ClientMsgId, Code, version};
+
+use crate::answer::{Checked, invalid, refuse};
+use crate::state::group::Group;
+use crate::state::request::{Source, Writer};
+
+/// Checks what only concerns applications. The rules for all appends follow.
+pub(crate) fn check(group: &Group, asked: ForApplication) -> Checked<(Append, Source)> {
+    let Some(append) = asked.append else {
+        return refuse(Code::Invalid, "the command is empty");
+    };
+    // Applications cannot use the private groups of users.
+    if group.id().self_user().is_some() {
+        return Err(Code::NotFound.into());
+    }
+    let kind = append.kind();
+    let needs_subject = matches!(
+        kind,
+        Kind::Join | Kind::Leave | Kind::Role | Kind::Mute | Kind::Ban | Kind::Unban
+    );
+    if append.sender.is_empty() && needs_subject && append.subject.is_empty() {
+        return refuse(Code::Invalid, "the command does not name a user");
+    }
+    if append.sender.is_empty() && kind == Kind::Rename {
+        return refuse(Code::Forbidden, "members can only rename themselves");
+    }
+    let earlier = match asked.earlier_id.len() {
+        0 => None,
+        _ => Some(ClientMsgId::from_slice(&asked.earlier_id).map_err(invalid)?),
+    };
+    let writer = match group.supports(version::APPLY_NAMES_WRITERS) {
+        true => Writer {
+            key_name: asked.key_name,
+            webhook_name: asked.webhook_name,
+        },
+        false => Writer::default(),
+    };
+    Ok((append, Source::Application { earlier, writer }))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,74 @@
+//! The list of a user's groups: one row for each group, in the user's self group.
+
+use folkmoot_wire::proto::outbox_delivery::Effect;
+use folkmoot_wire::proto::{ListedBody, ListedEffect, ListedValue};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{GroupId, UserId};
+
+use super::contacts;
+use crate::answer::ApplyError;
+use crate::state::group::Group;
+use crate::state::order::Age;
+
+/// Adds this group to the list of a user. `peer`: the other member of a new direct group.
+pub(super) fn add(
+    group: &mut Group,
+    user: UserId,
+    age: Age,
+    peer: Option<UserId>,
+) -> Result<(), ApplyError> {
+    send(group, user, age, true, peer)
+}
+
+/// Removes this group from the list of a user.
+pub(super) fn remove(group: &mut Group, user: UserId, age: Age) -> Result<(), ApplyError> {
+    send(group, user, age, false, None)
+}
+
+fn send(
+    group: &mut Group,
+    user: UserId,
+    age: Age,
+    listed: bool,
+    peer: Option<UserId>,
+) -> Result<(), ApplyError> {
+    let effect = ListedEffect {
+        user: user.to_bytes(),
+        listed: Some(ListedBody {
+            group: group.id().to_bytes(),
+            listed,
+            source_seq: age.seq,
+            source_quiet: age.quiet,
+            name: group.value()?.unwrap_or_default().name,
+            peer: peer.map(|peer| peer.to_bytes()).unwrap_or_default(),
+        }),
+    };
+    group.send_effect(user.self_group(), Effect::Listed(effect));
+    Ok(())
+}
+
+/// Changes the list in this self group, unless it has a later change for the same group.
+pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), ApplyError> {
+    let Some(change) = &effect.listed else {
+        return Ok(());
+    };
+    let Ok(source) = GroupId::from_slice(&change.group) else {
+        return Ok(());
+    };
+    if let Some(held) = group.row::<ListedValue>(RowKey::Listed(source))?
+        && (held.source_seq, held.source_quiet) >= (change.source_seq, change.source_quiet)
+    {
+        return Ok(());
+    }
+    let listed = ListedValue {
+        source_seq: change.source_seq,
+        source_quiet: change.source_quiet,
+        listed: change.listed,
+        name: change.name.clone(),
+    };
+    group.put(RowKey::Listed(source), listed)?;
+    if let Ok(peer) = UserId::from_slice(&change.peer) {
+        contacts::repeat_block(group, peer)?;
+    }
+    Ok(())
+}

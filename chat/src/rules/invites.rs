@@ -1,0 +1,236 @@
+//! Invitations into groups.
+//!
+//! One row of the group has all invitations: links, and invitations of single users. An effect
+//! shows the latter to the invited user, in the row of the contact who invited.
+
+use folkmoot_wire::proto::outbox_delivery::Effect;
+use folkmoot_wire::proto::{
+    GroupKind, GroupValue, InvitationValue, Invite, InviteEffect, InvitesValue, MemberStatus,
+    SetInvite,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, UserId, limits, safeguard, version};
+
+use super::{contacts, posting};
+use crate::answer::{Answer, ApplyError, Checked, done, refuse};
+use crate::state::group::Group;
+use crate::state::request::Request;
+
+/// The valid invitation with which a user can join. Without a secret, the invitation must name the
+/// user.
+#[must_use]
+pub fn invitation<'a>(
+    all: &'a InvitesValue,
+    secret: &[u8],
+    user: &UserId,
+    now_ms: u64,
+) -> Option<&'a Invite> {
+    let fits = |invite: &&Invite| match secret {
+        [] => invite.secret.is_empty() && invite.user[..] == user.as_bytes()[..],
+        // Hashes are compared in constant time, so that nobody can guess a secret byte by byte.
+        secret => blake3::hash(&invite.secret) == blake3::hash(secret),
+    };
+    let found = all.invites.iter().find(fits);
+    found.filter(|invite| is_valid(invite, now_ms))
+}
+
+/// Whether users can still join with an invitation.
+#[must_use]
+pub fn is_valid(invite: &Invite, now_ms: u64) -> bool {
+    invite.until_ms > now_ms && !is_used_up(invite)
+}
+
+fn is_used_up(invite: &Invite) -> bool {
+    invite.uses > 0 && safeguard!(LinkUses, invite.used >= invite.uses)
+}
+
+/// Whether a member with this role may invite users. In an open group, users can join anyway.
+#[must_use]
+pub fn may_invite(group: &GroupValue, role: i32) -> bool {
+    group.open || posting::may_add(group, role)
+}
+
+/// Adds an invitation, or removes it.
+pub(crate) fn set(group: &mut Group, set: SetInvite) -> Answer {
+    let (Ok(sender), Some(invite)) = (UserId::from_slice(&set.user), set.invite) else {
+        return refuse(Code::Invalid, "the user or the invitation is missing");
+    };
+    let member = group.active_member(sender)?;
+    let value = group.value()?.unwrap_or_default();
+    let mut all: InvitesValue = group.row_or_default(RowKey::Invites)?;
+    let position = all.invites.iter().position(|held| is_same(held, &invite));
+    if set.withdrawn {
+        let Some(position) = position else {
+            return done();
+        };
+        if all.invites[position].by != set.user && !member.is_admin() {
+            let detail = "only admins withdraw the invitations of other members";
+            return refuse(Code::Forbidden, detail);
+        }
+        let withdrawn = all.invites.remove(position);
+        put_after_ending(group, &value, all, &[withdrawn])?;
+        return done();
+    }
+    if value.kind() != GroupKind::Group || !may_invite(&value, member.rank()) {
+        return refuse(Code::Forbidden, "only admins invite users into this group");
+    }
+    let Some(mut invite) = check_new(group, invite)? else {
+        return done();
+    };
+    if position.is_some() && !invite.secret.is_empty() {
+        return done();
+    }
+    let now = group.now()?.millis();
+    all.invites
+        .retain(|held| is_valid(held, now) && !is_same(held, &invite));
+    if all.invites.len() >= limits::INVITES {
+        let most = limits::INVITES;
+        let detail = format!("a group can have {most} invitations: withdraw one first");
+        return refuse(Code::TooLarge, detail);
+    }
+    invite.by = set.user;
+    all.change += 1;
+    send(group, &value, all.change, &invite, invite.until_ms);
+    all.invites.push(invite);
+    group.put(RowKey::Invites, all)?;
+    done()
+}
+
+/// Checks a new invitation. `None`: the user is a member already.
+fn check_new(group: &mut Group, mut invite: Invite) -> Checked<Option<Invite>> {
+    invite.used = 0;
+    if invite.user.is_empty() && invite.secret.len() == limits::SECRET_LEN {
+        return Ok(Some(invite));
+    }
+    let (Ok(user), true) = (UserId::from_slice(&invite.user), invite.secret.is_empty()) else {
+        let detail = "an invitation needs either a secret of 16 bytes or a user";
+        return refuse(Code::Invalid, detail);
+    };
+    match group.member(user)?.status() {
+        MemberStatus::Member => Ok(None),
+        MemberStatus::Banned => refuse(Code::Forbidden, "this user is banned from the group"),
+        MemberStatus::None | MemberStatus::Left => Ok(Some(Invite {
+            uses: 1,
+            approval: false,
+            ..invite
+        })),
+    }
+}
+
+/// Whether the sender has an invitation with which it can join at once.
+pub(super) fn is_invited(group: &mut Group, request: &Request) -> Result<bool, ApplyError> {
+    if !group.supports(version::APPLY_CHAT) || request.subject() != request.sender {
+        return Ok(false);
+    }
+    let now = group.next_hlc()?.millis();
+    let all: InvitesValue = group.row_or_default(RowKey::Invites)?;
+    let invite = invitation(&all, &request.append.pass, &request.sender, now);
+    let is_missing = invite.is_none_or(|invite| invite.approval);
+    Ok(!safeguard!(PassNeeded, is_missing))
+}
+
+/// Counts the join of a user for the link, and ends the invitations of the user.
+pub(super) fn count_join(
+    group: &mut Group,
+    request: &Request,
+    value: &GroupValue,
+) -> Result<(), ApplyError> {
+    if !group.supports(version::APPLY_CHAT) {
+        return Ok(());
+    }
+    let (user, pass) = (request.subject(), &request.append.pass);
+    let mut all: InvitesValue = group.row_or_default(RowKey::Invites)?;
+    let link = (all.invites.iter_mut())
+        .find(|invite| !pass.is_empty() && invite.secret == *pass && !is_used_up(invite));
+    let uses_link = link.is_some();
+    if let Some(link) = link {
+        link.used += 1;
+    }
+    let is_for_user = |invite: &mut Invite| invite.user[..] == user.as_bytes()[..];
+    let ended: Vec<Invite> = all.invites.extract_if(.., is_for_user).collect();
+    if !uses_link && ended.is_empty() {
+        return Ok(());
+    }
+    put_after_ending(group, value, all, &ended)
+}
+
+/// Ends the invitations of a member who leaves. A member whom an admin has removed could
+/// otherwise return with their own link.
+pub(super) fn end_all_by(
+    group: &mut Group,
+    user: UserId,
+    value: &GroupValue,
+) -> Result<(), ApplyError> {
+    let mut all: InvitesValue = group.row_or_default(RowKey::Invites)?;
+    let is_by_user = |invite: &mut Invite| invite.by[..] == user.as_bytes()[..];
+    let ended: Vec<Invite> = all.invites.extract_if(.., is_by_user).collect();
+    if ended.is_empty() {
+        return Ok(());
+    }
+    put_after_ending(group, value, all, &ended)
+}
+
+/// Stores the remaining invitations, and tells the invited users about those that have ended.
+fn put_after_ending(
+    group: &mut Group,
+    value: &GroupValue,
+    mut remaining: InvitesValue,
+    ended: &[Invite],
+) -> Result<(), ApplyError> {
+    remaining.change += 1;
+    for invite in ended {
+        send(group, value, remaining.change, invite, 0);
+    }
+    group.put(RowKey::Invites, remaining)
+}
+
+/// Tells the invited user until when an invitation is valid; 0: it has ended. Links name no user.
+fn send(group: &mut Group, value: &GroupValue, change: u64, invite: &Invite, until_ms: u64) {
+    let Ok(user) = UserId::from_slice(&invite.user) else {
+        return;
+    };
+    let effect = InviteEffect {
+        by: invite.by.clone(),
+        invitation: Some(InvitationValue {
+            group: group.id().to_bytes(),
+            name: value.name.clone(),
+            until_ms,
+            change,
+        }),
+    };
+    group.send_effect(user.self_group(), Effect::Invite(effect));
+}
+
+/// Stores an invitation for the user of this self group.
+pub(crate) fn receive(group: &mut Group, effect: &InviteEffect) -> Result<(), ApplyError> {
+    let (Ok(by), Some(new)) = (UserId::from_slice(&effect.by), &effect.invitation) else {
+        return Ok(());
+    };
+    let mut contact = contacts::get(group, by)?;
+    let is_for_same_group = |held: &InvitationValue| held.group == new.group;
+    let is_late = match contact
+        .invitations
+        .iter()
+        .find(|held| is_for_same_group(held))
+    {
+        Some(held) => held.change >= new.change,
+        None => new.until_ms == 0,
+    };
+    if is_late || contact.blocked || contacts::has_no_room(group, &contact)? {
+        return Ok(());
+    }
+    contact.invitations.retain(|held| !is_for_same_group(held));
+    if contact.invitations.len() >= limits::INVITATIONS_OF_USER {
+        contact.invitations.remove(0);
+    }
+    contact.invitations.push(new.clone());
+    contacts::put(group, by, contact)
+}
+
+/// Whether both are the same link, or invite the same user.
+fn is_same(a: &Invite, b: &Invite) -> bool {
+    (&a.secret, &a.user) == (&b.secret, &b.user)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,161 @@
+//! Members leave or change their nick, and admins remove or ban them.
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::{
+    EntryHeader, GroupKind, Kind, MemberAuthority, MemberSelf, MemberStatus, RenameBody, Role,
+};
+use folkmoot_wire::{Code, UserId, limits, version};
+
+use super::{applicants, bots, group_list, invites};
+use crate::answer::{Answer, ApplyError, done, refuse};
+use crate::state::authority::MemberState;
+use crate::state::group::Group;
+use crate::state::order::Age;
+use crate::state::request::Request;
+use crate::state::sequence::committed;
+
+/// A leave of a user who is not a member changes nothing and makes no
+/// entry.
+pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
+    let user = request.subject();
+    let before = group.member(user)?;
+    let actor = if user == request.sender {
+        if matches!(before.status(), MemberStatus::Left | MemberStatus::Banned) {
+            return done();
+        }
+        let value = group.value()?.unwrap_or_default();
+        if value.dissolved && before.is_member() && group.supports(version::APPLY_CHAT) {
+            // Even the owner can leave now. This makes no entry: the dissolution is the last one.
+            let age = group.next_age(&value)?;
+            depart(group, user, &before, age, MemberStatus::Left)?;
+            return done();
+        }
+        if before.rank() == Role::Owner as i32 {
+            return refuse(
+                Code::Forbidden,
+                "an owner cannot leave: make another member the owner first, or dissolve the group",
+            );
+        }
+        group.require_member(request)?
+    } else {
+        let (actor, _) = group.require_rank_above_subject(request)?;
+        actor
+    };
+    if actor.group.kind() != GroupKind::Group {
+        // No member could add the other one again.
+        return refuse(Code::Forbidden, "direct groups cannot be left, only hidden");
+    }
+    if !before.is_member() {
+        return done();
+    }
+    let header = group.commit(request, actor.nick())?;
+    depart(group, user, &before, Age::of(&header), MemberStatus::Left)?;
+    committed(&header)
+}
+
+/// Bans a user, who can append nothing after this entry.
+pub(crate) fn ban(group: &mut Group, request: &Request) -> Answer {
+    let (actor, subject) = group.require_rank_above_subject(request)?;
+    if subject.status() == MemberStatus::Banned {
+        return done();
+    }
+    let header = group.commit(request, actor.nick())?;
+    let age = Age::of(&header);
+    depart(
+        group,
+        request.subject(),
+        &subject,
+        age,
+        MemberStatus::Banned,
+    )?;
+    committed(&header)
+}
+
+/// Ends a ban. The user is not a member afterwards, but can join again.
+pub(crate) fn unban(group: &mut Group, request: &Request) -> Answer {
+    let (actor, subject) = group.require_rank_above_subject(request)?;
+    if subject.status() != MemberStatus::Banned {
+        return done();
+    }
+    let header = group.commit(request, actor.nick())?;
+    let age = Age::of(&header);
+    depart(group, request.subject(), &subject, age, MemberStatus::Left)?;
+    committed(&header)
+}
+
+/// Gives a user a status outside the group, and ends everything that the user had begun in it.
+fn depart(
+    group: &mut Group,
+    user: UserId,
+    before: &MemberState,
+    age: Age,
+    status: MemberStatus,
+) -> Result<(), ApplyError> {
+    let authority = MemberAuthority {
+        status: status as i32,
+        role: before.role_after_leaving() as i32,
+        ..before.authority
+    };
+    group.put_member(user, age.mark(authority), before.own.clone())?;
+    bots::end_webhooks_by(group, user)?;
+    let was_member = before.is_member();
+    if let Some(mut value) = group.value()?
+        && (was_member || applicants::has_asked(group, user)?)
+    {
+        invites::end_all_by(group, user, &value)?;
+        applicants::end_request(group, user, age, &mut value)?;
+        value.member_count = value.member_count.saturating_sub(u32::from(was_member));
+        group.put_value(age, value)?;
+    }
+    if was_member {
+        group_list::remove(group, user, age)?;
+    }
+    Ok(())
+}
+
+pub(crate) fn rename(group: &mut Group, request: &Request) -> Answer {
+    let body: RenameBody = request.body()?;
+    if request.subject() != request.sender {
+        return refuse(Code::Forbidden, "members can only rename themselves");
+    }
+    let unit = group.text_unit();
+    if !(1..=limits::NICK_MAX).contains(&unit.length(&body.to)) {
+        let detail = format!("a nick must have 1 to {} {unit}", limits::NICK_MAX);
+        return refuse(Code::Invalid, detail);
+    }
+    let actor = group.require_member(request)?;
+    let header = group.commit(request, actor.nick())?;
+    // The lowest timestamp that wins over the current row. A setting that
+    // an edge has stamped later still wins over this change.
+    let own = MemberSelf {
+        nick: body.to,
+        hlc: Hlc::from_u64(actor.sender.own.hlc).next().as_u64(),
+        ..actor.sender.own
+    };
+    let mut authority = actor.sender.authority;
+    if authority.changed_seq > 0 {
+        // The row contains more than the time of the last message again.
+        (authority.seq, authority.changed_seq) = (header.seq, 0);
+    }
+    group.put_member(request.sender, authority, own)?;
+    committed(&header)
+}
+
+/// The user whom an entry removes from the group, and the new status. Followers
+/// derive the departure from the entry, so that their rows never lag behind it.
+#[must_use]
+pub fn departure(header: &EntryHeader) -> Option<(UserId, MemberStatus)> {
+    let status = match header.kind() {
+        Kind::Ban => MemberStatus::Banned,
+        Kind::Leave => MemberStatus::Left,
+        _ => return None,
+    };
+    let user = match header.subject.is_empty() {
+        true => &header.sender,
+        false => &header.subject,
+    };
+    Some((UserId::from_slice(user).ok()?, status))
+}
+
+#[cfg(test)]
+mod tests;

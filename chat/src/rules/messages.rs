@@ -1,0 +1,110 @@
+//! Messages, and commands that change messages.
+
+use folkmoot_wire::proto::{EntryHeader, MemberAuthority, Role};
+use folkmoot_wire::{Code, version};
+
+use super::{packets, polls, posting, reactions, settings, slow};
+use crate::answer::{Answer, ApplyError, refuse};
+use crate::state::authority::Actor;
+use crate::state::group::Group;
+use crate::state::request::Request;
+use crate::state::sequence::committed;
+
+/// Appends a message or an action, with its poll or red packet.
+pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
+    let actor = group.require_poster(request)?;
+    posting::check_post(group, request, &actor)?;
+    if request.append.mentions_all && !actor.sender.is_admin() {
+        return refuse(Code::Forbidden, "only admins can mention all members");
+    }
+    slow::check_interval(request, &actor)?;
+    let header = group.commit(request, actor.nick())?;
+    update_sender(group, request, actor, &header)?;
+    polls::open(group, request, header.seq)?;
+    packets::add(group, request, header.seq)?;
+    committed(&header)
+}
+
+/// Updates the row of a member who posted, if something changes. A member
+/// who was only added now takes part, and slow mode needs the time of the
+/// message.
+fn update_sender(
+    group: &mut Group,
+    request: &Request,
+    actor: Actor,
+    header: &EntryHeader,
+) -> Result<(), ApplyError> {
+    let posted_ms = slow::posted_ms(request, &actor);
+    let before = actor.sender.authority;
+    if posted_ms.is_none() && !before.only_added {
+        return Ok(());
+    }
+    let authority = MemberAuthority {
+        seq: header.seq,
+        quiet: 0,
+        posted_ms: posted_ms.unwrap_or(before.posted_ms),
+        changed_seq: match before.changed_seq {
+            0 => before.seq,
+            changed => changed,
+        },
+        only_added: false,
+        ..before
+    };
+    group.put_member(request.sender, authority, actor.sender.own)
+}
+
+/// Notices speak for the group, so only admins and bridges can send them.
+pub(crate) fn notice(group: &mut Group, request: &Request) -> Answer {
+    let actor = group.require_role(request, Role::Admin)?;
+    actor.sender.require_unmuted(group.next_hlc()?)?;
+    committed(&group.commit(request, actor.nick())?)
+}
+
+/// Replaces the content of the sender's own message or action.
+pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
+    let actor = group.require_poster(request)?;
+    let message = group.target(request.sender, request.append.target)?;
+    let responses = reactions::of_message(group, request.append.target)?;
+    if responses.closed {
+        return refuse(Code::TargetNotFound, "the message was recalled");
+    }
+    if responses.poll.is_some() {
+        // Votes would be for something that nobody has read.
+        return refuse(Code::Forbidden, "nobody can edit a message with a poll");
+    }
+    if responses.packet.is_some() {
+        return refuse(Code::Forbidden, "nobody can edit a red packet");
+    }
+    if message.sender != request.append.sender {
+        return refuse(Code::Forbidden, "you can only edit your own messages");
+    }
+    posting::check_deadline(request, &actor, &message)?;
+    committed(&group.commit(request, actor.nick())?)
+}
+
+/// Recalls a message. Members recall their own messages, and admins all
+/// messages.
+pub(crate) fn recall(group: &mut Group, request: &Request) -> Answer {
+    let actor = group.require_member(request)?;
+    let seq = request.append.target;
+    let message = group.target(request.sender, seq)?;
+    if message.sender != request.append.sender && !actor.sender.is_admin() {
+        let detail = "only admins can recall messages of other members";
+        return refuse(Code::Forbidden, detail);
+    }
+    posting::check_deadline(request, &actor, &message)?;
+    let responses = reactions::of_message(group, seq)?;
+    if packets::has_money(&responses) {
+        let detail = "nobody can recall a red packet that still contains money";
+        return refuse(Code::Forbidden, detail);
+    }
+    let header = group.commit(request, actor.nick())?;
+    if group.supports(version::APPLY_CHAT) && !responses.closed {
+        settings::unpin_recalled(group, request)?;
+        reactions::close(group, seq, responses)?;
+    }
+    committed(&header)
+}
+
+#[cfg(test)]
+mod tests;

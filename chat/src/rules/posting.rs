@@ -1,0 +1,120 @@
+//! What the members of a group may do. Edges apply the same rules while the home of the group is
+//! unreachable.
+
+use folkmoot_wire::proto::{
+    EntryHeader, GroupKind, GroupRules, GroupValue, Kind, Role, SettingsChange,
+};
+use folkmoot_wire::{Code, Fault, MessageId, limits};
+
+use crate::answer::{Checked, refuse};
+use crate::state::authority::Actor;
+use crate::state::group::Group;
+use crate::state::request::Request;
+
+/// Whether a member with this role may post. `answers`: in a thread whose first message the member
+/// can see, and for which [`begins_thread`] holds.
+#[must_use]
+pub fn may_post(group: &GroupValue, role: i32, answers: bool) -> bool {
+    role >= Role::Admin as i32 || answers || !rules(group).admins_post
+}
+
+/// Whether members can answer to this entry in a thread.
+#[must_use]
+pub fn begins_thread(entry: &EntryHeader) -> bool {
+    matches!(entry.kind(), Kind::Message | Kind::Action) && entry.thread == 0
+}
+
+/// Checks whether a member with this role may change these settings.
+///
+/// # Errors
+/// If not.
+pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result<(), Fault> {
+    let pins = SettingsChange {
+        pin: change.pin,
+        unpin: change.unpin,
+        ..SettingsChange::default()
+    };
+    let least = match group.kind() {
+        GroupKind::Group if needs_home(change) => Role::Owner,
+        GroupKind::Group => Role::Admin,
+        _ if *change == pins => Role::Member,
+        _ => {
+            let detail = "only ordinary groups have these settings";
+            return Err(Fault::new(Code::Forbidden, detail));
+        }
+    };
+    match role >= least as i32 {
+        true => Ok(()),
+        false if least == Role::Owner => {
+            let detail = "only the owner decides who may join and post, and how many members fit";
+            Err(Fault::new(Code::Forbidden, detail))
+        }
+        false => Err(Fault::new(Code::Forbidden, "only admins change settings")),
+    }
+}
+
+/// Whether the change decides who may do what, and therefore must wait for the home of the group.
+#[must_use]
+pub fn needs_home(change: &SettingsChange) -> bool {
+    change.open.is_some() || change.member_cap.is_some() || change.rules.is_some()
+}
+
+/// Whether a member with this role may add other users.
+pub(super) fn may_add(group: &GroupValue, role: i32) -> bool {
+    let least = match rules(group).members_add {
+        true => Role::Member,
+        false => Role::Admin,
+    };
+    role >= least as i32
+}
+
+/// Refuses a message of a member in a group where only admins post, unless it answers in a
+/// thread.
+pub(super) fn check_post(group: &mut Group, request: &Request, actor: &Actor) -> Checked<()> {
+    let role = actor.sender.rank();
+    if may_post(&actor.group, role, false) {
+        return Ok(());
+    }
+    // The thread must exist. Otherwise a member could post by answering to nothing.
+    let root = match request.append.thread {
+        0 => None,
+        seq => group.visible_message(request.sender, seq)?,
+    };
+    let answers = root.as_ref().is_some_and(begins_thread);
+    if !may_post(&actor.group, role, answers) {
+        let detail = "only admins post in this group: answer in a thread";
+        return refuse(Code::Forbidden, detail);
+    }
+    Ok(())
+}
+
+/// Refuses the edit or recall of a member's own message after the time that the rules allow.
+pub(super) fn check_deadline(
+    request: &Request,
+    actor: &Actor,
+    message: &EntryHeader,
+) -> Checked<()> {
+    let rules = rules(&actor.group);
+    let (within_ms, what) = match request.kind {
+        Kind::Edit => (rules.edit_within_ms, "edit"),
+        _ => (rules.recall_within_ms, "recall"),
+    };
+    if within_ms == 0 || actor.sender.is_admin() {
+        return Ok(());
+    }
+    let posted_ms = MessageId::from_slice(&message.id).map_or(0, |id| id.hlc.millis());
+    let age_ms = request.sent_ms().saturating_sub(posted_ms);
+    if age_ms > within_ms.saturating_add(limits::CHANGE_GRACE_MS) {
+        let minutes = within_ms / 60_000;
+        let detail = format!("members can {what} their messages for {minutes} minutes");
+        return refuse(Code::Forbidden, detail);
+    }
+    Ok(())
+}
+
+fn rules(group: &GroupValue) -> GroupRules {
+    group.rules.unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests;

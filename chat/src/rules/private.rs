@@ -1,0 +1,152 @@
+//! What users keep for themselves about a group: a draft, deleted messages, private notices, and
+//! a time without notifications. It is a row in the user's self group, so that all devices of the
+//! user have it and nobody else.
+
+use folkmoot_wire::proto::outbox_delivery::Effect;
+use folkmoot_wire::proto::{OwnValue, PrivateNotice, SetOwn, Tell, ToldEffect};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, GroupId, UserId, hiding, limits, version, without};
+
+use super::contacts;
+use crate::answer::{Answer, ApplyError, Checked, done, refuse};
+use crate::state::group::Group;
+
+/// Changes what the user of this self group keeps about another group.
+pub(crate) fn set(group: &mut Group, set: SetOwn) -> Answer {
+    let (Some(_), Ok(about)) = (group.id().self_user(), GroupId::from_slice(&set.group)) else {
+        return refuse(Code::Invalid, "the command needs a user and a group");
+    };
+    group.require_self_group()?;
+    let before: OwnValue = group.row_or_default(RowKey::Own(about))?;
+    if has_no_room(group, &before)? {
+        return refuse(Code::TooLarge, "there are too many contacts and groups");
+    }
+    let after = changed(group, before.clone(), set)?;
+    if after != before {
+        put(group, about, after)?;
+    }
+    done()
+}
+
+fn changed(group: &Group, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
+    if let Some(draft) = set.draft {
+        if draft.len() > limits::DRAFT_MAX {
+            let detail = format!("a draft can have at most {} bytes", limits::DRAFT_MAX);
+            return refuse(Code::TooLarge, detail);
+        }
+        // Otherwise another device has changed the draft, and its text must not vanish.
+        if draft != own.draft && set.after == own.drafted {
+            own.draft = draft;
+            own.drafted = group.timestamp_after(own.changed);
+        }
+    }
+    for range in set.hide {
+        if range.from == 0 {
+            return refuse(Code::Invalid, "the first entry has the seq 1");
+        }
+        without!(HidesAdd => { own.hidden.clear(); });
+        if range.from == 1 {
+            // The user clears the conversation.
+            own.notices.retain(|notice| notice.behind > range.to());
+        }
+        hiding::hide(&mut own.hidden, range);
+    }
+    if own.hidden.len() > limits::HIDDEN_RANGES {
+        let detail = "too many deleted messages in this conversation: clear it to delete more";
+        return refuse(Code::TooLarge, detail);
+    }
+    if let Some(until) = set.muted_until_ms
+        && set.hlc > own.muted_hlc
+    {
+        group.check_timestamp(set.hlc, "setting")?;
+        (own.muted_until_ms, own.muted_hlc) = (until, set.hlc);
+    }
+    Ok(own)
+}
+
+/// Shows a notice of an admin or a bot to one member of this group, after the newest entry. Its id
+/// makes sure that a repeated command shows it only once.
+pub(crate) fn send_notice(group: &mut Group, tell: Tell) -> Answer {
+    let sender = match tell.bot.is_empty() {
+        true => UserId::from_slice(&tell.sender).map(Some),
+        false => Ok(None),
+    };
+    let (Ok(user), Ok(sender)) = (UserId::from_slice(&tell.user), sender) else {
+        return refuse(Code::Invalid, "a notice needs two users");
+    };
+    let (most, unit) = (limits::NOTICE_MAX, group.text_unit());
+    if unit.length(&tell.text) + unit.length(&tell.bot) > most {
+        let detail = format!("a notice can have at most {most} {unit}");
+        return refuse(Code::TooLarge, detail);
+    }
+    let now = group.now()?;
+    if let Some(sender) = sender {
+        let member = group.active_member(sender)?;
+        if !member.is_admin() {
+            return refuse(Code::Forbidden, "only admins can send private notices");
+        }
+        member.require_unmuted(now)?;
+    }
+    if !group.member(user)?.is_member() {
+        return refuse(Code::TargetNotFound, "this user is no member of the group");
+    }
+    let effect = ToldEffect {
+        group: group.id().to_bytes(),
+        notice: Some(PrivateNotice {
+            id: tell.id,
+            sender: sender.map(|sender| sender.to_bytes()).unwrap_or_default(),
+            text: tell.text,
+            bot: tell.bot,
+            behind: group.last_seq()?,
+            at_ms: now.millis(),
+            until_ms: now.millis() + limits::NOTICE_MS,
+        }),
+    };
+    group.send_effect(user.self_group(), Effect::Told(effect));
+    done()
+}
+
+/// Takes a private notice for the user of this self group.
+pub(crate) fn receive_notice(group: &mut Group, effect: &ToldEffect) -> Result<(), ApplyError> {
+    let (Ok(about), Some(notice)) = (GroupId::from_slice(&effect.group), &effect.notice) else {
+        return Ok(());
+    };
+    if let Ok(sender) = UserId::from_slice(&notice.sender)
+        && contacts::get(group, sender)?.blocked
+    {
+        return Ok(());
+    }
+    let mut own: OwnValue = group.row_or_default(RowKey::Own(about))?;
+    let is_known = own.notices.iter().any(|held| held.id == notice.id);
+    if is_known || has_no_room(group, &own)? {
+        return Ok(());
+    }
+    own.notices.push(notice.clone());
+    if own.notices.len() > limits::NOTICES {
+        own.notices.remove(0);
+    }
+    if group.supports(version::APPLY_CHARACTERS) {
+        // A page of these rows must fit into a frame.
+        let size = |notice: &PrivateNotice| notice.text.len() + notice.bot.len();
+        while own.notices.iter().map(size).sum::<usize>() > limits::NOTICES_BYTES {
+            own.notices.remove(0);
+        }
+    }
+    put(group, about, own)
+}
+
+/// Whether a row is new and cannot be stored.
+fn has_no_room(group: &mut Group, own: &OwnValue) -> Result<bool, ApplyError> {
+    Ok(*own == OwnValue::default() && group.is_full()?)
+}
+
+/// Stores a row without its expired notices.
+fn put(group: &mut Group, about: GroupId, mut own: OwnValue) -> Result<(), ApplyError> {
+    let now = group.proposed().millis();
+    own.notices.retain(|notice| notice.until_ms > now);
+    own.changed = group.timestamp_after(own.changed);
+    group.put(RowKey::Own(about), own)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,95 @@
+//! Changes of the group's profile. Each change is an entry, and a row contains
+//! the resulting document. It may be the first one of a new generation.
+
+use bytes::Bytes;
+use folkmoot_crdt::profile::{Profile, ProfileError};
+use folkmoot_wire::proto::{GroupValue, Role};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::{Unit, clean_name};
+use folkmoot_wire::{Code, Fault, limits, version};
+
+use crate::answer::{Answer, ApplyError, done, invalid};
+use crate::state::group::Group;
+use crate::state::order::Age;
+use crate::state::request::Request;
+use crate::state::sequence::committed;
+
+/// Applies changes that a client has made in its own copy of the document.
+pub(super) fn change(group: &mut Group, request: &Request, changes: &[Bytes]) -> Answer {
+    let mut actor = group.require_role(request, Role::Admin)?;
+    if changes.is_empty() {
+        // An empty change changes nothing, so do not load the document.
+        return done();
+    }
+    let before = load(group)?;
+    let Some(profile) = changed(group, &before, changes)? else {
+        return done();
+    };
+    let header = group.commit(request, actor.nick())?;
+    put(group, &profile)?;
+    let name = current_name(&profile, &actor.group, group.text_unit());
+    if group.supports(version::APPLY_CHAT) && name != actor.group.name {
+        actor.group.name = name;
+        group.put_value(Age::of(&header), actor.group)?;
+    }
+    committed(&header)
+}
+
+/// The profile after a change. `None`: the change was known.
+fn changed(group: &Group, before: &Profile, changes: &[Bytes]) -> Result<Option<Profile>, Fault> {
+    let mut profile = before.clone();
+    if !group.supports(version::APPLY_CHAT) {
+        let is_new = profile
+            .apply(changes, limits::PROFILE_MAX)
+            .map_err(invalid)?;
+        return Ok(is_new.then_some(profile));
+    }
+    // The history may grow beyond its limit here, because it then ends.
+    let settled = match profile.apply(changes, 2 * limits::PROFILE_MAX) {
+        Ok(true) => profile.settle(before, limits::PROFILE_HISTORY, limits::PROFILE_MAX),
+        Ok(false) => return Ok(None),
+        Err(ProfileError::MissingDependencies) if before.generation() > 0 => {
+            let detail = "the profile has a new document: read it and repeat the change there";
+            return Err(invalid(detail));
+        }
+        Err(error) => Err(error),
+    };
+    settled.map(Some).map_err(refusal)
+}
+
+pub(super) fn load(group: &mut Group) -> Result<Profile, ApplyError> {
+    let Some(document) = group.row::<Bytes>(RowKey::Profile)? else {
+        return Ok(Profile::new());
+    };
+    Profile::load(&document, limits::PROFILE_MAX)
+        .map_err(|error| ApplyError::corrupt(group.id(), error))
+}
+
+pub(super) fn put(group: &mut Group, profile: &Profile) -> Result<(), ApplyError> {
+    group.put(RowKey::Profile, Bytes::from(profile.save()))
+}
+
+pub(super) fn refusal(error: ProfileError) -> Fault {
+    let code = match error {
+        ProfileError::TooLarge { .. } => Code::TooLarge,
+        _ => Code::Invalid,
+    };
+    Fault::new(code, error.to_string())
+}
+
+/// The name of a group whose profile has changed. Old clients may write names there that other
+/// changes do not allow.
+fn current_name(profile: &Profile, group: &GroupValue, unit: Unit) -> String {
+    let name = match unit {
+        // Earlier apply versions take the name as it is.
+        Unit::Bytes => profile.name(),
+        Unit::Characters => clean_name(&profile.name()),
+    };
+    if name.is_empty() {
+        return group.name.clone();
+    }
+    unit.beginning(&name, limits::NAME_MAX).to_owned()
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -1,0 +1,81 @@
+//! The devices of a user that receive push notifications. They are a row in the user's self group.
+
+use folkmoot_wire::proto::{ChangePush, PushDevice, PushTarget, PushValue};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, limits, version};
+use prost::Message;
+
+use crate::answer::{Answer, ApplyError, done, refuse};
+use crate::state::group::Group;
+
+/// Changes how a device of the user of this self group receives push notifications.
+pub(crate) fn change(group: &mut Group, mut change: ChangePush) -> Answer {
+    if group.id().self_user().is_none() {
+        return refuse(Code::Invalid, "push notifications belong to a user");
+    }
+    let size = change.target.as_ref().map_or(0, PushTarget::encoded_len);
+    if size > limits::PUSH_TARGET_MAX {
+        let most = limits::PUSH_TARGET_MAX;
+        let detail = format!("target: {size} bytes, at most {most}");
+        return refuse(Code::TooLarge, detail);
+    }
+    group.require_self_group()?;
+    change.claimed &= group.supports(version::APPLY_PUSH_OWNERS);
+    update_devices(group, |before| changed(before, change))?;
+    done()
+}
+
+/// Removes all devices of the user of this self group, because the user's sessions have ended.
+pub(super) fn remove_devices(group: &mut Group) -> Result<(), ApplyError> {
+    update_devices(group, |_| Vec::new())
+}
+
+fn update_devices(
+    group: &mut Group,
+    update: impl FnOnce(&[PushDevice]) -> Vec<PushDevice>,
+) -> Result<(), ApplyError> {
+    let before: PushValue = group.row_or_default(RowKey::Push)?;
+    let devices = update(&before.devices);
+    if devices == before.devices {
+        return Ok(());
+    }
+    let changed = group.timestamp_after(before.changed);
+    group.put(RowKey::Push, PushValue { changed, devices })
+}
+
+fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
+    let mut devices = before.to_vec();
+    let device = change.device;
+    let Some(target) = change.target else {
+        devices.retain(|held| held.device != device);
+        return devices;
+    };
+    let has_target =
+        |held: &PushDevice| held.device == device && held.target.as_ref() == Some(&target);
+    if change.ended {
+        devices.retain(|held| !has_target(held));
+        return devices;
+    }
+    if let Some(known) = devices.iter_mut().find(|known| has_target(known)) {
+        known.claimed = change.claimed;
+        return devices;
+    }
+    // A browser that has forgotten its device would get each notification twice.
+    let is_same = |held: &PushDevice| {
+        let service = held.target.as_ref().map(|known| &known.service);
+        service == Some(&target.service)
+    };
+    devices.retain(|held| held.device != device && !is_same(held));
+    devices.push(PushDevice {
+        device,
+        target: Some(target),
+        claimed: change.claimed,
+    });
+    if devices.len() > limits::PUSH_DEVICES {
+        devices.remove(0);
+    }
+    devices
+}
+
+#[cfg(test)]
+mod tests;

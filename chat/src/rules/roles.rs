@@ -1,0 +1,88 @@
+//! Admins give members a role, or mute them.
+
+use folkmoot_wire::proto::{MuteBody, Role, RoleBody};
+use folkmoot_wire::{Code, UserId};
+
+use super::bots;
+use crate::answer::{Answer, ApplyError, refuse};
+use crate::state::authority::{Actor, MemberState};
+use crate::state::group::Group;
+use crate::state::order::Age;
+use crate::state::request::Request;
+use crate::state::sequence::committed;
+
+/// Admins assign roles below their own. The owner can also name a new owner.
+pub(crate) fn assign(group: &mut Group, request: &Request) -> Answer {
+    let body: RoleBody = request.body()?;
+    let (actor, subject) = group.require_rank_above_subject(request)?;
+    let Ok(role) = Role::try_from(body.role as i32) else {
+        return refuse(Code::Invalid, format!("unknown role {}", body.role));
+    };
+    if !subject.is_member() || role == Role::None {
+        return refuse(Code::Invalid, "only members can have a role");
+    }
+    let hands_over = actor.sender.rank() == Role::Owner as i32 && role == Role::Owner;
+    if role as i32 >= actor.sender.rank() && !hands_over {
+        return refuse(Code::Forbidden, "you can only assign roles below your own");
+    }
+    let header = group.commit(request, actor.nick())?;
+    let age = Age::of(&header);
+    put_role(group, request.subject(), subject, role, age)?;
+    if (role as i32) < Role::Admin as i32 {
+        bots::end_webhooks_by(group, request.subject())?;
+    }
+    if role == Role::Owner {
+        hand_over(group, request, actor, age)?;
+    }
+    committed(&header)
+}
+
+/// A group has one owner, so the previous owner becomes an admin.
+fn hand_over(
+    group: &mut Group,
+    request: &Request,
+    actor: Actor,
+    age: Age,
+) -> Result<(), ApplyError> {
+    let mut value = actor.group;
+    let former = match (request.by_application, UserId::from_slice(&value.owner)) {
+        (false, _) => Some((request.sender, actor.sender)),
+        (true, Ok(owner)) => Some((owner, group.member(owner)?)),
+        // An application can create a group without an owner.
+        (true, Err(_)) => None,
+    };
+    if let Some((user, member)) = former {
+        put_role(group, user, member, Role::Admin, age)?;
+    }
+    value.owner = request.subject().to_bytes();
+    group.put_value(age, value)
+}
+
+fn put_role(
+    group: &mut Group,
+    user: UserId,
+    member: MemberState,
+    role: Role,
+    age: Age,
+) -> Result<(), ApplyError> {
+    let mut authority = age.mark(member.authority);
+    authority.set_role(role);
+    group.put_member(user, authority, member.own)
+}
+
+/// Mutes a member until some time. A time in the past ends the mute.
+pub(crate) fn mute(group: &mut Group, request: &Request) -> Answer {
+    let body: MuteBody = request.body()?;
+    let (actor, subject) = group.require_rank_above_subject(request)?;
+    if !subject.is_member() {
+        return refuse(Code::Invalid, "only members can be muted");
+    }
+    let header = group.commit(request, actor.nick())?;
+    let mut authority = Age::of(&header).mark(subject.authority);
+    authority.muted_until_ms = body.until_ms;
+    group.put_member(request.subject(), authority, subject.own)?;
+    committed(&header)
+}
+
+#[cfg(test)]
+mod tests;

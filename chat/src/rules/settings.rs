@@ -1,0 +1,186 @@
+//! Changes of a group's settings. Those of its name, topic, announcement and pins change the
+//! profile, and the others the row of the group.
+
+use bytes::Bytes;
+use folkmoot_crdt::profile::{Profile, ProfileError};
+use folkmoot_wire::entry::APPEND_SETTINGS;
+use folkmoot_wire::proto::{Append, GroupValue, Kind, ProfileBody, SettingsChange};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::Unit;
+use folkmoot_wire::{Code, Fault, limits, version};
+
+use super::{posting, profile, reactions};
+use crate::answer::{Answer, ApplyError, Checked, done, refuse};
+use crate::state::group::Group;
+use crate::state::order::Age;
+use crate::state::request::Request;
+use crate::state::sequence::committed;
+
+/// Makes an ordinary change of the profile out of an append with settings.
+pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
+    if append.kind != APPEND_SETTINGS {
+        return Ok(());
+    }
+    // Older builds refuse this kind too, with the same code.
+    if !group.supports(version::APPLY_CHAT) {
+        let detail = "not all nodes support changes of settings yet: try again after the upgrade";
+        return refuse(Code::Invalid, detail);
+    }
+    append.kind = Kind::Profile as i32;
+    Ok(())
+}
+
+/// An entry of the kind `Profile` names new settings, or contains changes of the document.
+pub(crate) fn change(group: &mut Group, request: &Request) -> Answer {
+    let body: ProfileBody = request.body()?;
+    match body.settings {
+        Some(change) if group.supports(version::APPLY_CHAT) => set(group, request, change),
+        _ => profile::change(group, request, &body.changes),
+    }
+}
+
+fn set(group: &mut Group, request: &Request, change: SettingsChange) -> Answer {
+    let actor = group.require_member(request)?;
+    posting::may_set(&actor.group, actor.sender.rank(), &change)?;
+    check(&change, group.text_unit())?;
+    let before = profile::load(group)?;
+    if change.pin > 0 && !before.pins().contains(&change.pin) {
+        check_new_pin(group, request, &before, change.pin)?;
+    }
+    let after = edited(&before, &request.append.id, &change).map_err(profile::refusal)?;
+    let value = GroupValue {
+        name: change.name.unwrap_or_else(|| actor.group.name.clone()),
+        open: change.open.unwrap_or(actor.group.open),
+        member_cap: change.member_cap.unwrap_or(actor.group.member_cap),
+        rules: change.rules.or(actor.group.rules),
+        picture: match change.picture {
+            Some(picture) if picture.thumbnail.is_empty() => picture.object,
+            Some(picture) => picture.thumbnail,
+            None => actor.group.picture.clone(),
+        },
+        ..actor.group.clone()
+    };
+    let changes_value = value != actor.group;
+    let changes_profile = after.fingerprint_input() != before.fingerprint_input();
+    if !changes_value && !changes_profile {
+        return done();
+    }
+    let header = group.commit(request, actor.nick())?;
+    if changes_value {
+        group.put_value(Age::of(&header), value)?;
+    }
+    if changes_profile {
+        profile::put(group, &after)?;
+    }
+    committed(&header)
+}
+
+fn check_new_pin(group: &mut Group, request: &Request, before: &Profile, seq: u64) -> Checked<()> {
+    group.target(request.sender, seq)?;
+    if reactions::of_message(group, seq)?.closed {
+        return refuse(Code::TargetNotFound, "the message was recalled");
+    }
+    if before.pins().len() >= limits::PINS {
+        let most = limits::PINS;
+        let detail = format!("a group can have {most} pinned messages: unpin one first");
+        return refuse(Code::TooLarge, detail);
+    }
+    Ok(())
+}
+
+/// Removes the pin of a message that is being recalled.
+pub(super) fn unpin_recalled(group: &mut Group, request: &Request) -> Result<(), ApplyError> {
+    let seq = request.append.target;
+    // Loading a long document takes milliseconds, and most messages were never pinned. The
+    // documents are not compressed, so the bytes of one contain all of its keys.
+    let document: Bytes = group.row_or_default(RowKey::Profile)?;
+    let key = seq.to_string();
+    let mut parts = document.windows(key.len());
+    if !parts.any(|part| part == key.as_bytes()) {
+        return Ok(());
+    }
+    let before = profile::load(group)?;
+    if !before.pins().contains(&seq) {
+        return Ok(());
+    }
+    let unpin = SettingsChange {
+        unpin: seq,
+        ..SettingsChange::default()
+    };
+    // The change makes the content smaller, so it always fits.
+    let after = edited(&before, &request.append.id, &unpin)
+        .map_err(|error| ApplyError::corrupt(group.id(), error))?;
+    profile::put(group, &after)
+}
+
+/// The profile after a change. All replicas make the same bytes.
+fn edited(before: &Profile, id: &[u8], change: &SettingsChange) -> Result<Profile, ProfileError> {
+    let mut profile = before.clone();
+    if let Some(text) = &change.announcement {
+        // A different author than for the other fields, which belong to another state.
+        let author = [id, b"a"].concat();
+        profile.edit_since(&change.announcement_version, &author, |editor| {
+            editor.set_announcement(text)
+        })?;
+    }
+    profile.edit(id, |editor| {
+        if let Some(name) = &change.name {
+            editor.set_name(name)?;
+        }
+        if let Some(topic) = &change.topic {
+            editor.set_topic(topic)?;
+        }
+        if change.pin > 0 {
+            editor.pin(change.pin)?;
+        }
+        if change.unpin > 0 {
+            editor.unpin(change.unpin)?;
+        }
+        Ok(())
+    })?;
+    profile.settle(before, limits::PROFILE_HISTORY, limits::PROFILE_MAX)
+}
+
+/// Checks the form of a change.
+fn check(change: &SettingsChange, unit: Unit) -> Result<(), Fault> {
+    let texts = [
+        ("name", &change.name, limits::NAME_MAX, unit),
+        ("topic", &change.topic, limits::TOPIC_MAX, unit),
+        (
+            "announcement",
+            &change.announcement,
+            limits::ANNOUNCEMENT_MAX,
+            Unit::Bytes,
+        ),
+    ];
+    for (what, text, most, unit) in texts {
+        let got = unit.length(text.as_deref().unwrap_or_default());
+        if got > most {
+            let detail = format!("the {what} has {got} {unit}, at most {most} are allowed");
+            return Err(Fault::new(Code::TooLarge, detail));
+        }
+    }
+    if change
+        .name
+        .as_ref()
+        .is_some_and(|name| name.trim().is_empty())
+    {
+        return Err(Fault::new(Code::Invalid, "the name is empty"));
+    }
+    if let Some(picture) = &change.picture
+        && !picture.object.is_empty()
+        && !picture.r#type.starts_with("image/")
+    {
+        return Err(Fault::new(Code::Invalid, "the file is not a picture"));
+    }
+    let caps = 1..=limits::MEMBER_CAP_MAX;
+    if change.member_cap.is_some_and(|cap| !caps.contains(&cap)) {
+        let most = limits::MEMBER_CAP_MAX;
+        let detail = format!("a group can have 1 to {most} members");
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

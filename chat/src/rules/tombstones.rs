@@ -1,0 +1,75 @@
+//! Deletes tombstones: rows whose only content is that something was removed.
+//! The leader names rows that all voters have on disk. Apply then checks that
+//! they are still tombstones.
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::{Read, StoreError, log};
+use folkmoot_wire::proto::{CollectRows, Tombstone};
+use folkmoot_wire::row::{self, RowKey};
+use folkmoot_wire::{GroupId, limits};
+
+use crate::answer::{Answer, done};
+use crate::state::group::Group;
+
+/// Rows of a group that can be deleted.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Collectable {
+    /// The rows to propose.
+    pub rows: Vec<Tombstone>,
+    /// The shard version that is at least as new as all of them.
+    pub version: u64,
+}
+
+/// Selects the tombstones among these rows.
+///
+/// # Errors
+/// When the store fails or a row does not decode.
+pub fn tombstones(
+    read: &dyn Read,
+    group: &GroupId,
+    keys: &[RowKey],
+) -> Result<Collectable, StoreError> {
+    let mut rows = Vec::with_capacity(keys.len());
+    for key in keys {
+        rows.extend(log::read_row(read, group, key)?);
+    }
+    // Read the head after the rows, so that no row is newer.
+    let Some(head) = log::read_head(read, group)? else {
+        return Ok(Collectable::default());
+    };
+    let time = Hlc::from_u64(head.hlc);
+    let rows = rows.iter().filter_map(|row| row::tombstone(row, time));
+    Ok(Collectable {
+        rows: rows.collect(),
+        version: head.version,
+    })
+}
+
+/// Deletes the named rows. A row that has changed since the proposal stays.
+pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
+    if group.is_leaving()? {
+        return done();
+    }
+    let Some(head) = group.head()? else {
+        return done();
+    };
+    let time = Hlc::from_u64(head.hlc);
+    for named in collect.rows.iter().take(limits::COLLECT_ROWS) {
+        let Ok(key) = RowKey::from_slice(&named.key) else {
+            continue;
+        };
+        let held = group.raw_row(key)?;
+        if held.and_then(|held| row::tombstone(&held, time)).as_ref() != Some(named) {
+            continue;
+        }
+        group.delete(key)?;
+        if let RowKey::Member(user) = key {
+            // A user who joins again starts like a new member.
+            group.delete(RowKey::Cursor(user))?;
+        }
+    }
+    done()
+}
+
+#[cfg(test)]
+mod tests;

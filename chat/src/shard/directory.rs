@@ -1,0 +1,86 @@
+//! The user directory, which maps `(realm, subject)` to a user id. One shard
+//! keeps each directory slot. The first request for a user proposes the id, and
+//! all later requests get the same id.
+//!
+//! In a realm of its own, the directory also maps tokens for push notifications to their owners.
+
+use bytes::Bytes;
+use folkmoot_storage::{Table, keys, value};
+use folkmoot_wire::proto::outbox_delivery::Effect;
+use folkmoot_wire::proto::{
+    ClaimPushToken, CreateSelf, ResolveUser, Resolved, StoredUser, outcome,
+};
+use folkmoot_wire::{Code, UserId, limits};
+
+use crate::answer::{Answer, answer, invalid, refuse};
+use crate::state::State;
+
+/// Maximum length of the realm and of the subject, in bytes.
+const NAME_MAX: usize = 512;
+/// The realm whose subjects are the hashes of tokens for push notifications. No issuer has a name
+/// with this control character.
+pub const PUSH_TOKEN_REALM: &str = "\0push tokens";
+
+/// The slot of a user in the directory, and the key within the slot.
+#[must_use]
+pub fn directory_place(realm: &str, subject: &str) -> (u16, [u8; 16]) {
+    let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 directory");
+    hasher.update(&(realm.len() as u32).to_be_bytes());
+    hasher.update(realm.as_bytes());
+    hasher.update(subject.as_bytes());
+    let hash = hasher.finalize();
+    let bytes = hash.as_bytes();
+    let slot = u32::from(u16::from_be_bytes([bytes[16], bytes[17]])) % limits::DIRECTORY_SLOTS;
+    let mut key = [0; 16];
+    key.copy_from_slice(&bytes[..16]);
+    (slot as u16, key)
+}
+
+/// Answers with the id of a user. A new user gets the proposed one, and a self group.
+pub(crate) fn resolve_user(state: &mut State, resolve: ResolveUser) -> Answer {
+    if resolve.subject.is_empty() {
+        return refuse(Code::Invalid, "the subject is empty");
+    }
+    if resolve.realm.len() > NAME_MAX || resolve.subject.len() > NAME_MAX {
+        let detail = format!("the realm and the subject can each have at most {NAME_MAX} bytes");
+        return refuse(Code::TooLarge, detail);
+    }
+    let candidate = UserId::from_slice(&resolve.candidate).map_err(invalid)?;
+    let (slot, hash) = directory_place(&resolve.realm, &resolve.subject);
+    let key = keys::users::key(slot, &hash);
+    if let Some(bytes) = state.view.get(Table::Users, &key)? {
+        let held: StoredUser = value::decode_value(bytes)?;
+        return resolved(held.user, false);
+    }
+    let user = candidate.to_bytes();
+    let record = StoredUser { user: user.clone() };
+    state
+        .view
+        .put(Table::Users, key, value::encode_value(&record));
+    let create = Effect::CreateSelf(CreateSelf { user });
+    state.send_effect(candidate.self_group(), create);
+    resolved(record.user, true)
+}
+
+/// Answers with the owner of the token afterwards. It changes only if the claim names the
+/// former owner, so that nobody takes a token and leaves it in the devices of another user.
+pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answer {
+    let user = UserId::from_slice(&claim.user).map_err(invalid)?.to_bytes();
+    let (slot, hash) = directory_place(PUSH_TOKEN_REALM, &claim.token_hash);
+    let key = keys::users::key(slot, &hash);
+    if let Some(bytes) = state.view.get(Table::Users, &key)? {
+        let owner: StoredUser = value::decode_value(bytes)?;
+        if owner.user != claim.former {
+            return resolved(owner.user, false);
+        }
+    }
+    let record = StoredUser { user };
+    state
+        .view
+        .put(Table::Users, key, value::encode_value(&record));
+    resolved(record.user, false)
+}
+
+fn resolved(user: Bytes, minted: bool) -> Answer {
+    answer(outcome::Result::Resolved(Resolved { user, minted }))
+}

@@ -1,0 +1,171 @@
+//! Imports a group from another shard in parts. Each entry is checked against
+//! the chain, and the group stays hidden until it is complete.
+
+use folkmoot_wire::proto::{
+    ActivateGroup, CancelImport, Floor, Head, HomePhase, ImportEntry, ImportGroup, Row, StoredHome,
+};
+use folkmoot_wire::row::{self, RowKey};
+use folkmoot_wire::{Code, GroupId, version};
+
+use super::moves::{earlier_move, home_state, wrong_phase};
+use crate::answer::{Answer, Checked, invalid, refuse};
+use crate::state::sequence::advanced;
+use crate::state::{Owed, State};
+
+/// Takes one part of the group. The first part of an epoch begins the import.
+pub(crate) fn import(state: &mut State, group: GroupId, import: ImportGroup) -> Answer {
+    let home = state.home(&group)?;
+    let from = import.from_shard;
+    if home.epoch > import.epoch {
+        return home_state(state, &group);
+    }
+    if home.epoch < import.epoch {
+        if !is_away(&home) {
+            return earlier_move();
+        }
+        if home.held {
+            let detail = "this shard still has to delete its old copy of the group";
+            return refuse(Code::Busy, detail);
+        }
+        if from == state.config.shard.0 {
+            return refuse(Code::Invalid, "a group cannot move to its own shard");
+        }
+        let arriving = StoredHome {
+            epoch: import.epoch,
+            phase: HomePhase::Arriving as i32,
+            peer: from,
+            held: true,
+            ..home
+        };
+        state.put_home(group, arriving);
+        state.view.begin(&group, head_at(import.floor.as_ref()));
+    } else if home.phase() != HomePhase::Arriving {
+        return home_state(state, &group);
+    } else if home.peer != from {
+        return wrong_phase(&home, "an import from another shard", import.epoch);
+    }
+    for entry in import.entries {
+        import_entry(state, group, entry)?;
+    }
+    for row in import.rows {
+        import_row(state, group, row)?;
+    }
+    home_state(state, &group)
+}
+
+fn import_entry(state: &mut State, group: GroupId, imported: ImportEntry) -> Checked<()> {
+    let head = state.view.head(&group)?.unwrap_or_default();
+    let Some(sealed) = imported.entry else {
+        return refuse(Code::Invalid, "the imported entry is empty");
+    };
+    if sealed.decode_header().map_err(invalid)?.seq <= head.seq {
+        return Ok(()); // already imported
+    }
+    let previous = state.last_chain(&group, &head)?;
+    let (header, _) = sealed.verify(&previous, head.seq + 1).map_err(invalid)?;
+    let head = advanced(head, &header, &sealed);
+    state.view.push_entry(group, &previous, sealed, head, None);
+    Ok(state.import_dedup_record(&group, &header, imported.content_hash)?)
+}
+
+fn import_row(state: &mut State, group: GroupId, row: Row) -> Checked<()> {
+    let key = RowKey::from_slice(&row.key).map_err(invalid)?;
+    row::fingerprint_input(&row).map_err(invalid)?;
+    Ok(state.view.put_row(group, key, row)?)
+}
+
+/// Makes this shard the home of the group, if the import is complete.
+pub(crate) fn activate(state: &mut State, group: GroupId, activate: ActivateGroup) -> Answer {
+    let home = state.home(&group)?;
+    if home.epoch < activate.epoch {
+        return wrong_phase(&home, "an activation", activate.epoch);
+    }
+    if home.epoch > activate.epoch || home.phase() != HomePhase::Arriving {
+        return home_state(state, &group);
+    }
+    let held = state.view.head(&group)?.unwrap_or_default();
+    let original = activate.head.unwrap_or_default();
+    // The digest in the head does not include the rows of this batch yet.
+    if held.seq == 0 || state.view.has_changed_rows(&group) || !is_same(&held, &original) {
+        let detail = format!(
+            "this shard has entries up to {} and {} rows, but the group has entries up to {} and {} rows",
+            held.seq, held.rows_count, original.seq, original.rows_count
+        );
+        return refuse(Code::NotHere, detail);
+    }
+    let events_from = match state.supports(version::APPLY_CHAT) {
+        true => activate.events_from,
+        false => 0,
+    };
+    if events_from > 0 {
+        let entries = (events_from, original.seq);
+        state.owed.push(Owed { group, entries });
+    }
+    let before = original.epoch.unwrap_or_default().generation;
+    let here = StoredHome {
+        phase: HomePhase::Here as i32,
+        peer: 0,
+        lift: before
+            .saturating_add(1)
+            .saturating_sub(state.config.generation),
+        events_from,
+        ..home
+    };
+    state.put_home(group, here);
+    // The chain proves everything in the head, except for values that only
+    // the head has in a log without entries.
+    let head = Head {
+        version: held.version,
+        ..original
+    };
+    state.view.begin(&group, head);
+    home_state(state, &group)
+}
+
+/// Cancels the import of this epoch, unless the group was already
+/// activated.
+pub(crate) fn cancel(state: &mut State, group: GroupId, cancel: CancelImport) -> Answer {
+    let home = state.home(&group)?;
+    if home.epoch < cancel.epoch && !is_away(&home) {
+        return earlier_move();
+    }
+    let is_arriving = home.epoch == cancel.epoch && home.phase() == HomePhase::Arriving;
+    if home.epoch < cancel.epoch || is_arriving {
+        let cancelled = StoredHome {
+            epoch: cancel.epoch,
+            phase: HomePhase::Cancelled as i32,
+            peer: cancel.from_shard,
+            ..home
+        };
+        state.put_home(group, cancelled);
+    }
+    home_state(state, &group)
+}
+
+/// Whether no move of the group is in progress in this shard.
+fn is_away(home: &StoredHome) -> bool {
+    matches!(
+        home.phase(),
+        HomePhase::Unknown | HomePhase::Gone | HomePhase::Cancelled
+    )
+}
+
+/// Whether both copies have the same entries and rows.
+fn is_same(a: &Head, b: &Head) -> bool {
+    (a.seq, &a.chain) == (b.seq, &b.chain)
+        && (a.rows_count, &a.rows_digest) == (b.rows_count, &b.rows_digest)
+}
+
+/// The head of a copy that has no entries yet.
+fn head_at(floor: Option<&Floor>) -> Head {
+    match floor {
+        None => Head::default(),
+        Some(floor) => Head {
+            seq: floor.seq,
+            count: floor.count,
+            chain: floor.chain.clone(),
+            floor: Some(floor.clone()),
+            ..Head::default()
+        },
+    }
+}

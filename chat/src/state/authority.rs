@@ -1,0 +1,207 @@
+//! Checks whether a user may run a command. The edge checks the same rules
+//! earlier, but only this check is binding.
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::{
+    EntryHeader, GroupKind, GroupValue, Kind, MemberAuthority, MemberSelf, MemberStatus,
+    MemberValue, Role,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, UserId, without};
+
+use super::group::Group;
+use super::request::Request;
+use crate::answer::{ApplyError, Checked, refuse};
+
+/// The state of a member, or of a user who is not one.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct MemberState {
+    pub(crate) authority: MemberAuthority,
+    pub(crate) own: MemberSelf,
+}
+
+impl MemberState {
+    pub(crate) fn status(&self) -> MemberStatus {
+        self.authority.status()
+    }
+
+    pub(crate) fn is_member(&self) -> bool {
+        self.status() == MemberStatus::Member
+    }
+
+    pub(crate) fn rank(&self) -> i32 {
+        if self.is_member() {
+            self.authority.role
+        } else {
+            Role::None as i32
+        }
+    }
+
+    /// Whether the user is an admin or the owner.
+    pub(crate) fn is_admin(&self) -> bool {
+        self.rank() >= Role::Admin as i32
+    }
+
+    /// The role that remains after a member leaves. A read-only member stays
+    /// read-only, and cannot post again by leaving and joining.
+    pub(crate) fn role_after_leaving(&self) -> Role {
+        match self.authority.role() {
+            Role::ReadOnly => Role::ReadOnly,
+            _ => Role::None,
+        }
+    }
+
+    /// The role of a user who joins, or joins again.
+    pub(crate) fn role_on_joining(&self) -> Role {
+        match self.role_after_leaving() {
+            Role::ReadOnly => Role::ReadOnly,
+            _ => Role::Member,
+        }
+    }
+
+    /// Refuses a member who is muted at this time.
+    pub(crate) fn require_unmuted(&self, now: Hlc) -> Result<(), Fault> {
+        let (now, until) = (now.millis(), self.authority.muted_until_ms);
+        if until > now {
+            let detail = format!("muted until {until} ms");
+            return Err(Fault::new(Code::Muted, detail).retry_after(until - now));
+        }
+        Ok(())
+    }
+}
+
+/// The member who sends a command, and the row of the group that the command changes.
+pub(crate) struct Actor {
+    pub(crate) group: GroupValue,
+    pub(crate) sender: MemberState,
+}
+
+impl Actor {
+    /// The name of the sender in the group.
+    pub(crate) fn nick(&self) -> &str {
+        &self.sender.own.nick
+    }
+}
+
+impl Group<'_> {
+    /// The state of a user in this group, whether a member or not.
+    pub(crate) fn member(&mut self, user: UserId) -> Result<MemberState, ApplyError> {
+        let value: MemberValue = self.row_or_default(RowKey::Member(user))?;
+        without!(BanAtApply => {
+            let mut authority = value.authority.unwrap_or_default();
+            if authority.status() == MemberStatus::Banned {
+                authority.set_status(MemberStatus::Member);
+                authority.role = Role::Member as i32;
+            }
+            let own = value.self_.unwrap_or_default();
+            return Ok(MemberState { authority, own });
+        });
+        Ok(MemberState {
+            authority: value.authority.unwrap_or_default(),
+            own: value.self_.unwrap_or_default(),
+        })
+    }
+
+    /// The state of the sender. An application has the rights of an owner in every group.
+    pub(crate) fn sender(&mut self, request: &Request) -> Result<MemberState, ApplyError> {
+        if !request.by_application {
+            return self.member(request.sender);
+        }
+        Ok(MemberState {
+            authority: MemberAuthority {
+                status: MemberStatus::Member as i32,
+                role: Role::Owner as i32,
+                visible_from: 1,
+                ..MemberAuthority::default()
+            },
+            own: MemberSelf::default(),
+        })
+    }
+
+    /// Requires that a user is a member, and that the group is not dissolved.
+    pub(crate) fn active_member(&mut self, user: UserId) -> Checked<MemberState> {
+        let member = self.member(user)?;
+        Ok(self.actor(member)?.sender)
+    }
+
+    /// Requires that the sender is a member, and that the group is not dissolved.
+    pub(crate) fn require_member(&mut self, request: &Request) -> Checked<Actor> {
+        let sender = self.sender(request)?;
+        self.actor(sender)
+    }
+
+    /// Outsiders get the answer for a group that does not exist, so that they learn nothing.
+    fn actor(&mut self, sender: MemberState) -> Checked<Actor> {
+        match sender.status() {
+            MemberStatus::Member => {}
+            MemberStatus::Banned => return Err(Code::Banned.into()),
+            MemberStatus::None | MemberStatus::Left => return Err(Code::NotFound.into()),
+        }
+        match self.value()? {
+            None => Err(Code::NotFound.into()),
+            Some(group) if group.dissolved => Err(Code::Dissolved.into()),
+            Some(group) => Ok(Actor { group, sender }),
+        }
+    }
+
+    /// Requires a member who may post now.
+    pub(crate) fn require_poster(&mut self, request: &Request) -> Checked<Actor> {
+        let actor = self.require_member(request)?;
+        if actor.sender.rank() < Role::Member as i32 {
+            return refuse(Code::Forbidden, "read-only members cannot post");
+        }
+        actor.sender.require_unmuted(self.next_hlc()?)?;
+        Ok(actor)
+    }
+
+    /// Requires a member with at least the role `least`.
+    pub(crate) fn require_role(&mut self, request: &Request, least: Role) -> Checked<Actor> {
+        let actor = self.require_member(request)?;
+        if actor.sender.rank() < least as i32 {
+            return Err(Code::Forbidden.into());
+        }
+        Ok(actor)
+    }
+
+    /// Requires an admin whose rank is higher than the rank of the subject. Also returns the state
+    /// of the subject.
+    pub(crate) fn require_rank_above_subject(
+        &mut self,
+        request: &Request,
+    ) -> Checked<(Actor, MemberState)> {
+        let actor = self.require_role(request, Role::Admin)?;
+        let subject = self.member(request.subject())?;
+        if subject.rank() >= actor.sender.rank() {
+            let detail = "only possible for members with a lower role";
+            return refuse(Code::Forbidden, detail);
+        }
+        Ok((actor, subject))
+    }
+
+    /// Requires the self group of a user. It is created a moment after its user.
+    pub(crate) fn require_self_group(&mut self) -> Checked<()> {
+        match self.value()? {
+            Some(value) if value.kind() == GroupKind::Self_ => Ok(()),
+            _ => Err(Code::NotFound.into()),
+        }
+    }
+
+    /// The message with this seq, if the user can see it.
+    pub(crate) fn visible_message(
+        &mut self,
+        user: UserId,
+        seq: u64,
+    ) -> Result<Option<EntryHeader>, ApplyError> {
+        if seq < self.member(user)?.authority.visible_from {
+            return Ok(None);
+        }
+        let header = self.header(seq)?;
+        Ok(header.filter(|header| matches!(header.kind(), Kind::Message | Kind::Action)))
+    }
+
+    /// Requires that the user can see the message with this seq.
+    pub(crate) fn target(&mut self, user: UserId, seq: u64) -> Checked<EntryHeader> {
+        let message = self.visible_message(user, seq)?;
+        Ok(message.ok_or(Code::TargetNotFound)?)
+    }
+}

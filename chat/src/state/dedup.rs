@@ -1,0 +1,290 @@
+//! Makes retries harmless: one `(user, device, client_msg_id)` makes at most
+//! one entry and always gets the same answer. A command that was refused for
+//! good, or that changed nothing, keeps this result however late another
+//! attempt arrives.
+//!
+//! Apply writes a dedup record in the same batch as the entry. Its key begins
+//! with the timestamp of the client's id. Expired records are therefore at the
+//! start of the group's key range, and one range delete removes them.
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::{Table, keys, value};
+use folkmoot_wire::proto::{
+    Committed, EntryHeader, Kind, MemberStatus, Outcome, StoredDedup, outcome,
+};
+use folkmoot_wire::{ClientMsgId, Code, DeviceId, GroupId, UserId, limits, version, without};
+
+use super::State;
+use super::group::Group;
+use super::request::Request;
+use crate::answer::{Answer, ApplyError, Checked, Failure, answer, done, refuse};
+
+/// Expired records are deleted once every this many entries.
+const COLLECT_EVERY: u64 = 1_024;
+/// Length of the hash in a dedup record, in bytes.
+const HASH_LEN: usize = 16;
+
+impl Group<'_> {
+    /// Returns the outcome of an earlier attempt, or repeats its refusal. Also refuses an id that
+    /// is too old to decide. `None`: the request is new.
+    pub(crate) fn deduplicate(&mut self, request: &Request) -> Checked<Option<Outcome>> {
+        let Some(id) = request.client_msg_id else {
+            return refuse(Code::Invalid, "client_msg_id is missing");
+        };
+        if self.is_in_future(id.stamp()) {
+            let detail = "the timestamp in client_msg_id is in the future";
+            return refuse(Code::ClockDrift, detail);
+        }
+        if self.is_expired(&id)? {
+            // A special answer would tell an outsider that the group exists.
+            // Outsiders get the same decision as for a group without a log,
+            // which never makes an entry.
+            return match self.may_know_group(request)? {
+                true => Err(Code::Expired.into()),
+                false => Ok(None),
+            };
+        }
+        without!(Dedup => {
+            // Clients create a group by repeating the request until two answers
+            // agree.
+            if request.kind != Kind::Create {
+                return Ok(None);
+            }
+        });
+        let record = self.state.dedup_record(&self.id, sender(request), &id)?;
+        record.map(|record| repeat(request, record)).transpose()
+    }
+
+    /// The same for a request with an idempotency key. An earlier attempt may have had the id
+    /// `earlier`, and may have acted as another user.
+    pub(crate) fn deduplicate_for_application(
+        &mut self,
+        request: &mut Request,
+        earlier: ClientMsgId,
+    ) -> Checked<Option<Outcome>> {
+        let current = request.client_msg_id;
+        for id in [Some(earlier), current] {
+            request.client_msg_id = id;
+            if let Some(outcome) = self.deduplicate(request)? {
+                return Ok(Some(outcome));
+            }
+        }
+        for id in [Some(earlier), current].into_iter().flatten() {
+            if self.was_used_by_other_sender(request, &id)? {
+                let detail = "this client_msg_id was already used for another sender";
+                return refuse(Code::Conflict, detail);
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether a command of the same device with this id succeeded. Call this only if the sender
+    /// of the request has no record of the id.
+    fn was_used_by_other_sender(
+        &mut self,
+        request: &Request,
+        id: &ClientMsgId,
+    ) -> Result<bool, ApplyError> {
+        if !self.supports(version::APPLY_ONE_SENDER_PER_ID) || self.is_expired(id)? {
+            return Ok(false);
+        }
+        let (from, to) = keys::dedup::id_range(&self.id, id);
+        for (key, bytes) in self.state.view.range(Table::Dedup, &from, &to)? {
+            let record: StoredDedup = value::decode_value(bytes)?;
+            if record.code == 0 && keys::dedup::parse(&key)?.device.0 == request.append.device {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Whether the records of this id may have been deleted.
+    fn is_expired(&mut self, id: &ClientMsgId) -> Result<bool, ApplyError> {
+        Ok(id.stamp().millis() + limits::DEDUP_WINDOW_MS < self.last_hlc()?.millis())
+    }
+
+    /// Whether the sender is or was a member, or the group is open to everyone.
+    fn may_know_group(&mut self, request: &Request) -> Result<bool, ApplyError> {
+        let status = self.sender(request)?.status();
+        Ok(status != MemberStatus::None || self.value()?.is_some_and(|value| value.open))
+    }
+
+    /// Remembers the answer to a command that made no entry. Another attempt
+    /// may be on its way, and the sender's state may have changed when it
+    /// arrives. Answers to outsiders are not stored, because outsiders could
+    /// fill the disk with them.
+    pub(crate) fn remember_without_entry(
+        &mut self,
+        request: &Request,
+        result: &Answer,
+    ) -> Result<(), ApplyError> {
+        let code = match result {
+            Ok(Outcome {
+                result: Some(outcome::Result::Done(_)),
+            }) => 0,
+            Err(Failure::Refused(fault)) if is_final(fault.code) => fault.code as u32,
+            _ => return Ok(()),
+        };
+        if request.kind != Kind::Create && self.may_know_group(request)? {
+            let record = StoredDedup {
+                content_hash: content_hash(request),
+                code,
+                ..StoredDedup::default()
+            };
+            self.put_record(request, &record);
+        }
+        Ok(())
+    }
+
+    /// Remembers that `request` made the entry with this header.
+    pub(super) fn remember(&mut self, request: &Request, header: &EntryHeader) {
+        self.put_record(request, &record_of(header, content_hash(request)));
+        if header.seq.is_multiple_of(COLLECT_EVERY) {
+            self.delete_expired_records(Hlc::from_u64(header.hlc));
+        }
+    }
+
+    fn put_record(&mut self, request: &Request, record: &StoredDedup) {
+        if let Some(id) = request.client_msg_id {
+            self.state
+                .put_dedup_record(&self.id, sender(request), id, record);
+        }
+    }
+
+    fn delete_expired_records(&mut self, now: Hlc) {
+        let Some(cutoff) = now.millis().checked_sub(limits::DEDUP_WINDOW_MS) else {
+            return;
+        };
+        let oldest = Hlc::from_parts(cutoff, 0);
+        let (from, to) = keys::dedup::stamped_before(&self.id, oldest.as_u64());
+        self.state.view.forget_range(Table::Dedup, from, to);
+    }
+}
+
+impl State {
+    /// Stores the record of an imported entry, so that retries stay harmless
+    /// after the move.
+    pub(crate) fn import_dedup_record(
+        &mut self,
+        group: &GroupId,
+        header: &EntryHeader,
+        content_hash: Bytes,
+    ) -> Result<(), ApplyError> {
+        let (Ok(id), Ok(user), HASH_LEN) = (
+            ClientMsgId::from_slice(&header.client_msg_id),
+            keys::dedup::user_of(&header.sender),
+            content_hash.len(),
+        ) else {
+            return Ok(()); // the entry has no record
+        };
+        let sender = (user, DeviceId(header.device));
+        // The watermark must read the store before the first staged record of the group.
+        let store = self.view.store();
+        self.dedup_watermark.excludes(&*store, group, sender, &id)?;
+        self.put_dedup_record(group, sender, id, &record_of(header, content_hash));
+        Ok(())
+    }
+
+    fn dedup_record(
+        &mut self,
+        group: &GroupId,
+        sender: (UserId, DeviceId),
+        id: &ClientMsgId,
+    ) -> Result<Option<StoredDedup>, ApplyError> {
+        let store = self.view.store();
+        if self.dedup_watermark.excludes(&*store, group, sender, id)? {
+            return Ok(None);
+        }
+        let stored = self.view.get(Table::Dedup, &key(group, sender, id))?;
+        Ok(stored.map(value::decode_value).transpose()?)
+    }
+
+    fn put_dedup_record(
+        &mut self,
+        group: &GroupId,
+        sender: (UserId, DeviceId),
+        id: ClientMsgId,
+        record: &StoredDedup,
+    ) {
+        let key = key(group, sender, &id);
+        self.view
+            .put(Table::Dedup, key, value::encode_value(record));
+        self.dedup_watermark.remember(group, sender, id);
+    }
+}
+
+/// The answer to a request whose id has this record.
+fn repeat(request: &Request, record: StoredDedup) -> Answer {
+    // The hash of a recalled message was replaced by zeros.
+    let has_hash = record.content_hash.iter().any(|byte| *byte != 0);
+    if has_hash && record.content_hash != content_hash(request) {
+        let detail = match record.seq {
+            0 => "this client_msg_id was already used for other content".to_owned(),
+            seq => format!("this client_msg_id was already used for entry {seq}"),
+        };
+        return refuse(Code::Conflict, detail);
+    }
+    if record.code != 0 {
+        // A code from a later version is still a refusal.
+        let code = Code::from_u32(record.code).unwrap_or(Code::Forbidden);
+        return Err(code.into());
+    }
+    if record.seq == 0 {
+        return done();
+    }
+    answer(outcome::Result::Committed(Committed {
+        seq: record.seq,
+        hlc: record.hlc,
+        id: record.id,
+        duplicate: true,
+        read_count: 0,
+    }))
+}
+
+/// A mute ends, but clients treat it as a final answer. A delayed attempt
+/// must not post the message hours later.
+fn is_final(code: Code) -> bool {
+    !code.temporary() || code == Code::Muted
+}
+
+fn record_of(header: &EntryHeader, content_hash: Bytes) -> StoredDedup {
+    StoredDedup {
+        seq: header.seq,
+        hlc: header.hlc,
+        id: header.id.clone(),
+        content_hash,
+        code: 0,
+    }
+}
+
+fn sender(request: &Request) -> (UserId, DeviceId) {
+    (request.sender, DeviceId(request.append.device))
+}
+
+fn key(group: &GroupId, (user, device): (UserId, DeviceId), id: &ClientMsgId) -> Bytes {
+    keys::dedup::key(group, id, &user, device)
+}
+
+/// Hash of the command, without the id and the salt that each attempt adds.
+fn content_hash(request: &Request) -> Bytes {
+    let append = &request.append;
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(&append.kind.to_be_bytes());
+    hasher.update(&append.target.to_be_bytes());
+    hasher.update(&append.reply_to.to_be_bytes());
+    hasher.update(&append.thread.to_be_bytes());
+    hasher.update(&append.expires_at_ms.to_be_bytes());
+    hasher.update(&append.cipher.to_be_bytes());
+    hasher.update(&[u8::from(append.mentions_all), append.subject.len() as u8]);
+    hasher.update(&append.subject);
+    hasher.update(&(append.mentions.len() as u32).to_be_bytes());
+    for mention in &append.mentions {
+        hasher.update(mention);
+    }
+    hasher.update(&append.body);
+    Bytes::copy_from_slice(&hasher.finalize().as_bytes()[..HASH_LEN])
+}
+
+#[cfg(test)]
+mod tests;

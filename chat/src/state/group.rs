@@ -1,0 +1,247 @@
+//! What a rule may touch: the rows and the log of one group, and its time.
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::{Table, keys};
+use folkmoot_wire::proto::outbox_delivery::Effect;
+use folkmoot_wire::proto::{
+    EntryHeader, GroupValue, Head, HomePhase, MemberAuthority, MemberSelf, MemberValue, Row,
+    StoredDue,
+};
+use folkmoot_wire::row::{self, RowKey};
+use folkmoot_wire::text::Unit;
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits};
+
+use super::order::{Age, Stamp};
+use super::row_value::RowValue;
+use super::{State, Step};
+use crate::answer::{ApplyError, Checked, invalid};
+
+/// One group, while one command is applied. [`Group::send_effect`] is the only way to other groups.
+///
+/// `authority.rs` adds the checks of members, `sequence.rs` new entries, and `dedup.rs` retries.
+pub(crate) struct Group<'a> {
+    pub(super) id: GroupId,
+    pub(super) step: &'a Step,
+    pub(super) state: &'a mut State,
+}
+
+impl<'a> Group<'a> {
+    pub(crate) fn new(id: GroupId, step: &'a Step, state: &'a mut State) -> Self {
+        Self { id, step, state }
+    }
+
+    pub(crate) fn id(&self) -> GroupId {
+        self.id
+    }
+
+    /// Whether the rules of this apply version apply.
+    pub(crate) fn supports(&self, apply_version: u32) -> bool {
+        self.state.supports(apply_version)
+    }
+
+    /// What the limits of names and short texts count.
+    pub(crate) fn text_unit(&self) -> Unit {
+        Unit::of(self.state.apply_version())
+    }
+
+    /// Whether a move has begun. The new home may then already have the rows, and this shard cannot
+    /// delete them there.
+    pub(crate) fn is_leaving(&mut self) -> Result<bool, ApplyError> {
+        Ok(self.state.home(&self.id)?.phase() == HomePhase::Leaving)
+    }
+}
+
+/// Rows.
+impl Group<'_> {
+    /// The content of a row.
+    pub(crate) fn row<V: RowValue>(&mut self, key: RowKey) -> Result<Option<V>, ApplyError> {
+        let Some(value) = self.raw_row(key)?.and_then(|row| row.value) else {
+            return Ok(None);
+        };
+        V::from_value(value).map(Some).ok_or_else(|| {
+            let what = format!("the {:?} row contains another kind of value", key.kind());
+            ApplyError::corrupt(self.id, what)
+        })
+    }
+
+    pub(crate) fn row_or_default<V: RowValue + Default>(
+        &mut self,
+        key: RowKey,
+    ) -> Result<V, ApplyError> {
+        Ok(self.row(key)?.unwrap_or_default())
+    }
+
+    /// A row of any kind.
+    pub(crate) fn raw_row(&mut self, key: RowKey) -> Result<Option<Row>, ApplyError> {
+        self.state.view.row(&self.id, key)
+    }
+
+    /// The first `limit` keys of the rows that begin with `prefix`, in order.
+    pub(crate) fn row_keys(&self, prefix: &[u8], limit: usize) -> Result<Vec<RowKey>, ApplyError> {
+        self.state.view.row_keys(&self.id, prefix, limit)
+    }
+
+    /// Replaces the content of a row.
+    pub(crate) fn put(&mut self, key: RowKey, content: impl RowValue) -> Result<(), ApplyError> {
+        self.state.view.put_row(self.id, key, row_of(key, content))
+    }
+
+    /// Merges `content` into a row, as two copies of the row would merge.
+    pub(crate) fn merge(&mut self, key: RowKey, content: impl RowValue) -> Checked<()> {
+        let written = row_of(key, content);
+        let merged = match self.raw_row(key)? {
+            Some(held) => row::merge(&held, &written).map_err(invalid)?,
+            None => written,
+        };
+        Ok(self.state.view.put_row(self.id, key, merged)?)
+    }
+
+    /// Deletes a row if it exists.
+    pub(crate) fn delete(&mut self, key: RowKey) -> Result<(), ApplyError> {
+        self.state.view.delete_row(self.id, key)
+    }
+
+    /// The row of the group itself. `None`: the group does not exist.
+    pub(crate) fn value(&mut self) -> Result<Option<GroupValue>, ApplyError> {
+        self.row(RowKey::Group)
+    }
+
+    /// Stores the row of the group itself, as a change of this age.
+    pub(crate) fn put_value(&mut self, age: Age, mut value: GroupValue) -> Result<(), ApplyError> {
+        (value.seq, value.quiet) = (age.seq, age.quiet);
+        self.put(RowKey::Group, value)
+    }
+
+    pub(crate) fn put_member(
+        &mut self,
+        user: UserId,
+        authority: MemberAuthority,
+        own: MemberSelf,
+    ) -> Result<(), ApplyError> {
+        let member = MemberValue {
+            authority: Some(authority),
+            self_: Some(own),
+        };
+        self.put(RowKey::Member(user), member)
+    }
+
+    /// Whether a self group has so many rows that it takes no new ones about other users and
+    /// groups. Strangers can cause such rows, so their number needs a bound.
+    pub(crate) fn is_full(&mut self) -> Result<bool, ApplyError> {
+        Ok(self.head()?.unwrap_or_default().rows_count >= limits::CONTACT_ROWS)
+    }
+}
+
+/// The log.
+impl Group<'_> {
+    pub(crate) fn head(&mut self) -> Result<Option<Head>, ApplyError> {
+        self.state.view.head(&self.id)
+    }
+
+    /// The seq of the last entry; 0 without an entry.
+    pub(crate) fn last_seq(&mut self) -> Result<u64, ApplyError> {
+        Ok(self.head()?.map_or(0, |head| head.seq))
+    }
+
+    /// The header of an entry.
+    pub(crate) fn header(&self, seq: u64) -> Result<Option<EntryHeader>, ApplyError> {
+        let entry = self.state.view.entry(&self.id, seq)?;
+        let header = entry.map(|entry| entry.decode_header()).transpose();
+        header.map_err(|error| ApplyError::corrupt(self.id, format!("entry {seq}: {error}")))
+    }
+
+    /// The age of the next change without an entry. `value`: the row of the group.
+    pub(crate) fn next_age(&mut self, value: &GroupValue) -> Result<Age, ApplyError> {
+        let seq = self.last_seq()?;
+        // An entry that changes no member does not change the group's row.
+        let before = if value.seq == seq { value.quiet } else { 0 };
+        let quiet = before.saturating_add(1);
+        Ok(Age { seq, quiet })
+    }
+}
+
+/// Time. It comes from the Raft log, because the clocks of the replicas differ.
+impl Group<'_> {
+    /// The time at which the leader proposed the command.
+    pub(crate) fn proposed(&self) -> Hlc {
+        self.step.proposed
+    }
+
+    /// The time of a command that makes no entry. It is never before the last entry.
+    pub(crate) fn now(&mut self) -> Result<Hlc, ApplyError> {
+        Ok(self.proposed().max(self.last_hlc()?))
+    }
+
+    /// The HLC that the next entry would get.
+    pub(crate) fn next_hlc(&mut self) -> Result<Hlc, ApplyError> {
+        Ok(self.proposed().max(self.last_hlc()?.next()))
+    }
+
+    pub(super) fn last_hlc(&mut self) -> Result<Hlc, ApplyError> {
+        self.state.view.last_hlc(&self.id).map(Hlc::from_u64)
+    }
+
+    /// The stamp of a member's own settings that change without an entry.
+    pub(crate) fn next_stamp(&mut self) -> Result<Stamp, ApplyError> {
+        Ok(Stamp {
+            hlc: self.next_hlc()?,
+            node: self.step.at.leader.0,
+        })
+    }
+
+    /// The timestamp of a change that follows the one at `last`. The clock of a new home may be
+    /// behind that of the former one.
+    pub(crate) fn timestamp_after(&self, last: u64) -> u64 {
+        self.proposed().max(Hlc::from_u64(last).next()).as_u64()
+    }
+
+    /// Refuses a timestamp far in the future, because no later change could replace the value that
+    /// has it. `what` names the value.
+    pub(crate) fn check_timestamp(&self, hlc: u64, what: &str) -> Result<(), Fault> {
+        if self.is_in_future(Hlc::from_u64(hlc)) {
+            let detail = format!("the timestamp of the {what} is in the future");
+            return Err(Fault::new(Code::ClockDrift, detail));
+        }
+        Ok(())
+    }
+
+    /// Whether a timestamp is further ahead than clocks may drift.
+    pub(crate) fn is_in_future(&self, hlc: Hlc) -> bool {
+        hlc.millis() > self.proposed().millis() + limits::HLC_DRIFT_MS
+    }
+}
+
+/// The world outside the group.
+impl Group<'_> {
+    /// Sends an effect to another group. It arrives later, at least once.
+    pub(crate) fn send_effect(&mut self, target: GroupId, effect: Effect) {
+        self.state.send_effect(target, effect);
+    }
+
+    /// Gives the ledger a task that is due at `ms`.
+    pub(crate) fn add_due(&mut self, ms: u64, task: &StoredDue) {
+        self.state.add_due(ms, task);
+    }
+
+    /// The number of the last effect that arrived from a shard; 0 before the first one.
+    pub(crate) fn last_delivery(&self, source: ShardId) -> Result<u64, ApplyError> {
+        let key = keys::inbox::key(&self.id, source);
+        let stored = self.state.view.get(Table::Inbox, &key)?;
+        let number = stored.and_then(|bytes| bytes[..].try_into().ok());
+        Ok(number.map_or(0, u64::from_be_bytes))
+    }
+
+    pub(crate) fn put_last_delivery(&mut self, source: ShardId, number: u64) {
+        let key = keys::inbox::key(&self.id, source);
+        let number = Bytes::copy_from_slice(&number.to_be_bytes());
+        self.state.view.put(Table::Inbox, key, number);
+    }
+}
+
+fn row_of(key: RowKey, content: impl RowValue) -> Row {
+    Row {
+        key: key.to_bytes(),
+        value: Some(content.into_value()),
+    }
+}

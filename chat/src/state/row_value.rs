@@ -1,0 +1,53 @@
+//! The types that rows can contain.
+
+use bytes::Bytes;
+use folkmoot_wire::proto::row::Value;
+use folkmoot_wire::proto::{
+    AccountValue, ApplicantValue, BotsValue, ContactValue, CursorValue, GroupValue, InvitesValue,
+    ListedValue, MemberValue, OwnValue, PaymentValue, PersonValue, PushValue, ReactionValue,
+    ReactionsValue,
+};
+
+/// The content of one kind of row.
+pub(crate) trait RowValue: Sized {
+    /// `None` if the value belongs to another kind of row.
+    fn from_value(value: Value) -> Option<Self>;
+
+    fn into_value(self) -> Value;
+}
+
+macro_rules! row_values {
+    ($($variant:ident($content:ty),)*) => {
+        $(impl RowValue for $content {
+            fn from_value(value: Value) -> Option<Self> {
+                match value {
+                    Value::$variant(content) => Some(content),
+                    _ => None,
+                }
+            }
+
+            fn into_value(self) -> Value {
+                Value::$variant(self)
+            }
+        })*
+    };
+}
+
+row_values! {
+    Account(AccountValue),
+    Applicant(ApplicantValue),
+    Bots(BotsValue),
+    Contact(ContactValue),
+    Cursor(CursorValue),
+    Group(GroupValue),
+    Invites(InvitesValue),
+    Listed(ListedValue),
+    Member(MemberValue),
+    Own(OwnValue),
+    Payment(PaymentValue),
+    Person(PersonValue),
+    Profile(Bytes),
+    Push(PushValue),
+    Reaction(ReactionValue),
+    Reactions(ReactionsValue),
+}

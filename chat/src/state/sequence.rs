@@ -1,0 +1,158 @@
+//! Gives an entry its place in the log: seq, HLC, counts and chain.
+
+use bytes::Bytes;
+use folkmoot_crdt::counts::Running;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::entry::{self, Chain};
+use folkmoot_wire::proto::{
+    Committed, CursorValue, EntryHeader, Epoch, Head, SealedEntry, outcome,
+};
+use folkmoot_wire::{GroupId, MessageId, UserId, version};
+
+use super::State;
+use super::group::Group;
+use super::request::{Request, sender_name, unplaced};
+use crate::answer::{Answer, ApplyError, answer};
+
+impl Group<'_> {
+    /// Appends the entry of `request`, with `nick` as the name of the sender.
+    pub(crate) fn commit(
+        &mut self,
+        request: &Request,
+        nick: &str,
+    ) -> Result<EntryHeader, ApplyError> {
+        let append = &request.append;
+        let has_chat = self.supports(version::APPLY_CHAT);
+        // The name of an application is in `sender_name`.
+        let nick = if request.by_application { "" } else { nick };
+        let nick = match has_chat {
+            true => sender_name(append, nick, self.text_unit()),
+            false => nick,
+        };
+        let mut header = unplaced(append, nick);
+        header.key_name.clone_from(&request.writer.key_name);
+        header.webhook_name.clone_from(&request.writer.webhook_name);
+        if !header.webhook_name.is_empty() {
+            header.nick = entry::webhook_nick(nick, &header.webhook_name);
+        }
+        if !has_chat {
+            header.holds = 0;
+        }
+        let header = self.place(header, append.salt.clone(), append.body.clone())?;
+        self.remember(request, &header);
+        Ok(header)
+    }
+
+    /// Appends an entry that nobody has sent.
+    pub(crate) fn commit_system(
+        &mut self,
+        header: EntryHeader,
+        body: Bytes,
+    ) -> Result<EntryHeader, ApplyError> {
+        self.place(header, self.system_salt(), body)
+    }
+
+    /// A salt that is the same on every replica. It hides nothing, and it need not:
+    /// these bodies contain no secrets.
+    fn system_salt(&self) -> Bytes {
+        let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 system salt");
+        hasher.update(self.id.as_bytes());
+        hasher.update(&self.step.at.index.to_be_bytes());
+        Bytes::copy_from_slice(&hasher.finalize().as_bytes()[..16])
+    }
+
+    /// Gives `header` its place after the head of the group, and seals the
+    /// entry.
+    fn place(
+        &mut self,
+        mut header: EntryHeader,
+        salt: Bytes,
+        body: Bytes,
+    ) -> Result<EntryHeader, ApplyError> {
+        let head = self.head()?.unwrap_or_default();
+        let previous = self.state.last_chain(&self.id, &head)?;
+        let counts = Running {
+            count: head.count,
+            at_all: head.at_all,
+        }
+        .advance(header.countable, header.mentions_all);
+        header.seq = head.seq + 1;
+        let hlc = self.proposed().max(Hlc::from_u64(head.hlc).next());
+        header.hlc = hlc.as_u64();
+        if header.id.is_empty() {
+            // No edge has assigned an id, so derive one from the HLC of the
+            // entry.
+            let node = self.step.at.leader;
+            header.id = MessageId { hlc, node }.to_bytes();
+        }
+        header.epoch = Some(Epoch {
+            generation: self.state.generation_of(&self.id)?,
+            term: self.step.at.term,
+        });
+        header.count = counts.count;
+        header.at_all = counts.at_all;
+        let sealed = entry::seal(&previous, &header, salt, body);
+        let head = advanced(head, &header, &sealed);
+        let cursor = implied_cursor(&header);
+        let view = &mut self.state.view;
+        view.push_entry(self.id, &previous, sealed, head, cursor);
+        Ok(header)
+    }
+}
+
+impl State {
+    /// The chain that the next entry of a group continues.
+    pub(crate) fn last_chain(&self, group: &GroupId, head: &Head) -> Result<Chain, ApplyError> {
+        if head.seq == 0 {
+            return Ok(entry::genesis(&self.config.cluster, group));
+        }
+        entry::chain_from(&head.chain).map_err(|error| ApplyError::corrupt(*group, error))
+    }
+}
+
+/// The head after one more entry.
+pub(crate) fn advanced(head: Head, header: &EntryHeader, sealed: &SealedEntry) -> Head {
+    Head {
+        seq: header.seq,
+        hlc: header.hlc,
+        chain: sealed.chain.clone(),
+        count: header.count,
+        at_all: header.at_all,
+        epoch: header.epoch,
+        ..head
+    }
+}
+
+/// The answer to a command that made this entry.
+pub(crate) fn committed(header: &EntryHeader) -> Answer {
+    answer(outcome::Result::Committed(Committed {
+        seq: header.seq,
+        hlc: header.hlc,
+        id: header.id.clone(),
+        duplicate: false,
+        read_count: implied_cursor(header).map_or(0, |(_, cursor)| cursor.count),
+    }))
+}
+
+/// The read cursor of a member who has read the log up to this entry.
+pub(crate) fn cursor_at(header: &EntryHeader) -> CursorValue {
+    CursorValue {
+        seq: header.seq,
+        count: header.count,
+        at_all: header.at_all,
+    }
+}
+
+/// The read cursor that a message implies: its sender has read the log up to
+/// it. Followers derive this cursor too, so it is never pushed.
+#[must_use]
+pub fn implied_cursor(header: &EntryHeader) -> Option<(UserId, CursorValue)> {
+    if !header.countable {
+        return None;
+    }
+    let sender = UserId::from_slice(&header.sender).ok()?;
+    Some((sender, cursor_at(header)))
+}
+
+#[cfg(test)]
+mod tests;
