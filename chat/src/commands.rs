@@ -1,4 +1,7 @@
-//! Finds the rule of each command.
+//! The table of commands: the rule of each command, and the first apply version that has it.
+//!
+//! No `match` here has a default arm, so the compiler names a command of the schema that has no
+//! row, and a kind of entry that has no rule.
 
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Command, ForApplication, Kind, SetApplyVersion};
@@ -19,154 +22,104 @@ use crate::state::{State, Step};
 /// What a build answers to a command that it does not know.
 const NO_OPERATION: &str = "the command has no operation";
 
-/// Applies one command.
-pub(crate) fn run(state: &mut State, step: &Step, command: Command) -> Answer {
-    let Some(op) = command.op else {
-        return refuse(Code::UnknownRequest, NO_OPERATION);
+/// Refuses a command that is newer than the apply version of the shard.
+macro_rules! require_version {
+    ($state:ident, APPLY_OLDEST) => {};
+    ($state:ident, $first:ident, $refusal:expr) => {
+        if !$state.supports(version::$first) {
+            return refuse(Code::UnknownRequest, $refusal);
+        }
     };
-    let id = || GroupId::from_slice(&command.group).map_err(invalid);
-    match op {
-        Op::SetApplyVersion(op) => set_apply_version(state, op),
-        Op::ResolveUser(op) => directory::resolve_user(state, op),
-        Op::SplitOff(op) => split::split_off(state, op),
-        Op::BeginOutbox(op) => split::begin_outbox(state, op),
-        Op::OutboxAck(op) => acks::outbox_ack(state, op),
-        Op::DueDone(op) => acks::due_done(state, op),
-        Op::KeepPositions(_) if !state.supports(version::APPLY_CHAT) => {
-            refuse(Code::UnknownRequest, NO_OPERATION)
-        }
-        Op::KeepPositions(op) => positions::keep(state, op),
-        Op::ClaimPushToken(_) if !state.supports(version::APPLY_PUSH_OWNERS) => refuse(
-            Code::UnknownRequest,
-            "not all nodes know the owners of push tokens yet",
-        ),
-        Op::ClaimPushToken(op) => directory::claim_push_token(state, op),
-
-        Op::BeginMove(_)
-        | Op::FenceGroup(_)
-        | Op::EndMove(_)
-        | Op::AbortMove(_)
-        | Op::SetRedirect(_)
-        | Op::DropGroup(_)
-        | Op::ImportGroup(_)
-        | Op::ActivateGroup(_)
-        | Op::CancelImport(_) => move_command(state, id()?, op),
-        op => match state.redirect(&id()?)? {
-            Some(redirect) => Ok(redirect),
-            None => group_command(&mut Group::new(id()?, step, state), op),
-        },
-    }
 }
 
-fn group_command(group: &mut Group, op: Op) -> Answer {
-    match op {
-        Op::Append(op) => append_for_user(group, op),
-        Op::Cursors(op) => row_commands::move_cursors(group, op),
-        Op::SelfRows(op) => row_commands::merge_selves(group, op),
-        Op::Collect(op) => tombstones::collect(group, op),
-        Op::Delivery(op) => deliveries::deliver(group, op),
-        Op::TurnDown(op) => applicants::turn_down(group, op),
-        Op::NewDelivery(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "the command does not apply to a group",
-        ),
-        Op::NewDelivery(op) => deliveries::deliver(group, op),
-        Op::React(_) if !group.supports(version::APPLY_CHAT) => {
-            refuse(Code::UnknownRequest, "not all nodes support reactions yet")
+/// Writes [`run`]. A row has the command, its rule and its first apply version. Unless that is the
+/// oldest one, the text of the refusal for shards with a lower version follows.
+macro_rules! commands {
+    (
+        group: { $($group_op:ident: $group_rule:path, $group_first:ident $(, $group_refusal:expr)?;)* }
+        moves: { $($move_op:ident: $move_rule:path, $move_first:ident $(, $move_refusal:expr)?;)* }
+        shard: { $($shard_op:ident: $shard_rule:path, $shard_first:ident $(, $shard_refusal:expr)?;)* }
+    ) => {
+        /// Applies one command.
+        pub(crate) fn run(state: &mut State, step: &Step, command: Command) -> Answer {
+            match command.op {
+                $(Some(Op::$group_op(op)) => {
+                    let id = GroupId::from_slice(&command.group).map_err(invalid)?;
+                    if let Some(redirect) = state.redirect(&id)? {
+                        return Ok(redirect);
+                    }
+                    require_version!(state, $group_first $(, $group_refusal)?);
+                    $group_rule(&mut Group::new(id, step, state), op)
+                })*
+                $(Some(Op::$move_op(op)) => {
+                    let id = GroupId::from_slice(&command.group).map_err(invalid)?;
+                    if let Some(redirect) = moves::redirect(state, &id)? {
+                        return Ok(redirect);
+                    }
+                    require_version!(state, $move_first $(, $move_refusal)?);
+                    $move_rule(state, id, op)
+                })*
+                $(Some(Op::$shard_op(op)) => {
+                    require_version!(state, $shard_first $(, $shard_refusal)?);
+                    $shard_rule(state, op)
+                })*
+                None => refuse(Code::UnknownRequest, NO_OPERATION),
+            }
         }
-        Op::React(op) => reactions::react(group, op),
-        Op::Vote(_) if !group.supports(version::APPLY_CHAT) => {
-            refuse(Code::UnknownRequest, "not all nodes support polls yet")
-        }
-        Op::Vote(op) => polls::vote(group, op),
-        Op::ClosePoll(_) if !group.supports(version::APPLY_CHAT) => {
-            refuse(Code::UnknownRequest, "not all nodes support polls yet")
-        }
-        Op::ClosePoll(op) => polls::close(group, op),
-        Op::Take(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support red packets yet",
-        ),
-        Op::Take(op) => packets::take(group, op),
-        Op::SettlePacket(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support red packets yet",
-        ),
-        Op::SettlePacket(op) => packets::settle(group, op),
-        Op::ChangeAccount(_) if !group.supports(version::APPLY_CHAT) => {
-            refuse(Code::UnknownRequest, "not all nodes support accounts yet")
-        }
-        Op::ChangeAccount(op) => balances::change_account(group, op),
-        Op::SetInvite(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support invitations yet",
-        ),
-        Op::SetInvite(op) => invites::set(group, op),
-        Op::AskToJoin(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support invitations yet",
-        ),
-        Op::AskToJoin(op) => applicants::ask_to_join(group, op),
-        Op::SetPerson(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support names of users yet",
-        ),
-        Op::SetPerson(op) => person::set(group, op),
-        Op::SetContact(_) if !group.supports(version::APPLY_CHAT) => {
-            refuse(Code::UnknownRequest, "not all nodes support friends yet")
-        }
-        Op::SetContact(op) => contacts::set(group, op),
-        Op::SetOwn(_) if !group.supports(version::APPLY_CHAT) => {
-            refuse(Code::UnknownRequest, "not all nodes support drafts yet")
-        }
-        Op::SetOwn(op) => private::set(group, op),
-        Op::Tell(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support private notices yet",
-        ),
-        Op::Tell(op) => private::send_notice(group, op),
-        Op::ChangePush(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support push notifications yet",
-        ),
-        Op::ChangePush(op) => push::change(group, op),
-        Op::ChangeBots(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support webhooks and bots yet",
-        ),
-        Op::ChangeBots(op) => bots::change(group, op),
-        Op::SetAccess(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support disabled users yet: try again after the upgrade",
-        ),
-        Op::SetAccess(op) => access::set(group, op),
-        Op::ForApplication(_) if !group.supports(version::APPLY_CHAT) => refuse(
-            Code::UnknownRequest,
-            "not all nodes support applications yet: try again after the upgrade",
-        ),
-        Op::ForApplication(op) => append_for_application(group, op),
-        _ => refuse(
-            Code::UnknownRequest,
-            "the command does not apply to a group",
-        ),
-    }
+    };
 }
 
-fn move_command(state: &mut State, id: GroupId, op: Op) -> Answer {
-    if let Some(redirect) = moves::redirect(state, &id)? {
-        return Ok(redirect);
+commands! {
+    // For a group that is at home in this shard: `fn(&mut Group, Op) -> Answer`.
+    group: {
+        Append:         append_for_user,            APPLY_OLDEST;
+        Cursors:        row_commands::move_cursors, APPLY_OLDEST;
+        SelfRows:       row_commands::merge_selves, APPLY_OLDEST;
+        Collect:        tombstones::collect,        APPLY_OLDEST;
+        Delivery:       deliveries::deliver,        APPLY_OLDEST;
+        // Changes nothing before `AskToJoin` has made an applicant.
+        TurnDown:       applicants::turn_down,      APPLY_OLDEST;
+        NewDelivery:    deliveries::deliver,        APPLY_CHAT, "the command does not apply to a group";
+        React:          reactions::react,           APPLY_CHAT, "not all nodes support reactions yet";
+        Vote:           polls::vote,                APPLY_CHAT, "not all nodes support polls yet";
+        ClosePoll:      polls::close,               APPLY_CHAT, "not all nodes support polls yet";
+        Take:           packets::take,              APPLY_CHAT, "not all nodes support red packets yet";
+        SettlePacket:   packets::settle,            APPLY_CHAT, "not all nodes support red packets yet";
+        ChangeAccount:  balances::change_account,   APPLY_CHAT, "not all nodes support accounts yet";
+        SetInvite:      invites::set,               APPLY_CHAT, "not all nodes support invitations yet";
+        AskToJoin:      applicants::ask_to_join,    APPLY_CHAT, "not all nodes support invitations yet";
+        SetPerson:      person::set,                APPLY_CHAT, "not all nodes support names of users yet";
+        SetContact:     contacts::set,              APPLY_CHAT, "not all nodes support friends yet";
+        SetOwn:         private::set,               APPLY_CHAT, "not all nodes support drafts yet";
+        Tell:           private::send_notice,       APPLY_CHAT, "not all nodes support private notices yet";
+        ChangePush:     push::change,               APPLY_CHAT, "not all nodes support push notifications yet";
+        ChangeBots:     bots::change,               APPLY_CHAT, "not all nodes support webhooks and bots yet";
+        SetAccess:      access::set,                APPLY_CHAT, "not all nodes support disabled users yet: try again after the upgrade";
+        ForApplication: append_for_application,     APPLY_CHAT, "not all nodes support applications yet: try again after the upgrade";
     }
-    match op {
-        Op::BeginMove(op) => moves::begin(state, id, op),
-        Op::FenceGroup(op) => moves::fence(state, id, op),
-        Op::EndMove(op) => moves::end(state, id, op),
-        Op::AbortMove(op) => moves::abort(state, id, op),
-        Op::SetRedirect(op) => moves::set_redirect(state, id, op),
-        Op::DropGroup(op) => moves::drop_group(state, id, op),
-        Op::ImportGroup(op) => import_group::import(state, id, op),
-        Op::ActivateGroup(op) => import_group::activate(state, id, op),
-        Op::CancelImport(op) => import_group::cancel(state, id, op),
-        _ => refuse(Code::UnknownRequest, "the command is not a step of a move"),
+    // For a group that changes its home: `fn(&mut State, GroupId, Op) -> Answer`.
+    moves: {
+        BeginMove:     moves::begin,           APPLY_OLDEST;
+        FenceGroup:    moves::fence,           APPLY_OLDEST;
+        EndMove:       moves::end,             APPLY_OLDEST;
+        AbortMove:     moves::abort,           APPLY_OLDEST;
+        SetRedirect:   moves::set_redirect,    APPLY_OLDEST;
+        DropGroup:     moves::drop_group,      APPLY_OLDEST;
+        ImportGroup:   import_group::import,   APPLY_OLDEST;
+        ActivateGroup: import_group::activate, APPLY_OLDEST;
+        CancelImport:  import_group::cancel,   APPLY_OLDEST;
+    }
+    // For the whole shard: `fn(&mut State, Op) -> Answer`.
+    shard: {
+        SetApplyVersion: set_apply_version,           APPLY_OLDEST;
+        ResolveUser:     directory::resolve_user,     APPLY_OLDEST;
+        SplitOff:        split::split_off,            APPLY_OLDEST;
+        BeginOutbox:     split::begin_outbox,         APPLY_OLDEST;
+        OutboxAck:       acks::outbox_ack,            APPLY_OLDEST;
+        // Changes nothing before a red packet has made a task.
+        DueDone:         acks::due_done,              APPLY_OLDEST;
+        KeepPositions:   positions::keep,             APPLY_CHAT, NO_OPERATION;
+        ClaimPushToken:  directory::claim_push_token, APPLY_PUSH_OWNERS, "not all nodes know the owners of push tokens yet";
     }
 }
 
