@@ -6,7 +6,6 @@ use proptest::strategy::Strategy;
 
 use crate::counts::Running;
 use crate::cursor::Cursor;
-use crate::group::{GroupRegister, later_by_seq};
 use crate::hlc::Hlc;
 use crate::member::{Authority, Member, Role, SelfPart, Status};
 
@@ -58,10 +57,6 @@ fn member() -> impl Strategy<Value = Member> {
     (authority, own).prop_map(|(authority, own)| Member { authority, own })
 }
 
-fn register() -> impl Strategy<Value = GroupRegister<String>> {
-    (0u64..3, "[ab]{0,2}").prop_map(|(seq, value)| GroupRegister { seq, value })
-}
-
 macro_rules! merge_laws {
     ($name:ident, $strategy:expr, $merge:expr) => {
         proptest! {
@@ -83,22 +78,6 @@ macro_rules! merge_laws {
 
 merge_laws!(cursors_merge, cursor(), Cursor::merge);
 merge_laws!(members_merge, member(), Member::merge);
-merge_laws!(
-    registers_merge,
-    register(),
-    GroupRegister::<String>::merge_by_seq
-);
-merge_laws!(later_by_seq_merges, (0u64..3, "[ab]{0,2}"), |a: &(
-    u64,
-    String
-),
-                                                          b: &(
-    u64,
-    String
-)| later_by_seq(
-    a.clone(),
-    b.clone()
-));
 
 proptest! {
     #[test]

@@ -9,7 +9,6 @@
 pub mod counts;
 pub mod cursor;
 pub mod digest;
-pub mod group;
 pub mod hlc;
 pub mod member;
 pub mod mutants;

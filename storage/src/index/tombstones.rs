@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use folkmoot_wire::row::{self, RowKey};
+use folkmoot_wire::row;
 
 use super::check::each;
 use super::place_of;
@@ -34,13 +34,7 @@ pub(super) fn is_tombstone(stored: &Bytes) -> bool {
 
 /// Whether a row with this key can be a tombstone.
 pub(super) fn may_be(key: &[u8]) -> bool {
-    matches!(
-        place_of(key),
-        Some((
-            _,
-            RowKey::Member(_) | RowKey::Listed(_) | RowKey::Applicant(_)
-        ))
-    )
+    place_of(key).is_some_and(|(_, key)| row::may_be_tombstone(key.kind()))
 }
 
 /// The changes that a batch makes to the tombstones.

@@ -6,7 +6,10 @@ use proptest::sample::select;
 use proptest::strategy::{Just, Strategy};
 use prost::Message;
 
-use super::{RowError, RowKey, fingerprint, fingerprint_input, merge};
+use super::{
+    RowError, RowKey, fingerprint, fingerprint_input, is_tombstone, may_be_tombstone, merge,
+};
+use crate::id::IdError;
 use crate::proto::row::Value;
 use crate::proto::{
     AccountValue, ApplicantValue, BotsValue, ContactHalf, ContactValue, CursorValue, GroupValue,
@@ -302,6 +305,13 @@ proptest! {
         }
     }
 
+    /// The store finds tombstones only among the kinds that may be some.
+    #[test]
+    fn every_tombstone_has_a_kind_that_may_be_one([row] in rows::<1>()) {
+        let kind = RowKey::from_slice(&row.key).unwrap().kind();
+        prop_assert!(may_be_tombstone(kind) || !is_tombstone(&row));
+    }
+
     #[test]
     fn row_keys_survive_a_round_trip_and_sort_by_kind(unique in any::<[u8; 2]>()) {
         let mut keys: Vec<RowKey> = keys();
@@ -312,11 +322,41 @@ proptest! {
             prop_assert_eq!(RowKey::from_slice(&bytes), Ok(*a));
             prop_assert_eq!(bytes[0], a.kind() as u8);
             prop_assert!(RowKey::from_slice(&[&bytes[..], &[0]].concat()).is_err());
+            prop_assert!(RowKey::from_slice(&bytes[..bytes.len() - 1]).is_err());
             for b in &keys {
                 prop_assert_eq!(a.cmp(b), a.to_bytes().cmp(&b.to_bytes()));
             }
         }
     }
+}
+
+/// The other tests see only the kinds in [`keys`], so this one also checks that it has them all.
+#[test]
+fn the_stored_form_of_keys_stays() {
+    let (user, group) = (user(1).to_bytes(), user(1).self_group().to_bytes());
+    let seq = [0, 0, 0, 0, 0, 0, 0, 7];
+    let stored: [&[&[u8]]; _] = [
+        &[&[1]],
+        &[&[2]],
+        &[&[3], &user],
+        &[&[4], &user],
+        &[&[5], &group],
+        &[&[6]],
+        &[&[7], &user],
+        &[&[8], &group],
+        &[&[9], &seq],
+        &[&[10], &seq, &user],
+        &[&[11]],
+        &[&[12], &[7; 16]],
+        &[&[13]],
+        &[&[14], &user],
+        &[&[15]],
+        &[&[16]],
+    ];
+    let written: Vec<Bytes> = keys().iter().map(RowKey::to_bytes).collect();
+    assert_eq!(written, stored.map(|parts| parts.concat()));
+    let next = RowKey::from_slice(&[stored.len() as u8 + 1]);
+    assert!(matches!(next, Err(IdError::Class { .. })), "{next:?}");
 }
 
 #[test]

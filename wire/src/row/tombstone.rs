@@ -3,9 +3,16 @@
 
 use folkmoot_crdt::hlc::Hlc;
 
+use super::kinds::RowKind;
 use crate::limits;
 use crate::proto::row::Value;
 use crate::proto::{MemberStatus, Role, Row, Tombstone};
+
+/// Whether [`tombstone`] accepts any rows of this kind. Rows of all other kinds stay.
+#[must_use]
+pub fn may_be_tombstone(kind: RowKind) -> bool {
+    matches!(kind, RowKind::Member | RowKind::Listed | RowKind::Applicant)
+}
 
 /// The age of a row, which orders the rows of one key: the seq of the entry that wrote
 /// it, or at which a cursor is, and the number of the change without an entry after that

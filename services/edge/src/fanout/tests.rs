@@ -127,6 +127,45 @@ fn cursors_are_public_in_small_groups_only() {
     assert_eq!(public_rows(&gathered, false).len(), 1);
 }
 
+#[test]
+fn private_rows_and_rows_of_unknown_kinds_are_not_public() {
+    use row::Value;
+    let (user, group) = (user(1), user(1).self_group());
+    let private = [
+        (RowKey::Person, Value::Person(Default::default())),
+        (RowKey::Contact(user), Value::Contact(Default::default())),
+        (RowKey::Own(group), Value::Own(Default::default())),
+        (RowKey::Reactions(1), Value::Reactions(Default::default())),
+        (
+            RowKey::Reaction(1, user),
+            Value::Reaction(Default::default()),
+        ),
+        (RowKey::Account, Value::Account(Default::default())),
+        (RowKey::Payment([1; 16]), Value::Payment(Default::default())),
+        (RowKey::Invites, Value::Invites(Default::default())),
+        (
+            RowKey::Applicant(user),
+            Value::Applicant(Default::default()),
+        ),
+        (RowKey::Push, Value::Push(Default::default())),
+        (RowKey::Bots, Value::Bots(Default::default())),
+    ];
+    let row = |(key, value): (RowKey, Value)| Row {
+        key: key.to_bytes(),
+        value: Some(value),
+    };
+    let unknown = Row {
+        key: Bytes::from_static(&[200]),
+        value: None,
+    };
+    let public = row((RowKey::Group, Value::Group(Default::default())));
+    let mut rows = vec![unknown, public.clone()];
+    rows.extend(private.map(row));
+    let mut gathered = Gathered::default();
+    gathered.add(&[], &rows, &Head::default(), true);
+    assert_eq!(public_rows(&gathered, true), [public]);
+}
+
 /// In slow mode, each message changes the row of its sender. This concerns the sender alone,
 /// unless the row also contains an earlier change.
 #[test]

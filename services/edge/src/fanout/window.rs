@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Head, Row, SealedEntry, row};
+use folkmoot_wire::row::{Audience, RowKind};
 use tokio::time::Instant;
 
 use crate::options::WindowOptions;
@@ -77,34 +78,27 @@ impl Gathered {
     }
 }
 
-/// Whether all clients that have the entries before `from` need a row. They do not need the
-/// member row of a user who joined without an entry, or who has only sent a message. Cursors
-/// are public in small groups only.
+/// Whether all clients that have the entries before `from` get a row. `small`: the group is small.
 pub(super) fn is_public(row: &Row, from: u64, small: bool) -> bool {
-    match &row.value {
-        Some(row::Value::Cursor(_)) => small,
-        // Sessions with the feature "chat" get reactions in another form.
-        Some(
-            row::Value::Reactions(_)
-            | row::Value::Reaction(_)
-            | row::Value::Person(_)
-            | row::Value::Contact(_)
-            | row::Value::Own(_),
-        ) => false,
-        // Clients ask for these.
-        Some(
-            row::Value::Account(_)
-            | row::Value::Payment(_)
-            | row::Value::Invites(_)
-            | row::Value::Applicant(_)
-            | row::Value::Push(_)
-            | row::Value::Bots(_),
-        ) => false,
-        Some(row::Value::Member(member)) => member
-            .authority
-            .is_none_or(|a| a.quiet == 0 && !a.only_posted(from)),
-        _ => true,
+    // A newer node has written a kind that this one does not know, and which may be private.
+    let Some(value) = &row.value else {
+        return false;
+    };
+    match RowKind::of(value).audience() {
+        Audience::AllMembers => true,
+        Audience::AllMembersUnlessQuiet => !is_quiet_member(value, from),
+        Audience::MembersOfSmallGroups => small,
+        Audience::ChatSessions | Audience::OnRequest => false,
     }
+}
+
+/// Whether this is a member who joined without an entry, or has only sent a message since `from`.
+fn is_quiet_member(value: &row::Value, from: u64) -> bool {
+    let row::Value::Member(member) = value else {
+        return false;
+    };
+    let authority = member.authority;
+    authority.is_some_and(|authority| authority.quiet > 0 || authority.only_posted(from))
 }
 
 /// The window of one group.

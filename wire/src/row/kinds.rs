@@ -1,0 +1,145 @@
+//! The table of row kinds. A value of `Row` in the schema does not compile without a line here.
+
+use bytes::Bytes;
+
+use super::key_parts::{KeyPart, KeyReader};
+use super::merges::{Cursors, Documents, Later, Members, Merge};
+use super::{Audience, PAYMENT_ID_LEN, RowError};
+use crate::id::IdError;
+use crate::proto::row::Value;
+use crate::proto::{
+    AccountValue, ApplicantValue, BotsValue, ContactValue, GroupValue, InvitesValue, ListedValue,
+    OwnValue, PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue,
+};
+use crate::{GroupId, UserId};
+
+// Each line has: the number, the name in the schema with the parts of the key, the `Audience`, and
+// the `Merge`. A kind without parts has a single row. Numbers are stored: never change one, and
+// keep them in ascending order.
+row_kinds! {
+    /// The group itself.
+    1 Group, AllMembers, Later(|v: &GroupValue| (v.seq, v.quiet));
+    /// The profile document.
+    2 Profile, AllMembers, Documents;
+    /// A member.
+    3 Member(user: UserId), AllMembersUnlessQuiet, Members;
+    /// A member's read cursor.
+    4 Cursor(user: UserId), MembersOfSmallGroups, Cursors;
+    /// Only in self groups: a group in the user's list.
+    5 Listed(group: GroupId), AllMembers, Later(|v: &ListedValue| (v.source_seq, v.source_quiet));
+    /// Only in self groups: what others see of the user.
+    6 Person, OnRequest, Later(|v: &PersonValue| (v.hlc, v.node.into()));
+    /// In self groups: another user. In direct groups: whether a member is blocked.
+    7 Contact(user: UserId), ChatSessions, Later(|v: &ContactValue| (v.changed, 0));
+    /// Only in self groups: what the user keeps for themselves about a group.
+    8 Own(group: GroupId), ChatSessions, Later(|v: &OwnValue| (v.changed, 0));
+    /// The reactions to the message with this seq.
+    9 Reactions(seq: u64), ChatSessions, Later(|v: &ReactionsValue| (v.change, 0));
+    /// The reactions of one member to the message with this seq.
+    10 Reaction(seq: u64, user: UserId), ChatSessions, Later(|v: &ReactionValue| (v.change, 0));
+    /// Only in self groups: the user's account in the built-in ledger.
+    11 Account, OnRequest, Later(|v: &AccountValue| (v.change, 0));
+    /// Only in self groups: a payment with this id in that account.
+    12 Payment(id: [u8; PAYMENT_ID_LEN]), OnRequest, Later(|v: &PaymentValue| (v.at_ms, 0));
+    /// The invitations into the group.
+    13 Invites, OnRequest, Later(|v: &InvitesValue| (v.change, 0));
+    /// A user who asked to join the group.
+    14 Applicant(user: UserId), OnRequest, Later(|v: &ApplicantValue| (v.seq, v.quiet));
+    /// Only in self groups: the devices that receive push notifications.
+    15 Push, OnRequest, Later(|v: &PushValue| (v.changed, 0));
+    /// The webhooks that post into the group, and the bots that serve it.
+    16 Bots, OnRequest, Later(|v: &BotsValue| (v.change, 0));
+}
+
+/// Writes the two enums, and one `match` for each question about a kind.
+macro_rules! row_kinds {
+    ($(
+        $(#[$doc:meta])*
+        $number:literal $kind:ident $(($($part:ident: $type:ty),+))?, $audience:ident, $merge:expr;
+    )+) => {
+        /// The kind of a row, which is the first byte of its key.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[repr(u8)]
+        pub enum RowKind {
+            $($(#[$doc])* $kind = $number,)+
+        }
+
+        impl RowKind {
+            /// The kind to which a value belongs.
+            #[must_use]
+            pub fn of(value: &Value) -> Self {
+                match value {
+                    $(Value::$kind(_) => Self::$kind,)+
+                }
+            }
+
+            /// Who gets a row of this kind when it changes.
+            #[must_use]
+            pub fn audience(self) -> Audience {
+                match self {
+                    $(Self::$kind => Audience::$audience,)+
+                }
+            }
+        }
+
+        /// The key of one row of a group. Keys sort like their binary form.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub enum RowKey {
+            $($(#[$doc])* $kind $(($($type),+))?,)+
+        }
+
+        impl RowKey {
+            /// The kind.
+            #[must_use]
+            pub fn kind(&self) -> RowKind {
+                match self {
+                    $(Self::$kind { .. } => RowKind::$kind,)+
+                }
+            }
+
+            /// The binary form: the number of the kind, followed by the parts.
+            #[must_use]
+            pub fn to_bytes(&self) -> Bytes {
+                let mut key = vec![self.kind() as u8];
+                match self {
+                    $(Self::$kind $(($($part),+))? => { $($($part.write(&mut key);)+)? })+
+                }
+                Bytes::from(key)
+            }
+
+            /// Reads the binary form.
+            ///
+            /// # Errors
+            /// If the kind is unknown or the rest does not match the kind.
+            pub fn from_slice(bytes: &[u8]) -> Result<Self, IdError> {
+                let mut reader = KeyReader::new(bytes);
+                let key = match reader.take()? {
+                    $([$number] => Self::$kind $(($(<$type>::read(&mut reader)?),+))?,)+
+                    [unknown] => {
+                        return Err(IdError::Class { what: "row key", class: unknown.to_string() });
+                    }
+                };
+                reader.end().map(|()| key)
+            }
+        }
+
+        /// Merges two values. Fails if they are of different kinds.
+        pub(super) fn merge_values(a: &Value, b: &Value) -> Result<Value, RowError> {
+            match (a, b) {
+                $(
+                    (Value::$kind(a), Value::$kind(b)) => $merge.merge(a, b).map(Value::$kind),
+                    (Value::$kind(_), _) => Err(RowError::Kind(RowKind::$kind)),
+                )+
+            }
+        }
+
+        /// As [`Merge::canonical`].
+        pub(super) fn canonical(value: &Value) -> Result<Vec<u8>, RowError> {
+            match value {
+                $(Value::$kind(value) => $merge.canonical(value),)+
+            }
+        }
+    };
+}
+// Lets the table stand above its macro.
+use row_kinds;
