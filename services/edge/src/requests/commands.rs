@@ -52,7 +52,8 @@ pub(super) fn run(session: &Arc<Session>, request: PendingRequest, send: &Send, 
     let (thread, id) = (send.thread, ClientMsgId::from_slice(&send.client_msg_id));
     let me = Arc::clone(session);
     session.spawn(async move {
-        let started = me.start(
+        let started = start(
+            &me,
             command,
             thread,
             id.map_err(|error| invalid(error.to_string())),
@@ -64,82 +65,81 @@ pub(super) fn run(session: &Arc<Session>, request: PendingRequest, send: &Send, 
     });
 }
 
-impl Session {
-    async fn start(
-        &self,
-        command: Command,
-        thread: u64,
-        client_msg_id: Result<ClientMsgId, Fault>,
-    ) -> Result<(), Fault> {
-        let nick = self.may_write(command.group, thread).await?;
-        let call = CommandCall {
-            bot: command.bot,
-            command: command.name,
-            text: command.text,
-            group: command.group,
-            thread,
-            user: self.user,
-            sub: self.subject.clone(),
-            name: match nick.is_empty() {
-                true => self.recipient.name.lock().clone(),
-                false => nick,
-            },
-            device: self.device.0,
-            client_msg_id: client_msg_id?,
-        };
-        let service = self.core.options.commands.as_ref();
-        let service = service.ok_or(Code::UnknownRequest)?;
-        service.run(Arc::clone(&self.core.cluster_port), call)
-    }
+async fn start(
+    session: &Session,
+    command: Command,
+    thread: u64,
+    client_msg_id: Result<ClientMsgId, Fault>,
+) -> Result<(), Fault> {
+    let nick = may_write(session, command.group, thread).await?;
+    let call = CommandCall {
+        bot: command.bot,
+        command: command.name,
+        text: command.text,
+        group: command.group,
+        thread,
+        user: session.user,
+        sub: session.subject.clone(),
+        name: match nick.is_empty() {
+            true => session.recipient.name.lock().clone(),
+            false => nick,
+        },
+        device: session.device.0,
+        client_msg_id: client_msg_id?,
+    };
+    let service = session.core.options.commands.as_ref();
+    let service = service.ok_or(Code::UnknownRequest)?;
+    service.run(Arc::clone(&session.core.cluster_port), call)
+}
 
-    /// Checks the rules for messages, as the home of the group knows them. Returns the user's nick.
-    async fn may_write(&self, group: GroupId, thread: u64) -> Result<String, Fault> {
-        let cluster_port = &self.core.cluster_port;
-        let (member, value) = futures_util::try_join!(
-            cluster_port.row_at_home(group, RowKey::Member(self.user)),
-            cluster_port.row_at_home(group, RowKey::Group),
-        )?;
-        let member = member_of(member)?;
-        let Some(row::Value::Group(value)) = value.and_then(|row| row.value) else {
-            return Err(Code::NotFound.into());
-        };
-        let authority = member.authority.unwrap_or_default();
-        let now = cluster_port.wall_ms();
-        let (role, until) = (authority.role, authority.muted_until_ms);
-        if value.dissolved {
-            return Err(Code::Dissolved.into());
-        }
-        let may = may_post(&value, role, false)
-            || self
-                .has_thread(group, thread, authority.visible_from)
-                .await?;
-        if role < Role::Member as i32 || !may {
-            let detail = "you cannot write here, so you cannot use commands";
-            return Err(Fault::new(Code::Forbidden, detail));
-        }
-        if until > now {
-            return Err(Fault::from(Code::Muted).retry_after(until - now));
-        }
-        match must_wait(&value, &authority, now) {
-            Some(wait) => Err(Fault::from(Code::SlowMode).retry_after(wait)),
-            None => Ok(member.self_.unwrap_or_default().nick),
-        }
+/// Checks the rules for messages, as the home of the group knows them. Returns the user's nick.
+async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<String, Fault> {
+    let cluster_port = &session.core.cluster_port;
+    let (member, value) = futures_util::try_join!(
+        cluster_port.row_at_home(group, RowKey::Member(session.user)),
+        cluster_port.row_at_home(group, RowKey::Group),
+    )?;
+    let member = member_of(member)?;
+    let Some(row::Value::Group(value)) = value.and_then(|row| row.value) else {
+        return Err(Code::NotFound.into());
+    };
+    let authority = member.authority.unwrap_or_default();
+    let now = cluster_port.wall_ms();
+    let (role, until) = (authority.role, authority.muted_until_ms);
+    if value.dissolved {
+        return Err(Code::Dissolved.into());
     }
+    let may = may_post(&value, role, false)
+        || has_thread(session, group, thread, authority.visible_from).await?;
+    if role < Role::Member as i32 || !may {
+        let detail = "you cannot write here, so you cannot use commands";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    if until > now {
+        return Err(Fault::from(Code::Muted).retry_after(until - now));
+    }
+    match must_wait(&value, &authority, now) {
+        Some(wait) => Err(Fault::from(Code::SlowMode).retry_after(wait)),
+        None => Ok(member.self_.unwrap_or_default().nick),
+    }
+}
 
-    /// Whether a member who sees the entries from `visible_from` on can answer to the entry `root`.
-    async fn has_thread(
-        &self,
-        group: GroupId,
-        root: u64,
-        visible_from: u64,
-    ) -> Result<bool, Fault> {
-        let wanted = GetMessages {
-            seqs: vec![root],
-            ..GetMessages::default()
-        };
-        let found = self.core.cluster_port.messages(group, wanted, visible_from);
-        let found = found.await?;
-        let root = found.entries.first().map(|entry| entry.decode_header());
-        Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))
-    }
+/// Whether a member who sees the entries from `visible_from` on can answer to the entry `root`.
+async fn has_thread(
+    session: &Session,
+    group: GroupId,
+    root: u64,
+    visible_from: u64,
+) -> Result<bool, Fault> {
+    let wanted = GetMessages {
+        seqs: vec![root],
+        ..GetMessages::default()
+    };
+    let found = session
+        .core
+        .cluster_port
+        .messages(group, wanted, visible_from);
+    let found = found.await?;
+    let root = found.entries.first().map(|entry| entry.decode_header());
+    Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))
 }

@@ -15,7 +15,7 @@ use prost::Message;
 use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, too_many, user_id};
-use super::send::check_id;
+use super::send::{check_id, new_append};
 use crate::reauthorization::Consent;
 use crate::session::Session;
 use crate::session::additions::unwanted;
@@ -63,7 +63,7 @@ pub(super) async fn create(
         client_msg_id,
         kind: Kind::Create as i32,
         body: body.encode_to_vec().into(),
-        ..session.append()?
+        ..new_append(session)?
     };
     created(group, propose(session, group, append).await?)
 }
@@ -179,7 +179,7 @@ pub(super) async fn open_direct(
         kind: Kind::Create as i32,
         body: body.encode_to_vec().into(),
         subject: peer.to_bytes(),
-        ..session.append()?
+        ..new_append(session)?
     };
     let outcome = propose(session, group, append).await;
     match outcome.and_then(|outcome| created(group, outcome)) {

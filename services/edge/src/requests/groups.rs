@@ -19,6 +19,7 @@ use tokio::time::{sleep, timeout};
 use super::arguments::{group_id, invalid};
 use super::changed_since::Token;
 use super::last_messages::add_last_messages;
+use super::private::hidden_in_groups;
 use crate::fanout::PASSIVE_GROUPS_MAX;
 use crate::session::Session;
 
@@ -59,147 +60,167 @@ impl ListedGroup {
     }
 }
 
-impl Session {
-    /// Reads a page of the list. Also returns the key for the next page, empty at the end.
-    async fn list_page(
-        &self,
-        after: Bytes,
-        limit: u32,
-    ) -> Result<(Vec<(GroupId, ListedValue)>, Bytes), Fault> {
-        let own = self.user.self_group();
-        let cluster_port = &self.core.cluster_port;
-        let page = cluster_port.rows(own, Some(RowKind::Listed), after, limit);
-        let (rows, next) = match page.await {
-            Ok(page) => page,
-            // The self group is created shortly after a new user.
-            Err(fault) if fault.code == Code::NotFound => return Ok((Vec::new(), Bytes::new())),
-            Err(fault) => return Err(fault),
+/// Reads a page of the list. Also returns the key for the next page, empty at the end.
+async fn list_page(
+    session: &Session,
+    after: Bytes,
+    limit: u32,
+) -> Result<(Vec<(GroupId, ListedValue)>, Bytes), Fault> {
+    let own = session.user.self_group();
+    let cluster_port = &session.core.cluster_port;
+    let page = cluster_port.rows(own, Some(RowKind::Listed), after, limit);
+    let (rows, next) = match page.await {
+        Ok(page) => page,
+        // The session group is created shortly after a new user.
+        Err(fault) if fault.code == Code::NotFound => return Ok((Vec::new(), Bytes::new())),
+        Err(fault) => return Err(fault),
+    };
+    let listed = |row: Row| match (RowKey::from_slice(&row.key), row.value) {
+        (Ok(RowKey::Listed(group)), Some(row::Value::Listed(value))) => Some((group, value)),
+        _ => None,
+    };
+    Ok((rows.into_iter().filter_map(listed).collect(), next))
+}
+
+/// Reads the rows of these groups in the list. Groups without a row are left out.
+async fn named_groups(
+    session: &Session,
+    groups: &[Bytes],
+) -> Result<Vec<(GroupId, ListedValue)>, Fault> {
+    if groups.len() > NAMED_GROUPS {
+        let detail = format!("groups: {}, at most {NAMED_GROUPS}", groups.len());
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    let own = session.user.self_group();
+    let mut listed = Vec::with_capacity(groups.len());
+    for group in groups {
+        let group = group_id(group)?;
+        let row = session
+            .core
+            .cluster_port
+            .row(own, RowKey::Listed(group))
+            .await?;
+        if let Some(row::Value::Listed(value)) = row.and_then(|row| row.value) {
+            listed.push((group, value));
+        }
+    }
+    Ok(listed)
+}
+
+/// Reads the list up to [`GROUPS_MAX`]. Also returns whether there are more groups.
+async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, bool), Fault> {
+    let (mut all, mut after) = (Vec::new(), Bytes::new());
+    loop {
+        let (page, next) = list_page(session, after, limits::PAGE_ROWS).await?;
+        all.extend(page);
+        if next.is_empty() || all.len() >= GROUPS_MAX {
+            return Ok((all, !next.is_empty()));
+        }
+        after = next;
+    }
+}
+
+/// Adds the heads and cursors, as far as they are available.
+async fn with_standings(
+    session: &Session,
+    groups: Vec<(GroupId, ListedValue)>,
+) -> Vec<ListedGroup> {
+    let listed = groups.iter().filter(|(_, listed)| listed.listed);
+    let wanted: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
+    let cluster_port = &session.core.cluster_port;
+    let mut standings = cluster_port
+        .read_states(session.user, &wanted)
+        .await
+        .into_iter();
+    let with_standing = |(group, listed): (GroupId, ListedValue)| {
+        let standing = match listed.listed {
+            true => newest(
+                session,
+                &group,
+                standings.next().flatten().unwrap_or_default(),
+            ),
+            false => ReadState::default(),
         };
-        let listed = |row: Row| match (RowKey::from_slice(&row.key), row.value) {
-            (Ok(RowKey::Listed(group)), Some(row::Value::Listed(value))) => Some((group, value)),
-            _ => None,
-        };
-        Ok((rows.into_iter().filter_map(listed).collect(), next))
+        ListedGroup {
+            group,
+            listed,
+            standing,
+            deleted: 0,
+        }
+    };
+    let mut groups: Vec<ListedGroup> = groups.into_iter().map(with_standing).collect();
+    let unread = groups.iter().filter(|one| one.standing.unread() > 0);
+    let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
+    let hidden = hidden_in_groups(session, &unread).await;
+    for one in &mut groups {
+        one.deleted = deleted(&hidden, &one.group, &one.standing);
     }
+    groups
+}
 
-    /// Reads the rows of these groups in the list. Groups without a row are left out.
-    async fn listed(&self, groups: &[Bytes]) -> Result<Vec<(GroupId, ListedValue)>, Fault> {
-        if groups.len() > NAMED_GROUPS {
-            let detail = format!("groups: {}, at most {NAMED_GROUPS}", groups.len());
-            return Err(Fault::new(Code::TooLarge, detail));
-        }
-        let own = self.user.self_group();
-        let mut listed = Vec::with_capacity(groups.len());
-        for group in groups {
-            let group = group_id(group)?;
-            let row = self
-                .core
-                .cluster_port
-                .row(own, RowKey::Listed(group))
-                .await?;
-            if let Some(row::Value::Listed(value)) = row.and_then(|row| row.value) {
-                listed.push((group, value));
-            }
-        }
-        Ok(listed)
+/// Moves the cursor of a state to where this edge knows it to be. Another device may have
+/// read the group, and the home stores cursors a moment later: without this, a client
+/// that asks because of the new count would get the old one.
+fn newest<H: HeadCounters>(
+    session: &Session,
+    group: &GroupId,
+    mut state: ReadState<H>,
+) -> ReadState<H> {
+    let fanout = &session.core.fanout;
+    if let Some(count) = fanout.cursor_count(&session.recipient, group) {
+        state.raise_cursor(count);
     }
+    state
+}
 
-    /// Reads the list up to [`GROUPS_MAX`]. Also returns whether there are more groups.
-    async fn whole_list(&self) -> Result<(Vec<(GroupId, ListedValue)>, bool), Fault> {
-        let (mut all, mut after) = (Vec::new(), Bytes::new());
-        loop {
-            let (page, next) = self.list_page(after, limits::PAGE_ROWS).await?;
-            all.extend(page);
-            if next.is_empty() || all.len() >= GROUPS_MAX {
-                return Ok((all, !next.is_empty()));
-            }
-            after = next;
-        }
-    }
+fn shard_of(session: &Session, group: &GroupId) -> Option<ShardId> {
+    session
+        .core
+        .cluster_port
+        .home_of(group)
+        .map(|shard| shard.id)
+}
 
-    /// Adds the heads and cursors, as far as they are available.
-    async fn with_standings(&self, groups: Vec<(GroupId, ListedValue)>) -> Vec<ListedGroup> {
-        let listed = groups.iter().filter(|(_, listed)| listed.listed);
-        let wanted: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
-        let cluster_port = &self.core.cluster_port;
-        let mut standings = cluster_port
-            .read_states(self.user, &wanted)
-            .await
-            .into_iter();
-        let with_standing = |(group, listed): (GroupId, ListedValue)| {
-            let standing = match listed.listed {
-                true => self.newest(&group, standings.next().flatten().unwrap_or_default()),
-                false => ReadState::default(),
-            };
-            ListedGroup {
-                group,
-                listed,
-                standing,
-                deleted: 0,
-            }
-        };
-        let mut groups: Vec<ListedGroup> = groups.into_iter().map(with_standing).collect();
-        let unread = groups.iter().filter(|one| one.standing.unread() > 0);
-        let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
-        let hidden = self.hidden(&unread).await;
-        for one in &mut groups {
-            one.deleted = deleted(&hidden, &one.group, &one.standing);
+/// Returns the highest version in each shard, and reads older heads again.
+///
+/// A token may name a version only if the client has received every change of that shard
+/// up to this version. The heads are read one after the other, so that a group may have
+/// changed after its head was read, and before another head showed a higher version. This
+/// node applies the changes of a shard in order. Once it has shown the highest version, a
+/// second read of the other heads therefore includes all changes up to it.
+async fn read_versions(session: &Session, groups: &mut [ListedGroup]) -> BTreeMap<ShardId, u64> {
+    let mut versions = BTreeMap::new();
+    for one in groups.iter() {
+        if let (Some(head), Some(shard)) = (&one.standing.head, shard_of(session, &one.group)) {
+            let version = versions.entry(shard).or_insert(0);
+            *version = head.version.max(*version);
         }
-        groups
     }
-
-    /// Moves the cursor of a state to where this edge knows it to be. Another device may have
-    /// read the group, and the home stores cursors a moment later: without this, a client
-    /// that asks because of the new count would get the old one.
-    fn newest<H: HeadCounters>(&self, group: &GroupId, mut state: ReadState<H>) -> ReadState<H> {
-        let fanout = &self.core.fanout;
-        if let Some(count) = fanout.cursor_count(&self.recipient, group) {
-            state.raise_cursor(count);
-        }
-        state
+    let is_older = |one: &&mut ListedGroup| {
+        let version = shard_of(session, &one.group).and_then(|s| versions.get(&s));
+        let head = one.standing.head.as_ref().zip(version);
+        head.is_some_and(|(head, version)| head.version < *version)
+    };
+    let older: Vec<&mut ListedGroup> = groups.iter_mut().filter(is_older).collect();
+    let wanted: Vec<GroupId> = older.iter().map(|one| one.group).collect();
+    let standings = session
+        .core
+        .cluster_port
+        .read_states(session.user, &wanted)
+        .await;
+    for (one, standing) in older.into_iter().zip(standings) {
+        one.standing = standing.unwrap_or_default();
     }
-
-    fn shard_of(&self, group: &GroupId) -> Option<ShardId> {
-        self.core.cluster_port.home_of(group).map(|shard| shard.id)
+    for one in groups.iter() {
+        if one.listed.listed
+            && one.standing.head.is_none()
+            && let Some(shard) = shard_of(session, &one.group)
+        {
+            // This head is unknown, so the token cannot name a version of its shard.
+            versions.remove(&shard);
+        }
     }
-
-    /// Returns the highest version in each shard, and reads older heads again.
-    ///
-    /// A token may name a version only if the client has received every change of that shard
-    /// up to this version. The heads are read one after the other, so that a group may have
-    /// changed after its head was read, and before another head showed a higher version. This
-    /// node applies the changes of a shard in order. Once it has shown the highest version, a
-    /// second read of the other heads therefore includes all changes up to it.
-    async fn read_versions(&self, groups: &mut [ListedGroup]) -> BTreeMap<ShardId, u64> {
-        let mut versions = BTreeMap::new();
-        for one in groups.iter() {
-            if let (Some(head), Some(shard)) = (&one.standing.head, self.shard_of(&one.group)) {
-                let version = versions.entry(shard).or_insert(0);
-                *version = head.version.max(*version);
-            }
-        }
-        let is_older = |one: &&mut ListedGroup| {
-            let version = self.shard_of(&one.group).and_then(|s| versions.get(&s));
-            let head = one.standing.head.as_ref().zip(version);
-            head.is_some_and(|(head, version)| head.version < *version)
-        };
-        let older: Vec<&mut ListedGroup> = groups.iter_mut().filter(is_older).collect();
-        let wanted: Vec<GroupId> = older.iter().map(|one| one.group).collect();
-        let standings = self.core.cluster_port.read_states(self.user, &wanted).await;
-        for (one, standing) in older.into_iter().zip(standings) {
-            one.standing = standing.unwrap_or_default();
-        }
-        for one in groups.iter() {
-            if one.listed.listed
-                && one.standing.head.is_none()
-                && let Some(shard) = self.shard_of(&one.group)
-            {
-                // This head is unknown, so the token cannot name a version of its shard.
-                versions.remove(&shard);
-            }
-        }
-        versions
-    }
+    versions
 }
 
 /// The first page of the groups that have changed since the token `since`. The client requests
@@ -231,9 +252,9 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         Err(fault) if fault.code == Code::NotFound => (0, 0),
         Err(fault) => return Err(fault),
     };
-    let (groups, has_more) = session.whole_list().await?;
-    let mut groups = session.with_standings(groups).await;
-    let shards = session.read_versions(&mut groups).await;
+    let (groups, has_more) = whole_list(session).await?;
+    let mut groups = with_standings(session, groups).await;
+    let shards = read_versions(session, &mut groups).await;
     for one in groups.iter().filter(|one| one.listed.listed) {
         let cursor = one.standing.cursor.as_ref();
         let read = cursor.map_or(0, |cursor| cursor.count);
@@ -252,7 +273,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         }
     }
     let has_changed = |one: &ListedGroup| {
-        let shard = session.shard_of(&one.group);
+        let shard = shard_of(session, &one.group);
         match (&before, &one.standing.head, shard) {
             (Some(before), Some(head), Some(shard)) if before.list == list => {
                 before.has_changed(shard, head.version)
@@ -319,7 +340,7 @@ pub(super) async fn remove_unlisted(
     if version == 0 || list_version(session).await? == version {
         return Ok(());
     }
-    let (list, has_more) = session.whole_list().await?;
+    let (list, has_more) = whole_list(session).await?;
     let listed: BTreeSet<GroupId> = list
         .into_iter()
         .filter_map(|(group, listed)| listed.listed.then_some(group))
@@ -346,7 +367,7 @@ pub(crate) async fn follow_own_list(session: &Arc<Session>) {
     };
     // Add the groups that were listed after the session had read the list.
     if session.recipient.bumps
-        && let Ok((groups, _)) = session.whole_list().await
+        && let Ok((groups, _)) = whole_list(session).await
     {
         for (group, listed) in groups {
             let recipient = &session.recipient;
@@ -393,7 +414,7 @@ pub(super) async fn get_unread(
     while groups.len() < limits::UNREAD_GROUPS {
         let left = (limits::UNREAD_GROUPS - groups.len()) as u32;
         let limit = left.min(limits::PAGE_ROWS);
-        let (page, more) = session.list_page(after, limit).await?;
+        let (page, more) = list_page(session, after, limit).await?;
         groups.extend(page);
         next = match groups.last() {
             Some((last, _)) if !more.is_empty() => last.to_bytes(),
@@ -418,14 +439,14 @@ pub(super) async fn get_unread(
     let mut with_unread = Vec::new();
     for (group, known) in listed.iter().zip(counts) {
         let known = known.filter(|known| known.head.is_some());
-        match known.map(|known| session.newest(group, known)) {
+        match known.map(|known| newest(session, group, known)) {
             None => unread.unknown.push(group.to_bytes()),
             Some(known) if known.unread() > 0 => with_unread.push((*group, known)),
             Some(_) => {}
         }
     }
     let groups: Vec<GroupId> = with_unread.iter().map(|(group, _)| *group).collect();
-    let hidden = session.hidden(&groups).await;
+    let hidden = hidden_in_groups(session, &groups).await;
     for (group, known) in with_unread {
         let deleted = deleted(&hidden, &group, &known);
         let count = known.unread().saturating_sub(deleted);
@@ -452,20 +473,20 @@ pub(super) async fn list_groups(
                 0 => PAGE_GROUPS,
                 limit => limit.min(PAGE_GROUPS),
             };
-            let (groups, more) = session.list_page(after, limit as u32).await?;
+            let (groups, more) = list_page(session, after, limit as u32).await?;
             let next = match groups.last() {
                 Some((last, _)) if !more.is_empty() => last.to_bytes(),
                 _ => Bytes::new(),
             };
             (groups, next)
         }
-        false => (session.listed(&request.groups).await?, Bytes::new()),
+        false => (named_groups(session, &request.groups).await?, Bytes::new()),
     };
     let listed = groups
         .into_iter()
         .filter(|(_, value)| value.listed)
         .collect();
-    let groups = session.with_standings(listed).await;
+    let groups = with_standings(session, listed).await;
     let mut groups: Vec<GroupSummary> = groups.into_iter().map(ListedGroup::summary).collect();
     if request.last_messages {
         add_last_messages(session, &mut groups).await;

@@ -19,6 +19,7 @@ use super::arguments::{group_id, invalid, user_id};
 use super::contacts::{text, text_line};
 use super::create::exists;
 use super::ok_or_refusal;
+use super::send::new_append;
 use crate::session::Session;
 use crate::session::send_queue::reply_to;
 
@@ -97,7 +98,7 @@ async fn add(
         client_msg_id: ClientMsgId::new(cluster_port.stamp()?, session.core.random()).to_bytes(),
         kind: Kind::Join as i32,
         body: body.encode_to_vec().into(),
-        ..session.append()?
+        ..new_append(session)?
     });
     let outcome = cluster_port
         .propose(group, command::Op::Append(append))

@@ -18,6 +18,7 @@ use prost::Message;
 
 use super::history::history;
 use super::people::names;
+use super::private::hidden_in;
 use crate::session::Session;
 
 /// How many of the newest entries are searched for a message. Joins, edits and other entries
@@ -89,7 +90,7 @@ async fn read(session: &Session, group: Bytes) -> Details {
     // Without the home, the client keeps what it has.
     let (page, hidden, member, name, look, peer) = tokio::join!(
         history(session, &newest), // checks what the user can see
-        session.hidden_in(id),
+        hidden_in(session, id),
         session.member(id),
         async {
             if is_direct {

@@ -138,7 +138,7 @@ async fn visit(
 ) -> Result<Visited, Fault> {
     let place = check(digits, place)?;
     if kind != VisitKind::Leave {
-        session.count_meeting(digits, place)?;
+        count_meeting(session, digits, place)?;
     }
     let mut secret = [0; limits::SECRET_LEN];
     session.core.cluster_port.random(&mut secret);
@@ -159,20 +159,18 @@ async fn visit(
     session.core.cluster_port.visit(visit).await
 }
 
-impl Session {
-    /// Counts other digits or another place as a new try. Otherwise a script could try all of
-    /// them.
-    fn count_meeting(&self, digits: &str, place: Place) -> Result<(), Fault> {
-        let meeting = Some((digits.to_owned(), place));
-        let mut last = self.meeting.lock();
-        if *last == meeting {
-            return Ok(());
-        }
-        if let Some(wait) = self.quota.may_meet(Instant::now()) {
-            let after = wait.as_millis() as u64 + 1;
-            return Err(Fault::from(Code::TooManyRequests).retry_after(after));
-        }
-        *last = meeting;
-        Ok(())
+/// Counts other digits or another place as a new try. Otherwise a script could try all of
+/// them.
+fn count_meeting(session: &Session, digits: &str, place: Place) -> Result<(), Fault> {
+    let meeting = Some((digits.to_owned(), place));
+    let mut last = session.meeting.lock();
+    if *last == meeting {
+        return Ok(());
     }
+    if let Some(wait) = session.quota.may_meet(Instant::now()) {
+        let after = wait.as_millis() as u64 + 1;
+        return Err(Fault::from(Code::TooManyRequests).retry_after(after));
+    }
+    *last = meeting;
+    Ok(())
 }

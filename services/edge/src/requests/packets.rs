@@ -13,7 +13,7 @@ use prost::Message;
 
 use super::arguments::{group_id, invalid};
 use super::ok_or_refusal;
-use super::send::check_id;
+use super::send::{check_id, new_append};
 use crate::session::Session;
 use crate::session::send_queue::reply_to;
 
@@ -130,7 +130,7 @@ fn append(session: &Session, request: &SendPacket, payment: &Payment) -> Result<
             ends_at_ms: session.core.cluster_port.wall_ms() + life_ms,
         }),
         payment: Some(payment.clone()),
-        ..session.append()?
+        ..new_append(session)?
     })
 }
 

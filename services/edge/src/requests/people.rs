@@ -136,7 +136,7 @@ pub(super) async fn set_card(
         friends_only: request.friends_only.unwrap_or(held.friends_only),
         ..PersonValue::default()
     };
-    match session.store_person(card, false).await {
+    match store_person(session, card, false).await {
         // The self group is created a moment after its user.
         Err(fault) if fault.code == Code::NotFound => {
             Err(Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS))
@@ -145,27 +145,25 @@ pub(super) async fn set_card(
     }
 }
 
-impl Session {
-    async fn store_person(
-        &self,
-        person: PersonValue,
-        by_token: bool,
-    ) -> Result<server_frame::Body, Fault> {
-        let cluster_port = &self.core.cluster_port;
-        let name = person.name.clone();
-        let op = command::Op::SetPerson(SetPerson {
-            person: Some(PersonValue {
-                hlc: cluster_port.stamp()?.as_u64(),
-                node: cluster_port.node().0,
-                ..person
-            }),
-            by_token,
-        });
-        let answer = ok_or_refusal(cluster_port.propose(self.user.self_group(), op).await?)?;
-        self.core.names.put(self.user, name.clone());
-        *self.recipient.name.lock() = name;
-        Ok(answer)
-    }
+async fn store_person(
+    session: &Session,
+    person: PersonValue,
+    by_token: bool,
+) -> Result<server_frame::Body, Fault> {
+    let cluster_port = &session.core.cluster_port;
+    let name = person.name.clone();
+    let op = command::Op::SetPerson(SetPerson {
+        person: Some(PersonValue {
+            hlc: cluster_port.stamp()?.as_u64(),
+            node: cluster_port.node().0,
+            ..person
+        }),
+        by_token,
+    });
+    let answer = ok_or_refusal(cluster_port.propose(session.user.self_group(), op).await?)?;
+    session.core.names.put(session.user, name.clone());
+    *session.recipient.name.lock() = name;
+    Ok(answer)
 }
 
 /// Stores the `sub` of the token in the row of the user, where events and the HTTP API find it. If
@@ -214,7 +212,7 @@ pub(crate) async fn learn_name(session: &Arc<Session>) {
                 };
                 // A new cluster supports names after some seconds.
                 let later = [Code::NotFound, Code::UnknownRequest];
-                match session.store_person(named, true).await {
+                match store_person(session, named, true).await {
                     Err(fault) if fault.code.temporary() || later.contains(&fault.code) => {}
                     _ => return,
                 }

@@ -126,7 +126,7 @@ pub(super) async fn get(session: &Session, request: &GetOwn) -> Result<server_fr
     } else {
         after = RowKey::Own(group_id(&request.page)?).to_bytes();
     }
-    let (rows, more) = session.own_page(after, PAGE.0).await?;
+    let (rows, more) = own_page(session, after, PAGE.0).await?;
     let (since, now) = (
         since_before(request.since),
         session.core.cluster_port.wall_ms(),
@@ -176,59 +176,60 @@ pub(super) async fn tell(
     ok_or_refusal(session.core.cluster_port.propose(group, tell).await?)
 }
 
-impl Session {
-    /// Reads a page of what the user keeps about groups. Also returns whether there is more.
-    async fn own_page(
-        &self,
-        after: Bytes,
-        limit: u32,
-    ) -> Result<(Vec<(GroupId, OwnValue)>, bool), Fault> {
-        let (own, kind) = (self.user.self_group(), Some(RowKind::Own));
-        let page = self.core.cluster_port.rows(own, kind, after, limit);
-        match page.await {
-            Err(fault) if fault.code == Code::NotFound => Ok((Vec::new(), false)),
-            page => {
-                let (rows, next) = page?;
-                Ok((
-                    rows.into_iter().filter_map(numbered).collect(),
-                    !next.is_empty(),
-                ))
-            }
+/// Reads a page of what the user keeps about groups. Also returns whether there is more.
+async fn own_page(
+    session: &Session,
+    after: Bytes,
+    limit: u32,
+) -> Result<(Vec<(GroupId, OwnValue)>, bool), Fault> {
+    let (own, kind) = (session.user.self_group(), Some(RowKind::Own));
+    let page = session.core.cluster_port.rows(own, kind, after, limit);
+    match page.await {
+        Err(fault) if fault.code == Code::NotFound => Ok((Vec::new(), false)),
+        page => {
+            let (rows, next) = page?;
+            Ok((
+                rows.into_iter().filter_map(numbered).collect(),
+                !next.is_empty(),
+            ))
         }
     }
+}
 
-    /// The entries that the user has deleted in a group, as far as this node can read them.
-    pub(super) async fn hidden_in(&self, group: GroupId) -> Vec<HiddenRange> {
-        let row = self
-            .core
-            .cluster_port
-            .row(self.user.self_group(), RowKey::Own(group));
-        let own = row.await.ok().flatten().and_then(value);
-        own.unwrap_or_default().hidden
-    }
+/// The entries that the user has deleted in a group, as far as this node can read them.
+pub(super) async fn hidden_in(session: &Session, group: GroupId) -> Vec<HiddenRange> {
+    let row = session
+        .core
+        .cluster_port
+        .row(session.user.self_group(), RowKey::Own(group));
+    let own = row.await.ok().flatten().and_then(value);
+    own.unwrap_or_default().hidden
+}
 
-    /// The same for several groups. Groups without deleted entries can be missing.
-    pub(super) async fn hidden(&self, groups: &[GroupId]) -> BTreeMap<GroupId, Vec<HiddenRange>> {
-        if groups.len() <= AT_ONCE {
-            let read = |group: &GroupId| {
-                let group = *group;
-                async move { (group, self.hidden_in(group).await) }
-            };
-            let reads: Vec<_> = groups.iter().map(read).collect();
-            let reads = stream::iter(reads);
-            return reads.buffered(AT_ONCE).collect().await;
-        }
-        let (mut all, mut after) = (BTreeMap::new(), Bytes::new());
-        while let Ok((page, more)) = self.own_page(after, limits::PAGE_ROWS).await {
-            after = match page.last() {
-                Some((last, _)) if more => RowKey::Own(*last).to_bytes(),
-                _ => Bytes::new(),
-            };
-            all.extend(page.into_iter().map(|(group, own)| (group, own.hidden)));
-            if after.is_empty() {
-                break;
-            }
-        }
-        all
+/// The same for several groups. Groups without deleted entries can be missing.
+pub(super) async fn hidden_in_groups(
+    session: &Session,
+    groups: &[GroupId],
+) -> BTreeMap<GroupId, Vec<HiddenRange>> {
+    if groups.len() <= AT_ONCE {
+        let read = |group: &GroupId| {
+            let group = *group;
+            async move { (group, hidden_in(session, group).await) }
+        };
+        let reads: Vec<_> = groups.iter().map(read).collect();
+        let reads = stream::iter(reads);
+        return reads.buffered(AT_ONCE).collect().await;
     }
+    let (mut all, mut after) = (BTreeMap::new(), Bytes::new());
+    while let Ok((page, more)) = own_page(session, after, limits::PAGE_ROWS).await {
+        after = match page.last() {
+            Some((last, _)) if more => RowKey::Own(*last).to_bytes(),
+            _ => Bytes::new(),
+        };
+        all.extend(page.into_iter().map(|(group, own)| (group, own.hidden)));
+        if after.is_empty() {
+            break;
+        }
+    }
+    all
 }

@@ -50,7 +50,7 @@ pub(crate) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     if let Some(body) = with_clean_names(&send) {
         send.body = body.into();
     }
-    let checked = checked(session, &send).and_then(|known| Ok((known, session.append()?)));
+    let checked = checked(session, &send).and_then(|known| Ok((known, new_append(session)?)));
     let ((group, content), append) = match checked {
         Ok(checked) => checked,
         Err(fault) => return request.reply_first(Err(fault)).await,
@@ -155,7 +155,7 @@ pub(super) async fn change_profile(
     let checked = group_id(group)
         .and_then(|group| check_id(&client_msg_id).map(|()| group))
         .and_then(|group| check_size(&body).map(|()| group))
-        .and_then(|group| Ok((group, session.append()?)));
+        .and_then(|group| Ok((group, new_append(session)?)));
     let (group, append) = match checked {
         Ok(checked) => checked,
         Err(fault) => return request.reply_first(Err(fault)).await,
@@ -170,25 +170,23 @@ pub(super) async fn change_profile(
     session.submit(group, command).await;
 }
 
-impl Session {
-    /// An append by this session, with the fields that the edge sets in every append.
-    pub(super) fn append(&self) -> Result<Append, Fault> {
-        let cluster_port = &self.core.cluster_port;
-        let id = MessageId {
-            hlc: cluster_port.stamp()?,
-            node: cluster_port.node(),
-        };
-        let mut salt = [0; SALT_LEN];
-        cluster_port.random(&mut salt);
-        Ok(Append {
-            id: id.to_bytes(),
-            sender: self.user.to_bytes(),
-            device: self.device.0,
-            salt: Bytes::copy_from_slice(&salt),
-            sender_name: self.recipient.name.lock().clone(),
-            ..Append::default()
-        })
-    }
+/// An append by this session, with the fields that the edge sets in every append.
+pub(super) fn new_append(session: &Session) -> Result<Append, Fault> {
+    let cluster_port = &session.core.cluster_port;
+    let id = MessageId {
+        hlc: cluster_port.stamp()?,
+        node: cluster_port.node(),
+    };
+    let mut salt = [0; SALT_LEN];
+    cluster_port.random(&mut salt);
+    Ok(Append {
+        id: id.to_bytes(),
+        sender: session.user.to_bytes(),
+        device: session.device.0,
+        salt: Bytes::copy_from_slice(&salt),
+        sender_name: session.recipient.name.lock().clone(),
+        ..Append::default()
+    })
 }
 
 /// Refuses users of an unknown region. The outbox could never deliver a change of such a user's
