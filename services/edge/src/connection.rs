@@ -5,7 +5,6 @@
 //! continue. The reader itself waits only when the session has no memory left for requests or
 //! replies: the edge reads nothing from a client that does not read its replies.
 
-mod cost;
 mod hello;
 mod reader;
 #[cfg(test)]
@@ -24,9 +23,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::frames::{encode, push};
-use crate::requests::activation;
 use crate::requests::edges::other_edges;
-use crate::session::activation_queue::ActivationRequest;
 use crate::session::{Greeting, Session};
 use crate::state::Core;
 use crate::stats::Counters;
@@ -210,31 +207,6 @@ async fn token_expires(core: &Core, ends_ms: u64) {
 }
 
 impl Session {
-    /// Queues an activation or deactivation behind the earlier ones of this session.
-    fn queue_activation(self: &Arc<Self>, request: ActivationRequest) {
-        if self.activations.push(request) {
-            self.spawn(Arc::clone(self).run_activations());
-        }
-    }
-
-    async fn run_activations(self: Arc<Self>) {
-        while let Some(next) = self.activations.pop() {
-            let within_quota = self.wait_for_quota().await;
-            match (next, within_quota) {
-                (ActivationRequest::Activate(request, _), Err(fault)) => {
-                    request.reply(Err(fault)).await;
-                }
-                (ActivationRequest::Activate(request, groups), Ok(())) => {
-                    activation::activate(&self, request, groups).await;
-                }
-                // Runs even over the quota, because it reduces the work of the edge.
-                (ActivationRequest::Deactivate(request, groups), _) => {
-                    activation::deactivate(&self, request, groups).await;
-                }
-            }
-        }
-    }
-
     /// Ends the session: stops its pushes, waits for the replies to its open requests, sends
     /// the reason, and waits until everything is written.
     async fn finish(

@@ -1,20 +1,19 @@
 //! Reads requests from the stream, and starts their handlers.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_transport::{FrameRecv, TransportError};
-use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{ClientFrame, History, Pong, Resume, server_frame};
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::proto::{ClientFrame, server_frame};
+use folkmoot_wire::{Code, Fault};
 use prost::Message;
 use tokio::time::{Instant, timeout};
 
 use super::End;
-use super::cost::{Cost, cost};
 use crate::frames::encode;
-use crate::requests::{self, history, send, settings};
-use crate::session::activation_queue::ActivationRequest;
+use crate::requests::cost::Cost;
+use crate::requests::table;
 use crate::session::pending_request::NotAccepted;
 use crate::session::{Greeting, PendingRequest, Session};
 use crate::stats::Counters;
@@ -63,9 +62,10 @@ impl Session {
             ));
         }
         Counters::add(&self.core.counters.requests);
-        let bytes = self.open.room(len + list_bytes(frame.request.as_ref()));
-        let request = match PendingRequest::new(self, frame.id, bytes.await) {
-            Ok(request) => request,
+        let needs = frame.request.as_ref().map(table::needs).unwrap_or_default();
+        let bytes = self.open.room(len + needs.list_bytes);
+        let pending = match PendingRequest::new(self, frame.id, bytes.await) {
+            Ok(pending) => pending,
             Err(NotAccepted::TooMany) => {
                 self.refuse_too_many(frame.id).await;
                 return Ok(());
@@ -75,89 +75,16 @@ impl Session {
                 return Err(close(Code::DuplicateRequest, format!("id {}", frame.id)));
             }
         };
-        self.dispatch(request, frame.request).await
-    }
-
-    async fn dispatch(
-        self: &Arc<Self>,
-        pending: PendingRequest,
-        request: Option<Request>,
-    ) -> Result<(), End> {
-        let cost = request.as_ref().map_or(Cost::FREE, cost);
-        let Some(pending) = self.charge(pending, cost).await else {
+        let Some(pending) = self.charge(pending, needs.cost).await else {
             return Ok(());
         };
-        match request {
-            None => pending.reply(Err(Code::UnknownRequest.into())).await,
-            Some(Request::Goodbye(_)) => return Err(End::Left),
-            Some(Request::Hello(_)) => {
-                let fault = Fault::new(Code::Invalid, "this session has already had its Hello");
-                pending.reply(Err(fault)).await;
-            }
-            Some(Request::Ping(_)) => {
-                self.recipient.outbound.end_idle_streams();
-                let pong = self.core.cluster_port.stamp().map(|stamp| {
-                    let stamp = stamp.as_u64();
-                    server_frame::Body::Pong(Pong { stamp })
-                });
-                pending.reply(pong).await;
-            }
-            Some(Request::Send(request)) => send::send(self, pending, request).await,
-            Some(Request::UpdateProfile(request)) => {
-                send::update_profile(self, pending, request).await;
-            }
-            Some(Request::ChangeSettings(request)) => {
-                settings::change(self, pending, request).await;
-            }
-            Some(Request::Activate(request)) => {
-                self.queue_activation(ActivationRequest::Activate(pending, request));
-            }
-            Some(Request::Deactivate(request)) => {
-                self.queue_activation(ActivationRequest::Deactivate(pending, request));
-            }
-            Some(Request::History(request)) => {
-                let session = Arc::clone(self);
-                self.spawn(async move { session.reply_history(pending, request).await });
-            }
-            Some(request) => {
-                let session = Arc::clone(self);
-                let mut handler = Box::pin(async move {
-                    let concurrent = match may_be_large(&request) {
-                        true => &session.concurrent_large,
-                        false => &session.concurrent,
-                    };
-                    // The semaphores are never closed.
-                    let _permit = concurrent.acquire().await;
-                    let result = match session.wait_for_quota().await {
-                        Ok(()) => requests::answer(&session, request).await,
-                        Err(fault) => Err(fault),
-                    };
-                    pending.reply(result).await;
-                });
-                // Most requests need only local data and finish at once, without a task.
-                if futures_util::poll!(handler.as_mut()).is_pending() {
-                    self.spawn(handler);
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Replies with a page of history when there is memory for it.
-    async fn reply_history(self: Arc<Self>, pending: PendingRequest, request: History) {
-        if let Err(fault) = self.wait_for_quota().await {
-            return pending.reply(Err(fault)).await;
-        }
-        match self.core.history_budget.reserve(&self.pages).await {
-            Some(reservation) => {
-                let result = history::history(&self, &request).await;
-                pending.reply_page(result, reservation).await;
-            }
-            None => {
-                Counters::add(&self.core.counters.refused_pages);
-                let fault = self.retry_within(limits::PAGES_RETRY, Code::Busy);
-                pending.reply(Err(fault)).await;
-            }
+        let Some(request) = frame.request else {
+            pending.reply(Err(Code::UnknownRequest.into())).await;
+            return Ok(());
+        };
+        match table::start(self, pending, request).await {
+            ControlFlow::Continue(()) => Ok(()),
+            ControlFlow::Break(()) => Err(End::Left),
         }
     }
 
@@ -189,38 +116,6 @@ impl Session {
         let frame = encode(id, server_frame::Body::Error(fault.into()));
         self.recipient.outbound.reply(frame).await;
     }
-}
-
-/// The memory that the lists of a request take in addition to its frame. An item may have
-/// only one or two bytes in the frame. Counts the requests that may have to wait.
-fn list_bytes(request: Option<&Request>) -> usize {
-    let (items, item) = match request {
-        Some(Request::Activate(request)) => (request.groups.len(), size_of::<Resume>()),
-        Some(Request::Deactivate(request)) => (request.groups.len(), size_of::<Bytes>()),
-        Some(Request::GetCursors(request)) => (request.users.len(), size_of::<Bytes>()),
-        Some(Request::WatchPresence(request)) => (request.users.len(), size_of::<Bytes>()),
-        Some(Request::GetReceipts(request)) => (request.seqs.len(), size_of::<u64>()),
-        Some(Request::UpdateOwn(request)) => (request.hide.len(), size_of::<u64>()),
-        _ => (0, 0),
-    };
-    items * item
-}
-
-/// Whether the reply may be as large as a frame.
-fn may_be_large(request: &Request) -> bool {
-    matches!(
-        request,
-        Request::GetMembers(_)
-            | Request::GetCursors(_)
-            | Request::GetReaders(_)
-            | Request::GetProfile(_)
-            | Request::GetSettings(_)
-            | Request::GetUnread(_)
-            | Request::ListGroups(_)
-            | Request::GetContacts(_)
-            | Request::GetInvites(_)
-            | Request::GetOwn(_)
-    )
 }
 
 fn close(code: Code, detail: impl Into<String>) -> End {

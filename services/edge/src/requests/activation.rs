@@ -19,6 +19,7 @@ use super::groups::{list_version, remove_unlisted};
 use crate::fanout::{GroupInfo, MemberVersion};
 use crate::frames::{self, push};
 use crate::group_subscriptions::GroupSubscription;
+use crate::session::activation_queue::ActivationRequest;
 use crate::session::{PendingRequest, Session};
 
 /// Number of groups that are activated at the same time.
@@ -42,9 +43,46 @@ pub(crate) struct Prepared {
     joined: Option<(GroupId, GroupInfo)>,
 }
 
+pub(super) fn queue_activate(session: &Arc<Session>, pending: PendingRequest, request: Activate) {
+    queue(session, ActivationRequest::Activate(pending, request));
+}
+
+pub(super) fn queue_deactivate(
+    session: &Arc<Session>,
+    pending: PendingRequest,
+    request: Deactivate,
+) {
+    queue(session, ActivationRequest::Deactivate(pending, request));
+}
+
+/// Queues an activation or deactivation behind the earlier ones of this session.
+fn queue(session: &Arc<Session>, request: ActivationRequest) {
+    if session.activations.push(request) {
+        session.spawn(run_queue(Arc::clone(session)));
+    }
+}
+
+async fn run_queue(session: Arc<Session>) {
+    while let Some(next) = session.activations.pop() {
+        let within_quota = session.wait_for_quota().await;
+        match (next, within_quota) {
+            (ActivationRequest::Activate(pending, _), Err(fault)) => {
+                pending.reply(Err(fault)).await;
+            }
+            (ActivationRequest::Activate(pending, request), Ok(())) => {
+                activate(&session, pending, request).await;
+            }
+            // Runs even over the quota, because it reduces the work of the edge.
+            (ActivationRequest::Deactivate(pending, request), _) => {
+                deactivate(&session, pending, request).await;
+            }
+        }
+    }
+}
+
 /// Activates groups. Each group gets its own `Activated` frame, in order: the last one is the
 /// reply to the request, and the others are pushes.
-pub(crate) async fn activate(session: &Arc<Session>, pending: PendingRequest, request: Activate) {
+async fn activate(session: &Arc<Session>, pending: PendingRequest, request: Activate) {
     if request.groups.is_empty() || request.groups.len() > limits::ACTIVE_GROUPS_MAX {
         let detail = format!("groups: 1 to {}", limits::ACTIVE_GROUPS_MAX);
         return pending.reply(Err(invalid(detail))).await;
@@ -325,11 +363,7 @@ async fn can_resume(
 }
 
 /// Deactivates groups: the client then gets unread counts instead of entries.
-pub(crate) async fn deactivate(
-    session: &Arc<Session>,
-    pending: PendingRequest,
-    request: Deactivate,
-) {
+async fn deactivate(session: &Arc<Session>, pending: PendingRequest, request: Deactivate) {
     let groups: Result<Vec<GroupId>, Fault> =
         request.groups.iter().map(|bytes| group_id(bytes)).collect();
     let groups = match groups {

@@ -2,8 +2,8 @@
 
 use std::net::IpAddr;
 
-use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::{EdgeInfo, Edges, FindEdges, server_frame};
+use folkmoot_wire::{Fault, NodeId};
 
 use crate::session::Session;
 use crate::state::Core;
@@ -15,14 +15,17 @@ const EDGES_MAX: usize = 4;
 const MEASURE_AGAIN: u64 = 100;
 
 /// Takes the round trips that the client measured, and returns the best edges.
-pub(super) fn find_edges(session: &Session, request: &FindEdges) -> server_frame::Body {
+pub(super) async fn find_edges(
+    session: &Session,
+    request: &FindEdges,
+) -> Result<server_frame::Body, Fault> {
     let (core, client) = (&session.core, session.connection.remote().ip());
     for trip in request.round_trips.iter().take(EDGES_MAX) {
         // Ignores impossible times, and edges that have left the cluster.
         let node = NodeId(trip.node);
         core.options.steering.measured(client, node, trip.ms);
     }
-    server_frame::Body::Edges(best_edges(core, client))
+    Ok(server_frame::Body::Edges(best_edges(core, client)))
 }
 
 /// The best edges for a client of this edge. This edge comes first unless another one is clearly

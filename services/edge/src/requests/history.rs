@@ -1,14 +1,39 @@
 //! Returns pages of a group's log.
 
+use std::sync::Arc;
+
+use folkmoot_ports::LogRange;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{Head, History, LogSlice};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 use super::arguments::group_id;
-use crate::session::Session;
-use folkmoot_ports::LogRange;
+use crate::session::{PendingRequest, Session};
+use crate::stats::Counters;
 
-pub(crate) async fn history(session: &Session, request: &History) -> Result<LogPage, Fault> {
+/// Replies in a task of its own, because a page has to wait for memory.
+pub(super) fn start(session: &Arc<Session>, pending: PendingRequest, request: History) {
+    session.spawn(reply(Arc::clone(session), pending, request));
+}
+
+async fn reply(session: Arc<Session>, pending: PendingRequest, request: History) {
+    if let Err(fault) = session.wait_for_quota().await {
+        return pending.reply(Err(fault)).await;
+    }
+    match session.core.history_budget.reserve(&session.pages).await {
+        Some(reservation) => {
+            let result = history(&session, &request).await;
+            pending.reply_page(result, reservation).await;
+        }
+        None => {
+            Counters::add(&session.core.counters.refused_pages);
+            let fault = session.retry_within(limits::PAGES_RETRY, Code::Busy);
+            pending.reply(Err(fault)).await;
+        }
+    }
+}
+
+pub(super) async fn history(session: &Session, request: &History) -> Result<LogPage, Fault> {
     let group = group_id(&request.group)?;
     let visible_from = session.visible_from(group).await?;
     let range = range(request, visible_from);

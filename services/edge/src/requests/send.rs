@@ -46,7 +46,7 @@ struct RawJoin {
     nick: Bytes,
 }
 
-pub(crate) async fn send(session: &Arc<Session>, request: PendingRequest, mut send: Send) {
+pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut send: Send) {
     if let Some(body) = with_clean_names(&send) {
         send.body = body.into();
     }
@@ -127,7 +127,7 @@ fn has_settings(send: &Send) -> bool {
     send.kind() == Kind::Profile && body().is_ok_and(|body| body.settings.is_some())
 }
 
-pub(crate) async fn update_profile(
+pub(super) async fn update_profile(
     session: &Arc<Session>,
     request: PendingRequest,
     update: UpdateProfile,

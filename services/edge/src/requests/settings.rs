@@ -37,7 +37,7 @@ pub(super) async fn get_settings(
 }
 
 /// Queues a change. Like messages, it keeps its place among the commands of the session.
-pub(crate) async fn change(session: &Arc<Session>, request: PendingRequest, asked: ChangeSettings) {
+pub(super) async fn change(session: &Arc<Session>, request: PendingRequest, asked: ChangeSettings) {
     let mut change = asked.change.unwrap_or_default();
     change.name = change.name.as_deref().map(clean_name);
     let picture = change.picture.iter().filter(|one| !one.object.is_empty());

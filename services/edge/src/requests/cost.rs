@@ -1,0 +1,50 @@
+//! What a request takes of the limits of its user, and of the memory of its session.
+
+use folkmoot_wire::limits;
+use folkmoot_wire::proto::{Kind, Send, UpdateOwn};
+use prost::Message;
+
+/// The cost of a request.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Cost {
+    /// The work of the voters, in small messages.
+    pub(crate) sends: u32,
+    /// The bytes that stay on their disks.
+    pub(crate) bytes: usize,
+}
+
+/// The request needs no commit of its own.
+pub(super) const FREE: Cost = replaces(0);
+
+/// The request replaces something that is already stored, or what it stores has a limit of its own.
+pub(super) const fn replaces(sends: u32) -> Cost {
+    Cost { sends, bytes: 0 }
+}
+
+/// The request adds an entry or a row of about its own size.
+pub(super) fn adds(sends: u32, request: &impl Message) -> Cost {
+    let bytes = limits::STORED_BYTES + request.encoded_len();
+    Cost { sends, bytes }
+}
+
+/// All voters receive the bytes of a message, and the home stores each mention. A change of the
+/// profile costs as much as with a request of its own.
+pub(super) fn message_sends(send: &Send) -> u32 {
+    let cost = 1 + send.body.len() / limits::SEND_BYTES + send.mentions.len();
+    let least = match send.kind() {
+        Kind::Profile => limits::PROFILE_SENDS,
+        _ => 1,
+    };
+    u32::try_from(cost).unwrap_or(u32::MAX).max(least)
+}
+
+/// A draft costs as much as a message of its length.
+pub(super) fn draft_sends(update: &UpdateOwn) -> u32 {
+    let bytes = update.draft.as_ref().map_or(0, String::len);
+    1 + (bytes / limits::SEND_BYTES) as u32
+}
+
+/// The memory of a decoded list, in bytes. In the frame, an item may have only one or two bytes.
+pub(super) fn list<T>(items: &[T]) -> usize {
+    size_of_val(items)
+}

@@ -1,0 +1,163 @@
+//! The table of requests. A request of `ClientFrame` in the schema does not compile without a
+//! line here.
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use folkmoot_wire::limits::{CREATE_SENDS, PROFILE_SENDS};
+use folkmoot_wire::proto::client_frame::Request;
+
+use super::answer::{Handler, ReplySize, answer};
+use super::arguments::invalid;
+use super::cost::{Cost, FREE, adds, draft_sends, list, message_sends, replaces};
+use super::{
+    activation, bots, contacts, create, cursors, digest, edges, groups, heartbeat, history,
+    invites, meetings, members, messages, packets, people, polls, presence, private, profile, push,
+    receipts, responses, send, settings,
+};
+use crate::session::{PendingRequest, Session};
+
+requests! {
+    session, pending;
+
+    // These run at the same time and in any order. The handler is an `async fn` that returns the
+    // reply. Each line has: the `Cost`, the memory of the lists, the `ReplySize`, the handler.
+    answered {
+        // Groups
+        CreateGroup(r): adds(CREATE_SENDS, r), 0, Small, create::create_group(session, r);
+        OpenDirect(r): adds(1, r), 0, Small, create::open_direct(session, &r);
+        GetGroup(r): FREE, 0, Small, groups::get_group(session, &r.group);
+        ListGroups(r): FREE, 0, Large, groups::list_groups(session, &r);
+        GetUnread(r): FREE, 0, Large, groups::get_unread(session, &r);
+        GetProfile(r): FREE, 0, Large, profile::get_profile(session, &r.group);
+        GetSettings(r): FREE, 0, Large, settings::get_settings(session, &r.group);
+        DigestRows(r): FREE, 0, Small, digest::digest_rows(session, &r.group);
+
+        // Members
+        GetMembers(r): FREE, 0, Large, members::get_members(session, &r);
+        UpdateSelf(r): replaces(1), 0, Small, profile::update_self(session, r);
+        WatchPresence(r): FREE, list(&r.users), Small, presence::watch(session, &r);
+        Typing(r): FREE, 0, Small, presence::typing(session, &r);
+
+        // Read cursors. `MarkRead` is free because the edge commits those of all users together.
+        MarkRead(r): FREE, 0, Small, cursors::mark_read(session, &r);
+        GetCursors(r): FREE, list(&r.users), Large, cursors::get_cursors(session, &r);
+        GetReceipts(r): FREE, list(&r.seqs), Small, receipts::get_receipts(session, &r);
+        GetReaders(r): FREE, 0, Large, receipts::get_readers(session, &r);
+
+        // Messages, reactions and polls
+        GetMessages(r): FREE, 0, Small, messages::get_messages(session, r);
+        ReactTo(r): adds(1, r), 0, Small, responses::react(session, r);
+        GetResponses(r): FREE, 0, Small, responses::get_responses(session, &r);
+        GetReactors(r): FREE, 0, Small, responses::get_reactors(session, &r);
+        VoteIn(r): adds(1, r), 0, Small, polls::vote(session, r);
+        EndPoll(r): replaces(1), 0, Small, polls::end(session, &r);
+
+        // Red packets
+        SendPacket(r): adds(1, r), 0, Small, packets::send(session, r);
+        TakeShare(r): adds(1, r), 0, Small, packets::take(session, &r);
+        GetBalance(_): FREE, 0, Small, packets::balance(session);
+
+        // People and contacts
+        GetPeople(r): FREE, 0, Small, people::get_people(session, &r);
+        FindUser(r): FREE, 0, Small, people::find_user(session, &r);
+        SetCard(r): replaces(1), 0, Small, people::set_card(session, r);
+        UpdateContact(r): replaces(1), 0, Small, contacts::update(session, r);
+        GetContacts(r): FREE, 0, Large, contacts::get_contacts(session, &r);
+
+        // Invitations and meetings
+        PreviewGroup(r): FREE, 0, Small, invites::preview(session, &r);
+        JoinBy(r): adds(1, r), 0, Small, invites::join(session, r);
+        ChangeInvite(r): replaces(1), 0, Small, invites::change(session, r);
+        GetInvites(r): FREE, 0, Large, invites::list(session, &r);
+        AnswerApplicant(r): adds(1, r), 0, Small, invites::answer(session, r);
+        Meet(r): FREE, 0, Small, meetings::meet(session, &r);
+        EnterMeeting(r): adds(CREATE_SENDS, r), 0, Small, meetings::enter(session, &r);
+        LeaveMeeting(r): FREE, 0, Small, meetings::leave(session, &r);
+
+        // What only one user sees
+        UpdateOwn(r): replaces(draft_sends(r)), list(&r.hide), Small, private::update(session, r);
+        GetOwn(r): FREE, 0, Large, private::get(session, &r);
+        TellMember(r): replaces(1), 0, Small, private::tell(session, r);
+        GetPush(_): FREE, 0, Small, push::get(session);
+        SetPush(r): replaces(1), 0, Small, push::set(session, r);
+
+        // Bots
+        GetBots(r): FREE, 0, Small, bots::get(session, &r);
+        CreateWebhook(r): replaces(1), 0, Small, bots::create_webhook(session, r);
+        RevokeWebhook(r): replaces(1), 0, Small, bots::revoke_webhook(session, r);
+
+        // The connection
+        FindEdges(r): FREE, 0, Small, edges::find_edges(session, &r);
+    }
+
+    // These start in the order of their arrival: the session reads nothing until the handler
+    // returns. So the handler replies to `pending` at once, or passes it to a queue or a task.
+    // Each line has: the `Cost`, the memory of the lists, the handler.
+    in_order {
+        Send(r): adds(message_sends(r), r), 0,
+            send::send(session, pending, r).await;
+        UpdateProfile(r): adds(PROFILE_SENDS, r), 0,
+            send::update_profile(session, pending, r).await;
+        ChangeSettings(r): adds(PROFILE_SENDS, r), 0, settings::change(session, pending, r).await;
+        Activate(r): FREE, list(&r.groups), activation::queue_activate(session, pending, r);
+        Deactivate(r): FREE, list(&r.groups), activation::queue_deactivate(session, pending, r);
+        History(r): FREE, 0, history::start(session, pending, r);
+        Ping(_): FREE, 0, heartbeat::ping(session, pending).await;
+        Hello(_): FREE, 0,
+            pending.reply(Err(invalid("this session has already had its Hello"))).await;
+        Goodbye(_): FREE, 0, return ControlFlow::Break(());
+    }
+}
+
+/// What the session needs to know before it accepts a request.
+#[derive(Default)]
+pub(crate) struct Needs {
+    pub(crate) cost: Cost,
+    /// The memory that the lists of the request take in addition to its frame, in bytes.
+    pub(crate) list_bytes: usize,
+}
+
+/// Writes the two functions that the reader of a connection calls, each with one `match`.
+macro_rules! requests {
+    (
+        $session:ident, $pending:ident;
+        answered { $($name:ident($r:pat): $cost:expr, $lists:expr, $size:ident, $handler:expr;)+ }
+        in_order { $($o_name:ident($o_r:pat): $o_cost:expr, $o_lists:expr, $o_handler:expr;)+ }
+    ) => {
+        #[allow(unused_variables, reason = "many lines need the request only for their handler")]
+        pub(crate) fn needs(request: &Request) -> Needs {
+            match request {
+                $(Request::$name($r) => Needs { cost: $cost, list_bytes: $lists },)+
+                $(Request::$o_name($o_r) => Needs { cost: $o_cost, list_bytes: $o_lists },)+
+            }
+        }
+
+        /// Starts the handler of a request. `Break`: the client has ended the session.
+        #[allow(unreachable_code, reason = "the handler of `Goodbye` returns")]
+        pub(crate) async fn start(
+            $session: &Arc<Session>,
+            $pending: PendingRequest,
+            request: Request,
+        ) -> ControlFlow<()> {
+            let (size, handler): (ReplySize, Handler) = match request {
+                $(Request::$name($r) => {
+                    let $session = Arc::clone($session);
+                    let handler = async move {
+                        let $session = &$session;
+                        $handler.await
+                    };
+                    (ReplySize::$size, Box::pin(handler))
+                })+
+                $(Request::$o_name($o_r) => {
+                    $o_handler;
+                    return ControlFlow::Continue(());
+                })+
+            };
+            answer($session, $pending, size, handler).await;
+            ControlFlow::Continue(())
+        }
+    };
+}
+// Lets the table stand above its macro.
+use requests;
