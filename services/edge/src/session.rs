@@ -40,7 +40,7 @@ const OPEN_BYTES: usize = 4 * 1024 * 1024;
 const CONCURRENT: usize = 32;
 /// The same for requests whose reply may be as large as a frame. The session creates these
 /// replies before there is room for them in the queue.
-const CONCURRENT_LARGE: usize = 8;
+pub(crate) const CONCURRENT_LARGE: usize = 8;
 
 /// An accepted `Hello`.
 pub(crate) struct Greeting {

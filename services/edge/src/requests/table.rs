@@ -27,7 +27,7 @@ requests! {
         CreateGroup(r): adds(CREATE_SENDS, r), 0, Small, create::create_group(session, r);
         OpenDirect(r): adds(1, r), 0, Small, create::open_direct(session, &r);
         GetGroup(r): FREE, 0, Small, groups::get_group(session, &r.group);
-        ListGroups(r): FREE, 0, Large, groups::list_groups(session, &r);
+        ListGroups(r): FREE, list(&r.groups), Large, groups::list_groups(session, &r);
         GetUnread(r): FREE, 0, Large, groups::get_unread(session, &r);
         GetProfile(r): FREE, 0, Large, profile::get_profile(session, &r.group);
         GetSettings(r): FREE, 0, Large, settings::get_settings(session, &r.group);
@@ -46,11 +46,11 @@ requests! {
         GetReaders(r): FREE, 0, Large, receipts::get_readers(session, &r);
 
         // Messages, reactions and polls
-        GetMessages(r): FREE, 0, Small, messages::get_messages(session, r);
+        GetMessages(r): FREE, list(&r.seqs), Large, messages::get_messages(session, r);
         ReactTo(r): adds(1, r), 0, Small, responses::react(session, r);
-        GetResponses(r): FREE, 0, Small, responses::get_responses(session, &r);
-        GetReactors(r): FREE, 0, Small, responses::get_reactors(session, &r);
-        VoteIn(r): adds(1, r), 0, Small, polls::vote(session, r);
+        GetResponses(r): FREE, 0, Large, responses::get_responses(session, &r);
+        GetReactors(r): FREE, 0, Large, responses::get_reactors(session, &r);
+        VoteIn(r): adds(1, r), list(&r.choices), Small, polls::vote(session, r);
         EndPoll(r): replaces(1), 0, Small, polls::end(session, &r);
 
         // Red packets
@@ -59,7 +59,7 @@ requests! {
         GetBalance(_): FREE, 0, Small, packets::balance(session);
 
         // People and contacts
-        GetPeople(r): FREE, 0, Small, people::get_people(session, &r);
+        GetPeople(r): FREE, list(&r.users), Small, people::get_people(session, &r);
         FindUser(r): FREE, 0, Small, people::find_user(session, &r);
         SetCard(r): replaces(1), 0, Small, people::set_card(session, r);
         UpdateContact(r): replaces(1), 0, Small, contacts::update(session, r);
@@ -88,23 +88,23 @@ requests! {
         RevokeWebhook(r): replaces(1), 0, Small, bots::revoke_webhook(session, r);
 
         // The connection
-        FindEdges(r): FREE, 0, Small, edges::find_edges(session, &r);
+        FindEdges(r): FREE, list(&r.round_trips), Small, edges::find_edges(session, &r);
     }
 
     // These start in the order of their arrival: the session reads nothing until the handler
     // returns. So the handler replies to `pending` at once, or passes it to a queue or a task.
     // Each line has: the `Cost`, the memory of the lists, the handler.
     in_order {
-        Send(r): adds(message_sends(r), r), 0,
+        Send(r): adds(message_sends(r), r), list(&r.mentions),
             send::send(session, pending, r).await;
-        UpdateProfile(r): adds(PROFILE_SENDS, r), 0,
+        UpdateProfile(r): adds(PROFILE_SENDS, r), list(&r.changes),
             send::update_profile(session, pending, r).await;
         ChangeSettings(r): adds(PROFILE_SENDS, r), 0, settings::change(session, pending, r).await;
         Activate(r): FREE, list(&r.groups), activation::queue_activate(session, pending, r);
         Deactivate(r): FREE, list(&r.groups), activation::queue_deactivate(session, pending, r);
         History(r): FREE, 0, history::start(session, pending, r);
         Ping(_): FREE, 0, heartbeat::ping(session, pending).await;
-        Hello(_): FREE, 0,
+        Hello(r): FREE, list(&r.features) + list(&r.active),
             pending.reply(Err(invalid("this session has already had its Hello"))).await;
         Goodbye(_): FREE, 0, return ControlFlow::Break(());
     }
@@ -125,7 +125,7 @@ macro_rules! requests {
         answered { $($name:ident($r:pat): $cost:expr, $lists:expr, $size:ident, $handler:expr;)+ }
         in_order { $($o_name:ident($o_r:pat): $o_cost:expr, $o_lists:expr, $o_handler:expr;)+ }
     ) => {
-        #[allow(unused_variables, reason = "many lines need the request only for their handler")]
+        #[allow(unused_variables, reason = "a line may need the request only for its handler")]
         pub(crate) fn needs(request: &Request) -> Needs {
             match request {
                 $(Request::$name($r) => Needs { cost: $cost, list_bytes: $lists },)+
@@ -134,6 +134,7 @@ macro_rules! requests {
         }
 
         /// Starts the handler of a request. `Break`: the client has ended the session.
+        #[allow(unused_variables, reason = "a line may need the request only for its lists")]
         #[allow(unreachable_code, reason = "the handler of `Goodbye` returns")]
         pub(crate) async fn start(
             $session: &Arc<Session>,
