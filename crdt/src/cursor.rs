@@ -22,17 +22,4 @@ impl Cursor {
     pub fn merge(&self, other: &Self) -> Self {
         *self.max(other)
     }
-
-    /// Number of countable entries after the cursor. 0 if the cursor is ahead of the
-    /// given head, which happens while the head is outdated.
-    #[must_use]
-    pub fn unread(&self, head_count: u64) -> u64 {
-        head_count.saturating_sub(self.count)
-    }
-
-    /// Number of entries after the cursor that mention all; 0 as for [`Cursor::unread`].
-    #[must_use]
-    pub fn unread_at_all(&self, head_at_all: u64) -> u64 {
-        head_at_all.saturating_sub(self.at_all)
-    }
 }

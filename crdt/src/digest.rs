@@ -7,8 +7,6 @@
 //! key belongs to the cluster: without it an attacker cannot search for rows whose
 //! fingerprints cancel each other out.
 
-use std::num::NonZeroUsize;
-
 /// Length of a fingerprint and of a sum, in bytes.
 pub const LEN: usize = 32;
 
@@ -101,56 +99,6 @@ fn subtract(sum: &mut [u8; LEN], term: &[u8; LEN]) {
         *a = total;
         borrow = under || under_again;
     }
-}
-
-/// The digest of the rows with keys in `[from, to)`.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RangeDigest<K> {
-    /// First key of the range, inclusive. A row with this key need not exist.
-    pub from: K,
-    /// End of the range, exclusive.
-    pub to: K,
-    /// The digest of the rows in the range.
-    pub digest: RowSetDigest,
-}
-
-/// Splits `[from, to)` into at most `parts` ranges with about the same number of rows,
-/// for range-based set reconciliation (Meyer, "Range-Based Set Reconciliation", 2022):
-/// two nodes compare digests, and only ranges that differ are split again or listed.
-///
-/// `rows` must ascend by key within `[from, to)`. `count` is their number according to
-/// the digest of the whole range; if it is wrong, the parts are uneven but still correct.
-/// The ranges cover `[from, to)` in order, without gaps or overlaps, and their digests
-/// combine to that of all rows. Memory: `parts`.
-pub fn range_split<K: Clone>(
-    from: K,
-    to: K,
-    rows: impl IntoIterator<Item = (K, Fingerprint)>,
-    count: u64,
-    parts: NonZeroUsize,
-) -> Vec<RangeDigest<K>> {
-    let parts = (parts.get() as u64).min(count.max(1));
-    // The first row of part i. Uses u128 because i * count may exceed u64.
-    let boundary = |part: u64| (u128::from(part) * u128::from(count) / u128::from(parts)) as u64;
-    let mut ranges = Vec::new();
-    let (mut start, mut digest, mut part) = (from, RowSetDigest::default(), 1);
-    for (index, (key, row)) in (0u64..).zip(rows) {
-        if part < parts && index == boundary(part) {
-            part += 1;
-            ranges.push(RangeDigest {
-                from: std::mem::replace(&mut start, key.clone()),
-                to: key,
-                digest: std::mem::take(&mut digest),
-            });
-        }
-        digest.insert(&row);
-    }
-    ranges.push(RangeDigest {
-        from: start,
-        to,
-        digest,
-    });
-    ranges
 }
 
 #[cfg(test)]

@@ -116,12 +116,11 @@ proptest! {
         let cursor = counts[read].cursor(read as u64);
         let head = counts[log.len()];
         let after = &log[read..];
-        prop_assert_eq!(cursor.unread(head.count), after.iter().filter(|e| e.0).count() as u64);
+        prop_assert_eq!(head.count - cursor.count, after.iter().filter(|e| e.0).count() as u64);
         prop_assert_eq!(
-            cursor.unread_at_all(head.at_all),
+            head.at_all - cursor.at_all,
             after.iter().filter(|e| e.1).count() as u64
         );
-        prop_assert_eq!(cursor.unread(0), 0);
     }
 }
 

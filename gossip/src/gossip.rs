@@ -178,26 +178,12 @@ impl Gossip {
         self.state.all()
     }
 
-    /// A number that rises whenever a published value changes.
-    #[must_use]
-    pub fn watch_states(&self) -> watch::Receiver<u64> {
-        self.state.changes()
-    }
-
     /// Asks the other nodes not to send new work ([`crate::MemberState::Draining`]).
     ///
     /// # Errors
     /// If gossip was stopped.
     pub async fn drain(&self) -> Result<(), GossipError> {
-        self.event(Event::Drain(true)).await
-    }
-
-    /// Reverts [`Self::drain`].
-    ///
-    /// # Errors
-    /// If gossip was stopped.
-    pub async fn undrain(&self) -> Result<(), GossipError> {
-        self.event(Event::Drain(false)).await
+        self.event(Event::Drain).await
     }
 
     /// Replaces the seeds and contacts them now.

@@ -132,13 +132,8 @@ impl Identity {
         self.flags & LEAVING != 0
     }
 
-    pub(crate) fn with_draining(&self, draining: bool) -> Self {
-        let flags = if draining {
-            self.flags | DRAINING
-        } else {
-            self.flags & !DRAINING
-        };
-        self.renewed(flags)
+    pub(crate) fn with_draining(&self) -> Self {
+        self.renewed(self.flags | DRAINING)
     }
 
     pub(crate) fn with_leaving(&self) -> Self {

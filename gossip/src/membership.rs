@@ -169,9 +169,9 @@ impl Membership {
                     self.announced_at = None;
                 }
             }
-            Event::Drain(draining) => {
-                if self.me().draining() != draining {
-                    let identity = self.me().with_draining(draining);
+            Event::Drain => {
+                if !self.me().draining() {
+                    let identity = self.me().with_draining();
                     self.rename(identity);
                 }
             }

@@ -14,7 +14,6 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use folkmoot_wire::NodeId;
-use tokio::sync::watch;
 
 pub use self::chitchat::ChitchatState;
 pub use self::memory::MemoryState;
@@ -92,9 +91,6 @@ pub trait NodeState: Send + Sync {
 
     /// Sets the other nodes that are active now, with which values are exchanged.
     fn peers(&self, active: &[NodeId]);
-
-    /// A number that rises whenever a value changes.
-    fn changes(&self) -> watch::Receiver<u64>;
 
     /// The counters.
     fn traffic(&self) -> StateTraffic;

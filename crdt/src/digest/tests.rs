@@ -1,9 +1,7 @@
-use std::num::NonZeroUsize;
-
-use proptest::prelude::{any, prop_assert, prop_assert_eq, prop_assert_ne, proptest};
+use proptest::prelude::{any, prop_assert_eq, prop_assert_ne, proptest};
 use proptest::sample::subsequence;
 
-use super::{Fingerprint, RowSetDigest, range_split};
+use super::{Fingerprint, RowSetDigest};
 
 fn fingerprints(values: &[[u8; 32]]) -> Vec<Fingerprint> {
     values.iter().copied().map(Fingerprint).collect()
@@ -62,54 +60,6 @@ proptest! {
         let [a, b, c] = [a, b, c].map(|(sum, count)| RowSetDigest { sum, count });
         prop_assert_eq!(a.combine(&b), b.combine(&a));
         prop_assert_eq!(a.combine(&b).combine(&c), a.combine(&b.combine(&c)));
-    }
-
-    #[test]
-    fn ranges_cover_everything_even_with_a_wrong_count(
-        rows in proptest::collection::btree_map(1u32..1000, any::<[u8; 32]>(), 0..60),
-        parts in 1usize..20,
-        wrong in proptest::option::of(any::<u64>()),
-    ) {
-        let rows: Vec<_> = rows.into_iter().map(|(k, v)| (k, Fingerprint(v))).collect();
-        let count = wrong.unwrap_or(rows.len() as u64);
-        let ranges = range_split(0, 1000, rows.clone(), count, NonZeroUsize::new(parts).unwrap());
-        prop_assert!(ranges.len() <= parts);
-        prop_assert_eq!(ranges.first().map(|r| r.from), Some(0));
-        prop_assert_eq!(ranges.last().map(|r| r.to), Some(1000));
-        prop_assert!(ranges.windows(2).all(|w| w[0].to == w[1].from));
-        let mut whole = RowSetDigest::default();
-        for range in &ranges {
-            let inside: RowSetDigest = rows.iter()
-                .filter(|(k, _)| (range.from..range.to).contains(k))
-                .map(|(_, row)| row)
-                .collect();
-            prop_assert_eq!(range.digest, inside);
-            whole = whole.combine(&range.digest);
-        }
-        prop_assert_eq!(whole, rows.iter().map(|(_, row)| row).collect::<RowSetDigest>());
-        if wrong.is_none() {
-            let sizes: Vec<_> = ranges.iter().map(|r| r.digest.count).collect();
-            let (least, most) = (sizes.iter().min().unwrap(), sizes.iter().max().unwrap());
-            prop_assert!(most - least <= 1, "uneven: {sizes:?}");
-        }
-    }
-
-    #[test]
-    fn a_difference_changes_exactly_one_range(
-        rows in proptest::collection::btree_map(1u32..1000, any::<[u8; 32]>(), 2..60),
-        at in any::<proptest::sample::Index>(),
-    ) {
-        let ours: Vec<_> = rows.into_iter().map(|(k, v)| (k, Fingerprint(v))).collect();
-        let mut theirs = ours.clone();
-        let changed = at.index(theirs.len());
-        theirs[changed].1.0[31] ^= 1;
-        let split = |rows: &[(u32, Fingerprint)]| {
-            range_split(0, 1000, rows.to_vec(), rows.len() as u64, NonZeroUsize::new(8).unwrap())
-        };
-        for (a, b) in split(&ours).iter().zip(&split(&theirs)) {
-            prop_assert_eq!((a.from, a.to), (b.from, b.to));
-            prop_assert_eq!(a.digest != b.digest, (a.from..a.to).contains(&ours[changed].0));
-        }
     }
 
     #[test]

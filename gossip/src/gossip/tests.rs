@@ -124,11 +124,6 @@ async fn a_life(state: StateKind) {
         all_see(&[&one, &two, &three], &[2], MemberState::Draining)
     })
     .await;
-    two.undrain().await.unwrap();
-    until("not draining", || {
-        all_see(&[&one, &two, &three], &[2], MemberState::Alive)
-    })
-    .await;
 
     two.leave().await.unwrap();
     until("left", || all_see(&[&one, &three], &[2], MemberState::Left)).await;

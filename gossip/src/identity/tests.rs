@@ -24,9 +24,8 @@ fn the_later_start_wins_on_both_sides() {
 
 #[test]
 fn a_renewal_keeps_draining_and_never_revives_a_node_that_left() {
-    let draining = me(1).with_draining(true);
+    let draining = me(1).with_draining();
     assert!(draining.renew().unwrap().draining());
-    assert!(!draining.with_draining(false).draining());
     assert_eq!(draining.with_leaving().renew(), None);
 }
 
@@ -50,7 +49,7 @@ fn invalid_identities_are_rejected() {
 
 #[test]
 fn identities_survive_a_round_trip_and_a_long_region_is_rejected() {
-    let identity = me(7).with_draining(true);
+    let identity = me(7).with_draining();
     let bytes = postcard::to_stdvec(&identity).unwrap();
     assert_eq!(postcard::from_bytes::<Identity>(&bytes).unwrap(), identity);
 

@@ -33,8 +33,8 @@ pub enum Event {
     /// Replaces the addresses to which the names of nodes resolve. Messages to these nodes
     /// go to all of their addresses.
     Resolved(BTreeMap<NodeId, Vec<SocketAddr>>),
-    /// Stops (true) or resumes (false) accepting new work.
-    Drain(bool),
+    /// Stops accepting new work.
+    Drain,
     /// Sends a goodbye. Repeat it, because datagrams can be lost. All other events are
     /// ignored afterwards.
     Leave,

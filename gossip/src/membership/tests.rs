@@ -121,7 +121,7 @@ fn a_node_that_leaves_is_left_and_not_dead() {
         net.run(secs(1));
         let said = net.trace.len();
         net.event(4, Event::Announce(vec![addr(99)]));
-        net.event(4, Event::Drain(true));
+        net.event(4, Event::Drain);
         net.run(secs(30));
         assert!(
             net.all_see(4, MemberState::Left),
@@ -142,20 +142,18 @@ fn a_node_that_leaves_is_left_and_not_dead() {
 }
 
 #[test]
-fn draining_is_seen_by_all_and_can_be_reverted() {
+fn draining_is_seen_by_all() {
     for seed in 0..10 {
         let mut net = Net::started(seed, 10);
         net.until(secs(15), "whole", Net::whole);
         let before = net.seen.len();
-        net.event(4, Event::Drain(true));
+        net.event(4, Event::Drain);
         net.until(secs(5), "draining", |net| {
             net.all_see(4, MemberState::Draining)
         });
         net.run(secs(30));
         assert!(net.all_see(4, MemberState::Draining));
         assert_eq!(net.sees(4, 4), Some(MemberState::Draining));
-        net.event(4, Event::Drain(false));
-        net.until(secs(5), "back at work", Net::whole);
         let lost = net.seen[before..]
             .iter()
             .any(|&(_, _, _, state)| !state.is_active());
@@ -168,7 +166,7 @@ fn a_node_that_drains_while_alone_still_reconnects() {
     let mut net = Net::started(1, 3);
     net.until(secs(15), "whole", Net::whole);
     net.cut([2]);
-    net.event(2, Event::Drain(true));
+    net.event(2, Event::Drain);
     net.until(secs(60), "2 notices that it is alone", |net| {
         net.sees(2, 1) == Some(MemberState::Dead) && !net.machine(2).connected()
     });
@@ -329,7 +327,7 @@ fn the_same_seed_gives_the_same_trace() {
         net.cut([3, 4]);
         net.run(secs(40));
         net.heal();
-        net.event(5, Event::Drain(true));
+        net.event(5, Event::Drain);
         net.run(secs(40));
         net.trace
     };

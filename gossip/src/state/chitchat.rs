@@ -25,7 +25,7 @@ use chitchat::{
 };
 use folkmoot_wire::NodeId;
 use parking_lot::Mutex;
-use tokio::sync::{Notify, watch};
+use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio::time::MissedTickBehavior;
 
@@ -314,10 +314,6 @@ impl NodeState for ChitchatState {
             // Fails only if the exchange has ended, which was already logged.
             let _ = self.handle.gossip(address(fresh));
         }
-    }
-
-    fn changes(&self) -> watch::Receiver<u64> {
-        self.table.changes()
     }
 
     fn traffic(&self) -> StateTraffic {

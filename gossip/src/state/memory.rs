@@ -10,7 +10,6 @@ use bytes::Bytes;
 use folkmoot_wire::NodeId;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, MissedTickBehavior};
 
@@ -195,10 +194,6 @@ impl NodeState for MemoryState {
 
     fn peers(&self, active: &[NodeId]) {
         self.shared.peers.lock().active = active.iter().copied().collect();
-    }
-
-    fn changes(&self) -> watch::Receiver<u64> {
-        self.shared.table.changes()
     }
 
     fn traffic(&self) -> StateTraffic {

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use folkmoot_wire::NodeId;
 use parking_lot::Mutex;
-use tokio::sync::watch;
 
 use super::{KEYS_MAX, NODES_MAX, StateError, check};
 
@@ -38,7 +37,6 @@ impl Published {
 pub(super) struct Table {
     me: NodeId,
     nodes: Mutex<BTreeMap<NodeId, Published>>,
-    changes: watch::Sender<u64>,
 }
 
 impl Table {
@@ -50,29 +48,25 @@ impl Table {
         Self {
             me,
             nodes: Mutex::new(BTreeMap::from([(me, own)])),
-            changes: watch::channel(0).0,
         }
     }
 
     /// Sets a value of this node. Returns whether this changed anything.
     pub(super) fn set(&self, key: &str, value: &str) -> Result<bool, StateError> {
         check(key, value)?;
-        {
-            let mut nodes = self.nodes.lock();
-            let own = nodes.entry(self.me).or_default();
-            match own.values.get(key) {
-                Some(old) if old == value => return Ok(false),
-                Some(_) => {}
-                None if value.is_empty() => return Ok(false),
-                None if own.values.len() >= KEYS_MAX => {
-                    return Err(StateError::TooMany(key.to_owned()));
-                }
-                None => {}
+        let mut nodes = self.nodes.lock();
+        let own = nodes.entry(self.me).or_default();
+        match own.values.get(key) {
+            Some(old) if old == value => return Ok(false),
+            Some(_) => {}
+            None if value.is_empty() => return Ok(false),
+            None if own.values.len() >= KEYS_MAX => {
+                return Err(StateError::TooMany(key.to_owned()));
             }
-            own.values.insert(key.to_owned(), value.to_owned());
-            own.version += 1;
+            None => {}
         }
-        self.changed();
+        own.values.insert(key.to_owned(), value.to_owned());
+        own.version += 1;
         Ok(true)
     }
 
@@ -82,32 +76,29 @@ impl Table {
         if node == self.me {
             return;
         }
-        {
-            let mut nodes = self.nodes.lock();
-            if nodes.len() >= NODES_MAX && !nodes.contains_key(&node) {
-                return;
-            }
-            let published = nodes.entry(node).or_insert_with(|| Published {
+        let mut nodes = self.nodes.lock();
+        if nodes.len() >= NODES_MAX && !nodes.contains_key(&node) {
+            return;
+        }
+        let published = nodes.entry(node).or_insert_with(|| Published {
+            incarnation,
+            ..Published::default()
+        });
+        if incarnation < published.incarnation {
+            return;
+        }
+        if incarnation > published.incarnation {
+            *published = Published {
                 incarnation,
                 ..Published::default()
-            });
-            if incarnation < published.incarnation {
-                return;
-            }
-            if incarnation > published.incarnation {
-                *published = Published {
-                    incarnation,
-                    ..Published::default()
-                };
-            }
-            if let Some((key, value)) = pair {
-                let room = published.values.len() < KEYS_MAX || published.values.contains_key(key);
-                if check(key, value).is_ok() && room {
-                    published.values.insert(key.to_owned(), value.to_owned());
-                }
+            };
+        }
+        if let Some((key, value)) = pair {
+            let room = published.values.len() < KEYS_MAX || published.values.contains_key(key);
+            if check(key, value).is_ok() && room {
+                published.values.insert(key.to_owned(), value.to_owned());
             }
         }
-        self.changed();
     }
 
     /// Replaces all values of another node if the received ones are newer. Ignores
@@ -116,34 +107,24 @@ impl Table {
         if node == self.me || !published.is_within_limits() {
             return;
         }
-        {
-            let mut nodes = self.nodes.lock();
-            match nodes.get(&node) {
-                Some(known)
-                    if (known.incarnation, known.version)
-                        >= (published.incarnation, published.version) =>
-                {
-                    return;
-                }
-                None if !welcome || nodes.len() >= NODES_MAX => return,
-                _ => {}
+        let mut nodes = self.nodes.lock();
+        match nodes.get(&node) {
+            Some(known)
+                if (known.incarnation, known.version)
+                    >= (published.incarnation, published.version) =>
+            {
+                return;
             }
-            nodes.insert(node, published);
+            None if !welcome || nodes.len() >= NODES_MAX => return,
+            _ => {}
         }
-        self.changed();
+        nodes.insert(node, published);
     }
 
     /// Keeps the values of this node and of nodes for which `keep` returns true.
     pub(super) fn retain(&self, keep: impl Fn(NodeId) -> bool) {
-        let dropped = {
-            let mut nodes = self.nodes.lock();
-            let before = nodes.len();
-            nodes.retain(|&node, _| node == self.me || keep(node));
-            nodes.len() < before
-        };
-        if dropped {
-            self.changed();
-        }
+        let mut nodes = self.nodes.lock();
+        nodes.retain(|&node, _| node == self.me || keep(node));
     }
 
     pub(super) fn nodes(&self) -> BTreeMap<NodeId, Published> {
@@ -170,13 +151,5 @@ impl Table {
             .iter()
             .map(|(&node, published)| (node, published.visible()))
             .collect()
-    }
-
-    pub(super) fn changes(&self) -> watch::Receiver<u64> {
-        self.changes.subscribe()
-    }
-
-    fn changed(&self) {
-        self.changes.send_modify(|number| *number += 1);
     }
 }

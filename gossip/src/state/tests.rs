@@ -95,11 +95,8 @@ async fn all_nodes_learn_all_values(kind: StateKind) {
     .await;
     assert_eq!(nodes[0].all().len(), 5);
 
-    let mut changes = nodes[4].changes();
-    changes.mark_unchanged();
     nodes[0].set("load", "changed").unwrap();
     until("a change arrives", || all_know(1, "changed")).await;
-    assert!(changes.has_changed().unwrap());
 
     nodes[0].set("load", "").unwrap();
     until("a deletion arrives", || {
@@ -310,7 +307,7 @@ conformance!(
 
 #[tokio::test(start_paused = true)]
 async fn the_in_memory_exchange_is_deterministic() {
-    async fn run() -> Vec<(u64, u64)> {
+    async fn run() -> Vec<impl PartialEq + std::fmt::Debug> {
         let links = Net::new();
         let nodes = cluster(StateKind::Memory, &links, 5).await;
         let mut trace = Vec::new();
@@ -318,7 +315,7 @@ async fn the_in_memory_exchange_is_deterministic() {
             nodes[second % 5].set("a", &second.to_string()).unwrap();
             pass(Duration::from_secs(1)).await;
             for node in &nodes {
-                trace.push((node.traffic().received, *node.changes().borrow()));
+                trace.push((node.traffic().received, node.all()));
             }
         }
         trace

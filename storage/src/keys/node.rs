@@ -59,23 +59,6 @@ pub fn follow(shard: ShardId) -> Bytes {
     Bytes::from(key)
 }
 
-/// The keys of all records of [`follow`].
-#[must_use]
-pub fn follows() -> (Bytes, Bytes) {
-    super::prefix_range(FOLLOW)
-}
-
-/// Reads a key of [`follow`].
-///
-/// # Errors
-/// If it is another key.
-pub fn parse_follow(key: &[u8]) -> Result<ShardId, StoreError> {
-    let mut reader = after_name(key, b"follow/", "this is not the key of a followed shard")?;
-    let shard = reader.shard()?;
-    reader.end()?;
-    Ok(shard)
-}
-
 /// The number of changes to the placement when this node got its replica of a shard: u64.
 #[must_use]
 pub fn replica(shard: ShardId) -> Bytes {
@@ -185,26 +168,6 @@ pub fn copy(group: &GroupId) -> Bytes {
     let mut key = COPY.to_vec();
     key.extend_from_slice(group.as_bytes());
     Bytes::from(key)
-}
-
-/// The keys of all records of [`copy`].
-#[must_use]
-pub fn copies() -> (Bytes, Bytes) {
-    super::prefix_range(COPY)
-}
-
-/// Reads a key of [`copy`].
-///
-/// # Errors
-/// If it is another key.
-pub fn parse_copy(key: &[u8]) -> Result<GroupId, StoreError> {
-    let mut reader = Reader::new(Table::Node, key);
-    if reader.take("a name")? != *b"copy/" {
-        return Err(reader.error("this is not the key of a copy"));
-    }
-    let group = reader.group()?;
-    reader.end()?;
-    Ok(group)
 }
 
 /// A tentative message, which this node keeps until the home of its group has answered: a

@@ -182,17 +182,10 @@ proptest! {
 
     #[test]
     fn node_keys(a in shard(), b in shard(), x in group(), y in group()) {
-        let copy = node::copy(&x);
-        prop_assert_eq!(node::parse_copy(&copy).unwrap(), x);
         sorts(&x, &y, node::copy)?;
-        prop_assert!(within(&copy, &node::copies()));
-        prop_assert!(node::parse_follow(&copy).is_err());
-        let bytes = node::follow(a);
-        prop_assert_eq!(node::parse_follow(&bytes).unwrap(), a);
         sorts(&a, &b, |k| node::follow(*k))?;
-        prop_assert!(within(&bytes, &node::follows()));
-        prop_assert!(!within(node::IDENTITY, &node::follows()));
-        prop_assert!(node::parse_follow(node::IDENTITY).is_err());
+        prop_assert!(node::parse_lease(&node::follow(a)).is_err());
+        prop_assert!(node::parse_lease(node::IDENTITY).is_err());
         let bytes = node::lease(a);
         prop_assert_eq!(node::parse_lease(&bytes).unwrap(), a);
         sorts(&a, &b, |k| node::lease(*k))?;
@@ -232,7 +225,7 @@ proptest! {
         let _ = (heads::parse(&bytes), rows::parse(&bytes), dedup::parse(&bytes));
         let _ = (shards::parse(&bytes), outbox::parse(&bytes), users::parse(&bytes));
         let _ = homes::parse(&bytes);
-        let _ = (inbox::parse(&bytes), node::parse_follow(&bytes));
+        let _ = (inbox::parse(&bytes), node::parse_lease(&bytes));
     }
 }
 

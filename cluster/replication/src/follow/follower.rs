@@ -242,8 +242,8 @@ impl Follower {
     }
 
     /// The newest known head of a group that is not followed in full.
-    #[must_use]
-    pub fn known_head(&self, group: &GroupId) -> Option<&Head> {
+    #[cfg(test)]
+    pub(crate) fn known_head(&self, group: &GroupId) -> Option<&Head> {
         self.known.get(group)
     }
 
