@@ -66,7 +66,7 @@ use crate::write::store_and_forward::{StoreAndForward, StoreAndForwardParts};
 pub struct Cluster {
     pub view: Arc<ClusterView>,
     pub peers: Arc<RpcClient>,
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     pub feeds: Arc<ChangeFeeds>,
     pub followers: Arc<Followers>,
     pub router: Arc<Router>,
@@ -78,7 +78,7 @@ pub struct Cluster {
     pub consumers: Arc<Consumers>,
     /// Answers the requests that other nodes forward for sessions over plain HTTP.
     pub http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
-    pub keeper: Arc<StoreAndForward>,
+    pub store_and_forward: Arc<StoreAndForward>,
     pub presences: Arc<PresenceTracker>,
     pub absent: Arc<AbsentUsers>,
     pub leases: Arc<AuthorityLeases>,
@@ -93,7 +93,7 @@ pub struct Cluster {
     me: NodeId,
     cluster: [u8; 16],
     reconciler: Arc<Reconciler>,
-    again: Arc<Resubscriber>,
+    resubscriber: Arc<Resubscriber>,
     cursors: Arc<CursorBatcher>,
     publisher: Arc<Publisher>,
     status: Arc<StatusReporter>,
@@ -140,11 +140,11 @@ impl Cluster {
             Arc::clone(&publisher),
             stop.clone(),
         ));
-        let voters = Arc::new(LocalReplicas::default());
+        let local_replicas = Arc::new(LocalReplicas::default());
         let followers = Arc::new(Followers::default());
         let router = Arc::new(Router::new(
             Arc::clone(&peers),
-            Arc::clone(&voters),
+            Arc::clone(&local_replicas),
             Arc::clone(&view),
             Arc::clone(&parts.random),
         ));
@@ -173,43 +173,43 @@ impl Cluster {
             Arc::clone(&parts.commit),
             Arc::clone(&clock_sync) as Arc<dyn Clock>,
         )?);
-        let copies = Arc::new(ReadRouter {
+        let read_router = Arc::new(ReadRouter {
             peers: Arc::clone(&peers),
             view: Arc::clone(&view),
-            voters: Arc::clone(&voters),
+            local_replicas: Arc::clone(&local_replicas),
             feeds: Arc::clone(&feeds),
             followers: Arc::clone(&followers),
             reads: Arc::clone(&reads),
             leases: Arc::clone(&leases),
             history_fetches: HistoryFetches::default(),
         });
-        let keeper = Arc::new(StoreAndForward::open(StoreAndForwardParts {
+        let store_and_forward = Arc::new(StoreAndForward::open(StoreAndForwardParts {
             store: Arc::clone(&parts.store),
             commit: Arc::clone(&parts.commit),
-            copies: Arc::clone(&copies),
+            read_router: Arc::clone(&read_router),
             router: Arc::clone(&router),
         })?);
         let presences = Arc::new(PresenceTracker::new(
             Arc::clone(&peers),
-            Arc::clone(&voters),
+            Arc::clone(&local_replicas),
             Arc::clone(&view),
         ));
         let cluster_port = NodePort::new(NodePortParts {
             region: parts.region.clone(),
             cluster: parts.cluster,
-            copies,
+            read_router,
             router: Arc::clone(&router),
             meta: Arc::clone(&meta),
             cursors: Arc::clone(&cursors),
             presences: Arc::clone(&presences),
-            keeper: Arc::clone(&keeper),
+            store_and_forward: Arc::clone(&store_and_forward),
             stamps: Arc::clone(&stamps),
             random: Arc::clone(&parts.random),
         });
         let cluster_port = Arc::new(cluster_port);
         let absent = Arc::new(AbsentUsers {
             peers: Arc::clone(&peers),
-            voters: Arc::clone(&voters),
+            local_replicas: Arc::clone(&local_replicas),
             view: Arc::clone(&view),
             presences: Arc::clone(&presences),
             router: Arc::clone(&router),
@@ -221,7 +221,7 @@ impl Cluster {
             let cluster_port = Arc::clone(&cluster_port) as Arc<dyn ClusterPort>;
             Arc::new(Accounts::new(cluster_port, parts.opening_cents))
         });
-        let again = Arc::new(Resubscriber::new(Arc::clone(&view), Arc::clone(&followers)));
+        let resubscriber = Arc::new(Resubscriber::new(Arc::clone(&view), Arc::clone(&followers)));
         let (packets, state_packets) = mpsc::channel(PACKETS);
         let gossip = match parts.gossip {
             None => None,
@@ -259,7 +259,7 @@ impl Cluster {
             commit: Arc::clone(&parts.commit),
             peers: Arc::clone(&peers),
             view: Arc::clone(&view),
-            voters: Arc::clone(&voters),
+            local_replicas: Arc::clone(&local_replicas),
             meta: Arc::clone(&meta),
             fatal: fatal.clone(),
         })?);
@@ -277,7 +277,7 @@ impl Cluster {
             },
             view: Arc::clone(&view),
             peers: Arc::clone(&peers),
-            voters: Arc::clone(&voters),
+            local_replicas: Arc::clone(&local_replicas),
             feeds: Arc::clone(&feeds),
             followers: Arc::clone(&followers),
             links: Arc::new(FollowStreams::new(Arc::clone(&peers))),
@@ -286,7 +286,7 @@ impl Cluster {
             reads: Arc::clone(&reads),
             leases: Arc::clone(&leases),
             vote_eligibility: Arc::clone(&vote_eligibility),
-            again: Arc::clone(&again),
+            resubscriber: Arc::clone(&resubscriber),
             ledger: Arc::clone(&ledger),
             consumers: Arc::clone(&consumers),
             events: Arc::clone(&events),
@@ -304,7 +304,7 @@ impl Cluster {
             me: parts.me,
             started_ms: stamps.wall_ms(),
             view: Arc::clone(&view),
-            voters: Arc::clone(&voters),
+            local_replicas: Arc::clone(&local_replicas),
             feeds: Arc::clone(&feeds),
             followers: Arc::clone(&followers),
             stamps: Arc::clone(&stamps),
@@ -319,7 +319,7 @@ impl Cluster {
             replace_after: parts.replace_after,
             view: Arc::clone(&view),
             peers: Arc::clone(&peers),
-            voters: Arc::clone(&voters),
+            local_replicas: Arc::clone(&local_replicas),
             meta: Arc::clone(&meta),
             router: Arc::clone(&router),
             stamps: Arc::clone(&stamps),
@@ -330,7 +330,7 @@ impl Cluster {
             view: Arc::clone(&view),
             peers: Arc::clone(&peers),
             router: Arc::clone(&router),
-            voters: Arc::clone(&voters),
+            local_replicas: Arc::clone(&local_replicas),
             reads: Arc::clone(&reads),
             cluster_port: Arc::clone(&cluster_port),
         });
@@ -346,9 +346,9 @@ impl Cluster {
                 every: parts.purge_every,
                 store: Arc::clone(&store),
                 blocking: parts.blocking,
-                voters: Arc::clone(&voters),
+                local_replicas: Arc::clone(&local_replicas),
                 followers: Arc::clone(&followers),
-                copies: Arc::clone(&cluster_port.copies),
+                read_router: Arc::clone(&cluster_port.read_router),
             }),
             found: parts.found,
             announcer: parts.announce.map(|record| AddressAnnouncer {
@@ -369,7 +369,7 @@ impl Cluster {
             auto_rehome: parts.auto_rehome.then(|| AutoRehome {
                 requests: Arc::clone(&rehome_requests),
                 view: Arc::clone(&view),
-                voters: Arc::clone(&voters),
+                local_replicas: Arc::clone(&local_replicas),
                 store: Arc::clone(&store),
                 stamps: Arc::clone(&stamps),
             }),
@@ -377,7 +377,7 @@ impl Cluster {
         Ok(Arc::new(Self {
             view,
             peers,
-            voters,
+            local_replicas,
             feeds,
             followers,
             router,
@@ -387,7 +387,7 @@ impl Cluster {
             ledger,
             consumers,
             http_sessions: Arc::default(),
-            keeper,
+            store_and_forward,
             presences,
             absent,
             leases,
@@ -402,7 +402,7 @@ impl Cluster {
             me: parts.me,
             cluster: parts.cluster,
             reconciler,
-            again,
+            resubscriber,
             cursors,
             publisher,
             status,
@@ -426,19 +426,19 @@ impl Cluster {
         joining: Joining,
     ) -> Result<Arc<RpcServer>, StartError> {
         let _ = self.status.edge_port.set(Weak::clone(&edge_port));
-        let publish = self.again.publish_to(Weak::clone(&edge_port));
+        let publish = self.resubscriber.publish_to(Weak::clone(&edge_port));
         let reads = Arc::clone(&self.reads);
         self.publisher.set(Box::new(move |shard, event| {
             reads.forget_recalled(event);
             publish(shard, event);
         }));
-        self.keeper.show_to(Weak::clone(&edge_port));
+        self.store_and_forward.show_to(Weak::clone(&edge_port));
         let watch = ClockWatcher {
             clocks: Arc::clone(&self.clock_sync),
             stamps: Arc::clone(&self.stamps),
             peers: Arc::clone(&self.peers),
             view: Arc::clone(&self.view),
-            voters: Arc::clone(&self.voters),
+            local_replicas: Arc::clone(&self.local_replicas),
             meta: Arc::clone(&self.meta),
             edge_port: Weak::clone(&edge_port),
             random: Arc::clone(&self.random),
@@ -453,14 +453,14 @@ impl Cluster {
             me: self.me,
             view: Arc::clone(&self.view),
             reads: Arc::clone(&self.reads),
-            voters: Arc::clone(&self.voters),
+            local_replicas: Arc::clone(&self.local_replicas),
             leases: Arc::clone(&self.leases),
             feeds: Arc::clone(&self.feeds),
             meta: Arc::clone(&self.meta),
             packets: self.packets.clone(),
             joins: joining.handler(&self.peers, &self.router, &self.meta, &self.view),
             status: Arc::clone(&self.status) as Arc<dyn StatusSource>,
-            keeper: Arc::clone(&self.keeper),
+            store_and_forward: Arc::clone(&self.store_and_forward),
             presences: Arc::clone(&self.presences),
             meetings: Arc::clone(&self.cluster_port.meetings),
             absent: Arc::clone(&self.absent),
@@ -472,9 +472,11 @@ impl Cluster {
             tasks: self.tasks.clone(),
             stop: self.stop.clone(),
         });
-        let again = Arc::clone(&self.again);
-        self.tasks
-            .spawn(again.run(Arc::clone(&self.cluster_port.copies), self.stop.clone()));
+        let resubscriber = Arc::clone(&self.resubscriber);
+        self.tasks.spawn(resubscriber.run(
+            Arc::clone(&self.cluster_port.read_router),
+            self.stop.clone(),
+        ));
         self.run(&edge_port);
         self.tasks
             .spawn(Arc::clone(&self.placement_driver).run(self.stop.clone()));
@@ -505,9 +507,9 @@ impl Cluster {
             self.stop.clone(),
         ));
         self.tasks
-            .spawn(Arc::clone(&self.keeper).run(self.stop.clone()));
+            .spawn(Arc::clone(&self.store_and_forward).run(self.stop.clone()));
         self.tasks
-            .spawn(Arc::clone(&self.keeper).show_effects(self.stop.clone()));
+            .spawn(Arc::clone(&self.store_and_forward).show_effects(self.stop.clone()));
         let presences = Arc::clone(&self.presences);
         self.tasks
             .spawn(presences.run(Weak::clone(edge_port), self.stop.clone()));
@@ -517,7 +519,7 @@ impl Cluster {
             leases: Arc::clone(&self.leases),
             view: Arc::clone(&self.view),
             router: Arc::clone(&self.router),
-            voters: Arc::clone(&self.voters),
+            local_replicas: Arc::clone(&self.local_replicas),
             followers: Arc::clone(&self.followers),
             edge_port: Weak::clone(edge_port),
         };

@@ -52,11 +52,11 @@ pub struct NodePort {
     view: Arc<ClusterView>,
     router: Arc<Router>,
     meta: Arc<MetaShard>,
-    pub(crate) copies: Arc<ReadRouter>,
+    pub(crate) read_router: Arc<ReadRouter>,
     cursors: Arc<CursorBatcher>,
     presences: Arc<PresenceTracker>,
     pub(crate) meetings: Arc<MeetingKeeper>,
-    keeper: Arc<StoreAndForward>,
+    store_and_forward: Arc<StoreAndForward>,
     stamps: Arc<Stamps>,
     random: Arc<dyn Random>,
     users: Cache<(String, String), UserId>,
@@ -66,12 +66,12 @@ pub struct NodePort {
 pub struct NodePortParts {
     pub region: String,
     pub cluster: [u8; 16],
-    pub copies: Arc<ReadRouter>,
+    pub read_router: Arc<ReadRouter>,
     pub router: Arc<Router>,
     pub meta: Arc<MetaShard>,
     pub cursors: Arc<CursorBatcher>,
     pub presences: Arc<PresenceTracker>,
-    pub keeper: Arc<StoreAndForward>,
+    pub store_and_forward: Arc<StoreAndForward>,
     pub stamps: Arc<Stamps>,
     pub random: Arc<dyn Random>,
 }
@@ -80,23 +80,23 @@ impl NodePort {
     /// Combines the parts.
     #[must_use]
     pub fn new(parts: NodePortParts) -> Self {
-        let copies = &parts.copies;
+        let read_router = &parts.read_router;
         let meetings = MeetingKeeper::new(
-            Arc::clone(&copies.peers),
-            Arc::clone(&copies.voters),
-            Arc::clone(&copies.view),
+            Arc::clone(&read_router.peers),
+            Arc::clone(&read_router.local_replicas),
+            Arc::clone(&read_router.view),
         );
         Self {
             region: parts.region,
             cluster: parts.cluster,
-            view: Arc::clone(&parts.copies.view),
-            copies: parts.copies,
+            view: Arc::clone(&parts.read_router.view),
+            read_router: parts.read_router,
             router: parts.router,
             meta: parts.meta,
             cursors: parts.cursors,
             presences: parts.presences,
             meetings: Arc::new(meetings),
-            keeper: parts.keeper,
+            store_and_forward: parts.store_and_forward,
             stamps: parts.stamps,
             random: parts.random,
             users: Cache::new(USERS),
@@ -115,7 +115,7 @@ impl NodePort {
 #[async_trait]
 impl ClusterPort for NodePort {
     fn node(&self) -> NodeId {
-        self.copies.peers.me()
+        self.read_router.peers.me()
     }
 
     fn region(&self) -> String {
@@ -151,7 +151,7 @@ impl ClusterPort for NodePort {
             meta_command::Op::SetBot(record) if is_long_bot(&record) => {
                 // Older voters of the meta shard would lose the bot.
                 let versions = ApplyVersions {
-                    peers: Arc::clone(&self.copies.peers),
+                    peers: Arc::clone(&self.read_router.peers),
                     router: Arc::clone(&self.router),
                 };
                 let needed = version::APPLY_CHARACTERS;
@@ -203,7 +203,7 @@ impl ClusterPort for NodePort {
     }
 
     fn tentative(&self, group: &GroupId) -> Vec<SealedEntry> {
-        self.keeper.shown(group)
+        self.store_and_forward.shown(group)
     }
 
     fn known_user(&self, realm: &str, subject: &str) -> Option<UserId> {
@@ -250,16 +250,17 @@ impl ClusterPort for NodePort {
     }
 
     async fn head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 let request = node_request::Request::FetchHead(FetchHead {
                     group: group.to_bytes(),
                     shard: shard.id.0,
                     as_voter: true,
                 });
-                let copies = &self.copies;
-                match copies.from_home(&shard, &group, request).await? {
-                    None => copies.read_locally(&shard, &group, |place| copies.reads.head(place)),
+                let read_router = &self.read_router;
+                match read_router.from_home(&shard, &group, request).await? {
+                    None => read_router
+                        .read_locally(&shard, &group, |place| read_router.reads.head(place)),
                     Some(node_reply::Reply::Head(head)) => Ok(head.head),
                     Some(_) => Err(Code::Internal.into()),
                 }
@@ -268,18 +269,18 @@ impl ClusterPort for NodePort {
     }
 
     async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
-                self.copies.home_head(&shard, group).await
+                self.read_router.home_head(&shard, group).await
             })
             .await
     }
 
     async fn confirmed_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 let leader = self.router.confirm_leader(&shard).await?;
-                self.copies.head_at_voter(leader, &shard, group).await
+                self.read_router.head_at_voter(leader, &shard, group).await
             })
             .await
     }
@@ -293,7 +294,7 @@ impl ClusterPort for NodePort {
     }
 
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 self.row_of(&shard, &group, key, false).await
             })
@@ -301,7 +302,7 @@ impl ClusterPort for NodePort {
     }
 
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 self.row_of(&shard, &group, key, true).await
             })
@@ -317,7 +318,7 @@ impl ClusterPort for NodePort {
     ) -> Result<(Vec<Row>, Bytes), Fault> {
         let page = RowsWanted { kind, after, limit };
         let page = &page;
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 self.rows_of(&shard, &group, page).await
             })
@@ -325,7 +326,7 @@ impl ClusterPort for NodePort {
     }
 
     async fn members(&self, group: GroupId, wanted: &MembersWanted) -> Result<FoundMembers, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 self.members_of(&shard, &group, wanted).await
             })
@@ -333,7 +334,7 @@ impl ClusterPort for NodePort {
     }
 
     async fn readers(&self, group: GroupId, seqs: &[u64]) -> Result<Readers, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 self.readers_of(&shard, &group, seqs).await
             })
@@ -345,7 +346,7 @@ impl ClusterPort for NodePort {
         group: GroupId,
         wanted: &ReadersWanted,
     ) -> Result<FoundMembers, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 self.find_readers_of(&shard, &group, wanted).await
             })
@@ -362,7 +363,7 @@ impl ClusterPort for NodePort {
             group: group.to_bytes(),
             ..wanted
         };
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 let fetch = FetchMessages {
                     shard: shard.id.0,
@@ -376,7 +377,7 @@ impl ClusterPort for NodePort {
     }
 
     async fn threads(&self, group: GroupId, from: u64, to: u64) -> Result<Threads, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 let fetch = FetchThreads {
                     group: group.to_bytes(),
@@ -391,7 +392,7 @@ impl ClusterPort for NodePort {
     }
 
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
                 self.log_of(&shard, &group, range).await
             })
@@ -399,15 +400,15 @@ impl ClusterPort for NodePort {
     }
 
     async fn want(&self, group: GroupId) -> Result<(), Fault> {
-        self.copies
+        self.read_router
             .with_home_of(&group, |shard| async move {
-                self.copies.want(&shard, group).await
+                self.read_router.want(&shard, group).await
             })
             .await
     }
 
     fn unwant(&self, group: GroupId) {
-        self.copies.unwant(group);
+        self.read_router.unwant(group);
     }
 
     fn move_cursor(&self, group: GroupId, user: UserId, seq: u64) -> bool {
@@ -421,7 +422,7 @@ impl ClusterPort for NodePort {
     ) -> Result<media_reply::What, Fault> {
         let deadline = folkmoot_ports::media::deadline(&request);
         let request = node_request::Request::Media(request);
-        let peers = &self.copies.peers;
+        let peers = &self.read_router.peers;
         let call = peers.call_living(owner, Class::Media, request, deadline);
         match call.await? {
             node_reply::Reply::Media(reply) => reply.what.ok_or_else(|| Code::Internal.into()),
@@ -470,7 +471,7 @@ impl NodePort {
             })
             .max();
         if let Some(seq) = reached
-            && let Err(fault) = self.copies.wait_for_effect(&shard, &group, seq).await
+            && let Err(fault) = self.read_router.wait_for_effect(&shard, &group, seq).await
         {
             tracing::warn!(%group, %fault, "the local copy is behind a committed entry");
         }
@@ -494,7 +495,7 @@ impl NodePort {
             "earlier messages are still waiting for the home",
         )
         .retry_after(limits::BUSY_RETRY_MS);
-        if self.keeper.may_propose(shard.id, &group).await {
+        if self.store_and_forward.may_propose(shard.id, &group).await {
             let tried = self.propose_committed(group, ops.clone());
             let within = if acceptable > 0 {
                 limits::ACCEPT_AFTER
@@ -521,7 +522,7 @@ impl NodePort {
         });
         let now = self.stamps.wall_ms();
         let mut results = self
-            .keeper
+            .store_and_forward
             .accept(&shard, group, appends.collect(), now)
             .await;
         results.resize(count, Err(last));

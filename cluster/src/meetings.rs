@@ -21,7 +21,7 @@ use crate::view::ClusterView;
 /// The meetings that this node has in memory, and the client for all other ones.
 pub struct MeetingKeeper {
     peers: Arc<RpcClient>,
-    voters: Arc<LocalReplicas>,
+    local_replicas: Arc<LocalReplicas>,
     view: Arc<ClusterView>,
     /// The meetings of each shard that this node leads, and the term in which they began.
     kept: Mutex<BTreeMap<ShardId, (u64, Meetings)>>,
@@ -31,10 +31,14 @@ pub struct MeetingKeeper {
 impl MeetingKeeper {
     /// Starts without any meetings.
     #[must_use]
-    pub fn new(peers: Arc<RpcClient>, voters: Arc<LocalReplicas>, view: Arc<ClusterView>) -> Self {
+    pub fn new(
+        peers: Arc<RpcClient>,
+        local_replicas: Arc<LocalReplicas>,
+        view: Arc<ClusterView>,
+    ) -> Self {
         Self {
             peers,
-            voters,
+            local_replicas,
             view,
             kept: Mutex::default(),
             since: Instant::now(),
@@ -54,7 +58,7 @@ impl MeetingKeeper {
             ..visit
         };
         let ask = |node| self.visit_at(node, visit);
-        let (_, visited) = ask_leader(&self.voters, &self.view, shard, ask).await?;
+        let (_, visited) = ask_leader(&self.local_replicas, &self.view, shard, ask).await?;
         Ok(visited)
     }
 
@@ -87,7 +91,7 @@ impl MeetingKeeper {
 
     fn take(&self, visit: Visit) -> Result<Visited, NotDone> {
         let shard = ShardId(visit.shard);
-        let term = leading_term(&self.voters, shard)?;
+        let term = leading_term(&self.local_replicas, shard)?;
         let mut kept = self.kept.lock();
         let meetings = kept.entry(shard).or_default();
         if meetings.0 != term {
@@ -107,7 +111,8 @@ impl MeetingKeeper {
         {
             let now = self.since.elapsed();
             self.kept.lock().retain(|shard, (term, meetings)| {
-                let leads = leading_term(&self.voters, *shard).is_ok_and(|led| led == *term);
+                let leads =
+                    leading_term(&self.local_replicas, *shard).is_ok_and(|led| led == *term);
                 leads && meetings.tidy_all(now)
             });
         }

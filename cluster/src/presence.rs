@@ -39,7 +39,7 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The presence of users whose shards this node leads, and the client for all other shards.
 pub struct PresenceTracker {
     peers: Arc<RpcClient>,
-    voters: Arc<LocalReplicas>,
+    local_replicas: Arc<LocalReplicas>,
     view: Arc<ClusterView>,
     homes: Mutex<BTreeMap<ShardId, Home>>,
     news: Notify,
@@ -49,10 +49,14 @@ pub struct PresenceTracker {
 impl PresenceTracker {
     /// Starts without any users.
     #[must_use]
-    pub fn new(peers: Arc<RpcClient>, voters: Arc<LocalReplicas>, view: Arc<ClusterView>) -> Self {
+    pub fn new(
+        peers: Arc<RpcClient>,
+        local_replicas: Arc<LocalReplicas>,
+        view: Arc<ClusterView>,
+    ) -> Self {
         Self {
             peers,
-            voters,
+            local_replicas,
             view,
             homes: Mutex::default(),
             news: Notify::new(),
@@ -74,7 +78,7 @@ impl PresenceTracker {
         let Some(shard) = shard.map(|shard| shard.id) else {
             return Connected::Elsewhere;
         };
-        let Ok(term) = leading_term(&self.voters, shard) else {
+        let Ok(term) = leading_term(&self.local_replicas, shard) else {
             return Connected::Elsewhere;
         };
         let mut homes = self.homes.lock();
@@ -106,7 +110,7 @@ impl PresenceTracker {
         shard: ShardId,
         news: &PresenceUpdate,
     ) -> Result<Answer, NotDone> {
-        let term = leading_term(&self.voters, shard)?;
+        let term = leading_term(&self.local_replicas, shard)?;
         let answer = {
             let mut homes = self.homes.lock();
             let home = home_in(&mut homes, shard, term);
@@ -126,7 +130,7 @@ impl PresenceTracker {
         news: &PresenceUpdate,
     ) -> Result<(NodeId, Answer), Fault> {
         let ask = |node| self.send_update_to(node, shard, news);
-        ask_leader(&self.voters, &self.view, shard, ask).await
+        ask_leader(&self.local_replicas, &self.view, shard, ask).await
     }
 
     async fn send_update_to(
@@ -215,7 +219,10 @@ impl PresenceTracker {
         let now = self.since.elapsed();
         let mut homes = self.homes.lock();
         homes.retain(|shard, home| {
-            let status = self.voters.get(*shard).map(|voter| voter.raft.status());
+            let status = self
+                .local_replicas
+                .get(*shard)
+                .map(|voter| voter.raft.status());
             status.is_some_and(|status| status.is_leader && status.term == home.term())
         });
         homes.values_mut().flat_map(|home| home.due(now)).collect()

@@ -52,7 +52,7 @@ pub struct Reconciler {
     pub(crate) raft: RaftOptions,
     pub(crate) view: Arc<ClusterView>,
     pub(crate) peers: Arc<RpcClient>,
-    pub(crate) voters: Arc<LocalReplicas>,
+    pub(crate) local_replicas: Arc<LocalReplicas>,
     pub(crate) feeds: Arc<ChangeFeeds>,
     pub(crate) followers: Arc<Followers>,
     pub(crate) links: Arc<FollowStreams>,
@@ -61,7 +61,7 @@ pub struct Reconciler {
     pub(crate) reads: Arc<LocalReads>,
     pub(crate) leases: Arc<AuthorityLeases>,
     pub(crate) vote_eligibility: Arc<VoteEligibility>,
-    pub(crate) again: Arc<Resubscriber>,
+    pub(crate) resubscriber: Arc<Resubscriber>,
     pub(crate) ledger: Arc<dyn Ledger>,
     pub(crate) consumers: Arc<Consumers>,
     pub(crate) events: Arc<EventProgress>,
@@ -143,7 +143,7 @@ impl Reconciler {
         }
         for shard in placement.shards() {
             match self.has_part_in(shard)? {
-                true if self.voters.get(shard.id).is_none()
+                true if self.local_replicas.get(shard.id).is_none()
                     && self.vote_eligibility.may_begin(shard)
                     && self.is_free(shard)? =>
                 {
@@ -159,7 +159,7 @@ impl Reconciler {
         for shard in placement.shards().filter(|shard| shard.was_split()) {
             let follower = self.followers.get(shard.id);
             let slots = follower.map_or(shard.slots, |follower| follower.slots);
-            self.again.slots_changed(shard.id, slots);
+            self.resubscriber.slots_changed(shard.id, slots);
         }
         Ok(())
     }
@@ -240,7 +240,7 @@ impl Reconciler {
             feed,
             store: Arc::clone(&self.store),
             peers: Arc::clone(&self.peers),
-            voters: Arc::clone(&self.voters),
+            local_replicas: Arc::clone(&self.local_replicas),
             links: Arc::clone(&self.links),
             view: Arc::clone(&self.view),
             stop: self.stop.child_token(),
@@ -254,7 +254,7 @@ impl Reconciler {
         }
         // Finds out again from which version the copies of this node speak for these
         // groups.
-        self.again.follow(wanted);
+        self.resubscriber.follow(wanted);
         Ok(())
     }
 
@@ -262,7 +262,7 @@ impl Reconciler {
     pub async fn end(&self) {
         self.ending.cancel();
         *self.ended.lock().await = true;
-        for voter in self.voters.all() {
+        for voter in self.local_replicas.all() {
             voter.end().await;
         }
         self.end_meta().await;

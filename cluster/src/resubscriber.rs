@@ -44,18 +44,18 @@ impl Resubscriber {
     /// The receiver of the feeds' events: forwards to the edge what concerns
     /// sessions.
     pub fn publish_to(self: &Arc<Self>, edge_port: Weak<dyn EdgePort>) -> Publish {
-        let again = Arc::clone(self);
+        let resubscriber = Arc::clone(self);
         Box::new(move |shard, news| {
             let Some(edge_port) = edge_port.upgrade() else {
                 return;
             };
             match news {
-                FeedEvent::Pushes(pushes) => match again.take_moves(shard, pushes) {
+                FeedEvent::Pushes(pushes) => match resubscriber.take_moves(shard, pushes) {
                     Some(others) => edge_port.publish(&others),
                     None => edge_port.publish(pushes),
                 },
                 FeedEvent::Replaced => {
-                    edge_port.replaced(&|group| again.view.is_home(group, shard))
+                    edge_port.replaced(&|group| resubscriber.view.is_home(group, shard))
                 }
             }
         })

@@ -217,8 +217,8 @@ fn observe(node: &Node) {
     observe_edge(&node.edge.stats());
     gauge!(STORE_BYTES).set(node.cluster.store.approximate_bytes() as f64);
     gauge!(LEASES_ENDED).set(node.cluster.leases.not_served() as f64);
-    gauge!(TENTATIVE).set(node.cluster.keeper.waiting() as f64);
-    for (what, count) in node.cluster.keeper.counts() {
+    gauge!(TENTATIVE).set(node.cluster.store_and_forward.waiting() as f64);
+    for (what, count) in node.cluster.store_and_forward.counts() {
         counter!(TENTATIVE_DONE, "what" => what).absolute(count);
     }
     let (found, mended) = node.cluster.reads.damaged.counts();
@@ -246,7 +246,7 @@ fn observe(node: &Node) {
 }
 
 fn observe_voter(node: &Node, shard: ShardId, label: &str) {
-    let Some(voter) = node.cluster.voters.get(shard) else {
+    let Some(voter) = node.cluster.local_replicas.get(shard) else {
         return;
     };
     let label = || label.to_owned();

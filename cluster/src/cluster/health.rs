@@ -36,7 +36,7 @@ impl Cluster {
         }
         let (mut leaderless, mut behind) = (BTreeSet::new(), BTreeSet::new());
         let mut votes = false;
-        for replica in self.voters.all() {
+        for replica in self.local_replicas.all() {
             // A replica that only copies the shard serves nobody yet.
             let shard = placement.shard(replica.id);
             if !shard.is_some_and(|shard| shard.voters.contains(&self.me)) {

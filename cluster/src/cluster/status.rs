@@ -24,7 +24,7 @@ pub(super) struct StatusReporter {
     pub(super) me: NodeId,
     pub(super) started_ms: u64,
     pub(super) view: Arc<ClusterView>,
-    pub(super) voters: Arc<LocalReplicas>,
+    pub(super) local_replicas: Arc<LocalReplicas>,
     pub(super) feeds: Arc<ChangeFeeds>,
     pub(super) followers: Arc<Followers>,
     pub(super) stamps: Arc<Stamps>,
@@ -89,7 +89,7 @@ impl StatusReporter {
         let follower = self.followers.get(shard.id);
         let upstream = follower.and_then(|follower| follower.status().upstream);
         status.upstream = upstream.map_or(0, |node| node.0);
-        if let Some(voter) = self.voters.get(shard.id) {
+        if let Some(voter) = self.local_replicas.get(shard.id) {
             let raft = voter.raft.status();
             status.voter = true;
             let leader = working_leader(&self.view, self.me, &voter.raft);

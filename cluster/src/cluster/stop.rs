@@ -13,7 +13,7 @@ impl Cluster {
     /// and the cluster gives it no shards to lead.
     pub async fn hand_over(&self) {
         self.status.stopping.cancel();
-        let replicas = self.voters.all().into_iter();
+        let replicas = self.local_replicas.all().into_iter();
         let replicas = replicas.map(|replica| (replica.id, replica.raft));
         let meta = self.meta.raft().map(|raft| (ShardId::META, raft));
         let transfers = replicas.chain(meta).map(|(shard, raft)| async move {

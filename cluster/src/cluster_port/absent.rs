@@ -25,7 +25,7 @@ use crate::write::router::Router;
 /// Connects the push service of this node with the other nodes.
 pub struct AbsentUsers {
     pub(crate) peers: Arc<RpcClient>,
-    pub(crate) voters: Arc<LocalReplicas>,
+    pub(crate) local_replicas: Arc<LocalReplicas>,
     pub(crate) view: Arc<ClusterView>,
     pub(crate) presences: Arc<PresenceTracker>,
     pub(crate) router: Arc<Router>,
@@ -58,7 +58,7 @@ impl AbsentUsers {
     }
 
     fn take(&self, news: AbsentNews) -> Result<(), NotDone> {
-        leading_term(&self.voters, ShardId(news.shard))?;
+        leading_term(&self.local_replicas, ShardId(news.shard))?;
         let service = self.service();
         let service = service.ok_or_else(|| NotDone::Fault(Code::Unavailable.into()))?;
         service.absent(news);
@@ -90,7 +90,7 @@ impl PushPort for AbsentUsers {
     async fn tell_absent(&self, news: AbsentNews) -> Result<(), Fault> {
         let (shard, news) = (ShardId(news.shard), &news);
         let tell = |node| self.tell(node, news);
-        ask_leader(&self.voters, &self.view, shard, tell).await?;
+        ask_leader(&self.local_replicas, &self.view, shard, tell).await?;
         Ok(())
     }
 

@@ -15,7 +15,7 @@ impl NodePort {
         group: &GroupId,
         ops: &[command::Op],
     ) -> Option<(usize, Fault)> {
-        let me = self.copies.peers.me();
+        let me = self.read_router.peers.me();
         let stores = |node| {
             node == me
                 || self

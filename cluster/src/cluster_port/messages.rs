@@ -19,7 +19,7 @@ impl NodePort {
         fetch: FetchMessages,
     ) -> Result<Messages, Fault> {
         let request = node_request::Request::FetchMessages(fetch.clone());
-        let reads = &self.copies.reads;
+        let reads = &self.read_router.reads;
         let read = |place: &Place| reads.messages(place, &fetch);
         match self.with_all_entries(shard, group, request, read).await? {
             Ok(found) => Ok(found),
@@ -35,7 +35,7 @@ impl NodePort {
         fetch: FetchThreads,
     ) -> Result<Threads, Fault> {
         let request = node_request::Request::FetchThreads(fetch.clone());
-        let reads = &self.copies.reads;
+        let reads = &self.read_router.reads;
         let read = |place: &Place| reads.threads(place, &fetch);
         match self.with_all_entries(shard, group, request, read).await? {
             Ok(found) => Ok(found),
@@ -53,15 +53,19 @@ impl NodePort {
         request: node_request::Request,
         read: impl Fn(&Place) -> Result<T, Fault>,
     ) -> Result<Result<T, node_reply::Reply>, Fault> {
-        let copies = &self.copies;
-        let here = || copies.read_locally(shard, group, &read).map(Ok);
-        if copies.is_up_to_date(shard, group)? && copies.has_all_entries(shard, group)? {
+        let read_router = &self.read_router;
+        let here = || read_router.read_locally(shard, group, &read).map(Ok);
+        if read_router.is_up_to_date(shard, group)? && read_router.has_all_entries(shard, group)? {
             return here();
         }
-        match copies.ask(shard, group, request).await {
+        match read_router.ask(shard, group, request).await {
             Ok(reply) => Ok(Err(reply)),
             // While the home is unreachable, an old copy is better than no answer.
-            Err(fault) if is_unreachable(&fault) && copies.has_usable_copy(shard, group)? => here(),
+            Err(fault)
+                if is_unreachable(&fault) && read_router.has_usable_copy(shard, group)? =>
+            {
+                here()
+            }
             Err(fault) => Err(fault),
         }
     }
@@ -82,11 +86,11 @@ impl NodePort {
             realm: realm.to_owned(),
             subject: subject.to_owned(),
         };
-        let found = match self.copies.may_answer_for_all(shard.id) {
-            true => self.copies.reads.user(&look_up)?,
+        let found = match self.read_router.may_answer_for_all(shard.id) {
+            true => self.read_router.reads.user(&look_up)?,
             false => {
                 let request = node_request::Request::LookUpUser(look_up);
-                match self.copies.ask_shard(&shard, request).await? {
+                match self.read_router.ask_shard(&shard, request).await? {
                     node_reply::Reply::User(found) => found,
                     _ => return Err(Code::Internal.into()),
                 }

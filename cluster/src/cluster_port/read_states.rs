@@ -54,14 +54,14 @@ impl NodePort {
         let (mut known, mut moved) = (Found::new(), IndexedGroups::new());
         // A voter has the complete state of every group, so there is no need to check each
         // copy.
-        if self.copies.may_answer_for_all(shard.id) {
+        if self.read_router.may_answer_for_all(shard.id) {
             self.read(shard, user, asked, (&mut known, &mut moved));
             return (known, moved);
         }
         let (here, elsewhere) = Self::partition(asked, &mut moved, |group| {
             // Mentions are counted from the entries, so the copy needs all of them.
-            Ok(self.copies.is_up_to_date(shard, group)?
-                && self.copies.has_all_entries(shard, group)?)
+            Ok(self.read_router.is_up_to_date(shard, group)?
+                && self.read_router.has_all_entries(shard, group)?)
         });
         self.read(shard, user, &here, (&mut known, &mut moved));
         if elsewhere.is_empty() {
@@ -86,7 +86,7 @@ impl NodePort {
             Err(_) => {
                 // While the home is unreachable, an old copy is better than no answer.
                 let (held, _) = Self::partition(&elsewhere, &mut moved, |group| {
-                    self.copies.has_usable_copy(shard, group)
+                    self.read_router.has_usable_copy(shard, group)
                 });
                 self.read(shard, user, &held, (&mut known, &mut moved));
             }
@@ -120,10 +120,10 @@ impl NodePort {
         asked: &[(usize, GroupId)],
         (known, moved): (&mut Found<H>, &mut IndexedGroups),
     ) {
-        let copies = &self.copies;
+        let read_router = &self.read_router;
         let groups: Vec<GroupId> = asked.iter().map(|(_, group)| *group).collect();
-        let standings = copies.read_many_locally(shard, &groups, |groups| {
-            copies.reads.read_states(shard, &user, groups)
+        let standings = read_router.read_many_locally(shard, &groups, |groups| {
+            read_router.reads.read_states(shard, &user, groups)
         });
         for ((at, group), standing) in asked.iter().zip(standings) {
             match standing {
@@ -146,7 +146,7 @@ impl NodePort {
             user: user.to_bytes(),
             groups: groups.iter().map(|(_, group)| group.to_bytes()).collect(),
         });
-        match self.copies.ask_shard(shard, request).await? {
+        match self.read_router.ask_shard(shard, request).await? {
             node_reply::Reply::Standings(answer) if answer.standings.len() == groups.len() => {
                 Ok(answer.standings)
             }

@@ -27,20 +27,21 @@ impl NodePort {
         key: RowKey,
         at_home: bool,
     ) -> Result<Option<Row>, Fault> {
-        let copies = &self.copies;
-        let here = || copies.read_locally(shard, group, |place| copies.reads.row(place, &key));
+        let read_router = &self.read_router;
+        let here =
+            || read_router.read_locally(shard, group, |place| read_router.reads.row(place, &key));
         let speaks = match at_home {
-            true => copies.leads_home(shard),
-            false => copies.is_up_to_date(shard, group)?,
+            true => read_router.leads_home(shard),
+            false => read_router.is_up_to_date(shard, group)?,
         };
         if speaks {
             return here();
         }
-        match copies.ask_row(shard, group, &key).await {
+        match read_router.ask_row(shard, group, &key).await {
             Err(fault)
                 if !at_home
                     && is_unreachable(&fault)
-                    && copies.has_usable_copy(shard, group)? =>
+                    && read_router.has_usable_copy(shard, group)? =>
             {
                 here()
             }
@@ -69,12 +70,12 @@ impl NodePort {
             as_voter: true,
             ..FetchRows::default()
         });
-        let copies = &self.copies;
-        let page = match copies.from_home(shard, group, request).await? {
+        let read_router = &self.read_router;
+        let page = match read_router.from_home(shard, group, request).await? {
             None => {
-                return copies.read_locally(shard, group, |place| {
+                return read_router.read_locally(shard, group, |place| {
                     let (after, limit) = (&wanted.after, wanted.limit);
-                    copies.reads.rows(place, &prefix, after, limit)
+                    read_router.reads.rows(place, &prefix, after, limit)
                 });
             }
             Some(node_reply::Reply::Rows(page)) => page,
@@ -99,9 +100,11 @@ impl NodePort {
     ) -> Result<FoundMembers, Fault> {
         let question = question(wanted, group.to_bytes(), shard.id.0);
         let request = node_request::Request::FindMembers(question);
-        let copies = &self.copies;
-        match copies.from_home(shard, group, request).await? {
-            None => copies.read_locally(shard, group, |place| copies.reads.members(place, wanted)),
+        let read_router = &self.read_router;
+        match read_router.from_home(shard, group, request).await? {
+            None => read_router.read_locally(shard, group, |place| {
+                read_router.reads.members(place, wanted)
+            }),
             Some(node_reply::Reply::Members(page)) => Ok(page.into()),
             Some(_) => Err(Code::Internal.into()),
         }
@@ -125,19 +128,20 @@ impl NodePort {
             as_voter: true,
             late: false,
         });
-        let copies = &self.copies;
-        let answer = match copies.from_home(shard, group, request.clone()).await? {
-            None => match copies.read_locally(shard, group, |place| copies.reads.log(place, range))
+        let read_router = &self.read_router;
+        let answer = match read_router.from_home(shard, group, request.clone()).await? {
+            None => match read_router
+                .read_locally(shard, group, |place| read_router.reads.log(place, range))
             {
                 Err(fault) if self.should_ask_others(shard, group, &range, &fault).await? => {
                     // A request for a single entry does not need a whole block.
                     if fault.code == Code::NotHere
                         && range.reader.is_some()
-                        && let Some(page) = copies.older(shard, group, &range).await
+                        && let Some(page) = read_router.older(shard, group, &range).await
                     {
                         return Ok(page);
                     }
-                    match copies.ask(shard, group, request).await {
+                    match read_router.ask(shard, group, request).await {
                         Err(other) if is_unreachable(&other) => return Err(fault),
                         answer => answer?,
                     }
@@ -188,9 +192,10 @@ impl NodePort {
     ) -> Result<Readers, Fault> {
         let question = count_question(seqs, group.to_bytes(), shard.id.0);
         let request = node_request::Request::CountReaders(question);
-        let copies = &self.copies;
-        match copies.from_home(shard, group, request).await? {
-            None => copies.read_locally(shard, group, |place| copies.reads.readers(place, seqs)),
+        let read_router = &self.read_router;
+        match read_router.from_home(shard, group, request).await? {
+            None => read_router
+                .read_locally(shard, group, |place| read_router.reads.readers(place, seqs)),
             Some(node_reply::Reply::ReaderCounts(counts)) if counts.readers.len() == seqs.len() => {
                 Ok(Readers {
                     by_seq: counts.readers,
@@ -209,10 +214,10 @@ impl NodePort {
     ) -> Result<FoundMembers, Fault> {
         let question = find_question(wanted, group.to_bytes(), shard.id.0);
         let request = node_request::Request::FindReaders(question);
-        let copies = &self.copies;
-        match copies.from_home(shard, group, request).await? {
-            None => copies.read_locally(shard, group, |place| {
-                copies.reads.find_readers(place, wanted)
+        let read_router = &self.read_router;
+        match read_router.from_home(shard, group, request).await? {
+            None => read_router.read_locally(shard, group, |place| {
+                read_router.reads.find_readers(place, wanted)
             }),
             Some(node_reply::Reply::Members(page)) => Ok(page.into()),
             Some(_) => Err(Code::Internal.into()),

@@ -56,7 +56,7 @@ pub struct FollowParts {
     /// Calls other nodes.
     pub peers: Arc<RpcClient>,
     /// The replicas of this node.
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     /// The streams from the upstreams.
     pub links: Arc<FollowStreams>,
     /// The view of the cluster.
@@ -388,7 +388,10 @@ impl FollowTask {
     pub(crate) fn fetch(&self, fetch: Fetch) {
         let (peers, answers) = (Arc::clone(&self.parts.peers), self.answers.clone());
         let shard = self.parts.shard.id;
-        let (voters, view) = (Arc::clone(&self.parts.voters), Arc::clone(&self.parts.view));
+        let (local_replicas, view) = (
+            Arc::clone(&self.parts.local_replicas),
+            Arc::clone(&self.parts.view),
+        );
         let upstream = self.upstream;
         tokio::spawn(async move {
             let node = match fetch {
@@ -400,7 +403,7 @@ impl FollowTask {
                     of_leader: true, ..
                 } => {
                     let confirm = |node| confirm_leader(&peers, node, shard);
-                    let confirmed = ask_leader(&voters, &view, shard, confirm).await;
+                    let confirmed = ask_leader(&local_replicas, &view, shard, confirm).await;
                     confirmed.ok().map(|(leader, ())| leader)
                 }
                 _ => upstream,

@@ -290,7 +290,7 @@ pub struct ClockWatcher {
     pub stamps: Arc<Stamps>,
     pub peers: Arc<RpcClient>,
     pub view: Arc<ClusterView>,
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     pub meta: Arc<MetaShard>,
     pub edge_port: Weak<dyn EdgePort>,
     pub random: Arc<dyn Random>,
@@ -397,7 +397,7 @@ impl ClockWatcher {
             edge_port.send_away(is_barred);
         }
         if is_barred {
-            let voters = self.voters.all().into_iter();
+            let voters = self.local_replicas.all().into_iter();
             let shards = voters.map(|voter| (voter.id, voter.raft));
             let meta = self.meta.raft().map(|raft| (ShardId::META, raft));
             for (shard, raft) in shards.chain(meta) {

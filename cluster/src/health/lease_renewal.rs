@@ -22,7 +22,7 @@ pub struct LeaseRenewal {
     pub(crate) leases: Arc<AuthorityLeases>,
     pub(crate) view: Arc<ClusterView>,
     pub(crate) router: Arc<Router>,
-    pub(crate) voters: Arc<LocalReplicas>,
+    pub(crate) local_replicas: Arc<LocalReplicas>,
     pub(crate) followers: Arc<Followers>,
     pub(crate) edge_port: Weak<dyn EdgePort>,
 }
@@ -58,7 +58,7 @@ impl LeaseRenewal {
 
     /// The shards of which this node has a copy.
     fn shards(&self) -> BTreeSet<ShardId> {
-        let voted = self.voters.all().into_iter().map(|voter| voter.id);
+        let voted = self.local_replicas.all().into_iter().map(|voter| voter.id);
         voted.chain(self.followers.shards()).collect()
     }
 

@@ -48,9 +48,9 @@ pub struct TextPurge {
     pub every: Duration,
     pub store: Arc<dyn Store>,
     pub blocking: Arc<dyn Blocking>,
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     pub followers: Arc<Followers>,
-    pub copies: Arc<ReadRouter>,
+    pub read_router: Arc<ReadRouter>,
 }
 
 impl TextPurge {
@@ -90,7 +90,7 @@ impl TextPurge {
     async fn purge(&self) -> Result<usize, StoreError> {
         let has_entries = !recalled_entries(&*self.store, 1)?.is_empty();
         let mut done = Batch::new();
-        for voter in self.voters.all() {
+        for voter in self.local_replicas.all() {
             self.purge_commands(&voter, has_entries, &mut done).await?;
         }
         let mut purged = 0;
@@ -149,7 +149,7 @@ impl TextPurge {
     async fn update_copies(&self, walk: &mut LogWalk) -> Result<bool, StoreError> {
         let unreachable = &Mutex::new(BTreeSet::new());
         let update = |place: Place| async move {
-            let placement = self.copies.view.placement();
+            let placement = self.read_router.view.placement();
             let shard = placement.shard_of_slot(place.region, place.group.slot());
             let shard = shard.filter(|shard| !unreachable.lock().contains(&shard.id));
             if let Some(shard) = shard
@@ -165,11 +165,11 @@ impl TextPurge {
         let Some(follower) = self.followers.get(shard.id) else {
             return Ok(());
         };
-        if self.voters.get(shard.id).is_some() || follower.wants(&group) {
+        if self.local_replicas.get(shard.id).is_some() || follower.wants(&group) {
             return Ok(());
         }
         follower.want(group).await;
-        let updated = self.copies.wait_for_home(shard, group).await;
+        let updated = self.read_router.wait_for_home(shard, group).await;
         if self.followers.wanted_of(&group).is_none() {
             follower.unwant(group);
             // A client may have opened the group in between.

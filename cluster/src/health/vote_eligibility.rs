@@ -51,7 +51,7 @@ pub struct VoteEligibilityParts {
     pub commit: Arc<dyn Commit>,
     pub peers: Arc<RpcClient>,
     pub view: Arc<ClusterView>,
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     pub meta: Arc<MetaShard>,
     pub fatal: mpsc::Sender<String>,
 }
@@ -299,7 +299,7 @@ impl VoteEligibility {
             %why,
             "the data folder is older than what this node had: the node does not vote until it has caught up. Data that no other node has is lost"
         );
-        let begun = !self.parts.voters.all().is_empty() || self.parts.meta.raft().is_some();
+        let begun = !self.parts.local_replicas.all().is_empty() || self.parts.meta.raft().is_some();
         match begun || !state.cleared.is_empty() {
             true => Err(StartError::Older(why.to_string())),
             false => Ok(()),
@@ -491,7 +491,7 @@ impl VoteEligibility {
     }
 
     pub(crate) fn replica(&self, shard: ShardId) -> Option<Arc<RaftShard>> {
-        replica_of(&self.parts.voters, &self.parts.meta, shard)
+        replica_of(&self.parts.local_replicas, &self.parts.meta, shard)
     }
 
     /// The last vote and entry of this node for a shard.

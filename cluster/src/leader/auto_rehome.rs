@@ -26,7 +26,7 @@ const HEADS: usize = 512;
 pub struct AutoRehome {
     pub(crate) requests: Arc<RehomeRequests>,
     pub(crate) view: Arc<ClusterView>,
-    pub(crate) voters: Arc<LocalReplicas>,
+    pub(crate) local_replicas: Arc<LocalReplicas>,
     pub(crate) store: Arc<dyn Store>,
     pub(crate) stamps: Arc<Stamps>,
 }
@@ -46,7 +46,7 @@ impl AutoRehome {
     async fn look(&self) {
         let placement = self.view.placement();
         for shard in placement.shards() {
-            let led = self.voters.get(shard.id);
+            let led = self.local_replicas.get(shard.id);
             if led.is_some_and(|voter| voter.raft.status().is_leader)
                 && let Err(error) = self.look_at(&placement, shard).await
             {

@@ -92,7 +92,7 @@ pub struct PlacementDriver {
     pub(crate) replace_after: Duration,
     pub(crate) view: Arc<ClusterView>,
     pub(crate) peers: Arc<RpcClient>,
-    pub(crate) voters: Arc<LocalReplicas>,
+    pub(crate) local_replicas: Arc<LocalReplicas>,
     pub(crate) meta: Arc<MetaShard>,
     pub(crate) router: Arc<Router>,
     pub(crate) stamps: Arc<Stamps>,
@@ -211,7 +211,7 @@ impl PlacementDriver {
             to: to.0,
         };
         if leader == self.me {
-            let raft = replica_of(&self.voters, &self.meta, shard);
+            let raft = replica_of(&self.local_replicas, &self.meta, shard);
             return hand_over(raft, to).await;
         }
         let request = node_request::Request::LeadShard(lead);

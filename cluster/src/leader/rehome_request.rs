@@ -36,7 +36,7 @@ pub struct RehomeRequests {
     pub(crate) view: Arc<ClusterView>,
     pub(crate) peers: Arc<RpcClient>,
     pub(crate) router: Arc<Router>,
-    pub(crate) voters: Arc<LocalReplicas>,
+    pub(crate) local_replicas: Arc<LocalReplicas>,
     pub(crate) reads: Arc<LocalReads>,
     pub(crate) cluster_port: Arc<NodePort>,
 }
@@ -147,7 +147,7 @@ impl RehomeRequests {
             .await?
             .ok_or(Code::NotFound)?;
         let shard = self.view.home_of(&group).ok_or(Code::NotFound)?;
-        if self.voters.get(shard.id).is_some() {
+        if self.local_replicas.get(shard.id).is_some() {
             let state = self.reads.home(&shard, &group)?;
             return Ok((shard, state));
         }
@@ -158,7 +158,7 @@ impl RehomeRequests {
         });
         match self
             .cluster_port
-            .copies
+            .read_router
             .ask(&shard, &group, request)
             .await?
         {

@@ -50,7 +50,7 @@ struct Done {
 /// Carries out splits of one shard, on each of its replicas.
 pub struct Splitter {
     pub voter: LocalReplica,
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     pub store: Arc<dyn Store>,
     pub router: Arc<Router>,
     pub meta: Arc<MetaShard>,
@@ -201,7 +201,7 @@ impl Splitter {
             tracing::info!(shard = shard.id.0, child = child.id.0, %fault, "cannot split the shard now: trying again");
             return false;
         }
-        if let Some(born) = self.voters.get(child.id)
+        if let Some(born) = self.local_replicas.get(child.id)
             && born.raft.status().leader.is_none()
         {
             // If this election fails, the voters start another one soon.

@@ -50,12 +50,12 @@ impl ReadRouter {
             let mut history_fetches = self.history_fetches.0.lock();
             let begin = || {
                 let (done, fetched) = watch::channel(());
-                let (copies, shard) = (Arc::clone(self), shard.clone());
+                let (read_router, shard) = (Arc::clone(self), shard.clone());
                 // A separate task, because others may still wait when the first caller gives
                 // up.
                 tokio::spawn(async move {
-                    copies.fetch_piece(&shard, &key.0, &piece).await;
-                    copies.history_fetches.0.lock().remove(&key);
+                    read_router.fetch_piece(&shard, &key.0, &piece).await;
+                    read_router.history_fetches.0.lock().remove(&key);
                     drop(done);
                 });
                 fetched

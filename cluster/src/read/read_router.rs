@@ -26,7 +26,7 @@ use crate::view::ClusterView;
 pub struct ReadRouter {
     pub peers: Arc<RpcClient>,
     pub view: Arc<ClusterView>,
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     pub feeds: Arc<ChangeFeeds>,
     pub followers: Arc<Followers>,
     pub reads: Arc<LocalReads>,
@@ -64,7 +64,7 @@ impl ReadRouter {
     /// Whether this node is the leader of the home, with a valid lease.
     #[must_use]
     pub fn leads_home(&self, shard: &Shard) -> bool {
-        let leads = self.voters.leader(shard.id) == Some(self.peers.me());
+        let leads = self.local_replicas.leader(shard.id) == Some(self.peers.me());
         leads && self.leases.check(shard.id).is_ok()
     }
 
@@ -180,12 +180,14 @@ impl ReadRouter {
         let placement = self.view.placement();
         let placed = placement.shard(shard);
         placed.is_some_and(|placed| placed.voters.contains(&self.peers.me()))
-            && self.voters.kept(shard).is_some()
+            && self.local_replicas.kept(shard).is_some()
     }
 
     /// The slots of the local replica, if this node is a voter.
     fn owned_slots(&self, shard: ShardId) -> Option<OwnedSlots> {
-        self.voters.kept(shard).filter(|_| self.votes(shard))
+        self.local_replicas
+            .kept(shard)
+            .filter(|_| self.votes(shard))
     }
 
     /// Whether this node follows the group in full.
@@ -290,7 +292,7 @@ impl ReadRouter {
     /// # Errors
     /// When none of them can be reached.
     pub async fn home_head(&self, shard: &Shard, group: GroupId) -> Result<Option<Head>, Fault> {
-        if self.voters.leader(shard.id) == Some(self.peers.me()) {
+        if self.local_replicas.leader(shard.id) == Some(self.peers.me()) {
             return self.local_head(shard, &group);
         }
         let request = node_request::Request::FetchHead(FetchHead {

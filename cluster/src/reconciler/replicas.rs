@@ -88,7 +88,7 @@ impl Reconciler {
 
     /// Stops and deletes a replica, if this node has one.
     pub(super) async fn remove_replica(&self, shard: &Shard) -> Result<(), StartError> {
-        if let Some(voter) = self.voters.remove(shard.id) {
+        if let Some(voter) = self.local_replicas.remove(shard.id) {
             voter.end().await;
         }
         if let Some(slots) = self.slots_on_disk(shard)? {
@@ -105,7 +105,7 @@ impl Reconciler {
     /// for these regions. The replicas keep their data. Leaders come last, and first hand
     /// their leadership over.
     pub(super) async fn retime(&self, placement: &Placement) -> Result<(), StartError> {
-        let mut late = self.voters.all();
+        let mut late = self.local_replicas.all();
         late.retain(|voter| self.is_mistimed(&voter.raft, voter.id));
         late.sort_by_key(|voter| voter.raft.status().is_leader);
         for voter in late {
@@ -113,7 +113,7 @@ impl Reconciler {
                 continue;
             };
             self.hand_over(voter.id, &voter.raft).await;
-            self.voters.remove(voter.id);
+            self.local_replicas.remove(voter.id);
             voter.end().await;
             self.start_voter(shard).await?;
             tracing::info!(
@@ -268,14 +268,14 @@ impl Reconciler {
         };
         let splitter = Splitter {
             voter: voter.clone(),
-            voters: Arc::clone(&self.voters),
+            local_replicas: Arc::clone(&self.local_replicas),
             store: Arc::clone(&self.store),
             router: Arc::clone(&self.router),
             meta: Arc::clone(&self.meta),
             view: Arc::clone(&self.view),
             stamps: Arc::clone(&self.stamps),
         };
-        self.voters.insert(voter);
+        self.local_replicas.insert(voter);
         self.tasks.spawn(splitter.run(stop.clone()));
         self.tasks.spawn(collector.run(stop.clone()));
         self.tasks.spawn(rehomer.run(stop.clone()));
@@ -326,7 +326,7 @@ impl Reconciler {
             if other.id == shard.id || other.region != shard.region {
                 continue;
             }
-            let keeps = match self.voters.get(other.id) {
+            let keeps = match self.local_replicas.get(other.id) {
                 Some(voter) => Some(voter.extent.slots()),
                 None => self.slots_on_disk(other)?,
             };

@@ -17,8 +17,8 @@ const MAX_ASKED: usize = 6;
 ///
 /// # Errors
 /// `NotLeader`, or `unavailable` without a replica.
-pub fn leading_term(voters: &LocalReplicas, shard: ShardId) -> Result<u64, NotDone> {
-    let voter = voters.get(shard).ok_or(Code::Unavailable);
+pub fn leading_term(local_replicas: &LocalReplicas, shard: ShardId) -> Result<u64, NotDone> {
+    let voter = local_replicas.get(shard).ok_or(Code::Unavailable);
     let voter = voter.map_err(|code| NotDone::Fault(code.into()))?;
     let status = voter.raft.status();
     match status.is_leader {
@@ -37,7 +37,7 @@ pub fn leading_term(voters: &LocalReplicas, shard: ShardId) -> Result<u64, NotDo
 /// # Errors
 /// A refusal that is not temporary, or `unavailable` when no leader can be reached.
 pub async fn ask_leader<T, F>(
-    voters: &LocalReplicas,
+    local_replicas: &LocalReplicas,
     view: &ClusterView,
     shard: ShardId,
     ask: impl Fn(NodeId) -> F,
@@ -46,7 +46,7 @@ where
     F: Future<Output = Result<T, NotDone>>,
 {
     let mut asked = BTreeSet::new();
-    let mut target = next(voters, view, shard, &asked);
+    let mut target = next(local_replicas, view, shard, &asked);
     while let Some(node) = target.filter(|_| asked.len() < MAX_ASKED) {
         asked.insert(node);
         let led_by = match ask(node).await {
@@ -56,7 +56,7 @@ where
             Err(NotDone::Fault(_)) => None,
         };
         let led_by = led_by.filter(|other| other.0 != 0 && !asked.contains(other));
-        target = led_by.or_else(|| next(voters, view, shard, &asked));
+        target = led_by.or_else(|| next(local_replicas, view, shard, &asked));
     }
     Err(Fault::new(
         Code::Unavailable,
@@ -67,12 +67,12 @@ where
 /// The next node to ask: the last known leader, or a living voter that was not asked yet.
 /// The last known leader may be outdated.
 fn next(
-    voters: &LocalReplicas,
+    local_replicas: &LocalReplicas,
     view: &ClusterView,
     shard: ShardId,
     asked: &BTreeSet<NodeId>,
 ) -> Option<NodeId> {
-    let known = voters.leader(shard).into_iter();
+    let known = local_replicas.leader(shard).into_iter();
     let placement = view.placement();
     let placed = placement.shard(shard).map(|shard| shard.voters.clone());
     known

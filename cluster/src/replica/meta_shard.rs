@@ -55,13 +55,13 @@ pub struct MetaShard {
 /// The replica of a shard on this node, including the meta shard.
 #[must_use]
 pub fn replica_of(
-    voters: &LocalReplicas,
+    local_replicas: &LocalReplicas,
     meta: &MetaShard,
     shard: ShardId,
 ) -> Option<Arc<RaftShard>> {
     match shard {
         ShardId::META => meta.raft(),
-        shard => voters.get(shard).map(|voter| voter.raft),
+        shard => local_replicas.get(shard).map(|voter| voter.raft),
     }
 }
 

@@ -55,7 +55,7 @@ pub struct RpcServer {
     pub me: NodeId,
     pub view: Arc<ClusterView>,
     pub reads: Arc<LocalReads>,
-    pub voters: Arc<LocalReplicas>,
+    pub local_replicas: Arc<LocalReplicas>,
     pub leases: Arc<AuthorityLeases>,
     pub feeds: Arc<ChangeFeeds>,
     pub meta: Arc<MetaShard>,
@@ -63,7 +63,7 @@ pub struct RpcServer {
     /// Admits new nodes.
     pub joins: Arc<dyn Joins>,
     pub status: Arc<dyn StatusSource>,
-    pub keeper: Arc<StoreAndForward>,
+    pub store_and_forward: Arc<StoreAndForward>,
     pub presences: Arc<PresenceTracker>,
     pub meetings: Arc<MeetingKeeper>,
     pub absent: Arc<AbsentUsers>,
@@ -307,9 +307,9 @@ impl RpcServer {
             }
             node_request::Request::FetchHead(fetch) => self.head(&fetch),
             node_request::Request::FetchStandings(fetch) => self.standings(&fetch),
-            node_request::Request::Tentative(news) => {
-                Ok(node_reply::Reply::Held(self.keeper.receive(news).await?))
-            }
+            node_request::Request::Tentative(news) => Ok(node_reply::Reply::Held(
+                self.store_and_forward.receive(news).await?,
+            )),
             node_request::Request::Presence(news) => self.presences.answer(from, &news),
             node_request::Request::PresenceStates(states) => {
                 self.presences.forward_push(&self.edge_port, &states)
@@ -342,7 +342,7 @@ impl RpcServer {
                 self.meta.propose(command).await?,
             )),
             node_request::Request::LeadShard(lead) => {
-                let raft = replica_of(&self.voters, &self.meta, ShardId(lead.shard));
+                let raft = replica_of(&self.local_replicas, &self.meta, ShardId(lead.shard));
                 hand_over(raft, NodeId(lead.to)).await?;
                 Ok(node_reply::Reply::Done(Done {}))
             }
@@ -373,7 +373,7 @@ impl RpcServer {
 
     async fn raft(&self, from: NodeId, message: RaftMessage) -> Result<node_reply::Reply, Fault> {
         let shard = ShardId(message.shard);
-        let Some(raft) = replica_of(&self.voters, &self.meta, shard) else {
+        let Some(raft) = replica_of(&self.local_replicas, &self.meta, shard) else {
             return Err(Fault::new(
                 Code::Unavailable,
                 format!("this node has no replica of shard {shard}"),
@@ -401,7 +401,7 @@ impl RpcServer {
 
     async fn propose(&self, propose: Propose) -> Result<node_reply::Reply, Fault> {
         let shard = ShardId(propose.shard);
-        let Some(voter) = self.voters.get(shard) else {
+        let Some(voter) = self.local_replicas.get(shard) else {
             return Err(Fault::new(
                 Code::Unavailable,
                 format!("this node has no replica of shard {shard}"),
@@ -460,7 +460,7 @@ impl RpcServer {
         if !as_voter {
             return Ok(());
         }
-        if shard.voters.contains(&self.me) && self.voters.kept(shard.id).is_some() {
+        if shard.voters.contains(&self.me) && self.local_replicas.kept(shard.id).is_some() {
             // A voter without a valid lease may be partitioned together with the caller.
             return self.leases.check(shard.id);
         }
@@ -480,7 +480,8 @@ impl RpcServer {
     }
 
     fn moved(&self, shard: &Shard, group: &GroupId) -> Result<Option<Moved>, Fault> {
-        self.reads.moved(shard, group, self.voters.kept(shard.id))
+        self.reads
+            .moved(shard, group, self.local_replicas.kept(shard.id))
     }
 
     fn standings(&self, fetch: &FetchStandings) -> Reply {
@@ -498,7 +499,7 @@ impl RpcServer {
         let mut standings = Vec::with_capacity(groups.len());
         let read = self.reads.read_states(&shard, &user, &groups);
         // As in `unless_moved`: one check after all reads is enough.
-        let keeps = self.voters.kept(shard.id);
+        let keeps = self.local_replicas.kept(shard.id);
         for (group, read) in groups.iter().zip(read) {
             let read = read?;
             standings.push(match self.reads.moved(&shard, group, keeps)? {

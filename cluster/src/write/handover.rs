@@ -109,7 +109,10 @@ impl StoreAndForward {
     /// The groups with accepted messages.
     fn batches(&self) -> BTreeMap<Batch, Vec<GroupId>> {
         let mut batches: BTreeMap<Batch, Vec<GroupId>> = BTreeMap::new();
-        let (view, placement) = (&self.parts.copies.view, self.parts.copies.view.placement());
+        let (view, placement) = (
+            &self.parts.read_router.view,
+            self.parts.read_router.view.placement(),
+        );
         for group in self.known.lock().groups() {
             let born = placement.birth_shard(&group).map(|shard| shard.id);
             let home = view.home_of(&group).map(|shard| shard.id);
@@ -156,7 +159,7 @@ impl StoreAndForward {
         let mut moving = false;
         loop {
             let kept = self.next(&groups);
-            let placement = self.parts.copies.view.placement();
+            let placement = self.parts.read_router.view.placement();
             let Some(home) = placement.shard(shard).filter(|_| !kept.is_empty()) else {
                 if moving {
                     // Each attempt adds an entry to the log of the home, so do not repeat it at
@@ -215,7 +218,7 @@ impl StoreAndForward {
             };
             on_their_way.insert(group);
             if let Unsettled::Moved(moved) = why {
-                drop(self.parts.copies.view.moved(&group, shard, moved));
+                drop(self.parts.read_router.view.moved(&group, shard, moved));
             }
         }
         let news = TentativeNews {
@@ -271,7 +274,7 @@ impl StoreAndForward {
         group: GroupId,
         messages: &[Tentative],
     ) -> Result<(), Fault> {
-        let placement = self.parts.copies.view.placement();
+        let placement = self.parts.read_router.view.placement();
         let born = placement.birth_shard(&group).ok_or(Code::NotFound)?.id;
         let mut others = self.neighbours();
         let mut last = None;
@@ -332,7 +335,7 @@ impl StoreAndForward {
 
     async fn send(&self, to: NodeId, news: TentativeNews, within: Duration) -> Result<(), Fault> {
         let request = node_request::Request::Tentative(news);
-        let peers = &self.parts.copies.peers;
+        let peers = &self.parts.read_router.peers;
         match peers.call_living(to, Class::Live, request, within).await? {
             node_reply::Reply::Held(_) => Ok(()),
             _ => Err(Code::Internal.into()),

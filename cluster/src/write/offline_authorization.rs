@@ -108,8 +108,8 @@ impl StoreAndForward {
             visible_from: authority.visible_from,
             ..FetchMessages::default()
         };
-        let place = self.parts.copies.view.place_of(&message.group);
-        let found = self.parts.copies.reads.messages(&place, &fetch)?;
+        let place = self.parts.read_router.view.place_of(&message.group);
+        let found = self.parts.read_router.reads.messages(&place, &fetch)?;
         let root = found.entries.first().map(|entry| entry.decode_header());
         Ok(matches!(root, Some(Ok(root)) if begins_thread(&root)))
     }
@@ -144,14 +144,14 @@ impl StoreAndForward {
     /// Whether the local copy has its rows. Without them it may not know that a user was
     /// removed.
     fn is_whole(&self, message: &Tentative) -> Result<bool, Fault> {
-        let place = self.parts.copies.view.place_of(&message.group);
-        let head = self.parts.copies.reads.head(&place)?;
+        let place = self.parts.read_router.view.place_of(&message.group);
+        let head = self.parts.read_router.reads.head(&place)?;
         Ok(head.is_some_and(|head| head.version > 0))
     }
 
     fn row(&self, message: &Tentative, key: &RowKey) -> Result<Option<row::Value>, Fault> {
-        let place = self.parts.copies.view.place_of(&message.group);
-        let row = self.parts.copies.reads.row(&place, key)?;
+        let place = self.parts.read_router.view.place_of(&message.group);
+        let row = self.parts.read_router.reads.row(&place, key)?;
         Ok(row.and_then(|row| row.value))
     }
 }

@@ -41,7 +41,7 @@ const META_TRY: Duration = Duration::from_secs(2);
 pub struct Router {
     me: NodeId,
     peers: Arc<RpcClient>,
-    voters: Arc<LocalReplicas>,
+    local_replicas: Arc<LocalReplicas>,
     view: Arc<ClusterView>,
     pub(crate) random: Arc<dyn Random>,
     /// When each shard last answered a proposal of this node.
@@ -61,14 +61,14 @@ impl Router {
     /// Creates a router for this node.
     pub fn new(
         peers: Arc<RpcClient>,
-        voters: Arc<LocalReplicas>,
+        local_replicas: Arc<LocalReplicas>,
         view: Arc<ClusterView>,
         random: Arc<dyn Random>,
     ) -> Self {
         Self {
             me: peers.me(),
             peers,
-            voters,
+            local_replicas,
             view,
             random,
             answered: Mutex::default(),
@@ -243,7 +243,7 @@ impl Router {
 
     /// The last known leader. Without one, the voters in turn, living ones first.
     fn target(&self, shard: &Shard, attempt: usize) -> Option<NodeId> {
-        if let Some(leader) = self.voters.leader(shard.id) {
+        if let Some(leader) = self.local_replicas.leader(shard.id) {
             return Some(leader);
         }
         if let Some(leader) = self.view.leader(shard.id)
@@ -268,7 +268,7 @@ impl Router {
 
     /// Waits until a replica on this node learns that the leader is not `target`.
     async fn wait_for_other_leader(&self, shard: ShardId, target: NodeId) -> NodeId {
-        let Some(voter) = self.voters.get(shard) else {
+        let Some(voter) = self.local_replicas.get(shard) else {
             return pending().await;
         };
         // Every proposal to another node waits here.
@@ -290,7 +290,7 @@ impl Router {
         commands: &[Command],
         left: Duration,
     ) -> Result<Vec<Outcome>, NotDone> {
-        let Some(voter) = self.voters.get(shard) else {
+        let Some(voter) = self.local_replicas.get(shard) else {
             return Err(NotDone::Fault(Code::Unavailable.into()));
         };
         tokio::time::timeout(left, voter.propose(EncodedCommands::new(commands.to_vec())))

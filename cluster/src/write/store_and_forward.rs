@@ -51,7 +51,7 @@ pub(super) const PAGE: Page = Page {
 pub struct StoreAndForwardParts {
     pub store: Arc<dyn Store>,
     pub commit: Arc<dyn Commit>,
-    pub copies: Arc<ReadRouter>,
+    pub read_router: Arc<ReadRouter>,
     pub router: Arc<Router>,
 }
 
@@ -129,7 +129,7 @@ impl StoreAndForward {
     }
 
     pub(super) fn me(&self) -> NodeId {
-        self.parts.copies.peers.me()
+        self.parts.read_router.peers.me()
     }
 
     pub(super) fn now(&self) -> Duration {
@@ -202,7 +202,7 @@ impl StoreAndForward {
         appends: Vec<Append>,
         wall_ms: u64,
     ) -> Result<Vec<Outcome>, Fault> {
-        self.parts.copies.leases.check(shard.id)?;
+        self.parts.read_router.leases.check(shard.id)?;
         let mut messages = Vec::with_capacity(appends.len());
         for append in appends {
             let tentative =
@@ -281,21 +281,21 @@ impl StoreAndForward {
     }
 
     pub(super) fn region(&self) -> String {
-        let placement = self.parts.copies.view.placement();
+        let placement = self.parts.read_router.view.placement();
         let region = placement.region_of_node(self.me());
         region.unwrap_or_default().to_owned()
     }
 
     /// The other living nodes of this region.
     pub(super) fn neighbours(&self) -> BTreeSet<NodeId> {
-        let (me, placement) = (self.me(), self.parts.copies.view.placement());
+        let (me, placement) = (self.me(), self.parts.read_router.view.placement());
         let region = placement.region_of_node(me);
         placement
             .nodes()
             .filter(|(id, node)| {
                 *id != me
                     && Some(node.region.as_str()) == region
-                    && self.parts.copies.view.alive(*id)
+                    && self.parts.read_router.view.alive(*id)
             })
             .map(|(id, _)| id)
             .collect()
@@ -342,7 +342,7 @@ impl StoreAndForward {
         let mut batch = Batch::default();
         let mut shown = Vec::new();
         for (group, settled) in settled {
-            if let Some(home) = self.parts.copies.view.home_of(&group) {
+            if let Some(home) = self.parts.read_router.view.home_of(&group) {
                 // Any outcome proves that the home is reachable.
                 self.cut.lock().remove(&home.id);
             }
@@ -506,11 +506,13 @@ impl StoreAndForward {
     }
 
     async fn show_effect(&self, group: GroupId, settled: Settled) {
-        let copies = &self.parts.copies;
+        let read_router = &self.parts.read_router;
         // 0: the command did not change anything.
         if settled.seq > 0
-            && let Some(shard) = copies.view.home_of(&group)
-            && let Err(fault) = copies.wait_for_effect(&shard, &group, settled.seq).await
+            && let Some(shard) = read_router.view.home_of(&group)
+            && let Err(fault) = read_router
+                .wait_for_effect(&shard, &group, settled.seq)
+                .await
         {
             tracing::warn!(%group, %fault, "the local copy is behind a committed entry");
         }

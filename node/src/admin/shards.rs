@@ -19,7 +19,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
         .shards()
         .map(|shard| {
             let here = status.shards.iter().find(|s| s.shard == shard.id.0);
-            let replica = node.cluster.voters.get(shard.id);
+            let replica = node.cluster.local_replicas.get(shard.id);
             let behind = replica.as_ref().and_then(|replica| replica.behind().into_values().max());
             let membership = replica.map(|replica| replica.raft.membership());
             let upstream = node

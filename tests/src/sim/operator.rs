@@ -221,7 +221,7 @@ impl<'a> Operator<'a> {
                 self.oracle.sometimes.saw(State::MetaElsewhere);
             }
             let placement = node.cluster.view.placement();
-            for voter in node.cluster.voters.all() {
+            for voter in node.cluster.local_replicas.all() {
                 let shard = placement.shard(voter.id);
                 let home = shard.and_then(|shard| placement.region_name(shard.region));
                 let abroad = home.is_some_and(|home| home != REGIONS[machine.region]);

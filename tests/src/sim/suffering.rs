@@ -93,7 +93,7 @@ impl<'a> Suffering<'a> {
     /// Counts the appends that replicas refused since the last call.
     fn stale_appends(&mut self) {
         for (machine, node) in self.world.nodes() {
-            let shards = node.cluster.voters.all();
+            let shards = node.cluster.local_replicas.all();
             let all: u64 = shards.iter().map(|voter| voter.raft.stale_appends()).sum();
             let before = self.stale.insert(machine.index, all).unwrap_or(0);
             // A new process starts at 0.
