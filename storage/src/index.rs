@@ -18,6 +18,7 @@ mod sizes;
 mod tests;
 mod tombstones;
 mod update;
+mod walk;
 mod words;
 
 use std::sync::Arc;

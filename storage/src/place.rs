@@ -2,9 +2,10 @@
 //! regions.
 
 use bytes::Bytes;
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, RegionId};
 
-use crate::keys::{heads, migrated};
+use crate::keys::{heads, migrated, rows};
 use crate::{Keyspace, Read, StoreError};
 
 /// A group in the shards of one region.
@@ -45,6 +46,16 @@ impl Place {
         let group = heads::parse(group)?;
         let region = front.unwrap_or(group.region());
         Ok((Self { region, group }, rest))
+    }
+
+    /// Reads a key of table Rows as it is stored, with the prefix of a migrated group.
+    ///
+    /// # Errors
+    /// When it is not a key of this table.
+    pub fn parse_row_key(key: &[u8]) -> Result<(Self, RowKey), StoreError> {
+        let (place, _) = Self::split(key)?;
+        let (_, row) = rows::parse(migrated::split(key).1)?;
+        Ok((place, row))
     }
 
     /// The store as the shards of this region see it.

@@ -6,8 +6,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{CreateWebhook, GetBots, GroupBots, RevokeWebhook};
 
-use crate::client::unexpected_answer;
-use crate::error::Result;
+use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
 
 /// A URL with which another system posts into a group.

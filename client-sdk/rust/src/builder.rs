@@ -11,17 +11,18 @@ use rand::{RngCore, SeedableRng};
 use tokio::sync::{broadcast, mpsc, oneshot, watch};
 
 use crate::client::{Client, Inner};
+use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::outbox::OutboxOptions;
 use crate::driver::Driver;
 use crate::driver::dial::{Dialers, QuicDialer, host};
 use crate::driver::edge_list::EdgeList;
-use crate::engine::{Command, Engine, EngineOptions, Shared};
+use crate::engine::{Engine, EngineOptions, Shared};
 use crate::error::{ClientError, Result};
 use crate::event::EVENT_QUEUE;
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
-use crate::own::Own;
+use crate::own_state::Own;
 use crate::store::{LocalStore, MemoryStore};
 use crate::token::{StaticToken, TokenFn, TokenProvider};
 use crate::unsent::Unsents;
@@ -97,6 +98,14 @@ impl Default for ClientBuilder {
             request_deadline: REQUEST_DEADLINE,
             call_deadline: CALL_DEADLINE,
         }
+    }
+}
+
+impl Client {
+    /// Configures a new client.
+    #[must_use]
+    pub fn builder() -> ClientBuilder {
+        ClientBuilder::default()
     }
 }
 

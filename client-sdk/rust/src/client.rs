@@ -6,40 +6,19 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{
-    Contacts, CreateGroup, GetUnread, GroupSummary, ListGroups, OpenDirect, Responses, Unread,
-};
+use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, ListGroups, Responses, Unread};
 use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
 use tokio::sync::{broadcast, mpsc, oneshot};
 
-use crate::builder::ClientBuilder;
+use crate::commands::Command;
 use crate::core::messages::Message;
-use crate::engine::Command;
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
-use crate::group::Group;
-use crate::own::Own;
+use crate::own_state::Own;
 use crate::store::{Archive, StoreError};
 use crate::unsent::Unsents;
-
-/// The settings of a new group.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct NewGroup {
-    /// The name of the group.
-    pub name: String,
-    /// The home region. Empty: the region of the edge.
-    pub region: String,
-    /// The nick of the creator in the group.
-    pub nick: String,
-    /// Whether every user of the cluster may join.
-    pub open: bool,
-    /// The maximum number of members. 0: the default.
-    pub member_cap: u32,
-    /// Whether members see only entries from after their join.
-    pub history_from_join: bool,
-}
 
 /// A client of one user on one device. Clones are handles of the same client.
 /// The client ends when it is closed or the last handle is dropped.
@@ -80,12 +59,6 @@ impl fmt::Debug for Inner {
 }
 
 impl Client {
-    /// Configures a new client.
-    #[must_use]
-    pub fn builder() -> ClientBuilder {
-        ClientBuilder::default()
-    }
-
     pub(crate) fn new(inner: Inner) -> Self {
         Self {
             inner: Arc::new(inner),
@@ -104,12 +77,6 @@ impl Client {
         self.inner.device
     }
 
-    /// A handle for a group. This sends no request yet.
-    #[must_use]
-    pub fn group(&self, group: GroupId) -> Group {
-        Group::new(self.clone(), group)
-    }
-
     /// All events from now on.
     #[must_use]
     pub fn events(&self) -> Events {
@@ -117,46 +84,6 @@ impl Client {
             Some(events) => Events::new(events.subscribe()),
             // The client is closed, so return a reader that ends at once.
             None => Events::new(broadcast::channel(1).1),
-        }
-    }
-
-    /// Creates a group. This user becomes its owner.
-    ///
-    /// # Errors
-    /// When the edge refuses the request.
-    pub async fn create_group(&self, group: NewGroup) -> Result<Group> {
-        let request = Request::CreateGroup(CreateGroup {
-            client_msg_id: Bytes::new(),
-            name: group.name,
-            region: group.region,
-            member_cap: group.member_cap,
-            history_from_join: group.history_from_join,
-            open: group.open,
-            nick: group.nick,
-        });
-        self.group_made(request).await
-    }
-
-    /// Opens the direct group with `peer`, and creates it if necessary.
-    ///
-    /// # Errors
-    /// When the edge refuses the request.
-    pub async fn open_direct(&self, peer: UserId) -> Result<Group> {
-        let request = Request::OpenDirect(OpenDirect {
-            peer: peer.to_bytes(),
-            client_msg_id: Bytes::new(),
-        });
-        self.group_made(request).await
-    }
-
-    pub(crate) async fn group_made(&self, request: Request) -> Result<Group> {
-        match self.call(request).await? {
-            Body::GroupCreated(created) => {
-                let group = GroupId::from_slice(&created.group)
-                    .map_err(|error| ClientError::Protocol(error.to_string()))?;
-                Ok(self.group(group))
-            }
-            other => Err(unexpected_answer(&other)),
         }
     }
 
@@ -315,11 +242,4 @@ impl Client {
         self.command(Command::Call { request, reply }).await?;
         answer.await.unwrap_or_else(|_| Err(self.ended()))
     }
-}
-
-/// An answer that does not match the request.
-pub(crate) fn unexpected_answer(body: &Body) -> ClientError {
-    let text = format!("{body:?}");
-    let kind = text.split('(').next().unwrap_or_default();
-    ClientError::Protocol(format!("the answer {kind} does not match the request"))
 }

@@ -13,8 +13,8 @@ use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, sleep_until};
 
-use crate::client::{Client, unexpected_answer};
-use crate::error::{ClientError, Result};
+use crate::client::Client;
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::people::People;
 

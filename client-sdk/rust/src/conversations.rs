@@ -14,9 +14,9 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, watch};
 use tokio::time::{Instant, sleep_until};
 
-use crate::client::{Client, unexpected_answer};
+use crate::client::Client;
 use crate::core::own::Owned;
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 
 /// Groups that the edge accepts in one request.

@@ -7,6 +7,7 @@ pub mod outbox;
 pub(crate) mod own;
 pub(crate) mod packets;
 pub(crate) mod polls;
+pub(crate) mod reactions;
 pub(crate) mod responses;
 pub mod session;
 pub mod streams;

@@ -17,8 +17,9 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::Instant;
 use tracing::{debug, warn};
 
+use crate::commands::Command;
 use crate::core::backoff::Backoff;
-use crate::engine::{Command, End, Engine};
+use crate::engine::{End, Engine};
 use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::feed::Wakers;

@@ -10,31 +10,30 @@ mod hello;
 mod sends;
 mod watches;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Activated, ClientFrame, Contacts, Edges, FindEdges, Goodbye, Responses, RoundTrip,
-    Send as SendRequest, Settled,
+    ClientFrame, Contacts, Edges, FindEdges, Goodbye, Responses, RoundTrip, Settled,
 };
-use folkmoot_wire::{DeviceId, GroupId, UserId};
+use folkmoot_wire::{DeviceId, GroupId};
 use prost::Message;
 use rand::RngCore;
 use tokio::sync::{broadcast, oneshot};
 
+use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::outbox::{LocalId, Outbox, OutboxOptions};
 use crate::core::session::Session;
-use crate::core::timeline::{Point, Start};
+use crate::core::timeline::Point;
 use crate::error::{ClientError, Result};
 use crate::event::Event;
-use crate::feed::{Feed, Wakers};
-use crate::own::Own;
+use crate::feed::Wakers;
+use crate::own_state::Own;
 use crate::receipt::Sent;
 use crate::store::{Archive, Identity, Record, Saved};
 use crate::unsent::Unsents;
@@ -46,44 +45,6 @@ use watches::Watches;
 /// If the edge does not answer a Hello within this time, the client tries
 /// another edge.
 const HELLO_ANSWER: Duration = Duration::from_secs(10);
-
-/// A command of the application.
-pub(crate) enum Command {
-    Submit {
-        group: GroupId,
-        send: Box<SendRequest>,
-        reply: oneshot::Sender<Result<Sent>>,
-    },
-    Call {
-        request: Box<Request>,
-        reply: oneshot::Sender<Result<Body>>,
-    },
-    Activate {
-        group: GroupId,
-        start: Start,
-        /// The new reader, if there is one.
-        feed: Option<Feed>,
-        reply: oneshot::Sender<Result<Activated>>,
-    },
-    /// Activates a group for a view, which shows the entries after `point`.
-    Show {
-        group: GroupId,
-        point: Point,
-        feed: Feed,
-        reply: oneshot::Sender<Result<Activated>>,
-    },
-    Deactivate {
-        group: GroupId,
-    },
-    Watch {
-        group: GroupId,
-        users: BTreeSet<UserId>,
-        reply: oneshot::Sender<Result<()>>,
-    },
-    Close {
-        reply: oneshot::Sender<()>,
-    },
-}
 
 /// The settings of an engine.
 #[derive(Debug, Clone)]

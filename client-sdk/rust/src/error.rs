@@ -1,6 +1,7 @@
 //! The errors of the SDK.
 
 use folkmoot_transport::TransportError;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::{Code, Fault, UserId, proto};
 
 use crate::core::outbox::Full;
@@ -139,4 +140,11 @@ impl ClientError {
             _ => 0,
         }
     }
+}
+
+/// An answer that does not match the request.
+pub(crate) fn unexpected_answer(body: &Body) -> ClientError {
+    let text = format!("{body:?}");
+    let kind = text.split('(').next().unwrap_or_default();
+    ClientError::Protocol(format!("the answer {kind} does not match the request"))
 }

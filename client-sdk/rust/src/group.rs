@@ -4,21 +4,38 @@ use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Activated, Cursors, Digest, DigestRows, GetCursors, GetGroup, GetMembers, GetProfile,
-    GroupInfo, History, JoinBody, Kind, LogSlice, MarkRead, MemberOrder, MemberSelf, Members,
-    ProfileBody, RenameBody, Role, UpdateSelf,
+    Activated, CreateGroup, Cursors, Digest, DigestRows, GetCursors, GetGroup, GetMembers,
+    GetProfile, GroupInfo, History, JoinBody, Kind, LogSlice, MarkRead, MemberOrder, MemberSelf,
+    Members, OpenDirect, ProfileBody, RenameBody, Role, UpdateSelf,
 };
 use folkmoot_wire::{GroupId, UserId, limits};
 use prost::Message;
 use tokio::sync::oneshot;
 
-use crate::client::{Client, unexpected_answer};
+use crate::client::Client;
+use crate::commands::Command;
 use crate::core::timeline::{Point, Start};
-use crate::engine::Command;
-use crate::error::Result;
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::feed::{Entries, Feed, feed};
 use crate::message::SendOptions;
 use crate::receipt::{Receipt, Sent};
+
+/// The settings of a new group.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct NewGroup {
+    /// The name of the group.
+    pub name: String,
+    /// The home region. Empty: the region of the edge.
+    pub region: String,
+    /// The nick of the creator in the group.
+    pub nick: String,
+    /// Whether every user of the cluster may join.
+    pub open: bool,
+    /// The maximum number of members. 0: the default.
+    pub member_cap: u32,
+    /// Whether members see only entries from after their join.
+    pub history_from_join: bool,
+}
 
 /// A range of a group's log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -38,6 +55,54 @@ pub struct Range {
 pub struct Group {
     pub(crate) client: Client,
     pub(crate) id: GroupId,
+}
+
+impl Client {
+    /// A handle for a group. This sends no request yet.
+    #[must_use]
+    pub fn group(&self, group: GroupId) -> Group {
+        Group::new(self.clone(), group)
+    }
+
+    /// Creates a group. This user becomes its owner.
+    ///
+    /// # Errors
+    /// When the edge refuses the request.
+    pub async fn create_group(&self, group: NewGroup) -> Result<Group> {
+        let request = Request::CreateGroup(CreateGroup {
+            client_msg_id: Bytes::new(),
+            name: group.name,
+            region: group.region,
+            member_cap: group.member_cap,
+            history_from_join: group.history_from_join,
+            open: group.open,
+            nick: group.nick,
+        });
+        self.group_made(request).await
+    }
+
+    /// Opens the direct group with `peer`, and creates it if necessary.
+    ///
+    /// # Errors
+    /// When the edge refuses the request.
+    pub async fn open_direct(&self, peer: UserId) -> Result<Group> {
+        let request = Request::OpenDirect(OpenDirect {
+            peer: peer.to_bytes(),
+            client_msg_id: Bytes::new(),
+        });
+        self.group_made(request).await
+    }
+
+    pub(crate) async fn group_made(&self, request: Request) -> Result<Group> {
+        match self.call(request).await? {
+            Body::GroupCreated(created) => {
+                let group = GroupId::from_slice(&created.group)
+                    .map_err(|error| ClientError::Protocol(error.to_string()))?;
+                Ok(self.group(group))
+            }
+            other => Err(unexpected_answer(&other)),
+        }
+    }
 }
 
 impl Group {

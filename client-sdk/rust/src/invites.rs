@@ -13,9 +13,9 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{GroupId, UserId, id_text, limits};
 
-use crate::client::{Client, unexpected_answer};
+use crate::client::Client;
 use crate::contacts::Contact;
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::files::Download;
 use crate::group::Group;
 use crate::people::People;

@@ -8,8 +8,8 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, EnterMeeting, LeaveMeeting, Meet};
 use tokio::time::sleep;
 
-use crate::client::{Client, unexpected_answer};
-use crate::error::Result;
+use crate::client::Client;
+use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
 
 /// The time between two questions who is there.

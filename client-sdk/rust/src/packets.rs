@@ -7,8 +7,8 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetBalance, SendPacket, TakeShare};
 
-use crate::client::{Client, unexpected_answer};
-use crate::error::Result;
+use crate::client::Client;
+use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
 
 /// Money for the members of a group, for [`Group::send_packet`]. Each member can

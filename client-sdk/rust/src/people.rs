@@ -7,8 +7,8 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{FindUser, GetPeople, SetCard};
 use folkmoot_wire::{UserId, limits};
 
-use crate::client::{Client, unexpected_answer};
-use crate::error::Result;
+use crate::client::Client;
+use crate::error::{Result, unexpected_answer};
 
 /// What other users see of a user.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -5,8 +5,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{EndPoll, VoteIn};
 
-use crate::client::unexpected_answer;
-use crate::error::Result;
+use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
 
 /// A question to the members of a group, for [`Post::poll`](crate::Post::poll).

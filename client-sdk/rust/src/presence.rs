@@ -6,9 +6,8 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use tokio::sync::oneshot;
 
-use crate::client::unexpected_answer;
-use crate::engine::Command;
-use crate::error::{ClientError, Result};
+use crate::commands::Command;
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Group;
 
 impl Group {

@@ -5,8 +5,8 @@ use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetPush, OtherPush, PushOffer, PushTarget, SetPush, WebPush};
 
-use crate::client::{Client, unexpected_answer};
-use crate::error::Result;
+use crate::client::Client;
+use crate::error::{Result, unexpected_answer};
 
 /// How a device receives push notifications.
 #[derive(Debug, Clone, PartialEq)]

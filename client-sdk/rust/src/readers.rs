@@ -6,8 +6,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts};
 
-use crate::client::unexpected_answer;
-use crate::error::Result;
+use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
 
 impl Group {

@@ -9,11 +9,11 @@ use folkmoot_wire::{Code, GroupId, limits};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, mpsc};
 
-use crate::client::{Client, unexpected_answer};
+use crate::client::Client;
 use crate::core::messages::Message;
 use crate::core::responses::Asked;
 use crate::entry::Entry;
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::group::Group;
 

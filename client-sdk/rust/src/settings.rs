@@ -10,8 +10,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, limits};
 
-use crate::client::unexpected_answer;
-use crate::error::Result;
+use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
 
 const MINUTE: Duration = Duration::from_secs(60);

@@ -13,7 +13,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::feed::Entries;
 use crate::group::{Group, Range};
-use crate::own::Notice;
+use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
 use crate::unsent::{Unsent, UnsentView};
 

@@ -22,6 +22,7 @@ mod options;
 mod port;
 mod promise;
 mod purge;
+mod records;
 mod replica_tombstone;
 mod report;
 mod shard;

@@ -16,9 +16,10 @@ use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::{LogState, OptionalSend, RaftLogReader};
 use tokio::sync::watch;
 
-use crate::codec::{damaged, decode_entry, decode_record, encode_entry, encode_record};
+use crate::codec::{damaged, decode_entry, encode_entry, encode_record};
 use crate::durable::make_durable;
 use crate::log_cache::{Found, LogCache};
+use crate::records::{last_stored, record};
 use crate::replica_tombstone;
 use crate::types::{Entry, LogId, Types, Vote};
 use crate::{ConsensusError, Promise, RaftOptions};
@@ -47,34 +48,6 @@ struct Inner {
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // A panic leaves no change half done here.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-pub(crate) fn record<T: serde::de::DeserializeOwned>(
-    store: &dyn Store,
-    what: &str,
-    key: &[u8],
-) -> Result<Option<T>, ConsensusError> {
-    store
-        .get(Table::Raft, key)?
-        .map(|bytes| decode_record(what, &bytes))
-        .transpose()
-        .map_err(|error| ConsensusError::Damaged(error.to_string()))
-}
-
-/// The log id of the last entry in the store.
-pub(crate) fn last_stored(
-    shard: ShardId,
-    store: &dyn Store,
-) -> Result<Option<LogId>, ConsensusError> {
-    let (from, to) = keys::entries_from(shard, 0);
-    let last = store.scan(Table::Raft, &from, &to, 1, Direction::Backward)?;
-    let Some((key, value)) = last.into_iter().next() else {
-        return Ok(None);
-    };
-    let index = keys::parse(&key)?.index;
-    decode_entry(index, value)
-        .map(|entry| Some(entry.log_id))
-        .map_err(|error| ConsensusError::Damaged(error.to_string()))
 }
 
 impl ShardLog {

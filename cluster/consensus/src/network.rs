@@ -1,5 +1,7 @@
 //! openraft's network, implemented with a [`RaftLink`].
 
+mod snapshot_sender;
+
 use std::future::Future;
 use std::io;
 use std::sync::Arc;

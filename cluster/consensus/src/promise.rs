@@ -22,9 +22,8 @@ use openraft::vote::RaftLeaderId;
 
 use crate::codec::encode_record;
 use crate::durable::make_durable;
-use crate::log::{last_stored, record};
-use crate::replica_tombstone;
-use crate::snapshot::install::{read_applied, read_marker};
+use crate::records::record;
+use crate::replica_tombstone::{self, last_ever};
 use crate::types::{LogId, Types, Vote};
 use crate::{ConsensusError, Mark};
 
@@ -65,25 +64,6 @@ impl Promise {
             index: self.last.index,
         }
     }
-}
-
-/// The last log id that this node ever stored for the shard, even if it was deleted.
-pub(crate) fn last_ever(
-    shard: ShardId,
-    store: &dyn Store,
-) -> Result<Option<LogId>, ConsensusError> {
-    let broken = |error: std::io::Error| ConsensusError::Damaged(error.to_string());
-    let purged: Option<LogId> = record(store, "the purge mark", &keys::purged(shard))?;
-    let applied = read_applied(shard, store).map_err(broken)?;
-    let installing = read_marker(shard, store).map_err(broken)?;
-    let last = [
-        replica_tombstone::read(shard, store)?,
-        last_stored(shard, store)?,
-        purged,
-        applied.and_then(|applied| applied.last_log_id),
-        installing.and_then(|marker| marker.meta.last_log_id),
-    ];
-    Ok(last.into_iter().max().flatten())
 }
 
 /// Reads the promise of a replica that is not running.

@@ -4,7 +4,7 @@
 //! Both are requests to the engine, which never lowers its purge bound for a request. The
 //! engine's own policy would lower it while a purge waits for entries that are being sent.
 
-use crate::{ProposeError, RaftOptions, RaftShard};
+use crate::RaftOptions;
 
 /// Decides what is purged without a request.
 pub(crate) struct PurgePolicy {
@@ -35,25 +35,6 @@ impl PurgePolicy {
         }
         self.first = end;
         Some(end - 1)
-    }
-}
-
-impl RaftShard {
-    /// Starts to purge the applied entries up to `index`. Returns whether they are purged.
-    ///
-    /// # Errors
-    /// As for [`propose`](crate::Sequencer::propose).
-    pub async fn purge(&self, index: u64) -> Result<bool, ProposeError> {
-        self.check_running()?;
-        if self.inbound.log.purged() >= index {
-            return Ok(true);
-        }
-        let trigger = self.raft.trigger();
-        let asked = trigger.snapshot().await;
-        asked.map_err(|fatal| self.fatal(&fatal))?;
-        let asked = trigger.purge_log(index).await;
-        asked.map_err(|fatal| self.fatal(&fatal))?;
-        Ok(false)
     }
 }
 

@@ -13,14 +13,32 @@ use folkmoot_wire::ShardId;
 use crate::ConsensusError;
 use crate::codec::encode_record;
 use crate::durable::make_durable;
-use crate::log::{last_stored, record};
-use crate::promise::last_ever;
+use crate::records::{last_stored, record};
 use crate::snapshot::install::{read_applied, read_marker};
 use crate::types::{LogId, Vote};
 
 /// The last log id before the log was deleted.
 pub(crate) fn read(shard: ShardId, store: &dyn Store) -> Result<Option<LogId>, ConsensusError> {
     record(store, "the replica's tombstone", &keys::retired(shard))
+}
+
+/// The last log id that this node ever stored for the shard, even if it was deleted.
+pub(crate) fn last_ever(
+    shard: ShardId,
+    store: &dyn Store,
+) -> Result<Option<LogId>, ConsensusError> {
+    let broken = |error: std::io::Error| ConsensusError::Damaged(error.to_string());
+    let purged: Option<LogId> = record(store, "the purge mark", &keys::purged(shard))?;
+    let applied = read_applied(shard, store).map_err(broken)?;
+    let installing = read_marker(shard, store).map_err(broken)?;
+    let last = [
+        read(shard, store)?,
+        last_stored(shard, store)?,
+        purged,
+        applied.and_then(|applied| applied.last_log_id),
+        installing.and_then(|marker| marker.meta.last_log_id),
+    ];
+    Ok(last.into_iter().max().flatten())
 }
 
 /// Whether the store contains a replica of the shard: its entries or its state.

@@ -13,7 +13,7 @@ use crate::applier::Applier;
 use crate::log::ShardLog;
 use crate::purge::PurgePolicy;
 use crate::types::{LogId, Types};
-use crate::{RaftOptions, RaftShard, Status};
+use crate::{RaftOptions, Status};
 
 pub(crate) fn status_of(shard: ShardId, raft: &Raft<Types, Applier>, lease: Duration) -> Status {
     let metrics = raft.metrics();
@@ -44,16 +44,6 @@ pub(crate) fn leads(metrics: &RaftMetrics<Types>, voters: usize, lease: Duration
 
 fn index(of: Option<LogId>) -> Option<u64> {
     of.map(|id| id.index)
-}
-
-impl RaftShard {
-    /// The leader, whenever it changes. Cheaper to wait for than the status, which
-    /// changes with every entry.
-    pub fn watch_leader(&self) -> watch::Receiver<Option<NodeId>> {
-        let mut leader = self.leader.clone();
-        leader.mark_unchanged();
-        leader
-    }
 }
 
 /// Keeps the published status current and the log short until the replica stops.

@@ -285,6 +285,31 @@ impl RaftShard {
             RaftError::APIError(other) => ProposeError::Refused(other.to_string()),
         }
     }
+
+    /// The leader, whenever it changes. Cheaper to wait for than the status, which
+    /// changes with every entry.
+    pub fn watch_leader(&self) -> watch::Receiver<Option<NodeId>> {
+        let mut leader = self.leader.clone();
+        leader.mark_unchanged();
+        leader
+    }
+
+    /// Starts to purge the applied entries up to `index`. Returns whether they are purged.
+    ///
+    /// # Errors
+    /// As for [`propose`](crate::Sequencer::propose).
+    pub async fn purge(&self, index: u64) -> Result<bool, ProposeError> {
+        self.check_running()?;
+        if self.inbound.log.purged() >= index {
+            return Ok(true);
+        }
+        let trigger = self.raft.trigger();
+        let asked = trigger.snapshot().await;
+        asked.map_err(|fatal| self.fatal(&fatal))?;
+        let asked = trigger.purge_log(index).await;
+        asked.map_err(|fatal| self.fatal(&fatal))?;
+        Ok(false)
+    }
 }
 
 #[async_trait]

@@ -7,6 +7,6 @@ pub(crate) mod install;
 pub(crate) mod manifest;
 pub(crate) mod overlay;
 pub(crate) mod pages;
+pub(crate) mod pairs;
 pub(crate) mod receiver;
-pub(crate) mod sender;
 pub(crate) mod stats;

@@ -7,6 +7,7 @@
 
 mod api_keys;
 mod bots;
+mod checks;
 mod hooks;
 mod splits;
 #[cfg(test)]
@@ -18,14 +19,12 @@ use folkmoot_wire::proto::{
     NodeRecord, RegionRecord, RegisterNode, SetGoal, ShardRecord, SurvivalGoal, meta_command,
 };
 use folkmoot_wire::text::Unit;
-use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
+use folkmoot_wire::{Code, Fault, ShardId, limits};
 
-use crate::placement::plan;
+use crate::placement::{FOUNDER, plan};
 
 pub use bots::is_long_bot;
 
-/// The node that creates a cluster and keeps the private key of its CA.
-pub const FOUNDER: NodeId = NodeId(1);
 /// Limits for the state of a cluster.
 const NODES_MAX: usize = 1_000;
 const REGIONS_MAX: usize = 200;

@@ -14,6 +14,9 @@ use folkmoot_wire::{GroupId, NodeId, RegionId, ShardId, Slot};
 
 use folkmoot_chat::directory_place;
 
+/// The node that creates a cluster and keeps the private key of its CA.
+pub const FOUNDER: NodeId = NodeId(1);
+
 /// A shard, as the meta shard placed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shard {

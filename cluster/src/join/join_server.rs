@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_replication::meta::FOUNDER;
+use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::pki::NodeName;
 use folkmoot_transport::{ClusterCa, ClusterId, Connection};
 use folkmoot_wire::proto::{

@@ -146,7 +146,7 @@ impl TombstoneGc {
         let keys = find_tombstones(&*self.store, &from, &to, limits::COLLECT_ROWS)?;
         let mut groups: BTreeMap<Place, Vec<RowKey>> = BTreeMap::new();
         for key in &keys {
-            let (place, row) = keys::rows::parse_stored(key)?;
+            let (place, row) = Place::parse_row_key(key)?;
             groups.entry(place).or_default().push(row);
         }
         walk.rows = 0;

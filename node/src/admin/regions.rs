@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_cluster::Cluster;
-use folkmoot_replication::meta::FOUNDER;
+use folkmoot_replication::placement::FOUNDER;
 use folkmoot_replication::placement::outage::Outage;
 use folkmoot_replication::placement::plan::{Survives, survives, survives_with_goal};
 use folkmoot_replication::placement::{Placement, Shard};

@@ -16,6 +16,7 @@ mod messages;
 mod moderation;
 mod rate_limit;
 mod slack;
+mod tool_error;
 mod users;
 
 use std::sync::Arc;
@@ -33,7 +34,6 @@ use utoipa_axum::router::OpenApiRouter;
 
 pub use answer::{Failure, unknown_path};
 pub use commands::Commands;
-use incoming::ToolError;
 use rate_limit::RateLimits;
 
 /// Size of the largest request, in bytes.

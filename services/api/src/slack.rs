@@ -8,7 +8,7 @@ use folkmoot_wire::limits;
 use folkmoot_wire::text::{clean_name, cut};
 use serde_json::Value;
 
-use crate::ToolError;
+use crate::tool_error::ToolError;
 use marks::Converter;
 
 /// Length of the longest text, in bytes. The rest of the body of an entry is for its encoding.

@@ -4,11 +4,9 @@ use bytes::Bytes;
 
 use super::read_counts::ReadCounts;
 use super::update::{Counts, read_member_counts};
+use super::walk::each;
 use super::{Entry, member_of, mentions, read_counts, related, tombstones};
-use crate::{Direction, Place, Read, StoreError, Table, keys};
-
-/// Keys read at once.
-const PAGE: usize = 1_024;
+use crate::{Place, Read, StoreError, Table, keys};
 
 /// Compares the indexes of a store with its rows and entries. Returns the number of
 /// members, or a description of the first difference.
@@ -104,22 +102,4 @@ fn wrong_read_counts(
     Ok((stored != wanted).then(|| {
         format!("{place:02x?} has the read counts {wanted:?}, but the index has {stored:?}")
     }))
-}
-
-pub(super) fn each(
-    read: &dyn Read,
-    table: Table,
-    mut visit: impl FnMut(&Bytes, &Bytes) -> Result<(), StoreError>,
-) -> Result<(), StoreError> {
-    let mut from = Bytes::new();
-    loop {
-        let page = read.scan(table, &from, keys::TABLE_END, PAGE, Direction::Forward)?;
-        let Some((last, _)) = page.last() else {
-            return Ok(());
-        };
-        from = keys::successor(last);
-        for (key, value) in &page {
-            visit(key, value)?;
-        }
-    }
 }

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use folkmoot_wire::row;
 
-use super::check::each;
 use super::place_of;
+use super::walk::each;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
 /// The keys of tombstones in table Rows, in `[from, to)` and at most `limit`. A tombstone

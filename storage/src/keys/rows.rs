@@ -4,9 +4,8 @@ use bytes::Bytes;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::row::{RowKey, RowKind};
 
-use super::migrated;
 use super::reader::Reader;
-use crate::{Place, StoreError, Table};
+use crate::{StoreError, Table};
 
 fn with_group(group: &GroupId, rest: &[u8]) -> Bytes {
     let mut key = Vec::with_capacity(GroupId::LEN + rest.len());
@@ -48,17 +47,7 @@ pub fn prefix_range(group: &GroupId, prefix: &[u8]) -> (Bytes, Bytes) {
     super::prefix_range(&with_group(group, prefix))
 }
 
-/// Reads a key as it is stored, with the prefix of a migrated group.
-///
-/// # Errors
-/// When it is not a key of this table.
-pub fn parse_stored(key: &[u8]) -> Result<(Place, RowKey), StoreError> {
-    let (place, _) = Place::split(key)?;
-    let (_, row) = parse(migrated::split(key).1)?;
-    Ok((place, row))
-}
-
-/// Reads a key without such a prefix.
+/// Reads a key without the prefix of a migrated group.
 ///
 /// # Errors
 /// When it is not a key of this table.

@@ -4,37 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
-use crate::port::{Carrier, PeerKind};
-
-/// The traffic of one or several connections.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct ConnectionStats {
-    /// Sent frames.
-    pub frames_sent: u64,
-    /// Received frames.
-    pub frames_received: u64,
-    /// Bytes of sent frames, without framing.
-    pub payload_sent: u64,
-    /// Bytes of received frames, without framing.
-    pub payload_received: u64,
-    /// Bytes sent on the wire. QUIC: all UDP payloads, including handshakes,
-    /// acknowledgements and retransmissions. WebSocket: frames with their WebSocket
-    /// headers, without TLS and TCP. Sim: frames with their lengths.
-    pub wire_sent: u64,
-    /// Bytes received, counted the same way.
-    pub wire_received: u64,
-}
-
-impl ConnectionStats {
-    fn add(&mut self, other: &Self) {
-        self.frames_sent += other.frames_sent;
-        self.frames_received += other.frames_received;
-        self.payload_sent += other.payload_sent;
-        self.payload_received += other.payload_received;
-        self.wire_sent += other.wire_sent;
-        self.wire_received += other.wire_received;
-    }
-}
+use crate::port::{Carrier, ConnectionStats, PeerKind};
 
 /// The properties by which connections are counted.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

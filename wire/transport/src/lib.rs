@@ -21,13 +21,13 @@ pub mod sim;
 pub mod tls;
 pub mod ws;
 
-pub use counters::{ConnectionStats, Counters};
+pub use counters::Counters;
 pub use error::{Result, TransportError};
 pub use origin::Origins;
 pub use pki::{ClusterCa, ClusterId, Fingerprint, NodeIdentity, NodeKey, PkiError};
 pub use port::{
-    Carrier, Connection, Dial, FrameLimits, FrameRecv, FrameSend, FramedStream, Listener, PeerKind,
-    finish_and_close,
+    Carrier, Connection, ConnectionStats, Dial, FrameLimits, FrameRecv, FrameSend, FramedStream,
+    Listener, PeerKind, finish_and_close,
 };
 pub use quic::{QuicConfig, QuicEndpoint, QuicOptions};
 pub use tls::{EdgeCertificate, Trust};

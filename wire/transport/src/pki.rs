@@ -2,6 +2,7 @@
 //! binds a key to a cluster, a node's number and its region.
 
 mod ca;
+pub(crate) mod chain;
 mod identity;
 mod name;
 #[cfg(test)]

@@ -8,7 +8,6 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_wire::{NodeId, limits};
 
-use crate::counters::ConnectionStats;
 use crate::error::{Result, TransportError};
 use crate::pki::Fingerprint;
 
@@ -247,4 +246,34 @@ pub trait Dial: Send + Sync {
     /// # Errors
     /// If the peer is not a node of that cluster.
     async fn dial_join(&self, addr: SocketAddr, ca: Fingerprint) -> Result<Arc<dyn Connection>>;
+}
+
+/// The traffic of one or several connections.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct ConnectionStats {
+    /// Sent frames.
+    pub frames_sent: u64,
+    /// Received frames.
+    pub frames_received: u64,
+    /// Bytes of sent frames, without framing.
+    pub payload_sent: u64,
+    /// Bytes of received frames, without framing.
+    pub payload_received: u64,
+    /// Bytes sent on the wire. QUIC: all UDP payloads, including handshakes,
+    /// acknowledgements and retransmissions. WebSocket: frames with their WebSocket
+    /// headers, without TLS and TCP. Sim: frames with their lengths.
+    pub wire_sent: u64,
+    /// Bytes received, counted the same way.
+    pub wire_received: u64,
+}
+
+impl ConnectionStats {
+    pub(crate) fn add(&mut self, other: &Self) {
+        self.frames_sent += other.frames_sent;
+        self.frames_received += other.frames_received;
+        self.payload_sent += other.payload_sent;
+        self.payload_received += other.payload_received;
+        self.wire_sent += other.wire_sent;
+        self.wire_received += other.wire_received;
+    }
 }

@@ -8,6 +8,7 @@ mod accept;
 mod connection;
 mod dial;
 mod options;
+mod shared;
 mod stream;
 #[cfg(test)]
 mod tests;

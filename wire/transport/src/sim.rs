@@ -6,10 +6,12 @@
 //! nodes. The network uses no clock but tokio's, no randomness and no iteration over hash
 //! maps, so the same program always gives the same trace.
 
+mod connection;
 mod datagrams;
 mod host;
 mod link;
 mod observe;
+mod pipe;
 mod stream;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -25,7 +27,7 @@ use tokio::time::Instant;
 pub use datagrams::{Loss, SimDatagrams};
 pub use host::{SIM_CA, SimHost, SimListener, SimOptions};
 pub use observe::{Delivered, Delivery, Observe};
-pub use stream::StreamWindow;
+pub use pipe::StreamWindow;
 
 use crate::error::TransportError;
 use crate::port::Connection;

@@ -10,10 +10,8 @@ mod verify;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
-use rustls::RootCertStore;
-use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, UnixTime};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 use rustls::sign::CertifiedKey;
 
 pub use acceptor::TlsAcceptor;
@@ -21,6 +19,7 @@ pub use config::{https_server, web_client};
 pub(crate) use config::{join_client, node_client, quic_client, quic_server};
 pub use stream::TlsStream;
 
+use crate::pki::chain::certified;
 use crate::pki::{self, Fingerprint, PkiError};
 
 /// The certificates of edges that a client trusts.
@@ -121,48 +120,6 @@ impl EdgeCertificate {
     pub fn ends(&self) -> Result<Duration, PkiError> {
         pki::ends(&self.certificate())
     }
-}
-
-/// The only crypto provider.
-pub(crate) fn provider() -> Arc<CryptoProvider> {
-    Arc::new(rustls::crypto::ring::default_provider())
-}
-
-/// A key with its chain (not empty). Checks that they belong together.
-pub(crate) fn certified(
-    chain: Vec<CertificateDer<'static>>,
-    key: PrivateKeyDer<'static>,
-) -> Result<CertifiedKey, PkiError> {
-    let key =
-        rustls::crypto::ring::sign::any_supported_type(&key).map_err(|error| PkiError::Pem {
-            what: "private key",
-            reason: error.to_string(),
-        })?;
-    let certified = CertifiedKey::new(chain, key);
-    certified.keys_match().map_err(|_| PkiError::KeyMismatch)?;
-    Ok(certified)
-}
-
-/// Checks that `ca` signed `certificate` and that both are valid at `now`.
-pub(crate) fn check_signed_by(
-    ca: &CertificateDer<'static>,
-    certificate: &CertificateDer<'_>,
-    now: UnixTime,
-) -> Result<(), PkiError> {
-    verify::signed_by(&roots([ca.clone()])?, certificate, now)
-        .map_err(|error| PkiError::Untrusted(error.to_string()))
-}
-
-pub(crate) fn roots(
-    certificates: impl IntoIterator<Item = CertificateDer<'static>>,
-) -> Result<RootCertStore, PkiError> {
-    let mut roots = RootCertStore::empty();
-    for certificate in certificates {
-        roots
-            .add(certificate)
-            .map_err(|error| PkiError::Certificate(error.to_string()))?;
-    }
-    Ok(roots)
 }
 
 fn read_chain(what: &'static str, pem: &str) -> Result<Vec<CertificateDer<'static>>, PkiError> {

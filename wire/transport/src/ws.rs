@@ -11,6 +11,7 @@ mod client;
 mod close;
 mod connection;
 mod server;
+mod shared;
 mod stream;
 #[cfg(test)]
 mod tests;

@@ -15,7 +15,7 @@ use folkmoot_wire::{GroupId, UserId, without};
 
 use crate::core::packets::RedPacket;
 use crate::core::polls::Poll;
-use crate::core::responses::{Reaction, Told};
+use crate::core::reactions::{KnownResponses, Reaction};
 use crate::core::timeline::Point;
 use crate::entry::Entry;
 
@@ -164,7 +164,7 @@ pub(crate) struct Messages {
     base: Point,
     pub(super) messages: VecDeque<Message>,
     /// What the edge told about reactions and threads, by message.
-    pub(super) told: BTreeMap<u64, Told>,
+    pub(super) responses: BTreeMap<u64, KnownResponses>,
     /// The number of answers and pushes about them until now.
     pub(crate) moment: u64,
     /// The edits and recalls, by the seq of the message that they change. Some
@@ -183,7 +183,7 @@ impl Messages {
             group,
             base,
             messages: VecDeque::new(),
-            told: BTreeMap::new(),
+            responses: BTreeMap::new(),
             moment: 0,
             changes: BTreeMap::new(),
             limit,
@@ -367,7 +367,7 @@ impl Messages {
             seq: last.seq(),
             chain: Some(last.entry.chain),
         };
-        self.told = self.told.split_off(&(last.seq() + 1));
+        self.responses = self.responses.split_off(&(last.seq() + 1));
         // Later changes of forgotten messages stay: the application can load
         // these messages again.
         self.changes.retain(|_, changes| {

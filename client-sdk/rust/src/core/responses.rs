@@ -4,24 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use folkmoot_wire::proto::{self, Kind, MessageReactions, OwnReactions};
+use folkmoot_wire::proto::{self, Kind};
 
 use super::messages::{Message, Messages};
+use super::reactions::KnownResponses;
 
 /// Messages whose reactions and votes the local store keeps.
 const KEPT: usize = 100;
-
-/// The members who reacted to a message with one emoji.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Reaction {
-    /// The emoji.
-    pub emoji: String,
-    /// The number of members.
-    pub count: u64,
-    /// Whether this user is one of them.
-    pub own: bool,
-}
 
 /// A request for the responses to messages.
 #[derive(Debug)]
@@ -31,67 +20,13 @@ pub(crate) struct Asked {
     pub(crate) since: u64,
 }
 
-/// What the edge told about one message.
-#[derive(Debug, Default)]
-pub(super) struct Told {
-    reactions: MessageReactions,
-    own: OwnReactions,
-    /// The moments at which `reactions` and `own` arrived.
-    reactions_moment: u64,
-    own_moment: u64,
-    /// The replies in its thread up to the entry `counted_to`.
-    replies: u64,
-    last_reply: u64,
-    counted_to: u64,
-}
-
-impl Told {
-    /// An answer can be older than a push before it, so the higher change wins.
-    fn update(&mut self, news: &proto::MessageResponses, moment: u64) {
-        if let Some(reactions) = &news.reactions
-            && reactions.change >= self.reactions.change
-        {
-            self.reactions.clone_from(reactions);
-            self.reactions_moment = moment;
-        }
-        if let Some(own) = &news.own
-            && own.change >= self.own.change
-        {
-            self.own.clone_from(own);
-            self.own_moment = moment;
-        }
-    }
-
-    /// Forgets what an answer leaves out, unless it arrived after the request.
-    /// A restored backup can lack reactions that the view has.
-    fn forget_omitted(&mut self, answer: Option<&proto::MessageResponses>, since: u64) {
-        if self.reactions_moment <= since && answer.is_none_or(|answer| answer.reactions.is_none())
-        {
-            self.reactions = MessageReactions::default();
-        }
-        if self.own_moment <= since && answer.is_none_or(|answer| answer.own.is_none()) {
-            self.own = OwnReactions::default();
-        }
-    }
-
-    fn reactions(&self) -> Vec<Reaction> {
-        let counts = self.reactions.counts.iter();
-        let reaction = |count: &proto::ReactionCount| Reaction {
-            emoji: count.emoji.clone(),
-            count: count.count,
-            own: self.own.emoji.contains(&count.emoji),
-        };
-        counts.map(reaction).collect()
-    }
-}
-
 impl Messages {
     /// Adds changed reactions. Returns the messages that look different now.
     pub(crate) fn react(&mut self, news: &proto::Responses) -> Vec<u64> {
         self.moment += 1;
         for message in &news.messages {
             if message.seq >= self.first() {
-                self.told
+                self.responses
                     .entry(message.seq)
                     .or_default()
                     .update(message, self.moment);
@@ -103,12 +38,12 @@ impl Messages {
 
     /// The reactions and votes of the newest messages, for the local store.
     pub(crate) fn newest_responses(&self) -> proto::Responses {
-        let has_any = |(_, told): &(&u64, &Told)| told.reactions.change > 0;
-        let newest = self.told.iter().rev().filter(has_any).take(KEPT);
-        let message = |(seq, told): (&u64, &Told)| proto::MessageResponses {
+        let has_any = |(_, known): &(&u64, &KnownResponses)| known.reactions.change > 0;
+        let newest = self.responses.iter().rev().filter(has_any).take(KEPT);
+        let message = |(seq, known): (&u64, &KnownResponses)| proto::MessageResponses {
             seq: *seq,
-            reactions: Some(told.reactions.clone()),
-            own: Some(told.own.clone()),
+            reactions: Some(known.reactions.clone()),
+            own: Some(known.own.clone()),
             ..proto::MessageResponses::default()
         };
         proto::Responses {
@@ -125,19 +60,19 @@ impl Messages {
         let threads: BTreeMap<u64, _> = threads.collect();
         let all = self.all().iter().map(Message::seq);
         // An answer can arrive before its messages.
-        let all = all.chain(threads.keys().chain(self.told.keys()).copied());
+        let all = all.chain(threads.keys().chain(self.responses.keys()).copied());
         let all = all.filter(|seq| asked.seqs.contains(seq) && *seq >= self.first());
         let all: BTreeSet<u64> = all.collect();
         for seq in &all {
-            let told = self.told.entry(*seq).or_default();
+            let known = self.responses.entry(*seq).or_default();
             let thread = threads.get(seq);
             if let Some(message) = thread {
-                told.update(message, self.moment);
+                known.update(message, self.moment);
             }
-            told.forget_omitted(thread.copied(), asked.since);
-            told.counted_to = answer.counted_to;
-            told.replies = thread.map_or(0, |message| message.replies);
-            told.last_reply = thread.map_or(0, |message| message.last_reply);
+            known.forget_omitted(thread.copied(), asked.since);
+            known.counted_to = answer.counted_to;
+            known.replies = thread.map_or(0, |message| message.replies);
+            known.last_reply = thread.map_or(0, |message| message.last_reply);
         }
         // Most messages have no responses, and a refresh looks at all later messages.
         let roots: BTreeSet<u64> = self.all().iter().filter_map(Message::thread).collect();
@@ -157,9 +92,9 @@ impl Messages {
         let Some(at) = self.place(seq) else {
             return false;
         };
-        let none = Told::default();
-        let told = self.told.get(&seq).unwrap_or(&none);
-        let (mut replies, mut last) = (told.replies, told.last_reply);
+        let none = KnownResponses::default();
+        let known = self.responses.get(&seq).unwrap_or(&none);
+        let (mut replies, mut last) = (known.replies, known.last_reply);
         if self.get(last).is_some_and(|reply| reply.recalled) {
             last = 0;
         }
@@ -168,10 +103,10 @@ impl Messages {
             if message.thread() != Some(seq) || !is_reply {
                 continue;
             }
-            let is_counted = message.seq() <= told.counted_to;
+            let is_counted = message.seq() <= known.counted_to;
             if message.recalled {
                 let recall = self.recall_of(message.seq());
-                let was_counted = is_counted && recall.is_some_and(|by| by > told.counted_to);
+                let was_counted = is_counted && recall.is_some_and(|by| by > known.counted_to);
                 replies = replies.saturating_sub(u64::from(was_counted));
             } else {
                 replies += u64::from(!is_counted);
@@ -180,15 +115,15 @@ impl Messages {
         }
         let reactions = match self.all()[at].recalled {
             true => Vec::new(),
-            false => told.reactions(),
+            false => known.reactions(),
         };
         let mut poll = self.all()[at].poll.clone();
-        if let (Some(poll), Some(votes)) = (&mut poll, &told.reactions.poll) {
-            poll.count(votes, &told.own.choices);
+        if let (Some(poll), Some(votes)) = (&mut poll, &known.reactions.poll) {
+            poll.count(votes, &known.own.choices);
         }
         let mut packet = self.all()[at].packet.clone();
-        if let (Some(packet), Some(value)) = (&mut packet, &told.reactions.packet) {
-            packet.update(value, told.own.share_cents);
+        if let (Some(packet), Some(value)) = (&mut packet, &known.reactions.packet) {
+            packet.update(value, known.own.share_cents);
         }
         let last_reply = Some(last).filter(|_| replies > 0);
         let message = &mut self.messages[at];

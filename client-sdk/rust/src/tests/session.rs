@@ -23,13 +23,14 @@ use tokio::sync::{broadcast, oneshot};
 
 use super::fields::Fields;
 use super::log::{CLUSTER, Log, group};
+use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::messages::{Message, Messages};
 use crate::core::outbox::OutboxOptions;
-use crate::engine::{Command, Engine, EngineOptions, Shared};
+use crate::engine::{Engine, EngineOptions, Shared};
 use crate::feed::{Entries, Wakers, feed};
 use crate::message::SendOptions;
-use crate::own::Own;
+use crate::own_state::Own;
 use crate::store::Saved;
 
 const DEVICE: DeviceId = DeviceId(7);

@@ -13,7 +13,8 @@ use super::log::{Log, group};
 use crate::core::messages::{Change, Message, Messages};
 use crate::core::packets::RedPacket;
 use crate::core::polls::{Poll, PollOption};
-use crate::core::responses::{Asked, Reaction};
+use crate::core::reactions::Reaction;
+use crate::core::responses::Asked;
 
 pub(super) fn run(mut case: Fields) {
     let log = Log::new(case.objects("log").into_iter().map(entry));

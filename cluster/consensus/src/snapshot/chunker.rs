@@ -17,7 +17,7 @@ use bytes::{Bytes, BytesMut};
 use folkmoot_storage::{Direction, Pair, Read, Table, keys};
 
 use crate::port::Range;
-use crate::snapshot::pages::{pair_len, put_pair};
+use crate::snapshot::pairs::{pair_len, put_pair};
 
 /// Pairs read from the store at once.
 const SCAN: usize = 128;

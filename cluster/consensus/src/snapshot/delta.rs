@@ -16,6 +16,7 @@ use crate::snapshot::install::read_applied;
 use crate::snapshot::manifest::{Begin, Cover, Missing, WireChunk};
 use crate::snapshot::overlay::Fetched;
 use crate::snapshot::pages;
+use crate::snapshot::pairs::pair_len;
 use crate::types::{LogId, SnapshotMeta};
 
 /// A number of chunks and their bytes.
@@ -185,7 +186,7 @@ impl Delta {
             if read >= bytes {
                 return Ok(key);
             }
-            read += pages::pair_len(&key, &value);
+            read += pair_len(&key, &value);
         }
         Ok(range.2)
     }

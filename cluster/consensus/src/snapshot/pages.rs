@@ -9,11 +9,12 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use folkmoot_storage::{Batch, Direction, Pair, Read, Table, keys};
+use folkmoot_storage::{Batch, Direction, Pair, Read, keys};
 
 use crate::codec::damaged;
 use crate::port::Range;
 use crate::snapshot::chunker::{Chunk, RangeReader};
+use crate::snapshot::pairs::{put_pair, table_code, table_of, take_pair};
 use crate::wire::{WireRange, put_sized, take_sized};
 
 /// Pairs read from the view at once.
@@ -22,36 +23,6 @@ const SCAN: usize = 128;
 const RANGES: usize = 4_096;
 /// Added to the number of a table to mark a range that is replaced.
 const CLEAR: u8 = 0x80;
-
-/// The number of a table, on disk and in messages. Never renumber.
-fn table_code(table: Table) -> u8 {
-    match table {
-        Table::Raft => 1,
-        Table::Log => 2,
-        Table::Heads => 3,
-        Table::Rows => 4,
-        Table::Dedup => 5,
-        Table::Shards => 6,
-        Table::Outbox => 7,
-        Table::Users => 8,
-        Table::Inbox => 9,
-        Table::Node => 10,
-        Table::Index => 11,
-        Table::Mentions => 12,
-        Table::Gone => 13,
-        Table::Related => 14,
-    }
-}
-
-fn table_of(code: u8) -> io::Result<Table> {
-    Table::ALL
-        .into_iter()
-        .find(|table| table_code(*table) == code)
-        // The Raft log, the node's own records and derived tables are not part of a
-        // shard's state.
-        .filter(|table| !table.is_derived() && !matches!(table, Table::Raft | Table::Node))
-        .ok_or_else(|| damaged(format!("table {code} is not part of a shard's state")))
-}
 
 /// Converts ranges to their form on disk and in messages.
 pub(crate) fn to_wire(ranges: &[Range]) -> Vec<WireRange> {
@@ -132,27 +103,6 @@ pub(crate) fn put(mut page: Bytes, store: &dyn Read, batch: &mut Batch) -> io::R
         batch.put(table, key, value);
     }
     Ok(())
-}
-
-/// Number of bytes that a pair takes in a page.
-pub(crate) fn pair_len(key: &[u8], value: &[u8]) -> usize {
-    9 + key.len() + value.len()
-}
-
-pub(crate) fn put_pair(
-    page: &mut BytesMut,
-    table: Table,
-    key: &[u8],
-    value: &[u8],
-) -> io::Result<()> {
-    page.put_u8(table_code(table));
-    put_sized(page, key)?;
-    put_sized(page, value)
-}
-
-fn take_pair(page: &mut Bytes) -> io::Result<(Table, Pair)> {
-    let table = table_of(page.get_u8())?;
-    Ok((table, (take_sized(page)?, take_sized(page)?)))
 }
 
 fn take_clear(page: &mut Bytes) -> io::Result<Option<Range>> {

@@ -10,7 +10,7 @@ mod tests;
 use folkmoot_wire::proto::{MetaState, SettleSplit, ShardRecord, SplitShard};
 use folkmoot_wire::{Code, Fault, ShardId, limits};
 
-use super::voter_changes::{current, invalid};
+use super::checks::{current, invalid};
 
 /// Whether the shard is part of a split that is not done yet.
 pub(super) fn is_under_way(state: &MetaState, shard: u32) -> bool {

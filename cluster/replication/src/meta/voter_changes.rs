@@ -11,29 +11,8 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, limits};
 
+use super::checks::{current, invalid};
 use super::splits;
-
-pub(super) fn invalid(why: impl Into<String>) -> Fault {
-    Fault::new(Code::Invalid, why.into())
-}
-
-/// The record, if it has not changed since the sender read `change`.
-pub(super) fn current(
-    state: &mut MetaState,
-    shard: u32,
-    change: u64,
-) -> Result<&mut ShardRecord, Fault> {
-    let record = state.shards.iter_mut().find(|record| record.id == shard);
-    let record = record.ok_or_else(|| invalid(format!("shard {shard} does not exist")))?;
-    if record.change != change {
-        let detail = format!(
-            "the voters of shard {shard} have changed: it is now at change {}",
-            record.change
-        );
-        return Err(Fault::new(Code::AlreadyExists, detail));
-    }
-    Ok(record)
-}
 
 fn node(state: &mut MetaState, id: u32) -> Result<&mut NodeRecord, Fault> {
     let node = state.nodes.iter_mut().find(|node| node.id == id);

@@ -2,21 +2,28 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::Context;
+use folkmoot_client::proto::{Content, Kind};
+use folkmoot_client::{ClientError, SendOptions, Sent};
+use prost::Message;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
 use super::speaker::Speaker;
 use super::{Observers, Performance, Replay};
+use crate::script::Act;
 
 /// Number of steps between the connection of a speaker and its first message.
 const STEPS_AHEAD: usize = 48;
 /// Time between the connection of a speaker and its first message, with
 /// [`super::Pace::Timed`].
 pub const TIME_AHEAD: Duration = Duration::from_secs(5);
+/// Largest number of refused messages in the report.
+const REFUSED_MAX: usize = 1_000;
 
 /// A group, its speakers, and the progress of the replay.
 pub(super) struct Stage {
@@ -195,6 +202,88 @@ impl Stage {
         sleep_until(due).await;
         Some(due)
     }
+
+    /// Performs one step and waits until it is committed. The measured time starts at `due`,
+    /// or with the request if `due` is `None`.
+    async fn perform(&self, at: usize, due: Option<Instant>) -> anyhow::Result<()> {
+        let step = &self.group.script.steps[at];
+        let speaker = step.user.map(|user| &self.speakers[user]);
+        let client = match speaker {
+            Some(speaker) => speaker.client().await?,
+            None => self.bridge.clone(),
+        };
+        let from = speaker.map_or(self.group.home, |speaker| speaker.region);
+        let group = client.group(self.group.id);
+        let message = match &step.act {
+            Act::Join | Act::Leave | Act::Rename { .. } => None,
+            Act::Message { text, mention } => {
+                let mut message = message(Kind::Message, text);
+                if let Some(user) = mention {
+                    message.mentions.push(self.speakers[*user].id().await?);
+                }
+                Some(message)
+            }
+            Act::Action { text } => Some(message(Kind::Action, text)),
+            Act::Notice { text } => Some(message(Kind::Notice, text)),
+        };
+        let start = due.unwrap_or_else(Instant::now);
+        let sent = match (&step.act, message) {
+            (_, Some(message)) => group.send_with(message).await,
+            (Act::Leave, None) => group.leave().await,
+            (Act::Rename { to }, None) => group.rename(step.nick.as_str(), to.as_str()).await,
+            (_, None) => group.join(step.nick.as_str()).await,
+        };
+        self.record_outcome(at, from, start, sent)
+    }
+
+    fn record_outcome(
+        &self,
+        at: usize,
+        from: usize,
+        start: Instant,
+        sent: Result<Sent, ClientError>,
+    ) -> anyhow::Result<()> {
+        let name = &self.group.name;
+        let step = &self.group.script.steps[at];
+        let refused = match sent {
+            Ok(sent) if sent.seq > 0 => {
+                let home = self.group.home;
+                self.replay
+                    .delays
+                    .committed(self.number, sent.seq, from, home, start);
+                None
+            }
+            Ok(_) if !self.group.script.is_entry(step) => None,
+            Ok(_) => Some("the request changed nothing".to_owned()),
+            Err(ClientError::Closed) => {
+                return Err(ClientError::Closed).context(format!("{name}: step {at}"));
+            }
+            Err(error) => Some(error.to_string()),
+        };
+        self.group.done.fetch_add(1, Ordering::Relaxed);
+        if let Some(why) = refused {
+            let mut refusals = self.replay.refused.lock();
+            if refusals.len() < REFUSED_MAX {
+                let kind = step.kind().as_str_name();
+                refusals.push(format!(
+                    "{name}: step {at}, {kind} by {}, failed: {why}",
+                    step.nick
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A line of the log. Nodes refuse new messages that are blank, so such a line counts as forwarded
+/// from IRC.
+fn message(kind: Kind, text: &str) -> SendOptions {
+    let content = Content {
+        text: text.to_owned(),
+        forwarded: text.trim().is_empty().into(),
+        ..Content::default()
+    };
+    SendOptions::of(kind, content.encode_to_vec())
 }
 
 /// The order of steps under the same nick. See [`crate::script::Script::nick_from`].

@@ -2,7 +2,7 @@ use folkmoot_wire::limits;
 use serde_json::json;
 
 use super::{CUT, Posted, TEXT_MAX};
-use crate::ToolError;
+use crate::tool_error::ToolError;
 
 fn read(body: &[u8]) -> Result<Posted, ToolError> {
     super::read(body, false)

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use zeroize::Zeroizing;
 
 use super::ca::make;
+use super::chain;
 use super::{ClusterId, Fingerprint, NodeName, PkiError};
-use crate::tls;
 
 /// The private key of a node. It is created on the node and never sent.
 pub struct NodeKey {
@@ -95,10 +95,10 @@ impl NodeIdentity {
     ) -> Result<Self, PkiError> {
         let name = NodeName::of(&certificate)?;
         let key_fingerprint = Fingerprint::of_key(&certificate)?;
-        tls::check_signed_by(&ca, &certificate, now)?;
+        chain::check_signed_by(&ca, &certificate, now)?;
         let der = PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(key.key.serialize_der()));
         let reset_secret = reset_secret(der.secret_der());
-        let certified = tls::certified(vec![certificate, ca.clone()], der)?;
+        let certified = chain::certified(vec![certificate, ca.clone()], der)?;
         Ok(Self {
             name,
             key_fingerprint,

@@ -6,10 +6,9 @@ use folkmoot_wire::Code;
 use folkmoot_wire::version::{ALPN_CLIENT, ALPN_JOIN, ALPN_NODE, ALPN_WEB};
 use quinn::crypto::rustls::HandshakeData;
 use quinn::{Incoming, VarInt};
-use rustls::pki_types::CertificateDer;
 use tokio::sync::{Semaphore, mpsc};
 
-use super::connection::QuicConnection;
+use super::connection::{QuicConnection, certificate};
 use super::options::{QuicOptions, raise_to_node};
 use super::web_transport;
 use crate::origin::Origins;
@@ -127,13 +126,4 @@ fn protocol(quic: &quinn::Connection) -> Vec<u8> {
 /// The name in the peer's certificate, if it presented one.
 pub(super) fn certificate_name(quic: &quinn::Connection) -> Option<Result<NodeName, PkiError>> {
     certificate(quic).as_ref().map(NodeName::of)
-}
-
-/// The peer's certificate, if it presented one.
-pub(super) fn certificate(quic: &quinn::Connection) -> Option<CertificateDer<'static>> {
-    let chain = quic
-        .peer_identity()?
-        .downcast::<Vec<CertificateDer<'static>>>()
-        .ok()?;
-    chain.into_iter().next()
 }

@@ -6,54 +6,17 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use quinn::{ConnectionError, VarInt};
+use rustls::pki_types::CertificateDer;
 
-use super::accept::certificate;
+use super::shared::{Inner, lost};
 use super::stream::{QuicRecv, QuicSend};
-use crate::counters::{ConnectionStats, Counters, Label, Measured, Meter};
+use crate::counters::{Counters, Label, Measured, Meter};
 use crate::deframe::Deframer;
 use crate::error::{Result, TransportError};
 use crate::pki::Fingerprint;
-use crate::port::{Carrier, Connection, FrameRecv, FrameSend, FramedStream, PeerKind};
-
-/// The state that a connection shares with its streams. The connection is counted until
-/// all are dropped.
-pub(super) struct Inner {
-    quic: quinn::Connection,
-    peer: PeerKind,
-    max: usize,
-    pub(super) meter: Meter,
-    counters: Arc<Counters>,
-    counted: OnceLock<u64>,
-}
-
-impl Inner {
-    /// Why the connection ended.
-    pub(super) fn why(&self) -> TransportError {
-        match self.quic.close_reason() {
-            Some(error) => lost(error),
-            None => TransportError::StreamFinished,
-        }
-    }
-}
-
-impl Measured for Inner {
-    fn measure(&self) -> ConnectionStats {
-        let quic = self.quic.stats();
-        ConnectionStats {
-            wire_sent: quic.udp_tx.bytes,
-            wire_received: quic.udp_rx.bytes,
-            ..self.meter.read()
-        }
-    }
-}
-
-impl Drop for Inner {
-    fn drop(&mut self) {
-        if let Some(id) = self.counted.get() {
-            self.counters.retire(*id, &self.measure());
-        }
-    }
-}
+use crate::port::{
+    Carrier, Connection, ConnectionStats, FrameRecv, FrameSend, FramedStream, PeerKind,
+};
 
 pub(super) struct QuicConnection {
     inner: Arc<Inner>,
@@ -183,16 +146,11 @@ pub(super) fn canonical(addr: SocketAddr) -> SocketAddr {
     SocketAddr::new(addr.ip().to_canonical(), addr.port())
 }
 
-pub(super) fn lost(error: ConnectionError) -> TransportError {
-    match error {
-        ConnectionError::ApplicationClosed(close) => TransportError::Closed {
-            code: u32::try_from(close.error_code.into_inner()).unwrap_or(u32::MAX),
-            reason: String::from_utf8_lossy(&close.reason).into_owned(),
-        },
-        ConnectionError::LocallyClosed => TransportError::ClosedHere,
-        ConnectionError::TransportError(error) => TransportError::Protocol {
-            reason: error.to_string(),
-        },
-        other => TransportError::lost(other),
-    }
+/// The peer's certificate, if it presented one.
+pub(super) fn certificate(quic: &quinn::Connection) -> Option<CertificateDer<'static>> {
+    let chain = quic
+        .peer_identity()?
+        .downcast::<Vec<CertificateDer<'static>>>()
+        .ok()?;
+    chain.into_iter().next()
 }

@@ -8,7 +8,8 @@ use folkmoot_wire::{Code, NodeId};
 use quinn::{ConnectionError, TransportErrorCode, VarInt};
 
 use super::accept::{ACCEPTED, certificate_name};
-use super::connection::{QuicConnection, lost};
+use super::connection::QuicConnection;
+use super::shared::lost;
 use super::{QuicEndpoint, client_config, options};
 use crate::error::{Result, TransportError};
 use crate::pki::{Fingerprint, NodeName, PkiError};

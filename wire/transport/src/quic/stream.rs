@@ -8,7 +8,7 @@ use bytes::{Bytes, BytesMut};
 use folkmoot_wire::{Code, frame::PREFIX};
 use quinn::{ReadError, RecvStream, SendStream, VarInt, WriteError};
 
-use super::connection::{Inner, lost};
+use super::shared::{Inner, lost};
 use crate::deframe::Deframer;
 use crate::error::{Result, TransportError};
 use crate::port::{FrameRecv, FrameSend};

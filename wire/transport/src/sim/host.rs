@@ -8,9 +8,10 @@ use async_trait::async_trait;
 use folkmoot_wire::{Code, NodeId};
 use tokio::sync::{Mutex, mpsc};
 
-use super::link::{Link, SimConnection};
+use super::connection::SimConnection;
+use super::link::Link;
 use super::observe::Delivered;
-use super::stream::StreamWindow;
+use super::pipe::StreamWindow;
 use super::{ListenerEntry, Net};
 use crate::counters::Counters;
 use crate::error::{Result, TransportError};

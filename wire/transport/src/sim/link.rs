@@ -1,50 +1,42 @@
-//! A connection in the simulated network.
+//! The two ends of a simulated connection, which it shares with its streams.
 
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, OnceLock};
 
-use async_trait::async_trait;
 use tokio::runtime::Handle;
 use tokio::sync::{Mutex, mpsc, watch};
-use tokio::time::Instant;
 
 use super::Net;
-use super::stream::{Half, SimRecv, SimSend, StreamWindow, pipe};
-use crate::counters::{ConnectionStats, Counters, Label, Measured, Meter};
-use crate::error::{Result, TransportError};
-use crate::port::{Carrier, Connection, FrameRecv, FrameSend, FramedStream, PeerKind};
+use super::pipe::{Arriving, StreamWindow};
+use crate::counters::{Counters, Measured, Meter};
+use crate::error::TransportError;
+use crate::port::{ConnectionStats, PeerKind};
 
 /// Maximum number of opened streams that wait to be accepted. Further ones wait to be
 /// opened.
 const STREAM_QUEUE: usize = 1_024;
 
-/// A stream on its way to the side that accepts it.
-pub(super) struct Arriving {
-    pub(super) at: Instant,
-    pub(super) half: Half,
-}
-
 #[derive(Default)]
-struct Accepting {
-    from_peer: Option<mpsc::Receiver<Arriving>>,
+pub(super) struct Accepting {
+    pub(super) from_peer: Option<mpsc::Receiver<Arriving>>,
     /// Taken from the queue, but not arrived yet.
-    next: Option<Arriving>,
+    pub(super) next: Option<Arriving>,
 }
 
-struct End {
-    addr: SocketAddr,
+pub(super) struct End {
+    pub(super) addr: SocketAddr,
     ended: watch::Sender<Option<TransportError>>,
-    to_peer: mpsc::Sender<Arriving>,
-    accepting: Mutex<Accepting>,
+    pub(super) to_peer: mpsc::Sender<Arriving>,
+    pub(super) accepting: Mutex<Accepting>,
 }
 
 /// Both ends of a connection.
 pub(super) struct Link {
     id: u64,
     pub(super) net: Arc<Net>,
-    ends: [End; 2],
+    pub(super) ends: [End; 2],
     /// The capacity of each direction of a stream.
-    window: StreamWindow,
+    pub(super) window: StreamWindow,
 }
 
 impl Link {
@@ -157,11 +149,11 @@ impl Drop for Link {
 pub(super) struct Side {
     pub(super) link: Arc<Link>,
     pub(super) side: usize,
-    peer: PeerKind,
+    pub(super) peer: PeerKind,
     pub(super) max: usize,
     pub(super) meter: Meter,
-    counters: Arc<Counters>,
-    counted: OnceLock<u64>,
+    pub(super) counters: Arc<Counters>,
+    pub(super) counted: OnceLock<u64>,
 }
 
 impl Side {
@@ -188,7 +180,7 @@ impl Side {
             .unwrap_or(TransportError::ClosedHere)
     }
 
-    fn close(&self, code: u32, reason: &str) {
+    pub(super) fn close(&self, code: u32, reason: &str) {
         let there = TransportError::Closed {
             code,
             reason: reason.to_owned(),
@@ -210,125 +202,5 @@ impl Drop for Side {
         if let Some(id) = self.counted.get() {
             self.counters.retire(*id, &self.measure());
         }
-    }
-}
-
-pub(super) struct SimConnection {
-    side: Arc<Side>,
-}
-
-impl SimConnection {
-    /// One side of a link as a connection (0: the dialling side, 1: the listening side).
-    pub(super) fn new(
-        link: Arc<Link>,
-        side: usize,
-        peer: PeerKind,
-        max: usize,
-        counters: Arc<Counters>,
-    ) -> Self {
-        let label = Label::new(&peer, Carrier::Sim);
-        let side = Arc::new(Side {
-            link,
-            side,
-            peer,
-            max,
-            meter: Meter::default(),
-            counters,
-            counted: OnceLock::new(),
-        });
-        let source: Weak<Side> = Arc::downgrade(&side);
-        let _ = side.counted.set(side.counters.register(label, source));
-        Self { side }
-    }
-
-    fn framed(&self, half: Half, announce: Option<(mpsc::Sender<Arriving>, Half)>) -> FramedStream {
-        FramedStream {
-            tx: Box::new(SimSend::new(self.side.clone(), half.out, announce)),
-            rx: Box::new(SimRecv::new(self.side.clone(), half.back)),
-        }
-    }
-}
-
-impl std::fmt::Debug for SimConnection {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "sim {} {:?}", self.remote(), self.side.peer)
-    }
-}
-
-#[async_trait]
-impl Connection for SimConnection {
-    fn peer(&self) -> &PeerKind {
-        &self.side.peer
-    }
-
-    fn remote(&self) -> SocketAddr {
-        self.side.link.ends[1 - self.side.side].addr
-    }
-
-    fn kind(&self) -> Carrier {
-        Carrier::Sim
-    }
-
-    async fn open(&self) -> Result<FramedStream> {
-        if let Some(why) = self.side.why() {
-            return Err(why);
-        }
-        let (there_out, there_back) = pipe(self.side.link.window);
-        let (here_out, here_back) = pipe(self.side.link.window);
-        let here = Half {
-            out: there_out,
-            back: here_back,
-        };
-        let there = Half {
-            out: here_out,
-            back: there_back,
-        };
-        let to_peer = self.side.link.ends[self.side.side].to_peer.clone();
-        Ok(self.framed(here, Some((to_peer, there))))
-    }
-
-    async fn accept(&self) -> Result<Option<FramedStream>> {
-        let side = &self.side;
-        let mut accepting = side.link.ends[side.side].accepting.lock().await;
-        let Accepting { from_peer, next } = &mut *accepting;
-        let (to, from) = side.outward();
-        let arrive = async {
-            if next.is_none() {
-                *next = match from_peer {
-                    Some(queue) => queue.recv().await,
-                    None => None,
-                };
-            }
-            match next {
-                Some(arriving) => side.link.net.arrive(from, to, arriving.at).await,
-                None => std::future::pending().await,
-            }
-        };
-        tokio::select! {
-            biased;
-            () = arrive => Ok(next.take().map(|arriving| self.framed(arriving.half, None))),
-            _ = side.ended() => Ok(None),
-        }
-    }
-
-    /// A bidirectional stream in which the peer does not use its direction.
-    async fn open_one_way(&self) -> Result<Box<dyn FrameSend>> {
-        Ok(self.open().await?.tx)
-    }
-
-    async fn accept_one_way(&self) -> Result<Option<Box<dyn FrameRecv>>> {
-        Ok(self.accept().await?.map(|stream| stream.rx))
-    }
-
-    fn close(&self, code: u32, reason: &str) {
-        self.side.close(code, reason);
-    }
-
-    async fn closed(&self) -> TransportError {
-        self.side.ended().await
-    }
-
-    fn stats(&self) -> ConnectionStats {
-        self.side.measure()
     }
 }

@@ -1,80 +1,17 @@
-//! A stream in the simulated network: a bounded queue for each direction, in which every
-//! frame waits for its time of arrival.
+//! A stream in the simulated network: a pipe for each direction.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, PoisonError};
 
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_wire::frame::PREFIX;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
-use tokio::time::Instant;
+use tokio::sync::mpsc;
 
-use super::link::{Arriving, Side};
+use super::link::Side;
 use super::observe::Delivered;
+use super::pipe::{Arriving, Back, Flying, Half, Out};
 use crate::error::{Result, TransportError};
 use crate::port::{FrameRecv, FrameSend};
-
-/// The capacity of one direction of a stream: sent frames that are not received yet.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct StreamWindow {
-    /// Number of frames, at least one.
-    pub frames: usize,
-    /// Number of bytes, at least one. A larger frame takes the whole capacity.
-    pub bytes: u32,
-}
-
-impl Default for StreamWindow {
-    fn default() -> Self {
-        Self {
-            frames: 1_024,
-            bytes: 1024 * 1024,
-        }
-    }
-}
-
-struct Flying {
-    at: Instant,
-    frame: Bytes,
-    /// The used capacity, released when the frame is received.
-    _room: OwnedSemaphorePermit,
-}
-
-type FinishedAt = Arc<Mutex<Option<Instant>>>;
-
-pub(super) struct Out {
-    queue: mpsc::Sender<Flying>,
-    room: Arc<Semaphore>,
-    window: StreamWindow,
-    finished_at: FinishedAt,
-}
-
-pub(super) struct Back {
-    queue: mpsc::Receiver<Flying>,
-    finished_at: FinishedAt,
-}
-
-/// The sending and the receiving part of one side of a stream.
-pub(super) struct Half {
-    pub(super) out: Out,
-    pub(super) back: Back,
-}
-
-/// Creates one direction of a stream.
-pub(super) fn pipe(window: StreamWindow) -> (Out, Back) {
-    let (tx, rx) = mpsc::channel(window.frames.max(1));
-    let finished_at = FinishedAt::default();
-    let out = Out {
-        queue: tx,
-        room: Arc::new(Semaphore::new(window.bytes.max(1) as usize)),
-        window,
-        finished_at: finished_at.clone(),
-    };
-    let back = Back {
-        queue: rx,
-        finished_at,
-    };
-    (out, back)
-}
 
 pub(super) struct SimSend {
     side: Arc<Side>,

@@ -9,7 +9,8 @@ use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 
 use super::verify::{Accepts, NodeClientVerifier, ServerVerifier};
-use super::{EdgeCertificate, Trust, provider, roots};
+use super::{EdgeCertificate, Trust};
+use crate::pki::chain::{provider, roots};
 use crate::pki::{Fingerprint, NodeIdentity, PkiError};
 
 fn make(error: rustls::Error) -> PkiError {

@@ -4,10 +4,8 @@
 use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::client::verify_server_cert_signed_by_trust_anchor;
 use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::server::ParsedCertificate;
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{
@@ -15,19 +13,8 @@ use rustls::{
     SignatureScheme,
 };
 
-use super::{provider, roots};
+use crate::pki::chain::{provider, roots, signed_by};
 use crate::pki::{ClusterId, Fingerprint, NodeName, PkiError};
-
-/// Checks a certificate that a root has signed directly.
-pub(super) fn signed_by(
-    roots: &RootCertStore,
-    certificate: &CertificateDer<'_>,
-    now: UnixTime,
-) -> Result<(), Error> {
-    let algorithms = provider().signature_verification_algorithms;
-    let parsed = ParsedCertificate::try_from(certificate)?;
-    verify_server_cert_signed_by_trust_anchor(&parsed, roots, &[], now, algorithms.all)
-}
 
 fn not_of_cluster(error: PkiError) -> Error {
     Error::General(error.to_string())

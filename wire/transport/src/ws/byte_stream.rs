@@ -15,7 +15,8 @@ use tokio::sync::mpsc;
 use tokio_util::sync::{PollSendError, PollSender};
 
 use super::WsOptions;
-use super::connection::{In, InStream, Out, WsConnection};
+use super::connection::WsConnection;
+use super::shared::{In, InStream, Out};
 use crate::deframe::Deframer;
 use crate::error::{Result, TransportError};
 use crate::port::{Connection, PeerKind};

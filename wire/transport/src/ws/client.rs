@@ -15,7 +15,8 @@ use tokio_tungstenite::tungstenite::protocol::{CloseFrame, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{Connector, MaybeTlsStream, WebSocketStream};
 
-use super::connection::{In, InStream, Out, OutSink, WsConnection};
+use super::connection::WsConnection;
+use super::shared::{In, InStream, Out, OutSink};
 use super::{WRITE_BUFFER, WsOptions};
 use crate::error::{Result, TransportError};
 use crate::pki::Fingerprint;

@@ -1,153 +1,18 @@
 //! The code that both sides of a WebSocket share.
 
 use std::net::SocketAddr;
-use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::sync::{Arc, OnceLock, Weak};
-use std::time::Duration;
 
 use async_trait::async_trait;
-use bytes::Bytes;
-use futures_util::{FutureExt, Sink, SinkExt, Stream, StreamExt};
-use tokio::runtime::Handle;
 use tokio::sync::{Mutex, Notify};
 
 use super::close;
+use super::shared::{InStream, OutSink, Shared};
 use super::stream::{WsRecv, WsSend};
-use crate::counters::{ConnectionStats, Counters, Label, Measured, Meter};
+use crate::counters::{Counters, Label, Measured, Meter};
 use crate::error::{Result, TransportError};
-use crate::port::{Carrier, Connection, FramedStream, PeerKind};
-
-/// Deadline for sending a close frame and receiving the peer's answer.
-pub(super) const CLOSE_WAIT: Duration = Duration::from_secs(2);
-
-/// A message to the peer.
-#[derive(Debug, PartialEq, Eq)]
-pub(super) enum Out {
-    Frame(Bytes),
-    Ping,
-    Close(u16, String),
-}
-
-/// A message from the peer.
-pub(super) enum In {
-    Frame(Bytes),
-    Text,
-    /// A ping or pong, which the WebSocket library answers.
-    Control,
-    Close(Option<(u16, String)>),
-}
-
-pub(super) type OutSink = Pin<Box<dyn Sink<Out, Error = TransportError> + Send>>;
-pub(super) type InStream = Pin<Box<dyn Stream<Item = Result<In>> + Send>>;
-
-pub(super) struct Shared {
-    peer: PeerKind,
-    remote: SocketAddr,
-    pub(super) max: usize,
-    /// Whether this side masks what it sends (RFC 6455, section 5.3).
-    pub(super) dialled: bool,
-    pub(super) meter: Meter,
-    counters: Arc<Counters>,
-    counted: OnceLock<u64>,
-    /// Why the connection ended. The first reason stays.
-    pub(super) ended: OnceLock<TransportError>,
-    over: Notify,
-    stream_taken: AtomicBool,
-    pub(super) reading: AtomicBool,
-    /// Whether reading stopped inside a message that was too large.
-    pub(super) unread: AtomicBool,
-    pub(super) sink: Mutex<OutSink>,
-    pub(super) stream: Mutex<InStream>,
-}
-
-impl Shared {
-    /// Size of a frame's WebSocket header (RFC 6455, section 5.2).
-    pub(super) fn header(len: usize, masked: bool) -> usize {
-        let length = match len {
-            0..126 => 0,
-            126..65_536 => 2,
-            _ => 8,
-        };
-        2 + length + if masked { 4 } else { 0 }
-    }
-
-    pub(super) fn end(&self, why: TransportError) -> bool {
-        let first = self.ended.set(why).is_ok();
-        if first {
-            self.over.notify_waiters();
-        }
-        first
-    }
-
-    pub(super) async fn ended(&self) -> TransportError {
-        loop {
-            // Register first, so that no end is missed between the check and the wait.
-            let over = self.over.notified();
-            if let Some(why) = self.ended.get() {
-                return why.clone();
-            }
-            over.await;
-        }
-    }
-
-    /// Pings the peer, so that proxies do not end a quiet connection.
-    pub(super) fn ping(&self) {
-        // A connection that is being written to is not quiet.
-        if let Ok(mut sink) = self.sink.try_lock() {
-            // If the socket has no room now, the ping leaves before the next frame. The reader
-            // notices errors.
-            let _ = sink.send(Out::Ping).now_or_never();
-        }
-    }
-
-    /// Sends a close frame in the background. Meanwhile reads and discards what arrives:
-    /// closing a TCP socket with unread data would reset it, and the close frame could be
-    /// lost.
-    pub(super) fn wind_down(self: &Arc<Self>, goodbye: Option<(u16, String)>) {
-        let shared = self.clone();
-        let Ok(runtime) = Handle::try_current() else {
-            return;
-        };
-        runtime.spawn(async move {
-            let _ = tokio::time::timeout(CLOSE_WAIT, async {
-                {
-                    let mut sink = shared.sink.lock().await;
-                    if let Some((code, reason)) = goodbye {
-                        let _ = sink.send(Out::Close(code, reason)).await;
-                    } else {
-                        let _ = sink.flush().await;
-                    }
-                }
-                let over = || shared.ended.get().is_some() || !shared.reading.load(SeqCst);
-                if over() {
-                    let mut stream = shared.stream.lock().await;
-                    while let Some(Ok(_)) = stream.next().await {}
-                    if shared.unread.load(SeqCst) {
-                        // The rest of the message cannot be read. Keep the socket open
-                        // long enough for the peer to receive the close frame.
-                        std::future::pending::<()>().await;
-                    }
-                }
-            })
-            .await;
-        });
-    }
-}
-
-impl Measured for Shared {
-    fn measure(&self) -> ConnectionStats {
-        self.meter.read()
-    }
-}
-
-impl Drop for Shared {
-    fn drop(&mut self) {
-        if let Some(id) = self.counted.get() {
-            self.counters.retire(*id, &self.measure());
-        }
-    }
-}
+use crate::port::{Carrier, Connection, ConnectionStats, FramedStream, PeerKind};
 
 pub(super) struct WsConnection {
     shared: Arc<Shared>,

@@ -9,7 +9,8 @@ use futures_util::{SinkExt, StreamExt, future::ready};
 use tokio_tungstenite::tungstenite;
 
 use super::client::io_error;
-use super::connection::{In, InStream, Out, OutSink, WsConnection};
+use super::connection::WsConnection;
+use super::shared::{In, InStream, Out, OutSink};
 use super::{WRITE_BUFFER, WsOptions};
 use crate::error::TransportError;
 use crate::port::{Connection, PeerKind};

@@ -9,7 +9,7 @@ use folkmoot_wire::limits;
 use futures_util::{SinkExt, StreamExt};
 use tokio::time::timeout;
 
-use super::connection::{CLOSE_WAIT, In, Out, Shared};
+use super::shared::{CLOSE_WAIT, In, Out, Shared};
 use super::{PING_AFTER, close};
 use crate::error::{Result, TransportError};
 use crate::port::{FrameRecv, FrameSend};

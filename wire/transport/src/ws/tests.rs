@@ -7,7 +7,8 @@ use tokio_tungstenite::tungstenite::protocol::Role;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 
 use super::close::{decode, encode};
-use super::connection::{In, Out, WsConnection};
+use super::connection::WsConnection;
+use super::shared::{In, Out};
 use crate::counters::Counters;
 use crate::error::TransportError;
 use crate::port::{Connection, PeerKind};

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::RegionRecord;
 
 use super::goals::{VoterRegions, voter_regions};
 use super::{Placement, Shard, View, strength};
-use crate::meta::FOUNDER;
+use crate::placement::FOUNDER;
 
 /// The largest loss after which a shard still works without intervention.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

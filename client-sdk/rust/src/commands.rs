@@ -1,0 +1,52 @@
+//! What the handles of the application ask of the engine.
+
+use std::collections::BTreeSet;
+
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Activated, Send as SendRequest};
+use folkmoot_wire::{GroupId, UserId};
+use tokio::sync::oneshot;
+
+use crate::core::timeline::{Point, Start};
+use crate::error::Result;
+use crate::feed::Feed;
+use crate::receipt::Sent;
+
+/// A command of the application.
+pub(crate) enum Command {
+    Submit {
+        group: GroupId,
+        send: Box<SendRequest>,
+        reply: oneshot::Sender<Result<Sent>>,
+    },
+    Call {
+        request: Box<Request>,
+        reply: oneshot::Sender<Result<Body>>,
+    },
+    Activate {
+        group: GroupId,
+        start: Start,
+        /// The new reader, if there is one.
+        feed: Option<Feed>,
+        reply: oneshot::Sender<Result<Activated>>,
+    },
+    /// Activates a group for a view, which shows the entries after `point`.
+    Show {
+        group: GroupId,
+        point: Point,
+        feed: Feed,
+        reply: oneshot::Sender<Result<Activated>>,
+    },
+    Deactivate {
+        group: GroupId,
+    },
+    Watch {
+        group: GroupId,
+        users: BTreeSet<UserId>,
+        reply: oneshot::Sender<Result<()>>,
+    },
+    Close {
+        reply: oneshot::Sender<()>,
+    },
+}

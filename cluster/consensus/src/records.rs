@@ -1,0 +1,37 @@
+//! Reads a shard's records and its last entry from the store's Raft table.
+
+use folkmoot_storage::keys::raft as keys;
+use folkmoot_storage::{Direction, Store, Table};
+use folkmoot_wire::ShardId;
+
+use crate::ConsensusError;
+use crate::codec::{decode_entry, decode_record};
+use crate::types::LogId;
+
+pub(crate) fn record<T: serde::de::DeserializeOwned>(
+    store: &dyn Store,
+    what: &str,
+    key: &[u8],
+) -> Result<Option<T>, ConsensusError> {
+    store
+        .get(Table::Raft, key)?
+        .map(|bytes| decode_record(what, &bytes))
+        .transpose()
+        .map_err(|error| ConsensusError::Damaged(error.to_string()))
+}
+
+/// The log id of the last entry in the store.
+pub(crate) fn last_stored(
+    shard: ShardId,
+    store: &dyn Store,
+) -> Result<Option<LogId>, ConsensusError> {
+    let (from, to) = keys::entries_from(shard, 0);
+    let last = store.scan(Table::Raft, &from, &to, 1, Direction::Backward)?;
+    let Some((key, value)) = last.into_iter().next() else {
+        return Ok(None);
+    };
+    let index = keys::parse(&key)?.index;
+    decode_entry(index, value)
+        .map(|entry| Some(entry.log_id))
+        .map_err(|error| ConsensusError::Damaged(error.to_string()))
+}

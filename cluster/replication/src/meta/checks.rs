@@ -1,0 +1,26 @@
+//! Checks that changes of voters and splits share.
+
+use folkmoot_wire::proto::{MetaState, ShardRecord};
+use folkmoot_wire::{Code, Fault};
+
+pub(super) fn invalid(why: impl Into<String>) -> Fault {
+    Fault::new(Code::Invalid, why.into())
+}
+
+/// The record, if it has not changed since the sender read `change`.
+pub(super) fn current(
+    state: &mut MetaState,
+    shard: u32,
+    change: u64,
+) -> Result<&mut ShardRecord, Fault> {
+    let record = state.shards.iter_mut().find(|record| record.id == shard);
+    let record = record.ok_or_else(|| invalid(format!("shard {shard} does not exist")))?;
+    if record.change != change {
+        let detail = format!(
+            "the voters of shard {shard} have changed: it is now at change {}",
+            record.change
+        );
+        return Err(Fault::new(Code::AlreadyExists, detail));
+    }
+    Ok(record)
+}

@@ -1,0 +1,68 @@
+//! The refusals of webhooks, in the form that tools for Slack know.
+
+use std::time::Duration;
+
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use folkmoot_wire::{Code, Fault};
+
+/// A refusal, in the words of Slack.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct ToolError {
+    status: StatusCode,
+    reason: &'static str,
+    retry_after: Duration,
+}
+
+impl ToolError {
+    /// The webhook does not exist, or was revoked.
+    pub(crate) const UNKNOWN: Self = Self::new(StatusCode::NOT_FOUND, "no_service");
+    pub(crate) const NO_JSON: Self = Self::new(StatusCode::BAD_REQUEST, "invalid_payload");
+    pub(crate) const NO_TEXT: Self = Self::new(StatusCode::BAD_REQUEST, "no_text");
+    pub(crate) const PROHIBITED: Self = Self::new(StatusCode::FORBIDDEN, "action_prohibited");
+
+    pub(crate) fn rate_limited(retry_after: Duration) -> Self {
+        Self {
+            retry_after,
+            ..Self::new(StatusCode::TOO_MANY_REQUESTS, "rate_limited")
+        }
+    }
+
+    const fn new(status: StatusCode, reason: &'static str) -> Self {
+        Self {
+            status,
+            reason,
+            retry_after: Duration::ZERO,
+        }
+    }
+}
+
+impl From<Fault> for ToolError {
+    fn from(fault: Fault) -> Self {
+        match fault.code {
+            Code::NotFound => Self::UNKNOWN,
+            Code::Dissolved => Self::new(StatusCode::GONE, "channel_is_archived"),
+            code if code.temporary() => Self {
+                retry_after: Duration::from_millis(fault.retry_after_ms),
+                ..Self::new(StatusCode::SERVICE_UNAVAILABLE, "service_unavailable")
+            },
+            _ => Self::PROHIBITED,
+        }
+    }
+}
+
+impl IntoResponse for ToolError {
+    fn into_response(self) -> Response {
+        let mut response = (self.status, self.reason).into_response();
+        let waits = [
+            StatusCode::TOO_MANY_REQUESTS,
+            StatusCode::SERVICE_UNAVAILABLE,
+        ];
+        if waits.contains(&self.status) {
+            let seconds = self.retry_after.as_millis().div_ceil(1_000).max(1) as u64;
+            let headers = response.headers_mut();
+            headers.insert(header::RETRY_AFTER, seconds.into());
+        }
+        response
+    }
+}

@@ -1,0 +1,65 @@
+//! Checks chains of certificates: who signed them, and which key belongs to them.
+
+use std::sync::Arc;
+
+use rustls::client::verify_server_cert_signed_by_trust_anchor;
+use rustls::crypto::CryptoProvider;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
+use rustls::server::ParsedCertificate;
+use rustls::sign::CertifiedKey;
+use rustls::{Error, RootCertStore};
+
+use super::PkiError;
+
+/// The only crypto provider.
+pub(crate) fn provider() -> Arc<CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
+}
+
+/// A key with its chain (not empty). Checks that they belong together.
+pub(crate) fn certified(
+    chain: Vec<CertificateDer<'static>>,
+    key: PrivateKeyDer<'static>,
+) -> Result<CertifiedKey, PkiError> {
+    let key =
+        rustls::crypto::ring::sign::any_supported_type(&key).map_err(|error| PkiError::Pem {
+            what: "private key",
+            reason: error.to_string(),
+        })?;
+    let certified = CertifiedKey::new(chain, key);
+    certified.keys_match().map_err(|_| PkiError::KeyMismatch)?;
+    Ok(certified)
+}
+
+/// Checks that `ca` signed `certificate` and that both are valid at `now`.
+pub(crate) fn check_signed_by(
+    ca: &CertificateDer<'static>,
+    certificate: &CertificateDer<'_>,
+    now: UnixTime,
+) -> Result<(), PkiError> {
+    signed_by(&roots([ca.clone()])?, certificate, now)
+        .map_err(|error| PkiError::Untrusted(error.to_string()))
+}
+
+pub(crate) fn roots(
+    certificates: impl IntoIterator<Item = CertificateDer<'static>>,
+) -> Result<RootCertStore, PkiError> {
+    let mut roots = RootCertStore::empty();
+    for certificate in certificates {
+        roots
+            .add(certificate)
+            .map_err(|error| PkiError::Certificate(error.to_string()))?;
+    }
+    Ok(roots)
+}
+
+/// Checks a certificate that a root has signed directly.
+pub(crate) fn signed_by(
+    roots: &RootCertStore,
+    certificate: &CertificateDer<'_>,
+    now: UnixTime,
+) -> Result<(), Error> {
+    let algorithms = provider().signature_verification_algorithms;
+    let parsed = ParsedCertificate::try_from(certificate)?;
+    verify_server_cert_signed_by_trust_anchor(&parsed, roots, &[], now, algorithms.all)
+}
