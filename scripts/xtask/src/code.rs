@@ -1,6 +1,7 @@
 //! As much of Rust's syntax as the rules need: what is code and what is only
 //! talked about, and what is compiled for tests only.
 
+pub mod paths;
 #[cfg(test)]
 mod tests;
 

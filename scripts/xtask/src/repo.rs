@@ -19,8 +19,8 @@ const SKIPPED: &[&str] = &[
     "target",
 ];
 
-/// Written by `make` for this machine; git ignores it.
-const OF_THIS_MACHINE: &str = "rocksdb.toml";
+/// Files of this machine: `make` writes the first, and git the second in a worktree.
+const OF_THIS_MACHINE: &[&str] = &["rocksdb.toml", ".git"];
 
 /// One text file.
 pub struct File {
@@ -105,6 +105,31 @@ impl Repo {
     pub fn file(&self, path: &str) -> Option<&File> {
         self.files.iter().find(|file| file.path == path)
     }
+
+    /// The folders at the top that hold code or documents, except hidden ones.
+    pub fn top_folders(&self) -> BTreeSet<&str> {
+        let written = ["rs", "ts", "md", "sh", "yml", "yaml"];
+        (self.files.iter())
+            .filter(|file| written.iter().any(|extension| file.is(extension)))
+            .filter_map(|file| Some(file.path.split_once('/')?.0))
+            .filter(|folder| !folder.starts_with('.'))
+            .collect()
+    }
+}
+
+/// `target` as seen from `folder`.
+pub fn resolve(folder: &str, target: &str) -> String {
+    let mut parts: Vec<&str> = folder.split('/').filter(|part| !part.is_empty()).collect();
+    for part in target.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => {
+                parts.pop();
+            }
+            part => parts.push(part),
+        }
+    }
+    parts.join("/")
 }
 
 fn walk(root: &Path, folder: &Path, files: &mut Vec<(String, String)>) -> Result<()> {
@@ -115,7 +140,7 @@ fn walk(root: &Path, folder: &Path, files: &mut Vec<(String, String)>) -> Result
         let kind = entry.file_type()?;
         if kind.is_dir() && !SKIPPED.contains(&name.as_str()) {
             walk(root, &path, files)?;
-        } else if kind.is_file() && name != OF_THIS_MACHINE {
+        } else if kind.is_file() && !OF_THIS_MACHINE.contains(&name.as_str()) {
             let bytes = fs::read(&path).with_context(|| path.display().to_string())?;
             // Documents link to pictures: they are files without a text.
             let text = String::from_utf8(bytes).unwrap_or_default();

@@ -1,12 +1,14 @@
 //! The rules. Each is a function of the files to findings; each has a test
 //! that shows it firing.
 
+mod circles;
 mod cores;
 mod default_members;
 mod docs;
 mod edges;
 mod modules;
 mod panics;
+mod places;
 mod size;
 #[cfg(test)]
 mod tests;
@@ -59,6 +61,8 @@ pub fn check(repo: &Repo) -> Result<Vec<Finding>> {
     let mut findings = size::check(repo);
     findings.extend(edges::check(repo)?);
     findings.extend(modules::check(repo));
+    findings.extend(circles::check(repo));
+    findings.extend(places::check(repo));
     findings.extend(cores::check(repo));
     findings.extend(words::check(repo));
     findings.extend(panics::check(repo));

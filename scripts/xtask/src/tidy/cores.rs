@@ -13,6 +13,7 @@ const CORES: &[&str] = &[
     "cluster/replication/src/",
     "cluster/ports/src/meetings",
     "cluster/ports/src/presence",
+    "storage/src/keys/slots.rs",
     "gossip/src/membership",
     "gossip/src/seal",
     "client-sdk/rust/src/core",
@@ -76,6 +77,10 @@ const SIMULATED_IMPURE: &[&str] = &[
 /// Where the system's clock and chance are taken, and what never runs there.
 const OUTSIDE: &[&str] = &["cluster/src/environment.rs", "node/src/cli"];
 
+pub(super) fn places() -> Vec<&'static str> {
+    [CORES, NEVER_WALKED, SIMULATED, OUTSIDE].concat()
+}
+
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     let sources = || repo.files.iter().filter(|file| file.is("rs") && !file.test);
     let mut findings = Vec::new();
@@ -85,8 +90,6 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
             if !NEVER_WALKED.contains(&file.path.as_str()) {
                 find(file, UNORDERED, "a core", &mut findings);
             }
-        }
-        if starts(file, &["chat/src/", "cluster/replication/src/"]) {
             find(
                 file,
                 ENGINES,

@@ -1,8 +1,11 @@
 //! Manuals that say what there is: each configuration key, each error code
-//! with its name, each request and feature, and no path that leads nowhere.
+//! with its name, each request and feature, each folder at the top, and no path
+//! that leads nowhere.
+
+use std::collections::BTreeSet;
 
 use super::Finding;
-use crate::repo::Repo;
+use crate::repo::{Repo, resolve};
 
 const KEYS: &str = "node/src/config/keys.rs";
 const OPERATING: &str = "docs/operating/configuration.md";
@@ -10,6 +13,11 @@ const CODES: &str = "wire/src/error.rs";
 const SCHEMA: &str = "wire/proto/folkmoot/v1/client.proto";
 const FEATURES: &str = "wire/src/version.rs";
 const PROTOCOL: &str = "docs/protocol.md";
+const MAP: &str = "ARCHITECTURE.md";
+
+pub(super) fn places() -> Vec<&'static str> {
+    vec![KEYS, OPERATING, CODES, SCHEMA, FEATURES, PROTOCOL, MAP]
+}
 
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -41,8 +49,15 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
             }
         }
     }
+    let top_folders = repo.top_folders();
+    for folder in &top_folders {
+        if repo.file(MAP).is_some() && !said(MAP).contains(&format!("`{folder}/")) {
+            let what = format!("does not say what the folder `{folder}/` is for");
+            findings.push(Finding::file(MAP, what));
+        }
+    }
     for file in repo.files.iter().filter(|file| file.is("md")) {
-        for (line, path) in paths(&file.path, &file.text) {
+        for (line, path) in paths(&file.path, &file.text, &top_folders) {
             let inside = format!("{path}/");
             let exists = path.is_empty()
                 || (repo.files.iter())
@@ -56,28 +71,9 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     findings
 }
 
-/// Folders whose paths are written from the root, between backquotes.
-const ROOTS: &[&str] = &[
-    "benches/",
-    "chat/",
-    "client-sdk/",
-    "cluster/",
-    "crdt/",
-    "deploy/",
-    "docs/",
-    "gossip/",
-    "node/",
-    "scripts/",
-    "services/",
-    "storage/",
-    "tests/",
-    "web/",
-    "wire/",
-];
-
 /// Paths between backquotes in manuals of the root and of `docs/`, and targets
 /// of links anywhere, from the root of the repository.
-fn paths(file: &str, text: &str) -> Vec<(usize, String)> {
+fn paths(file: &str, text: &str, top_folders: &BTreeSet<&str>) -> Vec<(usize, String)> {
     let folder = file.rsplit_once('/').map_or("", |(folder, _)| folder);
     let from_root = folder.is_empty() || folder.starts_with("docs");
     let mut paths = Vec::new();
@@ -87,7 +83,10 @@ fn paths(file: &str, text: &str) -> Vec<(usize, String)> {
             // Of `a/{b,c}.rs` and `a/*.rs` the folder is looked at.
             let open = path.find(['{', '*']).map(|end| &path[..end]);
             let path = open.map_or(path, |start| start.rsplit_once('/').map_or("", |p| p.0));
-            let known = ROOTS.iter().any(|root| path.starts_with(root));
+            // The second form also finds sources in a folder that has left the top.
+            let known = path
+                .split_once('/')
+                .is_some_and(|(top, rest)| top_folders.contains(top) || rest.starts_with("src/"));
             if known && !path.contains(' ') && !path.contains("/dist") {
                 paths.push((at + 1, path.trim_end_matches('/').to_owned()));
             }
@@ -100,21 +99,6 @@ fn paths(file: &str, text: &str) -> Vec<(usize, String)> {
         }
     }
     paths
-}
-
-/// `target` as seen from `folder`.
-fn resolve(folder: &str, target: &str) -> String {
-    let mut parts: Vec<&str> = folder.split('/').filter(|part| !part.is_empty()).collect();
-    for part in target.split('/') {
-        match part {
-            "" | "." => {}
-            ".." => {
-                parts.pop();
-            }
-            part => parts.push(part),
-        }
-    }
-    parts.join("/")
 }
 
 /// Lines as `key("data", ...` or `secret("token", ...`; rustfmt may put the

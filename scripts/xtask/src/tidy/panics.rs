@@ -34,6 +34,11 @@ const ALLOWED: &[(&str, &str)] = &[
 
 const PANICS: &[&str] = &[".unwrap()", ".expect(", ".unwrap_err()", ".expect_err("];
 
+pub(super) fn places() -> Vec<&'static str> {
+    let allowed = ALLOWED.iter().map(|(path, _)| path);
+    PLACES.iter().chain(allowed).copied().collect()
+}
+
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     repo.files
         .iter()

@@ -10,9 +10,14 @@ const MOST: usize = 800;
 const ALLOWED: &[(&str, &str)] = &[];
 
 /// Made by programs.
-const GENERATED: &[&str] = &["client-sdk/web/dist/", "client-sdk/web/src/gen/"];
+const GENERATED: &[&str] = &["client-sdk/web/src/gen/"];
 
 const SOURCES: &[&str] = &["rs", "ts", "mjs", "css", "sh", "proto"];
+
+pub(super) fn places() -> Vec<&'static str> {
+    let allowed = ALLOWED.iter().map(|(path, _)| path);
+    GENERATED.iter().chain(allowed).copied().collect()
+}
 
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     repo.files.iter().filter_map(too_long).collect()

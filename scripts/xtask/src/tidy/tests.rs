@@ -1,7 +1,7 @@
-use super::{Finding, check, cores, docs, edges, modules, panics, size, unused, words};
+use super::{Finding, check, cores, docs, edges, modules, panics, places, size, unused, words};
 use crate::repo::Repo;
 
-fn repo(files: &[(&str, &str)]) -> Repo {
+pub(super) fn repo(files: &[(&str, &str)]) -> Repo {
     Repo::of(
         files
             .iter()
@@ -10,7 +10,7 @@ fn repo(files: &[(&str, &str)]) -> Repo {
     )
 }
 
-fn lines(findings: &[Finding]) -> Vec<(&str, usize)> {
+pub(super) fn lines(findings: &[Finding]) -> Vec<(&str, usize)> {
     findings
         .iter()
         .map(|finding| (finding.path.as_str(), finding.line))
@@ -224,11 +224,44 @@ fn a_request_or_feature_without_a_row_is_found() {
 
 #[test]
 fn a_path_that_leads_nowhere_is_found() {
-    let manual = "See `wire/src/a.rs`, `wire/src/{a,b}.rs`, `wire/`.\n`wire/src/gone.rs`\n[a](../wire/src/a.rs#x) and [b](b.md)\n[c](https://example.org/c)\n";
+    let manual = "See `wire/src/a.rs`, `wire/src/{a,b}.rs`, `wire/`.\n`wire/src/gone.rs`\n[a](../wire/src/a.rs#x) and [b](b.md)\n[c](https://example.org/c)\n`moved/src/a.rs`, `image/png`\n";
     let repo = repo(&[("docs/manual.md", manual), ("wire/src/a.rs", "//! A.\n")]);
     assert_eq!(
         lines(&docs::check(&repo)),
-        [("docs/manual.md", 2), ("docs/manual.md", 3)]
+        [
+            ("docs/manual.md", 2),
+            ("docs/manual.md", 3),
+            ("docs/manual.md", 5)
+        ]
+    );
+}
+
+#[test]
+fn a_folder_that_the_map_leaves_out_is_found() {
+    let repo = repo(&[
+        ("ARCHITECTURE.md", "`wire/` has the schema."),
+        (".ci/run.sh", ""),
+        ("data/000001.sst", ""),
+        ("phones/src/lib.rs", ""),
+        ("wire/src/lib.rs", ""),
+    ]);
+    let findings = docs::check(&repo);
+    assert_eq!(lines(&findings), [("ARCHITECTURE.md", 0)]);
+    assert!(findings[0].what.contains("`phones/`"));
+}
+
+#[test]
+fn a_listed_place_that_has_moved_is_found() {
+    let listed = places::listed();
+    let mut files: Vec<_> = listed.iter().map(|(_, place)| (*place, "")).collect();
+    assert_eq!(places::check(&repo(&files)), []);
+    files.retain(|(path, _)| !path.starts_with("crdt/"));
+    assert_eq!(
+        lines(&places::check(&repo(&files))),
+        [
+            ("scripts/xtask/src/tidy/cores.rs", 0),
+            ("scripts/xtask/src/tidy/panics.rs", 0)
+        ]
     );
 }
 
@@ -249,10 +282,13 @@ fn a_crate_whose_tests_would_not_run_is_found() {
 fn a_dependency_that_nothing_uses_is_found() {
     let root = "[workspace.dependencies]\nserde-x = \"1\"\nother = \"1\"\n";
     let a = manifest("folkmoot-a", "serde-x.workspace = true\nunused = \"1\"");
+    let inner = manifest("folkmoot-inner", "unused = \"1\"");
     let repo = repo(&[
         ("Cargo.toml", root),
         ("a/Cargo.toml", &a),
         ("a/src/lib.rs", "use serde_x::A; // unused\n"),
+        ("a/inner/Cargo.toml", &inner),
+        ("a/inner/src/lib.rs", "use unused::B;\n"),
     ]);
     let findings = unused::check(&repo).unwrap();
     assert_eq!(lines(&findings), [("a/Cargo.toml", 0), ("Cargo.toml", 0)]);
@@ -260,7 +296,7 @@ fn a_dependency_that_nothing_uses_is_found() {
 }
 
 #[test]
-fn a_tidy_repository_has_no_findings() {
+fn a_tidy_repository_has_no_findings_of_its_own() {
     let (a, b) = (
         manifest("folkmoot-a", ""),
         manifest("folkmoot-b", "folkmoot-a.workspace = true"),
@@ -272,7 +308,8 @@ fn a_tidy_repository_has_no_findings() {
         ("b/Cargo.toml", &b),
         ("b/src/lib.rs", "//! Second.\nuse folkmoot_a;\n"),
     ]);
-    assert_eq!(check(&repo).unwrap(), []);
+    // This small repository has none of the places that the rules list.
+    assert_eq!(check(&repo).unwrap(), places::check(&repo));
 }
 
 #[test]
@@ -282,6 +319,8 @@ fn a_module_uses_only_those_below_it() {
 |---|---|
 | top | the first |
 | left, right | two in one row |
+
+| `a/` | `folkmoot-a` | the table of crates names the folder | |
 ";
     let files = [
         ("ARCHITECTURE.md", table),

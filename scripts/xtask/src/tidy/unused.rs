@@ -13,20 +13,26 @@ const ROOT: &str = "Cargo.toml";
 pub(super) fn check(repo: &Repo) -> Result<Vec<Finding>> {
     let mut findings = Vec::new();
     let mut named = BTreeSet::new();
-    for file in repo
-        .files
-        .iter()
-        .filter(|file| file.path.ends_with("/Cargo.toml"))
-    {
+    let manifests = || (repo.files.iter()).filter(|file| file.path.ends_with("/Cargo.toml"));
+    for file in manifests() {
         let manifest: toml::Table = file
             .text
             .parse()
             .with_context(|| format!("{} is not TOML", file.path))?;
         let folder = file.path.trim_end_matches(ROOT);
+        let inner_crates: Vec<&str> = manifests()
+            .map(|other| other.path.trim_end_matches(ROOT))
+            .filter(|other| *other != folder && other.starts_with(folder))
+            .collect();
         for dependency in dependencies(&manifest) {
             let name = dependency.replace('-', "_");
             let used = (repo.files.iter())
                 .filter(|source| source.is("rs") && source.path.starts_with(folder))
+                .filter(|source| {
+                    !inner_crates
+                        .iter()
+                        .any(|inner| source.path.starts_with(inner))
+                })
                 .any(|source| has_name(&source.code, &name));
             if !used {
                 let what = format!("`{dependency}` is a dependency and not used");
