@@ -328,7 +328,6 @@ impl Cluster {
         });
         let rehome_requests = Arc::new(RehomeRequests {
             view: Arc::clone(&view),
-            peers: Arc::clone(&peers),
             router: Arc::clone(&router),
             local_replicas: Arc::clone(&local_replicas),
             reads: Arc::clone(&reads),
@@ -336,7 +335,6 @@ impl Cluster {
         });
         let split_requests = SplitRequests {
             view: Arc::clone(&view),
-            peers: Arc::clone(&peers),
             router: Arc::clone(&router),
             meta: Arc::clone(&meta),
             stamps: Arc::clone(&stamps),

@@ -10,7 +10,7 @@ use folkmoot_replication::placement::plan::{Action, Health, View, lost_without, 
 use folkmoot_wire::proto::{
     LeadShard, MetaCommand, MoveShard, NodeStatus, meta_command, node_request,
 };
-use folkmoot_wire::{Fault, NodeId, ShardId, limits, version};
+use folkmoot_wire::{Fault, NodeId, ShardId, limits};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
@@ -60,18 +60,12 @@ impl NodeHistory {
             None => Health::Up(0),
         }
     }
-}
 
-impl NodeHistory {
-    /// Whether all nodes that are up support an apply version. For a node that does not
-    /// answer, its last report counts. A node that never answered counts as older.
-    fn all_know(&self, version: u32, statuses: &[NodeStatus]) -> bool {
-        let mut builds = self.builds.lock();
-        let told = statuses.iter();
-        builds.extend(told.map(|status| (NodeId(status.node), status.apply_version)));
-        let there = self.up.lock();
-        let mut up = there.iter().filter(|(_, (up, _))| *up);
-        up.all(|(node, _)| builds.get(node).is_some_and(|knows| *knows >= version))
+    /// Notes the apply versions in these reports. For a node that does not answer, its last
+    /// report counts.
+    fn note_builds(&self, statuses: &[NodeStatus]) {
+        let build = |status: &NodeStatus| (NodeId(status.node), status.apply_version);
+        self.builds.lock().extend(statuses.iter().map(build));
     }
 
     /// The nodes that are up and run an older version than another node.
@@ -129,14 +123,13 @@ impl PlacementDriver {
             Health::Up(_) if misled.contains(&node) => Health::Up(0),
             health => health,
         };
-        let across = self.seen.all_know(version::VOTERS_ACROSS, &statuses);
+        self.seen.note_builds(&statuses);
         let actions = plan(&View {
             placement,
             health: &health,
             leaders: &leaders,
             replace_after_ms: millis(self.replace_after),
             lead_after_ms: millis(limits::LEAD_AFTER),
-            across,
             behind: &self.seen.behind(),
         });
         for action in actions {
@@ -169,7 +162,6 @@ impl PlacementDriver {
             leaders: &BTreeMap::new(),
             replace_after_ms: u64::MAX,
             lead_after_ms: 0,
-            across: true,
             behind: &BTreeSet::new(),
         };
         lost_without(&view, node)

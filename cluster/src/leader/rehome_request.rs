@@ -8,16 +8,13 @@ use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
     BeginMove, Command, FetchHead, HomeState, command, node_reply, node_request,
 };
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, version};
-use futures_util::future::try_join_all;
+use folkmoot_wire::{Code, Fault, GroupId, RegionId};
 
 use crate::cluster_port::NodePort;
 use crate::leader::rehome::propose_step;
-use crate::peers::rpc_client::RpcClient;
 use crate::read::local_reads::LocalReads;
 use crate::replica::local_replica::LocalReplicas;
 use crate::view::ClusterView;
-use crate::write::apply_version::ApplyVersions;
 use crate::write::router::Router;
 
 /// A move that has started.
@@ -34,7 +31,6 @@ pub struct Begun {
 /// Starts moves of groups.
 pub struct RehomeRequests {
     pub(crate) view: Arc<ClusterView>,
-    pub(crate) peers: Arc<RpcClient>,
     pub(crate) router: Arc<Router>,
     pub(crate) local_replicas: Arc<LocalReplicas>,
     pub(crate) reads: Arc<LocalReads>,
@@ -64,7 +60,6 @@ impl RehomeRequests {
             let detail = format!("shard {} is being split: ask again in a moment", shard.id);
             return Err(Fault::new(Code::Unavailable, detail));
         }
-        self.enable_moves(&placement, &group, [&from, to]).await?;
         let op = command::Op::BeginMove(BeginMove {
             epoch: 0,
             to_shard: to.id.0,
@@ -109,30 +104,6 @@ impl RehomeRequests {
                 Err(Fault::new(Code::Unavailable, detail))
             }
         }
-    }
-
-    /// Enables moves on the shards involved. Every live node must support moves, because
-    /// a node with a copy must discard it.
-    async fn enable_moves(
-        &self,
-        placement: &Placement,
-        group: &GroupId,
-        shards: [&Shard; 2],
-    ) -> Result<(), Fault> {
-        let versions = ApplyVersions {
-            peers: Arc::clone(&self.peers),
-            router: Arc::clone(&self.router),
-        };
-        versions
-            .check_living(&self.view, version::APPLY_MOVES)
-            .await?;
-        let birth = placement.birth_shard(group);
-        let birth = birth.filter(|birth| shards.iter().all(|shard| shard.id != birth.id));
-        let raises = shards
-            .into_iter()
-            .chain(birth)
-            .map(|shard| versions.raise(shard, version::APPLY_MOVES));
-        try_join_all(raises).await.map(drop)
     }
 
     /// The home of a group, and the progress of its move.

@@ -16,16 +16,14 @@ use folkmoot_wire::proto::{
     BeginOutbox, Command, MetaCommand, SettleSplit, SplitOff, SplitShard, StoredApplied, command,
     meta_command,
 };
-use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot, version};
+use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::environment::Stamps;
-use crate::peers::rpc_client::RpcClient;
 use crate::replica::local_replica::{LocalReplica, LocalReplicas};
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
-use crate::write::apply_version::ApplyVersions;
 use crate::write::outcome::judged;
 use crate::write::router::Router;
 
@@ -243,7 +241,6 @@ pub struct Split {
 /// Starts splits of shards.
 pub struct SplitRequests {
     pub(crate) view: Arc<ClusterView>,
-    pub(crate) peers: Arc<RpcClient>,
     pub(crate) router: Arc<Router>,
     pub(crate) meta: Arc<MetaShard>,
     pub(crate) stamps: Arc<Stamps>,
@@ -271,9 +268,6 @@ impl SplitRequests {
             change: placed.change,
             at,
         };
-        if placed.id != ShardId::META {
-            self.enable_splits(placed).await?;
-        }
         let command = MetaCommand {
             now_ms: self.stamps.wall_ms(),
             op: Some(meta_command::Op::SplitShard(split)),
@@ -288,17 +282,5 @@ impl SplitRequests {
         };
         tracing::info!(?split, "splitting a shard");
         Ok(split)
-    }
-
-    /// Enables splits on the shard. Every live node must support splits: a follower
-    /// without this support would take the new shard's groups from both shards.
-    async fn enable_splits(&self, shard: &Shard) -> Result<(), Fault> {
-        let versions = ApplyVersions {
-            peers: Arc::clone(&self.peers),
-            router: Arc::clone(&self.router),
-        };
-        let to = version::APPLY_SPLITS;
-        versions.check_living(&self.view, to).await?;
-        versions.raise(shard, to).await
     }
 }

@@ -72,8 +72,8 @@ impl TombstoneGc {
     }
 
     async fn round(&self, shard: &Shard, walk: &mut Walk) -> Result<(), Fault> {
-        if !self.may_collect(shard).await? {
-            return Ok(());
+        if let Err(fault) = self.raise_version(shard).await {
+            tracing::debug!(shard = shard.id.0, %fault, "cannot raise the apply version now: trying again");
         }
         if walk.found.is_empty() {
             self.look(shard, walk)
@@ -103,26 +103,19 @@ impl TombstoneGc {
         voters.filter(move |node| *node != me)
     }
 
-    /// Whether the shard's apply version supports the deletion of tombstones. Raises the
-    /// version when all live nodes support the newest one, because followers derive rows
-    /// by the same rules.
-    async fn may_collect(&self, shard: &Shard) -> Result<bool, Fault> {
+    /// Raises the shard's apply version when all live nodes support the newest one, because
+    /// followers derive rows by the same rules.
+    async fn raise_version(&self, shard: &Shard) -> Result<(), Fault> {
         let applied = self.applied().map_err(crate::read::local_reads::storage)?;
         if applied.apply_version >= version::APPLY {
-            return Ok(true);
+            return Ok(());
         }
         let versions = ApplyVersions {
             peers: Arc::clone(&self.peers),
             router: Arc::clone(&self.router),
         };
-        let raised = match versions.check_living(&self.view, version::APPLY).await {
-            Ok(()) => versions.raise(shard, version::APPLY).await,
-            unknown => unknown,
-        };
-        if applied.apply_version >= version::APPLY_COLLECTS {
-            return Ok(true);
-        }
-        raised.map(|()| false)
+        versions.check_living(&self.view, version::APPLY).await?;
+        versions.raise(shard, version::APPLY).await
     }
 
     fn moves(&self, group: &GroupId) -> Result<bool, StoreError> {

@@ -36,6 +36,23 @@ pub struct VoterChange {
 }
 
 impl VoterChange {
+    /// Runs until the replica ends, for a replica whose log an earlier build may have begun.
+    ///
+    /// Such a build judged the first commands of a shard by apply version 1, whose rules this
+    /// build lacks. A replica that applied them again would differ from the others. So this
+    /// replica first purges the start of its log: from then on, it can only send a snapshot to an
+    /// empty replica.
+    pub async fn run_after_upgrade(self, stop: CancellationToken) {
+        let purged = async {
+            while !matches!(self.raft.purge(1).await, Ok(true)) {
+                sleep(LOOK).await;
+            }
+        };
+        if stop.run_until_cancelled(purged).await.is_some() {
+            self.run(stop).await;
+        }
+    }
+
     /// Runs until the replica ends.
     pub async fn run(self, stop: CancellationToken) {
         let mut changed = self.view.watch();

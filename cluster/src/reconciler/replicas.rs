@@ -11,6 +11,7 @@ use folkmoot_replication::state_ranges;
 use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{Batch, StoreError, Table, keys};
 use folkmoot_wire::proto::DirectoryRange;
+use folkmoot_wire::version;
 use folkmoot_wire::{ShardId, safeguard};
 
 use super::Reconciler;
@@ -174,6 +175,8 @@ impl Reconciler {
             Arc::clone(&self.store) as Arc<dyn folkmoot_storage::Read>,
         )?;
         let applied = apply.applied_index();
+        let is_upgraded = folkmoot_chat::applied(&*self.store, shard.id)?
+            .is_some_and(|stored| stored.apply_version < version::APPLY);
         let extent = Arc::new(SlotOwnership::new(
             slots,
             held.is_some(),
@@ -282,7 +285,10 @@ impl Reconciler {
         self.tasks.spawn(outbox.run(stop.clone()));
         self.tasks.spawn(ledger_tasks.run(stop.clone()));
         self.tasks.spawn(events.run(stop.clone()));
-        self.tasks.spawn(mover.run(stop));
+        match is_upgraded {
+            true => self.tasks.spawn(mover.run_after_upgrade(stop)),
+            false => self.tasks.spawn(mover.run(stop)),
+        };
         Ok(())
     }
 

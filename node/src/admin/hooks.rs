@@ -37,7 +37,7 @@ pub(super) async fn add(
     let hook = admin.running.hooks.prepare(&url, kinds, &groups)?;
     let cluster = &admin.running.node.cluster;
     // An older node would not know the hook, and not deliver the events of its shards.
-    cluster.check_versions(version::APPLY_EVENTS).await?;
+    cluster.check_versions(version::APPLY_CHAT).await?;
     // Only calls have a signature.
     let secret = hook.url.starts_with("http").then(|| hook.secret.clone());
     let added = cluster

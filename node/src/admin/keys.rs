@@ -55,7 +55,7 @@ pub(super) async fn create(
         router: Arc::clone(&cluster.router),
     };
     versions
-        .check_living(&cluster.view, version::APPLY_APPLICATIONS)
+        .check_living(&cluster.view, version::APPLY_CHAT)
         .await?;
     let secret = api_keys::generate(&SystemRandom);
     let key = ApiKey {

@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde_json::Value;
+use tempfile::TempDir;
 
 use super::node::{Node, Running, command, json, until};
 
 const REGIONS: [&str; 3] = ["eu", "us", "ap"];
-/// The nodes of `three-regions.tar.gz` know each other by these ports: the only fixed
+/// The nodes in the archives know each other by these ports: the only fixed
 /// ports in the tests. They are below those that the system gives to other programs.
 const FIRST_PORT: u16 = 28400;
 
@@ -30,8 +31,8 @@ fn lines(text: &str) -> Vec<Value> {
         .collect()
 }
 
-fn ports(region: usize) -> Running {
-    let first = FIRST_PORT + 10 * u16::try_from(region).expect("three regions");
+fn ports(node: usize) -> Running {
+    let first = FIRST_PORT + 10 * u16::try_from(node).expect("a few nodes");
     let at = |port: u16| format!("127.0.0.1:{port}");
     Running {
         pid: 0,
@@ -41,17 +42,31 @@ fn ports(region: usize) -> Running {
     }
 }
 
-#[test]
-fn data_of_05cbebe_opens_and_shows_the_same_logs() {
-    let release = released("05cbebe");
+fn unpack(archive: &Path) -> TempDir {
     let folder = tempfile::tempdir().expect("a folder");
     let unpacked = Command::new("tar")
         .arg("-xzf")
-        .arg(release.join("three-regions.tar.gz"))
+        .arg(archive)
         .arg("-C")
         .arg(folder.path())
         .status();
     assert!(unpacked.expect("tar runs").success());
+    folder
+}
+
+/// What `folkmoot node verify` says about the folder of a stopped node.
+fn verify(data: &Path) -> Value {
+    let verified = command()
+        .args(["--json", "node", "verify", "--data"])
+        .arg(data)
+        .output();
+    json(&verified.expect("the command runs"))
+}
+
+#[test]
+fn data_of_05cbebe_opens_and_shows_the_same_logs() {
+    let release = released("05cbebe");
+    let folder = unpack(&release.join("three-regions.tar.gz"));
 
     let shown: Value = serde_json::from_str(&read(&release.join("group.json"))).expect("JSON");
     let group = shown["group"].as_str().expect("an id").to_owned();
@@ -61,12 +76,7 @@ fn data_of_05cbebe_opens_and_shows_the_same_logs() {
     // The folders of the stopped nodes.
     for region in REGIONS {
         let data = folder.path().join(region);
-        let verified = command()
-            .args(["--json", "node", "verify", "--data"])
-            .arg(&data)
-            .output();
-        let verified = json(&verified.expect("the command runs"));
-        assert_eq!(verified["opens"], true, "{region}");
+        assert_eq!(verify(&data)["opens"], true, "{region}");
         let offline = command()
             .args(["--json", "log", &group, "--data"])
             .arg(&data)
@@ -103,6 +113,37 @@ fn data_of_05cbebe_opens_and_shows_the_same_logs() {
         .filter_map(|listed| listed["group"].as_str())
         .find(|id| *id != group && log_of(eu, id) == *direct_log);
     assert!(found.is_some(), "no direct group with this log");
+}
+
+/// By apply version 1, a join made an entry in the user's own group too. A voter that applied the
+/// old Raft log by today's rules would lack it.
+#[test]
+fn new_voters_keep_what_05cbebe_applied_before_it_raised_the_apply_version() {
+    let folder = unpack(&released("05cbebe").join("early-commands.tar.gz"));
+    let data = folder.path().join("eu");
+    let entries = |data: &Path| verify(data)["shards"][1]["entries"].clone();
+    let before = entries(&data);
+    assert_eq!(before, 10);
+
+    let flags = ["--region", "eu", "--swim", "lan"];
+    let first = Node::spawn_at(ports(3), command(), &data, &flags, &[]);
+    until("a node that is ready", || first.at.ready().then_some(()));
+    let mut joined = ["second", "third"].map(|name| {
+        let token = first.json(&["token", "create", "--region", "eu"]);
+        let token = token["token"].as_str().expect("a token");
+        let once = ["--join", &first.at.listen, "--token", token];
+        Node::start(&folder.path().join(name), &flags, &once)
+    });
+    until("three voters that have caught up", || {
+        let shards = read_json(&first, &["shard", "ls"])?;
+        let has_three = |shard: &Value| shard["voters"].as_array().is_some_and(|v| v.len() == 3);
+        let are_ready = joined.iter().all(|node| node.at.ready());
+        (shards.as_array()?.iter().all(has_three) && are_ready).then_some(())
+    });
+    for node in &mut joined {
+        node.stop();
+        assert_eq!(entries(&node.data), before);
+    }
 }
 
 /// The log without the texts of recalled messages, which that version kept.

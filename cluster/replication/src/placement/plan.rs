@@ -47,8 +47,6 @@ pub struct View<'a> {
     /// A node must be reachable for this many milliseconds before it becomes a
     /// leader.
     pub lead_after_ms: u64,
-    /// Whether all live nodes support voters in several regions.
-    pub across: bool,
     /// Nodes whose build supports fewer apply rules than another node's. They
     /// get no new voters, because a shard may already use the newer rules.
     pub behind: &'a BTreeSet<NodeId>,
@@ -184,7 +182,7 @@ fn next_of(
     let Some(shape) = shape(view, shard) else {
         // A change that waits for a lost node would never end and would block
         // the others, so return to the current voters.
-        let pending = view.across && !shard.next.is_empty() && shard.next != shard.voters;
+        let pending = !shard.next.is_empty() && shard.next != shard.voters;
         return (pending && view.has_quorum(&voters)).then_some(voters);
     };
     let mut next = choose_voters::fill(view, candidates, loads, &shape, &voters);
@@ -212,8 +210,7 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     let (home, regions) = strength(view.placement, here);
     match goals::voter_regions(record, home, regions) {
         VoterRegions::Home(voters) => Some(vec![(here, voters)]),
-        VoterRegions::Regions if view.across => goals::over_regions(view, shard, here),
-        VoterRegions::Regions => None,
+        VoterRegions::Regions => goals::over_regions(view, shard, here),
     }
 }
 

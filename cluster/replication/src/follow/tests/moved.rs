@@ -3,10 +3,8 @@
 
 use folkmoot_storage::Table;
 use folkmoot_wire::proto::{
-    BeginMove, DropGroup, EndMove, FenceGroup, FollowPush, GroupMoved, GroupPush, Head,
-    SetApplyVersion, command,
+    BeginMove, DropGroup, EndMove, FenceGroup, FollowPush, GroupMoved, GroupPush, Head, command,
 };
-use folkmoot_wire::version;
 
 use crate::follow::follower::Event;
 use folkmoot_chat::moved_groups;
@@ -17,11 +15,6 @@ use super::net::{Net, Tail};
 /// A relay, and an edge behind it, with two groups.
 fn net() -> Net {
     let mut home = Home::new();
-    let version = version::APPLY_MOVES;
-    home.quiet(
-        None,
-        command::Op::SetApplyVersion(SetApplyVersion { version }),
-    );
     for n in 1..=2 {
         home.open_group(group(n), user(1), &[user(2)]);
     }

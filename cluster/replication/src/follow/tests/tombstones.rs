@@ -4,7 +4,6 @@
 use folkmoot_storage::{Batch, Store, Table, keys, value};
 use folkmoot_wire::proto::{CursorBatch, CursorChange, Head, Kind, command};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::version;
 
 use crate::follow::follower::Event;
 use folkmoot_chat::testing::{Home, group, rows_of, user};
@@ -14,7 +13,6 @@ use super::net::{Net, Tail};
 /// A relay, and an edge behind it, with a group that one member has left.
 fn left() -> Net {
     let mut home = Home::new();
-    home.raise(version::APPLY_COLLECTS);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home.say(group(1), user(3));
     home.pushes.clear();
@@ -111,7 +109,6 @@ fn a_member_who_joined_again_is_present() {
 #[test]
 fn rows_are_deleted_from_copies_of_a_busy_group() {
     let mut home = Home::new();
-    home.raise(version::APPLY_COLLECTS);
     let members: Vec<_> = (2..60).map(user).collect();
     home.open_group(group(1), user(1), &members);
     home.say(group(1), user(3));
@@ -149,7 +146,6 @@ fn rows_are_deleted_from_copies_of_a_busy_group() {
 #[test]
 fn a_disconnected_follower_deletes_rows_after_a_move() {
     let mut home = Home::new();
-    home.raise(version::APPLY_COLLECTS);
     home.open_group(group(1), user(1), &[user(2), user(3)]);
     home.say(group(1), user(3));
     let moved = Head {

@@ -55,9 +55,6 @@ pub fn initial_voters(region: &RegionRecord) -> u32 {
 /// The voters of the meta shard. It changes rarely, and every recovery needs
 /// it, so its voters are spread as widely as the nodes allow.
 pub(super) fn of_meta<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
-    if !view.across {
-        return None;
-    }
     let staying = view.placement.nodes().filter(|(_, node)| !node.draining);
     if staying.count() >= NODES {
         return over_regions(view, shard, "");

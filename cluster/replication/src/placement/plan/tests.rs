@@ -26,7 +26,6 @@ struct World {
     index: u64,
     health: BTreeMap<NodeId, Health>,
     leaders: BTreeMap<ShardId, NodeId>,
-    across: bool,
     behind: BTreeSet<NodeId>,
 }
 
@@ -71,7 +70,6 @@ impl World {
             index: 1,
             health: health.collect(),
             leaders: leaders.collect(),
-            across: true,
             behind: BTreeSet::new(),
         }
     }
@@ -98,7 +96,6 @@ impl World {
             leaders: &self.leaders,
             replace_after_ms: REPLACE_AFTER,
             lead_after_ms: LEAD_AFTER,
-            across: self.across,
             behind: &self.behind,
         })
     }

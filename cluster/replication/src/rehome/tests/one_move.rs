@@ -4,9 +4,8 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{
-    ActivateGroup, BeginMove, CollectRows, Command, EventPosition, FenceGroup, HomePhase,
-    ImportEntry, ImportGroup, KeepPositions, KeptPosition, Kind, SealedEntry, SetApplyVersion,
-    command, outcome,
+    ActivateGroup, CollectRows, Command, EventPosition, FenceGroup, HomePhase, ImportEntry,
+    ImportGroup, KeepPositions, KeptPosition, Kind, SealedEntry, SetApplyVersion, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, version};
@@ -14,7 +13,7 @@ use folkmoot_wire::{Code, UserId, version};
 use super::world::World;
 use crate::rehome::{Next, Rehoming};
 use folkmoot_chat::events::{Position, Start, first_missing};
-use folkmoot_chat::testing::{Got, Home, START_MS, append, command, got, group, head, user};
+use folkmoot_chat::testing::{Got, START_MS, append, command, got, group, head, user};
 use folkmoot_chat::tombstones;
 
 fn begun(from: usize, to: u32) -> World {
@@ -309,29 +308,6 @@ fn a_group_moves_after_its_deliveries_have_arrived() {
     }
     world.drive_to_the_end(1);
     assert_eq!(world.homes(), [2]);
-}
-
-/// Replicas of an older version do not support the commands.
-#[test]
-fn older_apply_versions_refuse_moves() {
-    let mut home = Home::new();
-    home.open_group(group(1), user(1), &[]);
-    let begin = |home: &mut Home| {
-        let begin = BeginMove {
-            epoch: 1,
-            to_shard: 2,
-        };
-        home.quiet(Some(group(1)), command::Op::BeginMove(begin))
-    };
-    let raise = |home: &mut Home, version| {
-        let raise = SetApplyVersion { version };
-        home.quiet(None, command::Op::SetApplyVersion(raise));
-    };
-    raise(&mut home, version::APPLY_MOVES - 1);
-    assert_eq!(got(&begin(&mut home)), Got::No(Code::Unavailable));
-    raise(&mut home, version::APPLY_MOVES);
-    let result = begin(&mut home).result;
-    assert!(matches!(result, Some(outcome::Result::HomeState(_))));
 }
 
 /// The new home may already have the row and would keep it, so the digests

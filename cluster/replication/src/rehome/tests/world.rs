@@ -7,9 +7,9 @@ use bytes::Bytes;
 use folkmoot_storage::{Batch, Keyspace, MemStore, Read, Store, Table, keys, log};
 use folkmoot_wire::proto::{
     Append, BeginMove, Command, CursorBatch, CursorChange, HomePhase, HomeState, Kind, OutboxAck,
-    Outcome, SetApplyVersion, StoredHome, command, outcome,
+    Outcome, StoredHome, command, outcome,
 };
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId, entry, version};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId, entry};
 use prost::Message;
 
 use crate::rehome::{At, Next, Rehoming, leftovers};
@@ -85,16 +85,6 @@ impl World {
             proposed: Vec::new(),
             group: group(1),
         };
-        for n in 1..=3 {
-            let version = SetApplyVersion {
-                version: version::APPLY_MOVES,
-            };
-            let raise = Command {
-                group: Bytes::new(),
-                op: Some(command::Op::SetApplyVersion(version)),
-            };
-            world.run(n, vec![raise]);
-        }
         let create = Append {
             body: open_body().encode_to_vec().into(),
             ..append(user(1), Kind::Create, START_MS, 0)

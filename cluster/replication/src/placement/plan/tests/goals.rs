@@ -58,7 +58,6 @@ fn lost(world: &World, node: u32) -> String {
         leaders: &BTreeMap::new(),
         replace_after_ms: u64::MAX,
         lead_after_ms: 0,
-        across: true,
         behind: &BTreeSet::new(),
     };
     lost_without(&view, NodeId(node)).join("; ")
@@ -209,17 +208,6 @@ fn a_fourth_region_replaces_a_lost_one() {
 }
 
 #[test]
-fn voters_stay_in_their_region_while_an_older_build_runs() {
-    let mut world = World::new([1, 1, 1], 2, 1, SurvivalGoal::Topology);
-    world.across = false;
-    world.rest();
-    assert_eq!(world.record(1).voters, [1]);
-    world.across = true;
-    world.rest();
-    assert_eq!(world.record(1).voters, [1, 2, 3]);
-}
-
-#[test]
 fn with_the_topology_goal_a_node_can_leave_if_enough_regions_remain() {
     let world = World::new([3, 1, 1], 2, 3, SurvivalGoal::Topology);
     assert_eq!(lost(&world, 2), "", "the region is survived then");
@@ -254,8 +242,6 @@ fn the_meta_shard_is_spread_as_far_as_the_nodes_allow() {
     assert_eq!(meta_of([3, 0, 0], nothing), [1, 2, 3]);
     assert_eq!(meta_of([1, 1, 1], nothing), [1, 2, 3]);
     assert_eq!(meta_of([2, 2, 2], nothing).len(), 5);
-    let old = |world: &mut World| world.across = false;
-    assert_eq!(meta_of([3, 0, 0], old), [1, 2, 3], "it does not move back");
 }
 
 #[test]
