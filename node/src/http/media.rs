@@ -62,8 +62,8 @@ async fn user_of(node: &Node, request: &Parts) -> Result<UserId, Fault> {
     let key = query.split('&').find_map(|pair| pair.strip_prefix("key="));
     match key {
         Some(key) if reads => {
-            let user = check_key(node, key)?;
-            node.edge.check_access(user).await?;
+            let (user, issued_ms) = check_key(node, key)?;
+            node.edge.check_access(user, issued_ms).await?;
             Ok(user)
         }
         _ => Err(Code::TokenMissing.into()),
@@ -87,7 +87,8 @@ async fn new_key(
     Ok(format!("{user}.{until}.{proof}"))
 }
 
-fn check_key(node: &Node, key: &str) -> Result<UserId, Fault> {
+/// Returns the user of a key, and when a node issued it.
+fn check_key(node: &Node, key: &str) -> Result<(UserId, u64), Fault> {
     let mut parts = key.split('.');
     let (Some(user), Some(until), Some(given), None) =
         (parts.next(), parts.next(), parts.next(), parts.next())
@@ -102,10 +103,8 @@ fn check_key(node: &Node, key: &str) -> Result<UserId, Fault> {
     if !secrets.accepted(now).any(fits) {
         return Err(Fault::new(Code::TokenSignature, "key"));
     }
-    if until.parse::<u64>().is_ok_and(|until| until > now) {
-        return user
-            .parse()
-            .map_err(|_| Fault::new(Code::TokenMalformed, "key"));
-    }
-    Err(Code::TokenExpired.into())
+    let until = until.parse::<u64>().ok().filter(|until| *until > now);
+    let issued_ms = until.ok_or(Code::TokenExpired)?.saturating_sub(KEY_MS);
+    let malformed = |_| Fault::new(Code::TokenMalformed, "key");
+    Ok((user.parse().map_err(malformed)?, issued_ms))
 }

@@ -172,12 +172,14 @@ impl Edge {
         Ok(user)
     }
 
-    /// Checks that the application has not disabled the user.
+    /// Checks that the application has not disabled the user, and has not ended the user's
+    /// sessions since `issued_ms`, in milliseconds since 1970.
     ///
     /// # Errors
-    /// `user_disabled`.
-    pub async fn check_access(&self, user: UserId) -> Result<(), Fault> {
-        self.core.check_access(user, None).await.map(drop)
+    /// `user_disabled` or `token_expired`.
+    pub async fn check_access(&self, user: UserId, issued_ms: u64) -> Result<(), Fault> {
+        self.core.check_access(user, Some(issued_ms)).await?;
+        Ok(())
     }
 
     /// Admits TCP connections to their TLS handshake.

@@ -17,6 +17,7 @@ use reqwest::{Method, StatusCode};
 use serde_json::Value;
 use tokio::time::sleep;
 
+use super::api::App;
 use super::node::{Cluster, Node};
 use super::people::{connect, make_group, runtime};
 
@@ -450,6 +451,38 @@ fn files_that_lie_are_only_downloaded() {
             status(ann.http.post(format!("{}/{group}?key={key}", ann.at))).await,
             401
         );
+    });
+}
+
+#[test]
+fn the_end_of_a_users_sessions_ends_only_the_earlier_keys_for_files() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    let (_, group) = make_group(&node, "lounge", "local");
+    runtime().block_on(async {
+        let shop = App::new(&node, "shop", "users");
+        shop.user("ann", "Ann").await;
+        let ann = Web::new(&node, "ann");
+        let about = ann.upload(&group, &huge_png(1), "f.png", "").await;
+        let object = about["object"].as_str().expect("an id");
+        let new_key = async || loop {
+            let ann = Web::new(&node, "ann");
+            match ann.ask(Method::POST, "/key", &[], Vec::new()).await {
+                (StatusCode::OK, _, key) => break String::from_utf8(key).expect("text"),
+                // A token counts seconds, so it can be as old as the end of the sessions.
+                _ => sleep(Duration::from_millis(100)).await,
+            }
+        };
+        let status = async |key: &str| {
+            let url = format!("{}/{group}/{object}?key={key}", ann.at);
+            ann.http.get(url).send().await.expect("an answer").status()
+        };
+
+        let earlier = new_key().await;
+        assert_eq!(status(&earlier).await, 200);
+        assert_eq!(shop.delete("/v1/users/sub:ann/sessions").await.0, 204);
+        assert_eq!(status(&earlier).await, 401);
+        assert_eq!(status(&new_key().await).await, 200);
     });
 }
 
