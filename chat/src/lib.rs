@@ -1,4 +1,4 @@
-//! The deterministic state machine of a shard.
+//! The rules of the chat, as the deterministic state machine of a shard.
 //!
 //! Apply reads only what apply wrote, and no clock. Replicas that apply the
 //! same commands at the same log positions therefore write the same bytes.

@@ -537,7 +537,7 @@ pub const CURSORS_RETRY: Duration = Duration::from_secs(5);
 /// Maximum number of members of a group in which cursors are pushed to all members.
 pub const SMALL_GROUP: u32 = 200;
 
-/// Default number of shards of a region.
+/// Number of shards of a region whose first node names none, as early builds did.
 pub const SHARDS_PER_REGION: u32 = 16;
 /// Maximum number of shards of a region, including those created by splits.
 pub const SHARDS_PER_REGION_MAX: u32 = 1_024;

@@ -12,78 +12,17 @@ pub const APPLY_OLDEST: u32 = 12;
 /// From this apply version on, the rules of the whole chat apply: reactions, polls, red packets,
 /// contacts, invitations, notifications, events, applications and bots.
 pub const APPLY_CHAT: u32 = 14;
-/// From this apply version on, tombstones are collected.
-pub const APPLY_COLLECTS: u32 = 2;
-/// From this apply version on, groups can move to another shard.
-pub const APPLY_MOVES: u32 = 3;
-/// From this apply version on, commands that made no entry are stored as such for
-/// deduplication.
-pub const APPLY_REMEMBERS: u32 = 4;
-/// From this apply version on, shards can be split.
-pub const APPLY_SPLITS: u32 = 5;
-/// From this apply version on, joins into large groups and changes of users' group lists
-/// make no entries.
-pub const APPLY_JOINS_QUIETLY: u32 = 6;
-/// Builds with this version support voters of one shard in several regions. An older
-/// build would use election timeouts that are too short. The rules of apply do not
-/// change.
-pub const VOTERS_ACROSS: u32 = 7;
-/// From this apply version on, the row of a member contains where a join without an entry
-/// put the cursor.
-pub const APPLY_CURSOR_BASE: u32 = 8;
-/// From this apply version on, a message that was rejected because of a mute stays
-/// rejected.
-pub const APPLY_REMEMBERS_MUTES: u32 = 9;
-/// From this apply version on, groups can have slow mode.
-pub const APPLY_SLOWS: u32 = 10;
-/// From this apply version on, the row of a member says whether another user only added it.
-pub const APPLY_ONLY_ADDED: u32 = 11;
-/// From this apply version on, tombstones of a group that is moving away are not collected.
-pub const APPLY_KEEPS_LEAVING: u32 = 12;
-/// From this apply version on, a member with a read-only role still has it after leaving
-/// and returning.
-pub const APPLY_READ_ONLY_LASTS: u32 = 12;
-/// From this apply version on, muted admins cannot create notices.
-pub const APPLY_MUTES_NOTICES: u32 = 12;
-/// From this apply version on, entries before a member's visible history count as read.
-pub const APPLY_READ_UNSEEN: u32 = 12;
-/// From this apply version on, members can react to messages.
-pub const APPLY_REACTS: u32 = 13;
-/// From this apply version on, users have a name of their own, and entries contain it if the
-/// sender has no nick in the group.
-pub const APPLY_NAMES: u32 = 13;
 /// From this apply version on, the limits of names and short texts count characters and not
 /// bytes, and every emoji fits into a reaction.
 pub const APPLY_CHARACTERS: u32 = 15;
 /// From this apply version on, a recall deletes the reactions and votes of the members.
 pub const APPLY_DELETES_REACTIONS: u32 = 15;
-/// From this apply version on, the header of an entry says what a message contains.
-pub const APPLY_HOLDS: u32 = 13;
-/// From this apply version on, messages can have polls.
-pub const APPLY_POLLS: u32 = 13;
-/// From this apply version on, groups have rules and other settings that can change, and a full
-/// profile starts a new generation.
-pub const APPLY_SETTINGS: u32 = 13;
-/// From this apply version on, messages can have red packets.
-pub const APPLY_PACKETS: u32 = 13;
-/// From this apply version on, users have friends and can block others.
-pub const APPLY_CONTACTS: u32 = 13;
-/// From this apply version on, members can invite users with links, and users can ask to join.
-pub const APPLY_INVITES: u32 = 13;
-/// From this apply version on, users keep drafts, hidden messages and private notices.
-pub const APPLY_OWN: u32 = 13;
 /// Builds with this version keep the keys of nodes in the meta shard.
 pub const APPLY_NODE_KEYS: u32 = 15;
-/// From this apply version on, shards keep the positions of the consumers of events.
-pub const APPLY_EVENTS: u32 = 14;
-/// From this apply version on, devices of users can receive push notifications.
-pub const APPLY_PUSH: u32 = 14;
 /// From this apply version on, a token for push notifications has one owner.
 pub const APPLY_PUSH_OWNERS: u32 = 15;
 /// From this apply version on, the end of all sessions of a user also removes the user's devices.
 pub const APPLY_SIGN_OUT_ENDS_PUSH: u32 = 15;
-/// From this apply version on, application servers act through the HTTP API.
-pub const APPLY_APPLICATIONS: u32 = 14;
 /// From this apply version on, an entry names the key or the webhook that wrote it.
 pub const APPLY_NAMES_WRITERS: u32 = 15;
 /// From this apply version on, an application cannot use one id for commands of two senders.
@@ -92,8 +31,6 @@ pub const APPLY_ONE_SENDER_PER_ID: u32 = 15;
 pub const APPLY_SUBS: u32 = 15;
 /// From this apply version on, webhooks end when their creator is no longer an admin.
 pub const APPLY_ENDS_WEBHOOKS: u32 = 15;
-/// From this apply version on, webhooks post into groups, and bots serve them.
-pub const APPLY_BOTS: u32 = 14;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.
