@@ -10,9 +10,6 @@ use tempfile::TempDir;
 use super::node::{Node, Running, command, json, until};
 
 const REGIONS: [&str; 3] = ["eu", "us", "ap"];
-/// The nodes in the archives know each other by these ports: the only fixed
-/// ports in the tests. They are below those that the system gives to other programs.
-const FIRST_PORT: u16 = 28400;
 
 /// The folder of a release.
 fn released(commit: &str) -> PathBuf {
@@ -31,8 +28,9 @@ fn lines(text: &str) -> Vec<Value> {
         .collect()
 }
 
-fn ports(node: usize) -> Running {
-    let first = FIRST_PORT + 10 * u16::try_from(node).expect("a few nodes");
+/// The nodes in the archives know each other by their ports: the only fixed ports in the tests.
+/// They are below those that the system gives to other programs.
+fn ports(first: u16) -> Running {
     let at = |port: u16| format!("127.0.0.1:{port}");
     Running {
         pid: 0,
@@ -63,6 +61,41 @@ fn verify(data: &Path) -> Value {
     json(&verified.expect("the command runs"))
 }
 
+/// Starts the three nodes of an archive, and waits until they are ready.
+fn start_regions(folder: &Path, first_port: u16) -> Vec<Node> {
+    let start = |(region, port): (&str, u16)| {
+        let flags = ["--region", region, "--swim", "lan"];
+        Node::spawn_at(ports(port), command(), &folder.join(region), &flags, &[])
+    };
+    let first_ports = (first_port..).step_by(10);
+    let nodes: Vec<Node> = REGIONS.into_iter().zip(first_ports).map(start).collect();
+    for node in &nodes {
+        until("a node that is ready", || node.at.ready().then_some(()));
+    }
+    nodes
+}
+
+#[test]
+fn data_of_80ed165_opens_and_shows_the_same_logs() {
+    let release = released("80ed165");
+    let folder = unpack(&release.join("three-regions.tar.gz"));
+    for region in REGIONS {
+        let verified = verify(&folder.path().join(region));
+        assert_eq!(verified["opens"], true, "{region}");
+    }
+    let nodes = start_regions(folder.path(), 28500);
+    for name in ["direct", "moved", "orders", "rust", "web"] {
+        let shown = read(&release.join(format!("{name}.group.json")));
+        let shown: Value = serde_json::from_str(&shown).expect("JSON");
+        let group = shown["group"].as_str().expect("an id");
+        let log = lines(&read(&release.join(format!("{name}.log.jsonl"))));
+        assert_eq!(log_of(&nodes[0], group), log, "{name}");
+        until(&format!("the group {name} as it was"), || {
+            read_json(&nodes[0], &["group", "show", group]).filter(|now| *now == shown)
+        });
+    }
+}
+
 #[test]
 fn data_of_05cbebe_opens_and_shows_the_same_logs() {
     let release = released("05cbebe");
@@ -87,18 +120,7 @@ fn data_of_05cbebe_opens_and_shows_the_same_logs() {
     }
 
     // The cluster.
-    let nodes: Vec<Node> = REGIONS
-        .iter()
-        .enumerate()
-        .map(|(place, region)| {
-            let data = folder.path().join(region);
-            let flags = ["--region", region, "--swim", "lan"];
-            Node::spawn_at(ports(place), command(), &data, &flags, &[])
-        })
-        .collect();
-    for node in &nodes {
-        until("a node that is ready", || node.at.ready().then_some(()));
-    }
+    let nodes = start_regions(folder.path(), 28400);
     // The leases of this old data have expired: until the homes answer for the first time, the
     // nodes do not know who may read.
     let eu = &nodes[0];
@@ -126,7 +148,7 @@ fn new_voters_keep_what_05cbebe_applied_before_it_raised_the_apply_version() {
     assert_eq!(before, 10);
 
     let flags = ["--region", "eu", "--swim", "lan"];
-    let first = Node::spawn_at(ports(3), command(), &data, &flags, &[]);
+    let first = Node::spawn_at(ports(28430), command(), &data, &flags, &[]);
     until("a node that is ready", || first.at.ready().then_some(()));
     let mut joined = ["second", "third"].map(|name| {
         let token = first.json(&["token", "create", "--region", "eu"]);
