@@ -106,6 +106,11 @@ impl View<'_> {
         nodes
     }
 
+    fn is_led_by_older_build(&self, shard: &Shard) -> bool {
+        let leader = self.leaders.get(&shard.id);
+        leader.is_some_and(|leader| self.behind.contains(leader))
+    }
+
     /// The nodes that may get new voters, by region. They must be reachable
     /// now.
     fn candidates(&self) -> BTreeMap<&str, BTreeSet<NodeId>> {
@@ -145,6 +150,8 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
         let next = match shard.next.is_empty() {
             // The meta shard would refuse the change.
             true if shard.splitting => None,
+            // An older build would send the start of its log, whose rules the new voter lacks.
+            true if !is_meta && view.is_led_by_older_build(shard) => None,
             true if under_way < limits::MOVES_AT_ONCE => {
                 next_of(view, &candidates, &loads, shard, !is_meta)
             }

@@ -265,6 +265,24 @@ fn a_node_with_an_older_build_gets_no_voters() {
 }
 
 #[test]
+fn a_shard_keeps_its_voters_while_an_older_build_leads_it() {
+    let mut world = World::new([4, 0, 0], 1, 3, SurvivalGoal::Node);
+    world.rest();
+    let leader = world.leaders[&ShardId(1)];
+    let voters = world.record(1).voters.clone();
+    let lost = *voters.iter().find(|node| **node != leader.0).unwrap();
+    world.behind.insert(leader);
+    world
+        .health
+        .insert(NodeId(lost), Health::Gone(REPLACE_AFTER));
+    world.rest();
+    assert_eq!(world.record(1).voters, voters);
+    world.behind.clear();
+    world.rest();
+    assert!(!world.record(1).voters.contains(&lost));
+}
+
+#[test]
 fn a_drained_node_votes_on_nothing() {
     for (nodes, voters) in [(2, 1), (4, 3)] {
         let mut world = World::new([nodes, 0, 0], 8, voters, SurvivalGoal::Node);
