@@ -17,6 +17,9 @@ pub const APPLY_CHAT: u32 = 14;
 pub const APPLY_CHARACTERS: u32 = 15;
 /// From this apply version on, a recall deletes the reactions and votes of the members.
 pub const APPLY_DELETES_REACTIONS: u32 = 15;
+/// From this apply version on, a vote or a reaction that changes nothing still overrules older
+/// attempts.
+pub const APPLY_REPEATS_OVERRULE: u32 = 15;
 /// Builds with this version keep the keys of nodes in the meta shard.
 pub const APPLY_NODE_KEYS: u32 = 15;
 /// From this apply version on, a token for push notifications has one owner.

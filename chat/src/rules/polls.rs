@@ -68,7 +68,15 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
     }
     let mut own = reactions::of_member(group, vote.seq, user)?;
     // A repeated attempt gets the same answer, even if the poll is over by now.
-    if own.voted_hlc >= vote.hlc || own.choices == vote.choices {
+    if own.voted_hlc >= vote.hlc {
+        return done();
+    }
+    own.voted_hlc = vote.hlc;
+    if own.choices == vote.choices {
+        // The newer timestamp overrules a different vote that is still on its way.
+        if group.supports(version::APPLY_REPEATS_OVERRULE) {
+            reactions::put_of_member(group, vote.seq, user, own)?;
+        }
         return done();
     }
     let ends = rules.closes_at_ms;
@@ -80,7 +88,6 @@ pub(crate) fn vote(group: &mut Group, mut vote: Vote) -> Answer {
     }
     count(&mut poll, &vote.choices, 1);
     own.choices = vote.choices;
-    own.voted_hlc = vote.hlc;
     all.poll = Some(poll);
     reactions::put_of_member(group, vote.seq, user, own)?;
     reactions::put_of_message(group, vote.seq, all)?;

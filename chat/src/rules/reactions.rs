@@ -36,15 +36,21 @@ pub(crate) fn react(group: &mut Group, react: React) -> Answer {
         return refuse(Code::TargetNotFound, "the message was recalled");
     }
     let mut own = of_member(group, react.seq, user)?;
-    let known = own.reactions.iter().find(|r| r.emoji == reaction.emoji);
-    let is_late = |known: &Reaction| {
-        let repeated = known.removed == reaction.removed || known.hlc >= reaction.hlc;
-        safeguard!(ReactionOnce, repeated)
-    };
-    if known.is_some_and(is_late) {
+    let known = own.reactions.iter_mut().find(|r| r.emoji == reaction.emoji);
+    let had = known.as_ref().is_some_and(|known| !known.removed);
+    if let Some(known) = known
+        && safeguard!(
+            ReactionOnce,
+            known.removed == reaction.removed || known.hlc >= reaction.hlc
+        )
+    {
+        // The newer timestamp overrules the opposite change that is still on its way.
+        if known.hlc < reaction.hlc && group.supports(version::APPLY_REPEATS_OVERRULE) {
+            known.hlc = reaction.hlc;
+            put_of_member(group, react.seq, user, own)?;
+        }
         return done();
     }
-    let had = known.is_some_and(|known| !known.removed);
     let present = own.reactions.iter().filter(|r| !r.removed).count();
     if !reaction.removed && !had && present >= limits::REACTIONS_OF_MEMBER {
         let max = limits::REACTIONS_OF_MEMBER;

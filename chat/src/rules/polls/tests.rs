@@ -100,6 +100,23 @@ fn a_delayed_attempt_does_not_bring_an_earlier_vote_back() {
 }
 
 #[test]
+fn a_vote_that_changes_nothing_overrules_a_delayed_one() {
+    let versions = [
+        (version::APPLY_CHAT, [1, 0, 0]),
+        (version::APPLY_REPEATS_OVERRULE, [0, 1, 0]),
+    ];
+    for (version, votes) in versions {
+        let mut home = asked(three());
+        home.raise(version);
+        for (choice, ms) in [(1, 1), (1, 3), (0, 2)] {
+            assert_eq!(vote_at(&mut home, user(1), &[choice], ms), Got::Done);
+        }
+        assert_eq!(counted(&home), (votes.to_vec(), 1));
+        check_laws(&*home.store);
+    }
+}
+
+#[test]
 fn votes_follow_the_rules_of_the_poll() {
     let mut home = asked(three());
     for choices in [&[3][..], &[0, 1], &[u32::MAX]] {

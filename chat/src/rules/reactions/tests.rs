@@ -69,6 +69,22 @@ fn each_member_counts_once_for_each_emoji() {
 }
 
 #[test]
+fn a_reaction_that_changes_nothing_overrules_a_delayed_removal() {
+    for (version, kept) in [
+        (version::APPLY_CHAT, 0),
+        (version::APPLY_REPEATS_OVERRULE, 1),
+    ] {
+        let mut home = chatting();
+        home.raise(version);
+        for (removed, ms) in [(false, 1), (false, 3), (true, 2)] {
+            assert_eq!(react_at(&mut home, user(1), "👍", removed, ms), Got::Done);
+        }
+        assert_eq!(counts(&home).len(), kept);
+        check_laws(&*home.store);
+    }
+}
+
+#[test]
 fn a_delayed_attempt_does_not_undo_a_later_change() {
     let mut home = chatting();
     react_at(&mut home, user(1), "👍", true, 3);
