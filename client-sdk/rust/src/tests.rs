@@ -15,7 +15,7 @@ const VECTORS: &str = include_str!("../../web/test/view_vectors.json");
 
 type Runner = fn(Fields);
 
-const RUNNERS: [(&str, Runner); 12] = [
+const RUNNERS: &[(&str, Runner)] = &[
     ("messages", view::run),
     ("reactions", view::run),
     ("polls", view::run),

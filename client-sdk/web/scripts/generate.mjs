@@ -1,13 +1,19 @@
 // Makes src/gen/ from the Protobuf schema and the registry of error codes in
 // the wire crate. Usage: node scripts/generate.mjs [OUT]
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const wire = resolve(root, "../../wire");
 const out = resolve(root, process.argv[2] ?? "src/gen");
+
+const buf = join(root, "node_modules/.bin/buf");
+if (!existsSync(buf)) {
+  console.error("buf is missing: run `npm ci` in client-sdk/web first");
+  process.exit(1);
+}
 
 rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
@@ -17,7 +23,7 @@ const inline = join(out, "buf.gen.yaml");
 writeFileSync(inline, template);
 const proto = join(wire, "proto");
 const run = spawnSync(
-  join(root, "node_modules/.bin/buf"),
+  buf,
   [
     "generate", proto, "--template", inline,
     "--path", join(proto, "folkmoot/v1/bots.proto"),
@@ -30,10 +36,7 @@ const run = spawnSync(
   { cwd: root, stdio: "inherit" },
 );
 rmSync(inline);
-if (run.status !== 0) {
-  console.error("buf failed: run `npm ci` in client-sdk/web first");
-  process.exit(1);
-}
+if (run.status !== 0) process.exit(1);
 
 const registry = readFileSync(join(wire, "src/error.rs"), "utf8");
 const line = /^\s{4}(\w+) = (\d+), "(\w+)", (true|false), "([^"]*)";$/gm;

@@ -63,8 +63,12 @@ impl Messages {
         let all = all.chain(threads.keys().chain(self.responses.keys()).copied());
         let all = all.filter(|seq| asked.seqs.contains(seq) && *seq >= self.first());
         let all: BTreeSet<u64> = all.collect();
+        let mut had_responses = BTreeSet::new();
         for seq in &all {
             let known = self.responses.entry(*seq).or_default();
+            if known.replies > 0 || known.reactions.change > 0 || known.own.change > 0 {
+                had_responses.insert(*seq);
+            }
             let thread = threads.get(seq);
             if let Some(message) = thread {
                 known.update(message, self.moment);
@@ -76,11 +80,10 @@ impl Messages {
         }
         // Most messages have no responses, and a refresh looks at all later messages.
         let roots: BTreeSet<u64> = self.all().iter().filter_map(Message::thread).collect();
-        let had = |message: &Message| message.replies > 0 || !message.reactions.is_empty();
         let mut changed = Vec::from_iter(all);
         changed.retain(|seq| {
             let may_change =
-                roots.contains(seq) || threads.contains_key(seq) || self.get(*seq).is_some_and(had);
+                roots.contains(seq) || threads.contains_key(seq) || had_responses.contains(seq);
             may_change && self.refresh(*seq)
         });
         changed
