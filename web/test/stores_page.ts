@@ -8,7 +8,7 @@ import { ContentSchema, EntryHeaderSchema, Kind, type SealedEntry } from "../../
 import { groupIdText } from "../../client-sdk/web/src/ids.ts";
 import { Own } from "../../client-sdk/web/src/own.ts";
 import type { Session } from "../../client-sdk/web/src/session.ts";
-import { BrowserStore } from "../../client-sdk/web/src/store.ts";
+import { BrowserStore } from "../../client-sdk/web/src/store/browser.ts";
 
 const GROUPS = 1_000;
 /** The groups of which the store has messages... */

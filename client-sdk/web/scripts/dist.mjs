@@ -1,4 +1,4 @@
-// Builds the files of dist/ in memory: the client as one module that loads everywhere, and its types.
+// Builds the files of dist/ in memory: the client as one module, the same for React Native, and their types.
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,26 +10,29 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
 /** Returns the content of each file by its path in dist/. */
 export async function distFiles() {
-  const files = await javascript();
+  const files = new Map([
+    // Only a Node without WebSocket loads `ws`.
+    ...(await javascript("folkmoot.js", { external: ["ws"], sourcemap: "linked" })),
+    // Metro follows every import, also one that never runs, and `ws` needs the modules of Node.
+    ...(await javascript("react-native.js", { alias: { ws: "./scripts/without-ws.mjs" } })),
+  ]);
   files.set("folkmoot.d.ts", 'export * from "./types/index.js";\n');
   for (const [name, text] of declarations("index.ts")) files.set(`types/${name}`, text);
   return files;
 }
 
-async function javascript() {
+async function javascript(name, options) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: ["src/index.ts"],
-    outfile: "dist/folkmoot.js",
+    outfile: `dist/${name}`,
     bundle: true, format: "esm", platform: "neutral", mainFields: ["module", "main"], target: "es2022",
-    external: ["ws"], // only a Node without WebSocket loads it
-    sourcemap: "linked", legalComments: "none", charset: "utf8", logLevel: "warning",
-    metafile: true, write: false,
+    legalComments: "none", charset: "utf8", logLevel: "warning",
+    metafile: true, write: false, ...options,
   });
   const contents = new Map(outputFiles.map(({ path, text }) => [basename(path), text]));
-  const code = contents.get("folkmoot.js");
-  const end = code.lastIndexOf("//# sourceMappingURL=");
-  contents.set("folkmoot.js", code.slice(0, end) + notices(root, metafile) + code.slice(end));
+  const [code, ...sourceMap] = contents.get(name).split(/^(?=\/\/# sourceMappingURL=)/m);
+  contents.set(name, [code, notices(root, metafile), ...sourceMap].join(""));
   return contents;
 }
 

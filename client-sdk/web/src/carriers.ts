@@ -5,7 +5,6 @@
  */
 import { FolkmootError, LocalCode, asError } from "./errors.ts";
 import { FRAME_MAX, HTTP_STREAM_MS } from "./limits.ts";
-import { packageSocket, platformSocket } from "./platform.ts";
 import type { Socket, SocketConstructor } from "./session.ts";
 
 /** How a client can reach a node: `http` is for networks that block all others, and slower. */
@@ -251,8 +250,8 @@ function carrierSocket(carrier: Carrier, WebSocket: SocketConstructor | undefine
 }
 
 /** Returns the classes for connections, the preferred one first. */
-export async function carrierSockets(carriers: readonly Carrier[], own?: SocketConstructor): Promise<SocketConstructor[]> {
-  const WebSocket = carriers.includes("websocket") ? own ?? platformSocket() ?? (await packageSocket()) : undefined;
+export async function carrierSockets(carriers: readonly Carrier[], webSocket: () => Promise<SocketConstructor>): Promise<SocketConstructor[]> {
+  const WebSocket = carriers.includes("websocket") ? await webSocket() : undefined;
   const sockets = carriers.flatMap((carrier) => carrierSocket(carrier, WebSocket) ?? []);
   if (sockets.length > 0) return sockets;
   throw new FolkmootError(LocalCode.Closed, "no_carrier", `this platform has none of the carriers ${carriers.join(", ")}`, false);

@@ -1,9 +1,11 @@
 /** The client: it keeps one session open, reconnects after failures, and holds the groups. */
 import { create, toBinary } from "@bufbuild/protobuf";
 import { act } from "./act.ts";
+import { Background } from "./background.ts";
 import { fullJitter } from "./backoff.ts";
-import { carrierSockets, type Carrier } from "./carriers.ts";
-import { EdgeFinder, EdgeList, type ClusterName } from "./edges.ts";
+import { carrierSockets } from "./carriers.ts";
+import type { ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.ts";
+import { EdgeFinder, EdgeList } from "./edges.ts";
 import { Contacts } from "./contacts.ts";
 import { Conversations } from "./conversations.ts";
 import { Emitter } from "./emitter.ts";
@@ -15,7 +17,7 @@ import {
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
-import { groupIdBytes, groupIdText, newClientMsgId, newDevice, userIdBytes, userIdText } from "./ids.ts";
+import { groupIdBytes, groupIdText, newClientMsgId, newDevice, setRandomSource, userIdBytes, userIdText } from "./ids.ts";
 import {
   BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
 } from "./limits.ts";
@@ -25,83 +27,13 @@ import { mediaBase } from "./media_http.ts";
 import { Meeting, type Place } from "./meetings.ts";
 import { Own } from "./own.ts";
 import { People } from "./people.ts";
-import { onReturn } from "./platform.ts";
+import { browserPlatform } from "./platform/browser.ts";
+import type { Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
-import type { BrowserStore, Owner } from "./store.ts";
+import type { Owner } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
 
-export interface ConnectOptions {
-  /**
-   * DNS name that leads to any node, such as `chat.example`, with the port if it is not 7443. The client finds the
-   * nearest node by itself. If clients reach the nodes through a proxy, pass a function that returns the address of a
-   * node's WebSocket, or of any node if it is called without one.
-   */
-  cluster?: ClusterName;
-  /** Addresses of nodes, such as `wss://chat.example:7443/v1/ws`, instead of `cluster`. The client tries them in turn. */
-  urls?: readonly string[];
-  /** A JWT, or a function that fetches one. The client calls the function for each connection, and again if it fails. */
-  token: string | (() => string | Promise<string>);
-  /**
-   * Keeps what the user has seen and written: groups open without a connection, and messages are sent later. All tabs
-   * with the same store share one session.
-   */
-  store?: BrowserStore;
-  /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, or a random id. */
-  device?: bigint;
-  /** The WebSocket class to use. Default: that of the platform, or of the package `ws` in Node 20. */
-  WebSocket?: SocketConstructor;
-  /**
-   * How to reach the nodes. The client uses the first carrier, and the others in networks that block it. Default:
-   * `["websocket", "webtransport", "http"]`, or only the first one if `WebSocket` is set.
-   */
-  carriers?: readonly Carrier[];
-  /** Name and version of the application. Nodes write it to their logs. */
-  client?: string;
-  /** Maximum number of entries in each timeline. Default: 5,000. */
-  maxEntries?: number;
-  /** Returns random numbers in [0, 1) for the time between retries. For tests. */
-  random?: () => number;
-}
-
-/** Describes a new group. */
-export interface NewGroup {
-  name: string;
-  /** Nick of this user in the group. */
-  nick: string;
-  /** Lets every user join. Otherwise a moderator adds the members. */
-  open?: boolean;
-  /** Maximum number of members: up to 1,000,000. Default: 500. */
-  memberCap?: number;
-  /** Hides the messages from before a member joined. */
-  historyFromJoin?: boolean;
-  /** Home region of the group. Default: the region of the connected node. */
-  region?: string;
-}
-
-/** `waiting`: the client reconnects soon. `refused`: the server rejected this client, which has stopped. */
-export type ClientState = "connecting" | "online" | "waiting" | "refused" | "closed";
-
-/** News of a group that this client has not opened. */
-export interface Bumped {
-  /** Text of the group's id. */
-  readonly group: string;
-  readonly unread: number;
-  /** New messages since the last event mention this user, by name or together with all members. */
-  readonly mentioned: boolean;
-}
-
-export type ClientEvents = {
-  state: ClientState;
-  welcome: Welcome;
-  /** The best nodes for this client, the best one first. */
-  edges: readonly EdgeInfo[];
-  /** At most one event a second for a group, but a mention of this user is reported at once. */
-  bump: Bumped;
-  error: FolkmootError;
-};
-
-const CARRIERS: readonly Carrier[] = ["websocket", "webtransport", "http"];
 /** Milliseconds that a session must last before the client reconnects without a longer wait. */
 const SETTLED_MS = 5_000;
 /** Number of tokens that the server may reject in a row before the client stops. */
@@ -117,16 +49,22 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** Notifications for this device while the user has no connection. */
   readonly push: Push;
   readonly #options: ConnectOptions;
+  readonly #platform: Platform;
+  readonly #background: Background;
   readonly #random: () => number;
   readonly #edges: EdgeList;
   readonly #finder: EdgeFinder;
   readonly #groups = new Map<string, Group>();
   readonly #kept: Own;
+  /** Resolves when the groups have the unsent messages of earlier visits. */
+  readonly #storeOpened: Promise<void>;
   #device: bigint;
   #owner: Owner | undefined;
   #tabs: Tabs | undefined;
   #conversations: Conversations | undefined;
   #session: Session | undefined;
+  /** The session whose handshake began last. */
+  #opening: Session | undefined;
   /** The carrier of the last session. */
   #Socket: SocketConstructor | undefined;
   #state: ClientState = "connecting";
@@ -142,8 +80,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
   private constructor(options: ConnectOptions) {
     super();
     this.#options = options;
+    this.#platform = options.platform ?? browserPlatform;
+    setRandomSource(this.#platform.fillRandom.bind(this.#platform));
     this.#random = options.random ?? Math.random;
-    this.#edges = new EdgeList(options.urls ?? [], options.cluster);
+    this.#edges = new EdgeList(options.urls ?? [], options.cluster, this.#platform);
     this.#finder = new EdgeFinder(this.#edges, this.#random, (edges) => this.emit("edges", (this.edges = edges)));
     this.#device = options.device ?? newDevice();
     this.people = new People(() => this.#need(), new Contacts(options.store, this.#random));
@@ -157,6 +97,23 @@ export class Folkmoot extends Emitter<ClientEvents> {
       token: async (renew) => (renew ? undefined : this.#lastToken) ?? this.#token(),
       random: this.#random,
     });
+    this.#background = new Background({
+      flush: async () => {
+        await this.#storeOpened;
+        const groups = [...this.#groups.values()].map((group) => group.flush());
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...groups]);
+      },
+      sleep: () => {
+        this.#session?.goodbye();
+        this.#opening?.end(disconnected("the app is in the background"));
+        options.store?.pause();
+      },
+      wake: () => {
+        options.store?.resume();
+        this.reconnectNow();
+        this.#session?.check();
+      },
+    });
     this.ready = new Promise((resolve, reject) => {
       this.on("welcome", resolve);
       this.on("state", (state) => {
@@ -164,15 +121,20 @@ export class Folkmoot extends Emitter<ClientEvents> {
       });
     });
     this.ready.catch(() => {}); // applications can listen to `state` instead
+    this.#storeOpened = this.#openStore();
   }
 
   /** Makes a client, which connects in the background. You can open groups and send messages at once. */
   static connect(options: ConnectOptions): Folkmoot {
     const client = new Folkmoot(options);
-    const stop = onReturn(() => {
-      client.reconnectNow();
-      client.#session?.check();
-      client.#finder.look();
+    const stop = client.#platform.watch({
+      check() {
+        if (client.#mayNotConnect()) return;
+        client.reconnectNow();
+        client.#session?.check();
+        client.#finder.look();
+      },
+      inFront: (isInFront) => client.#background.inFront(isInFront),
     });
     void client.#run().finally(stop);
     return client;
@@ -349,7 +311,13 @@ export class Folkmoot extends Emitter<ClientEvents> {
     return this.#state === "refused" ? this.#error : undefined;
   }
 
-  /** Reconnects at once if the client is waiting to reconnect. */
+  /** Whether this client is closed, or sleeps in the background. */
+  #mayNotConnect(): boolean {
+    this.#background.checkTime();
+    return this.#state === "closed" || this.#background.isAsleep;
+  }
+
+  /** Reconnects at once if the client is waiting to reconnect. In the background of a phone, it goes on waiting. */
   reconnectNow(): void {
     this.#wake?.();
   }
@@ -363,6 +331,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#session?.goodbye();
     this.#session = undefined;
     this.#tabs?.close();
+    this.#background.cancel();
     this.#wake?.();
   }
 
@@ -400,7 +369,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     });
   }
 
-  /** Starts a session over the first carrier that works. Returns undefined if this client was closed meanwhile. */
+  /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
   async #open(url: string, Sockets: readonly SocketConstructor[]): Promise<Session | undefined> {
     // Get the token before connecting: the server closes connections that send no Hello in time.
     const token = await this.#token();
@@ -408,12 +377,12 @@ export class Folkmoot extends Emitter<ClientEvents> {
     await Promise.all([...this.#groups.values()].map((group) => group.restored));
     let failure: unknown;
     for (const Socket of Sockets) {
-      if (this.#state === "closed") return undefined;
+      if (this.#mayNotConnect()) return undefined;
       const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
-      const hooks = { push: (body: PushBody) => this.#push(body) };
+      const hooks = { push: (body: PushBody) => this.#push(body), opening: (session: Session) => (this.#opening = session) };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
-        if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state as ClientState !== "closed") {
+        if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
           session.goodbye();
           failure = disconnected("another tab leads now");
           break;
@@ -421,7 +390,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         this.#Socket = Socket;
         this.#url = url;
         this.#own(session);
-        if (this.#state as ClientState !== "closed") return session;
+        if (!this.#mayNotConnect()) return session;
         session.goodbye();
         return undefined;
       } catch (error) {
@@ -437,7 +406,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
   async #carriers(failures: number): Promise<readonly SocketConstructor[]> {
     if (this.#tabs?.leads === false) return [this.#tabs.Socket];
     const { carriers, WebSocket } = this.#options;
-    const all = await carrierSockets(carriers ?? (WebSocket === undefined ? CARRIERS : ["websocket"]), WebSocket);
+    const wanted = carriers ?? (WebSocket === undefined ? this.#platform.carriers : ["websocket" as const]);
+    const all = await carrierSockets(wanted, async () => WebSocket ?? this.#platform.webSocket());
     const isBlocked = failures >= this.#edges.count || (this.#Socket !== undefined && this.#Socket !== all[0]);
     return isBlocked ? all : all.slice(0, 1);
   }
@@ -475,14 +445,23 @@ export class Folkmoot extends Emitter<ClientEvents> {
     let refusals = 0;
     /** Attempts without a session since the last one. */
     let failures = 0;
-    await this.#openStore();
+    await this.#storeOpened;
     while (this.#state !== "closed") {
+      if (this.#mayNotConnect()) {
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+          this.#set("waiting");
+        });
+        attempt = 0;
+        continue;
+      }
+      const { sleeps } = this.#background;
       this.#set("connecting");
       let error: FolkmootError;
       let others: readonly EdgeInfo[] = [];
       try {
         const session = await this.#open(this.#edges.first, await this.#carriers(failures++));
-        if (session === undefined) return;
+        if (session === undefined) continue;
         const since = Date.now();
         refusals = failures = 0;
         const [last, reason] = await this.#serve(session);
@@ -497,6 +476,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
         }
       }
       if (this.#state as ClientState === "closed") return;
+      if (this.#background.sleeps !== sleeps) continue; // the node has not failed
       this.#edges.firstFailed();
       this.#edges.recommend(others);
       this.#fail(error);
@@ -516,8 +496,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const known = await store.device();
     if (device === undefined && known !== undefined) this.#device = known;
     else await store.rememberDevice(this.#device);
-    if ("BroadcastChannel" in globalThis) {
-      this.#tabs = await Tabs.join(`folkmoot ${store.name}`, {
+    if (store.channel !== undefined && "BroadcastChannel" in globalThis) {
+      this.#tabs = await Tabs.join(store.channel, {
         session: () => this.#session,
         uses: (group) => this.#groups.has(group),
         connect: () => this.reconnectNow(),
@@ -541,7 +521,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       void this.#options.store?.rememberOwner(owner);
     } else if (this.#options.store !== undefined && (known.user !== owner.user || known.cluster !== owner.cluster)) {
       session.goodbye();
-      const help = "this store belongs to another user: pass one with another name";
+      const help = "this store belongs to another user: use another name or file for each user";
       throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
     }
   }
@@ -564,6 +544,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   }
 
   #push(body: PushBody): void {
+    this.#background.checkTime();
     this.#tabs?.push(body);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes = (body.value as { group?: Uint8Array }).group;

@@ -7,7 +7,7 @@ import { groupIdText, hlcMillis, hlcText, sameBytes, selfGroupBytes, userIdText 
 import { LIST_PAGES, LIST_RETRY_MS } from "./limits.ts";
 import { PresenceWatch } from "./presence.ts";
 import type { PushBody, Session } from "./session.ts";
-import type { BrowserStore } from "./store.ts";
+import type { Store } from "./store/store.ts";
 
 /** What other users see of this user. */
 export interface Card {
@@ -84,8 +84,7 @@ function knownOf({ user, state, name, remark, text, hlc, blocked, untilMs, chang
 }
 
 /** Old requests and invitations are over. */
-function current({ shown, until }: Known): Contact {
-  const now = Date.now();
+function current({ shown, until }: Known, now: number): Contact {
   // A store from before there were invitations has none.
   const invitations = (shown.invitations ?? []).filter((one) => one.until > now);
   const isOver = shown.relation.startsWith("ask") && until < now;
@@ -96,11 +95,13 @@ const stranger = (user: string): Contact =>
   ({ user, relation: "none", name: "", remark: "", text: "", askedAt: 0, blocked: false, invitations: [] });
 
 export class Contacts extends Emitter<ContactsEvents> {
-  readonly #store: BrowserStore | undefined;
+  readonly #store: Store | undefined;
   readonly #random: () => number;
   readonly #known = new Map<string, Known>();
   #list: readonly Contact[] = [];
   #since = 0n;
+  /** The clock by which requests and invitations end: that of the last session. */
+  #now: () => number = () => Date.now();
   #card: Card | undefined;
   #session: Session | undefined;
   #presence: PresenceWatch | undefined;
@@ -114,7 +115,7 @@ export class Contacts extends Emitter<ContactsEvents> {
   #isDoubted = false;
 
   /** `Folkmoot` makes it. */
-  constructor(store: BrowserStore | undefined, random: () => number) {
+  constructor(store: Store | undefined, random: () => number) {
     super();
     this.#store = store;
     this.#random = random;
@@ -130,7 +131,7 @@ export class Contacts extends Emitter<ContactsEvents> {
   get(user: string): Contact {
     this.#use();
     const known = this.#known.get(user);
-    return known === undefined ? stranger(user) : current(known);
+    return known === undefined ? stranger(user) : current(known, this.#now());
   }
 
   /** The watched friends who are online, by user id. Empty while disconnected. */
@@ -169,6 +170,7 @@ export class Contacts extends Emitter<ContactsEvents> {
   attach(session: Session): void {
     const { user } = session.welcome;
     this.#session = session;
+    this.#now = () => session.now();
     if (user.length === 0) return;
     if (this.#own === undefined) {
       this.#own = selfGroupBytes(user);
@@ -279,7 +281,7 @@ export class Contacts extends Emitter<ContactsEvents> {
       const known = this.#known.get(one.shown.user);
       if (known === undefined || known.changed < one.changed) this.#known.set(one.shown.user, one);
     }
-    this.#list = [...this.#known.values()].map(current)
+    this.#list = [...this.#known.values()].map((known) => current(known, this.#now()))
       .filter(({ relation, blocked, remark, invitations }) => relation !== "none" || blocked || remark !== "" || invitations.length > 0);
     this.emit("change", this.#list);
   }

@@ -10,7 +10,7 @@ import { hiddenUnread, isHidden } from "./own_values.ts";
 import type { Session } from "./session.ts";
 import { notifyAbout, type OwnSettings } from "./settings.ts";
 import type { Cursor } from "./roster.ts";
-import type { BrowserStore } from "./store.ts";
+import type { Store } from "./store/store.ts";
 
 export interface Conversation extends OwnSettings {
   /** Text of the group's id. */
@@ -82,7 +82,7 @@ function conversationOf({ shown, count }: Known, own: Own, read: number): Conver
   const { group, peer, picture, last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
   const kept = own.get(group);
   const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
-  const mutedUntil = kept.mutedUntil > Date.now() ? kept.mutedUntil : undefined;
+  const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : undefined;
   return {
     ...shown, peer, picture, applicants, notify, unread, mentions: Math.min(unread, shown.mentions), draft: own.draft(group) || undefined,
     last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
@@ -97,7 +97,7 @@ function inOrder(a: Known, b: Known): number {
 
 export class Conversations extends Emitter<ConversationsEvents> {
   readonly #session: () => Session | undefined;
-  readonly #store: BrowserStore | undefined;
+  readonly #store: Store | undefined;
   readonly #own: Own;
   readonly #groups = new Map<string, Known>();
   /** How far the user has read in open groups. Answers of the server can be older. */
@@ -108,9 +108,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #allStale = true;
   #running = false;
   #loaded = false;
+  #answered: Promise<void> | undefined;
 
   /** `Folkmoot` makes it. */
-  constructor(session: () => Session | undefined, store: BrowserStore | undefined, own: Own) {
+  constructor(session: () => Session | undefined, store: Store | undefined, own: Own) {
     super();
     this.#session = session;
     this.#store = store;
@@ -140,6 +141,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
   refresh(): void {
     this.#allStale = true;
     this.#kick();
+  }
+
+  /** @internal Resolves when the list that the client is reading has ended: the store keeps only a whole one. */
+  async flush(): Promise<void> {
+    await this.#answered?.catch(() => {});
   }
 
   /** @internal A group has news. */
@@ -193,7 +199,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
         if (session === undefined || (!this.#allStale && this.#stale.size === 0)) return;
         let pause = LIST_PAUSE_MS;
         try {
-          await (this.#allStale ? this.#askAll(session) : this.#askStale(session));
+          await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
           void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()]));
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return; // the next session calls `refresh`

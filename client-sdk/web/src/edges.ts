@@ -4,7 +4,7 @@ import {
   FindEdgesSchema, PingSchema, RoundTripSchema, type EdgeInfo, type Edges, type RoundTrip,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import { CONNECT_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS } from "./limits.ts";
-import { recall, remember } from "./platform.ts";
+import type { Platform } from "./platform/platform.ts";
 import type { Session, SocketConstructor } from "./session.ts";
 
 /** The name of a cluster, or a function that returns the address of a node, or of any node if there is no argument. */
@@ -22,15 +22,17 @@ export class EdgeList {
   readonly #configured: readonly string[];
   readonly #url: (edge?: EdgeInfo) => string;
   readonly #key: string | undefined;
+  readonly #platform: Platform;
   #order: string[];
 
-  constructor(urls: readonly string[], cluster?: ClusterName) {
+  constructor(urls: readonly string[], cluster: ClusterName | undefined, platform: Platform) {
+    this.#platform = platform;
     this.follows = cluster !== undefined;
     this.#url = typeof cluster === "function" ? cluster : (edge) => `wss://${edge?.address ?? withPort(cluster ?? "")}/v1/ws`;
     this.#key = typeof cluster === "string" ? `folkmoot edges of ${cluster}` : undefined;
     this.#configured = this.follows ? [this.#url(), ...urls] : urls;
     if (this.#configured.length === 0) throw new TypeError("name the `cluster`, or at least one address in `urls`");
-    this.#order = this.#with(this.#key === undefined ? [] : recall(this.#key));
+    this.#order = this.#with(this.#key === undefined ? [] : recall(platform, this.#key));
   }
 
   /** The address to try next. */
@@ -53,7 +55,7 @@ export class EdgeList {
     if (!this.follows || edges.length === 0) return;
     const urls = edges.map((edge) => this.#url(edge));
     this.#order = this.#with(urls);
-    if (this.#key !== undefined) remember(this.#key, urls);
+    if (this.#key !== undefined) remember(this.#platform, this.#key, urls);
   }
 
   url(edge: EdgeInfo): string {
@@ -62,6 +64,25 @@ export class EdgeList {
 
   #with(first: string[]): string[] {
     return [...new Set([...first, ...this.#configured])];
+  }
+}
+
+/** Keeps a list for later visits, if the platform can. */
+function remember(platform: Platform, key: string, list: readonly string[]): void {
+  try {
+    platform.values?.setItem(key, JSON.stringify(list));
+  } catch {
+    // The user or the system forbids it, or there is no space.
+  }
+}
+
+/** Returns the list that `remember` kept, or an empty one. */
+function recall(platform: Platform, key: string): string[] {
+  try {
+    const list: unknown = JSON.parse(platform.values?.getItem(key) ?? "[]");
+    return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
+  } catch {
+    return [];
   }
 }
 
@@ -128,8 +149,8 @@ export class EdgeFinder {
   async #report(session: Session, edges: Edges, Socket: SocketConstructor): Promise<Edges | undefined> {
     const { node } = session.welcome;
     const others = edges.edges.filter((edge) => edge.node !== node);
-    const times = others.map((edge) => shortest(edge.node, () => timeToOpen(Socket, this.#list.url(edge))));
-    const own = shortest(node, async () => {
+    const times = others.map((edge) => shortest(session, edge.node, () => timeToOpen(Socket, this.#list.url(edge))));
+    const own = shortest(session, node, async () => {
       const start = performance.now();
       await session.request({ case: "ping", value: create(PingSchema) }, "pong");
       return performance.now() - start;
@@ -141,9 +162,13 @@ export class EdgeFinder {
   }
 }
 
-async function shortest(node: number, measure: () => Promise<number>): Promise<RoundTrip> {
+/** Rejects when the session ends: the app may be asleep now. */
+async function shortest(session: Session, node: number, measure: () => Promise<number>): Promise<RoundTrip> {
   let ms = Infinity;
-  for (let turn = 0; turn < MEASUREMENTS; turn++) ms = Math.min(ms, await measure());
+  for (let turn = 0; turn < MEASUREMENTS; turn++) {
+    if (!session.alive) throw await session.ended;
+    ms = Math.min(ms, await measure());
+  }
   return create(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
 }
 

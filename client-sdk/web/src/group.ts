@@ -36,7 +36,7 @@ import { clearedTo, hiddenUnread, isHidden, type Notice } from "./own_values.ts"
 import { PresenceWatch } from "./presence.ts";
 import type { Session } from "./session.ts";
 import { Settings, type OwnSettings } from "./settings.ts";
-import type { BrowserStore } from "./store.ts";
+import type { Store } from "./store/store.ts";
 import { Sync } from "./sync.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
@@ -71,7 +71,7 @@ export class Group extends Emitter<GroupEvents> {
   #notices: readonly Notice[] = [];
   readonly #roster = new Roster();
   readonly #tentative = new Map<string, Entry>();
-  readonly #store: BrowserStore | undefined;
+  readonly #store: Store | undefined;
   readonly #user: () => string | undefined;
   readonly #changed: () => void;
   /** Resolves when the group has its messages and its draft from the store. */
@@ -225,7 +225,7 @@ export class Group extends Emitter<GroupEvents> {
 
   /** The lines that only this user sees, oldest first. */
   get notices(): readonly Notice[] {
-    return this.#own.get(this.id).notices.filter((notice) => notice.until > Date.now());
+    return this.#own.get(this.id).notices.filter((notice) => notice.until > this.#own.now());
   }
 
   /**
@@ -276,6 +276,19 @@ export class Group extends Emitter<GroupEvents> {
     }
     if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
     return this.#outbox.add(text, false, mentions, replyTo, thread, extras);
+  }
+
+  /**
+   * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
+   * Without a connection, that can take long.
+   */
+  async flush(): Promise<void> {
+    await Promise.all([this.#reading.flush(), this.#requestQueue.flush()]);
+    while (this.outgoing.some(({ state }) => state === "sending")) {
+      await new Promise<void>((resolve) => {
+        const stop = this.on("outbox", () => (stop(), resolve()));
+      });
+    }
   }
 
   /** Sends a failed message again. */
@@ -428,7 +441,7 @@ export class Group extends Emitter<GroupEvents> {
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
    */
   async setOwn({ mutedFor, ...wanted }: Partial<OwnSettings> & { readonly mutedFor?: number }): Promise<void> {
-    const isMuted = this.#own.get(this.id).mutedUntil > Date.now();
+    const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
     const time = mutedFor ?? (wanted.muted !== undefined && isMuted ? 0 : undefined);
     if (time !== undefined) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
     if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
@@ -536,7 +549,7 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   /** The kept reactions need their messages first. */
-  async #keepResponses(store: BrowserStore, view: View): Promise<void> {
+  async #keepResponses(store: Store, view: View): Promise<void> {
     await this.restored;
     await keepResponses(store, this.id, view);
   }

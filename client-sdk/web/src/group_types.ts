@@ -11,7 +11,7 @@ import type { NewPoll } from "./polls.ts";
 import type { Presence } from "./presence.ts";
 import type { Cursor, Member } from "./roster.ts";
 import type { OwnSettings } from "./settings.ts";
-import type { BrowserStore } from "./store.ts";
+import type { Store } from "./store/store.ts";
 
 /** The newest known entry of a group's log. */
 export interface GroupHead {
@@ -66,7 +66,7 @@ export interface GroupOptions {
   /** Maximum number of entries in the timeline. */
   maxEntries?: number | undefined;
   random: () => number;
-  store?: BrowserStore | undefined;
+  store?: Store | undefined;
   own: Own;
   media: MediaKeys;
   /** Id of the user, if the store knows it. */

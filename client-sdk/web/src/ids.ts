@@ -135,9 +135,18 @@ export function newClientMsgId(stamp: bigint, random: Uint8Array = randomBytes(8
   return id;
 }
 
+let fillRandom: (bytes: Uint8Array) => unknown = (bytes) => crypto.getRandomValues(bytes);
+
+/** @internal Sets the secure generator for the whole program, which runs on one platform. */
+export function setRandomSource(fill: (bytes: Uint8Array) => unknown): void {
+  fillRandom = fill;
+}
+
 /** Returns random bytes from the platform's secure generator. */
 export function randomBytes(length: number): Uint8Array {
-  return crypto.getRandomValues(new Uint8Array(length));
+  const bytes = new Uint8Array(length);
+  fillRandom(bytes);
+  return bytes;
 }
 
 /** Makes a random device id. Store it, and pass it to `Folkmoot.connect` each time. */

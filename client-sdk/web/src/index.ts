@@ -1,10 +1,11 @@
-/** Folkmoot client for browsers and Node. README.md explains how to use it. */
+/** Folkmoot client for browsers, React Native and Node. README.md explains how to use it. */
 export type { Attachment, Extras } from "./attachments.ts";
 export { badge } from "./badge.ts";
 export type { Bots, SlashCommand, Webhook } from "./bots.ts";
 export type { Carrier } from "./carriers.ts";
 export type { ClusterName } from "./edges.ts";
-export { Folkmoot, type Bumped, type ClientEvents, type ClientState, type ConnectOptions, type NewGroup } from "./client.ts";
+export { Folkmoot } from "./client.ts";
+export type { Bumped, ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.ts";
 export type { EdgeInfo, Edges, GroupInfo, Groups, GroupSummary, Unread, UnreadCount, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.ts";
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.ts";
@@ -39,5 +40,9 @@ export type { Cursor, Member } from "./roster.ts";
 export type { NotifyAbout, OwnSettings } from "./settings.ts";
 export { Upload, type UploadEvents, type UploadOptions, type UploadState } from "./upload.ts";
 export type { Change, Message, View, ViewEvents } from "./view.ts";
-export { BrowserStore, type StoreOptions } from "./store.ts";
+export { BrowserStore, type StoreOptions } from "./store/browser.ts";
+export { SqliteStore, type ExpoSqliteDatabase, type OpenSqlite, type SqliteDatabase, type SqliteValue } from "./store/sqlite.ts";
+export type { Store, StoreLimits } from "./store/store.ts";
+export { nativePlatform, type NativeModules } from "./platform/native.ts";
+export type { Platform, PlatformListener, SmallValues } from "./platform/platform.ts";
 export type { Reply, ReplyCase, Request, Socket, SocketConstructor } from "./session.ts";

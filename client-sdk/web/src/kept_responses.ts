@@ -3,7 +3,7 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { ResponsesSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { KEEP_RESPONSES_MS, RESPONSES_MAX } from "./limits.ts";
 import { packetToWire } from "./packets.ts";
-import type { BrowserStore } from "./store.ts";
+import type { Store } from "./store/store.ts";
 import type { View } from "./view.ts";
 
 /** The `change` of a kept value. Each value of a server is later. */
@@ -33,7 +33,7 @@ function bytesOf(view: View): Uint8Array {
 }
 
 /** Shows the kept reactions of a group in its view, and then keeps the later ones. */
-export async function keepResponses(store: BrowserStore, group: string, view: View): Promise<void> {
+export async function keepResponses(store: Store, group: string, view: View): Promise<void> {
   const kept = await store.responses(group);
   if (kept !== undefined && view.moment === 0) { // otherwise a server has already answered
     const answer = fromBinary(ResponsesSchema, kept);

@@ -1,5 +1,5 @@
 /** Decides which tab leads: the one that holds a lock. A frozen page would keep its lock, so it gives the lock up. */
-import { locks, onFreeze } from "./platform.ts";
+import { locks, onFreeze } from "./platform/browser.ts";
 
 export class Lead {
   readonly #name: string;

@@ -25,6 +25,10 @@ export const HEARTBEAT_MS = 30_000;
 export const PONG_DEADLINE_MS = 10_000;
 /** The same for a Ping that follows a sleep of the device or a change of its network. */
 export const CHECK_DEADLINE_MS = 5_000;
+/** In the background of a phone, the client has this time to send what waits. */
+export const BACKGROUND_MS = 10_000;
+/** If the device's clock differs from the server's by more, the client uses the server's to see what has expired. */
+export const CLOCK_ERROR_MS = 120_000;
 /** Largest frame in bytes if Welcome does not name one. */
 export const FRAME_MAX = 256 * 1024;
 /** Open requests of one session. Further requests fail with `too_many_requests`. */
@@ -63,7 +67,7 @@ export const STORE_BYTES = 500_000_000;
 export const STORE_AGE_MS = 365 * 24 * 3_600_000;
 /** A store checks these limits once for this many entries. */
 export const STORE_CHECK_EVERY = 1_000;
-/** Shares of its entries that a store deletes, one after the other, while the browser has no space for a write. */
+/** Shares of its entries that a store deletes, one after the other, while the system has no space for a write. */
 export const STORE_SHARES: readonly number[] = [0.1, 0.2, 0.4, 0.7, 1];
 /** If this made no room, only unsent messages and drafts delete further entries for this time. */
 export const STORE_FULL_PAUSE_MS = 60_000;
@@ -73,6 +77,8 @@ export const STORE_RETRY_MS = 5_000;
 export const TAB_ANSWER_MS = 3_000;
 /** Entries that a search reads at once. */
 export const STORE_SCAN = 500;
+/** Entries that one SQLite statement writes. Older versions of SQLite take 999 values. */
+export const SQLITE_ROWS = 150;
 /** The client tries for this time to send a request of the `RequestQueue`, such as a reaction. */
 export const QUEUED_REQUEST_MS = 30_000;
 /** Time until a store keeps changed reactions. */

@@ -2,7 +2,7 @@
 import { MEDIA_KEY_MS } from "./limits.ts";
 import { mediaRequest, type MediaAccess } from "./media_http.ts";
 import { Upload, type UploadOptions } from "./upload.ts";
-import type { FileData, Signal } from "./platform.ts";
+import type { FileData, Signal } from "./platform/platform.ts";
 
 /** Makes addresses that browsers can load without the user's token. All groups of a client share it. */
 export class MediaKeys {
@@ -17,7 +17,7 @@ export class MediaKeys {
   async get(): Promise<{ base: string; key: string }> {
     const base = this.access.base() ?? "";
     if (this.#key === undefined || this.#key.base !== base || this.#key.until < Date.now()) {
-      const text = mediaRequest(this.access, "/key", { method: "POST" }).then(({ body }) => body.text());
+      const text = mediaRequest(this.access, "/key", { method: "POST" }).then((answer) => answer.text);
       text.catch(() => (this.#key = undefined));
       this.#key = { base, text, until: Date.now() + MEDIA_KEY_MS };
     }
@@ -51,8 +51,8 @@ export class Media {
 
   /** Reads a file: `object` or `thumbnail` of an attachment. */
   async read(object: string, signal?: Signal): Promise<FileData> {
-    const { body } = await mediaRequest(this.#keys.access, `/${this.#group}/${object}`, { method: "GET", signal });
-    return body;
+    const { file } = await mediaRequest(this.#keys.access, `/${this.#group}/${object}`, { method: "GET", signal });
+    return file as FileData;
   }
 
   /** @internal Copies files for messages in another group. Returns the new ids by the old ones. */
@@ -60,7 +60,7 @@ export class Media {
     const body = JSON.stringify({ from: this.#group, objects });
     const headers = { "content-type": "application/json" };
     const answer = await mediaRequest(this.#keys.access, `/${group}/copies`, { method: "POST", headers, body });
-    const copies = JSON.parse(await answer.body.text()) as string[];
+    const copies = JSON.parse(answer.text) as string[];
     return new Map(objects.map((object, at) => [object, copies[at] ?? ""]));
   }
 }

@@ -1,7 +1,7 @@
 /** Requests to the media service of a node. */
 import { FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
 import type { Error as WireError } from "./gen/folkmoot/v1/client_pb.ts";
-import type { FileData, Signal } from "./platform.ts";
+import type { FileData, Signal } from "./platform/platform.ts";
 
 /** What the requests need of the client. */
 export interface MediaAccess {
@@ -26,7 +26,10 @@ export interface MediaRequest {
 export interface MediaResponse {
   readonly status: number;
   header(name: string): string | null;
-  readonly body: FileData;
+  /** The answer to a successful GET. */
+  readonly file?: FileData;
+  /** All other answers. They are not files, because a `Blob` of React Native has no `text`. */
+  readonly text: string;
 }
 
 /** Returns the address of the media service at the node with this WebSocket. */
@@ -44,7 +47,7 @@ export async function mediaRequest(access: MediaAccess, path: string, request: M
     const response = await send(base + path, { ...request, headers });
     if (response.status < 400 || (response.status === 404 && request.mayMiss === true)) return response;
     if (response.status === 401 && !renew) continue;
-    throw await errorOf(response);
+    throw errorOf(response);
   }
 }
 
@@ -55,9 +58,9 @@ function send(url: string, request: MediaRequest): Promise<MediaResponse> {
 async function fetchAll(url: string, { method, headers, body, signal, progress }: MediaRequest): Promise<MediaResponse> {
   try {
     const response = await fetch(url, { method, headers: headers ?? {}, body: body ?? null, signal: signal ?? null, cache: "no-store" });
-    const all = await response.blob();
+    const content = response.ok && method === "GET" ? { file: await response.blob(), text: "" } : { text: await response.text() };
     if (response.ok && body instanceof Blob) progress?.(body.size);
-    return { status: response.status, header: (name) => response.headers.get(name), body: all };
+    return { status: response.status, header: (name) => response.headers.get(name), ...content };
   } catch (error) {
     throw disconnected(asError(error).message);
   }
@@ -69,12 +72,10 @@ function sendWithProgress(url: string, { method, headers, body, signal, progress
     const request = new XMLHttpRequest();
     const abort = () => request.abort();
     request.open(method, url);
-    request.responseType = "blob";
     for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
     request.upload.onprogress = ({ loaded }) => progress?.(loaded);
     request.onload = () => {
-      const answer = request.response as Blob | null;
-      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), body: answer ?? new Blob() });
+      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
     };
     request.onerror = request.onabort = () => reject(disconnected("the connection broke"));
     request.onloadend = () => signal?.removeEventListener("abort", abort);
@@ -84,9 +85,9 @@ function sendWithProgress(url: string, { method, headers, body, signal, progress
   });
 }
 
-async function errorOf({ status, body }: MediaResponse): Promise<FolkmootError> {
+function errorOf({ status, text }: MediaResponse): FolkmootError {
   try {
-    const error = JSON.parse(await body.text()) as Omit<WireError, "retryAfterMs"> & { retry_after_ms?: number };
+    const error = JSON.parse(text) as Omit<WireError, "retryAfterMs"> & { retry_after_ms?: number };
     if (typeof error.code === "number") {
       // After a conflict, the client asks where to continue.
       const temporary = error.temporary || status === 409;

@@ -9,7 +9,7 @@ import { groupIdBytes, hlcText, sameBytes, selfGroupBytes } from "./ids.ts";
 import { DRAFT_PAUSE_MS, LIST_PAGES, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
 import { keptOf, OwnValues, type Kept } from "./own_values.ts";
 import type { PushBody, Session } from "./session.ts";
-import type { BrowserStore } from "./store.ts";
+import type { Store } from "./store/store.ts";
 
 const hlc = (text: string): bigint => BigInt(`0x${text}`);
 
@@ -19,7 +19,9 @@ export class Own {
   /** Resolves when the client knows which messages the user has deleted, or after a short time. */
   readonly known: Promise<void>;
   isKnown = false;
-  readonly #store: BrowserStore | undefined;
+  /** The clock by which mutes and notices end: that of the last session. */
+  now: () => number = () => Date.now();
+  readonly #store: Store | undefined;
   /** Called with the id of a group, and whether other messages are deleted now. */
   readonly #changed: (group: string, hidden: boolean) => void;
   readonly #values = new OwnValues();
@@ -36,7 +38,7 @@ export class Own {
   #saved: Promise<void> = Promise.resolve();
 
   /** `Folkmoot` makes it. */
-  constructor(store: BrowserStore | undefined, changed: (group: string, hidden: boolean) => void) {
+  constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void) {
     this.#store = store;
     this.#changed = changed;
     this.known = new Promise((resolve) => {
@@ -102,6 +104,7 @@ export class Own {
 
   attach(session: Session): void {
     this.#session = session;
+    this.now = () => session.now();
     void this.#ask();
   }
 
@@ -172,9 +175,13 @@ export class Own {
 
   #saveAfter(ms: number): void {
     clearTimeout(this.#timer);
+    if (this.#session !== undefined) this.#timer = setTimeout(() => void this.saveNow(), ms);
+  }
+
+  /** Sends the drafts without a pause, if there is a session. */
+  saveNow(): Promise<void> {
     // One after the other: the server accepts a draft only from a client that knows the latest one.
-    const save = (): void => void (this.#saved = this.#saved.then(() => this.#save()));
-    if (this.#session !== undefined) this.#timer = setTimeout(save, ms);
+    return (this.#saved = this.#saved.then(() => this.#save()));
   }
 
   async #save(): Promise<void> {

@@ -46,6 +46,11 @@ export class Reading {
     await done;
   }
 
+  /** Resolves when the position that waits is accepted or refused. */
+  async flush(): Promise<void> {
+    await this.#pending?.done.catch(() => {});
+  }
+
   /** Uses a new session. */
   attach(session: Session): void {
     this.#session = session;

@@ -75,6 +75,11 @@ export class RequestQueue {
     return done;
   }
 
+  /** Resolves when the requests until now have ended. */
+  flush(): Promise<unknown> {
+    return this.#last;
+  }
+
   /** Uses a new session. */
   attach(session: Session): void {
     this.#session = session;

@@ -4,8 +4,9 @@ import { Code, FolkmootError, asError, deadlineError, disconnected, protocolErro
 import {
   ClientFrameSchema, DeactivateSchema, ServerFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome,
 } from "./gen/folkmoot/v1/client_pb.ts";
+import { hlcMillis } from "./ids.ts";
 import {
-  CHECK_DEADLINE_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS, REQUEST_DEADLINE_MS,
+  CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS, REQUEST_DEADLINE_MS,
 } from "./limits.ts";
 
 /** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
@@ -56,6 +57,8 @@ const isArrayBuffer = (data: unknown): data is ArrayBuffer =>
 export interface SessionHooks {
   /** Called for each message that the server sends without a request. */
   push(body: Body): void;
+  /** Called before the handshake, so that the caller can end it. */
+  opening?(session: Session): void;
 }
 
 export class Session {
@@ -69,6 +72,8 @@ export class Session {
   #finish!: (why: FolkmootError) => void;
   #welcome: Welcome | undefined;
   #stamp = 0n;
+  /** Milliseconds that the clock of this device is behind. */
+  #clockError = 0;
   #heartbeat: ReturnType<typeof setInterval> | undefined;
   #closing: FolkmootError | undefined;
   /** The nodes to which the server sent this client when it ended the session. */
@@ -97,15 +102,17 @@ export class Session {
     } catch (error) {
       throw disconnected(asError(error).message); // the URL is invalid
     }
+    hooks.opening?.(session);
     const late = setTimeout(() => session.end(deadlineError()), deadlineMs);
     try {
       await new Promise<void>((resolve, reject) => {
-        session.#socket.onopen = () => resolve();
+        // React Native on Android ignores `close` until the socket is open.
+        session.#socket.onopen = () => (session.alive ? resolve() : session.#socket.close(1000));
         void session.ended.then(reject);
       });
       const welcome = await session.request({ case: "hello", value: hello() }, "welcome");
       session.#welcome = welcome;
-      session.#stamp = welcome.stamp;
+      session.#takeStamp(welcome.stamp);
       session.#beat(welcome.heartbeatMs || HEARTBEAT_MS);
       return session;
     } catch (error) {
@@ -124,6 +131,10 @@ export class Session {
   /** The latest stamp of the server: new client message ids begin with it. */
   get stamp(): bigint {
     return this.#stamp;
+  }
+  /** The time in milliseconds since 1970, also on a device with a wrong clock. */
+  now(): number {
+    return Date.now() + this.#clockError;
   }
   /** Whether the connection is still open. */
   get alive(): boolean {
@@ -209,15 +220,20 @@ export class Session {
     this.#ping(CHECK_DEADLINE_MS);
   }
 
+  #takeStamp(stamp: bigint): void {
+    if (stamp <= this.#stamp) return;
+    this.#stamp = stamp;
+    const error = hlcMillis(stamp) - Date.now();
+    this.#clockError = Math.abs(error) > CLOCK_ERROR_MS ? error : 0;
+  }
+
   #beat(every: number): void {
     this.#heartbeat = setInterval(() => this.#ping(PONG_DEADLINE_MS), every);
   }
 
   #ping(deadlineMs: number): void {
     this.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong", deadlineMs).then(
-      (pong) => {
-        if (pong.stamp > this.#stamp) this.#stamp = pong.stamp;
-      },
+      (pong) => this.#takeStamp(pong.stamp),
       (error) => this.end(disconnected(asError(error).message)),
     );
   }

@@ -8,7 +8,7 @@ import {
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, PAGE, PUSHES_AHEAD } from "./limits.ts";
-import { pause } from "./platform.ts";
+import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
 import { Timeline, verifyOlder, type Batch } from "./timeline.ts";
 

@@ -5,7 +5,7 @@ import { Emitter } from "./emitter.ts";
 import { FolkmootError, LocalCode, asError, closedError } from "./errors.ts";
 import { UPLOAD_PIECE, UPLOAD_TRIES, UPLOAD_WAIT_MS } from "./limits.ts";
 import { mediaRequest, type MediaAccess, type MediaRequest, type MediaResponse } from "./media_http.ts";
-import type { FileData } from "./platform.ts";
+import type { FileData } from "./platform/platform.ts";
 
 /** What the server cannot find out by itself, because it does not decode videos and sounds. */
 export interface UploadOptions {
@@ -190,7 +190,7 @@ export class Upload extends Emitter<UploadEvents> {
       this.#path = undefined;
       return this.#attempt(signal);
     }
-    return this.#described(attachmentOfJson(await finished.body.text()));
+    return this.#described(attachmentOfJson(finished.text));
   }
 
   async #create(signal: AbortSignal): Promise<string> {

@@ -6,7 +6,7 @@ import { request } from "node:https";
 import type { AddressInfo } from "node:net";
 import test, { after, before } from "node:test";
 import { badge } from "../src/badge.ts";
-import type { Bumped, ClientState } from "../src/client.ts";
+import type { Bumped, ClientState } from "../src/client_types.ts";
 import { Code, FolkmootError } from "../src/errors.ts";
 import { groupIdText } from "../src/ids.ts";
 import { eventually, watch } from "./support/harness.ts";

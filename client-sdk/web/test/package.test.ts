@@ -89,6 +89,14 @@ test("bundlers take the package for browsers", async () => {
   assert.deepEqual(warnings, []);
 });
 
+test("bundlers for React Native get the same exports in a file that imports nothing", async () => {
+  const code = 'console.log(import.meta.resolve("@folkmoot/client"), Object.keys(await import("@folkmoot/client")).join())';
+  const load = async (...flags: string[]) => (await run(process.execPath, [...flags, "--input-type=module", "--eval", code])).split(" ");
+  const [[file = "", exports], [, usual]] = await Promise.all([load("--conditions=react-native"), load()]);
+  assert.equal(exports, usual);
+  assert.doesNotMatch(readFileSync(new URL(file), "utf8"), /^import |\b(import|require)\("/m);
+});
+
 for (const release of readdirSync(RELEASED)) {
   const program = join(RELEASED, release, "program.mjs");
   if (!existsSync(program)) continue;

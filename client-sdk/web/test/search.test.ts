@@ -5,7 +5,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { readEntry, type Entry } from "../src/entry.ts";
 import { ContentSchema, Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { contains, searchForm } from "../src/search.ts";
-import { BrowserStore } from "../src/store.ts";
+import { BrowserStore } from "../src/store/browser.ts";
 import type { Said } from "./support/fake_cluster.ts";
 import { BOB, world } from "./support/harness.ts";
 

@@ -1,5 +1,6 @@
 /** Helpers for tests of the whole client. */
-import { Folkmoot, type ConnectOptions } from "../../src/client.ts";
+import { Folkmoot } from "../../src/client.ts";
+import type { ConnectOptions } from "../../src/client_types.ts";
 import type { Group } from "../../src/group.ts";
 import { groupIdText, userIdText } from "../../src/ids.ts";
 import { FakeCluster, type FakeLog } from "./fake_cluster.ts";

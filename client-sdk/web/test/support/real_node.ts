@@ -8,7 +8,8 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { WebSocket } from "ws";
-import { Folkmoot, type ConnectOptions } from "../../src/client.ts";
+import { Folkmoot } from "../../src/client.ts";
+import type { ConnectOptions } from "../../src/client_types.ts";
 import { userIdText } from "../../src/ids.ts";
 import type { SocketConstructor } from "../../src/session.ts";
 

@@ -1,20 +1,25 @@
-/** What this client uses of its platform: a WebSocket, and events of the page. */
-import { FolkmootError, LocalCode } from "./errors.ts";
-import type { SocketConstructor } from "./session.ts";
+/** The default platform: browsers, Node, Deno and Bun. Also the locks and events with which tabs work together. */
+import { FolkmootError, LocalCode } from "../errors.ts";
+import type { SocketConstructor } from "../session.ts";
+import type { Platform, SmallValues } from "./platform.ts";
 
-/** The platform's `Blob`. Programs whose compiler does not know it can use the package too. */
-export type FileData = typeof globalThis extends { Blob: { prototype: infer T } } ? T : object;
-/** The same for `AbortSignal`. */
-export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer T } } ? T : object;
-
-/** Returns the WebSocket class of the platform: browsers, Deno, Bun and Node 22 or newer have one. */
-export function platformSocket(): SocketConstructor | undefined {
-  const platform: { WebSocket?: SocketConstructor } = globalThis;
-  return platform.WebSocket;
-}
+export const browserPlatform: Platform = {
+  carriers: ["websocket", "webtransport", "http"],
+  get values() {
+    return (globalThis as { localStorage?: SmallValues }).localStorage;
+  },
+  // Node has a WebSocket from version 22 on.
+  webSocket: async () => (globalThis as { WebSocket?: SocketConstructor }).WebSocket ?? packageSocket(),
+  fillRandom(bytes) {
+    if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
+    crypto.getRandomValues(bytes);
+  },
+  // A hidden page keeps its session.
+  watch: (listener) => onReturn(() => listener.check()),
+};
 
 /** Loads the WebSocket class of the package `ws`, for Node 20. Rejects if `ws` is not installed. */
-export async function packageSocket(): Promise<SocketConstructor> {
+async function packageSocket(): Promise<SocketConstructor> {
   try {
     // `as string` keeps the package's types out of this program; bundlers still see its name.
     const { WebSocket } = (await import("ws" as string)) as { WebSocket: SocketConstructor };
@@ -29,7 +34,7 @@ export async function packageSocket(): Promise<SocketConstructor> {
  * Calls `check` when the user returns to the page or the device has a network again: a sleep or another network may
  * have ended the connection without a sign. Returns a function that stops this. Does nothing outside of browsers.
  */
-export function onReturn(check: () => void): () => void {
+function onReturn(check: () => void): () => void {
   const platform: { document?: Document; addEventListener?: EventTarget["addEventListener"] } = globalThis;
   const page = platform.document;
   const ended = new AbortController();
@@ -46,31 +51,6 @@ export function onFreeze(freeze: () => void, resume: () => void): () => void {
   page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
   page?.addEventListener?.("resume", resume, { signal: ended.signal });
   return () => ended.abort();
-}
-
-interface Storage {
-  getItem(key: string): string | null;
-  setItem(key: string, value: string): void;
-}
-
-/** Keeps a list for later visits, if the platform has a store. */
-export function remember(key: string, list: readonly string[]): void {
-  try {
-    (globalThis as { localStorage?: Storage }).localStorage?.setItem(key, JSON.stringify(list));
-  } catch {
-    // The user or the browser forbids it, or there is no space.
-  }
-}
-
-/** Returns the list that `remember` kept, or an empty one. */
-export function recall(key: string): string[] {
-  try {
-    const text = (globalThis as { localStorage?: Storage }).localStorage?.getItem(key);
-    const list: unknown = JSON.parse(text ?? "[]");
-    return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
-  } catch {
-    return [];
-  }
 }
 
 /** @internal */
@@ -90,10 +70,4 @@ export function liveAs(name: string): () => void {
 export async function livingTabs(): Promise<string[]> {
   const state = await locks()?.query();
   return (state?.held ?? []).map((lock) => lock.name ?? "");
-}
-
-/** Lets the browser draw and answer the user before more work is done. */
-export function pause(): Promise<void> {
-  const { scheduler } = globalThis as { scheduler?: { yield?: () => Promise<void> } };
-  return scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve));
 }

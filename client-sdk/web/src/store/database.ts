@@ -1,71 +1,14 @@
 /**
- * The connection of a store to IndexedDB. Browsers close it, delete the data, and run out of space, and all of this can
+ * The connection of a store to its database. Systems close it, delete the data, and run out of space, and all of this can
  * be over a second later: the connection opens again, makes room, and writes what the database lacks.
  */
-import { asError } from "./errors.ts";
-import { hex, randomBytes } from "./ids.ts";
-import { STORE_FULL_PAUSE_MS, STORE_RETRY_MS, STORE_SHARES } from "./limits.ts";
-
-const VERSION = 1;
-/** Key in `state` of a random text. Another one shows that the browser has deleted the database. */
-const INSTANCE = "instance";
-/** Names of the errors with which browsers report a broken connection. Safari sends no event `close` before them. */
-const BROKEN = new Set(["InvalidStateError", "UnknownError", "AbortError"]);
-
-export const result = <T>(request: IDBRequest<T>): Promise<T> => new Promise((resolve, reject) => {
-  request.onsuccess = () => resolve(request.result);
-  // If an earlier request has aborted the transaction, only the transaction has the reason.
-  request.onerror = () => reject(request.transaction?.error ?? request.error);
-});
-export const done = (transaction: IDBTransaction): Promise<void> => new Promise((resolve, reject) => {
-  transaction.oncomplete = () => resolve();
-  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
-});
-
-/** The store cannot be used, and another attempt would not change this. */
-export class Unusable extends Error {}
-
-const nameOf = (error: unknown): string => (error as Error | null)?.name ?? "";
-/** Some errors of browsers have a name and no message. */
-const failed = (error: unknown): string => `the browser's store failed: ${asError(error).message || nameOf(error)}`;
-
-function openDatabase(name: string): Promise<IDBDatabase> {
-  const request = indexedDB.open(name, VERSION);
-  request.onupgradeneeded = () => {
-    const db = request.result;
-    db.createObjectStore("state");
-    db.createObjectStore("outbox", { keyPath: "id" });
-    const entries = db.createObjectStore("entries", { keyPath: ["group", "seq"] });
-    entries.createIndex("time", "time");
-    entries.createIndex("target", ["group", "target"]);
-  };
-  return result(request);
-}
-
-async function instanceOf(db: IDBDatabase): Promise<string> {
-  const transaction = db.transaction("state", "readwrite");
-  const table = transaction.objectStore("state");
-  const known = await result<string | undefined>(table.get(INSTANCE));
-  const instance = known ?? hex(randomBytes(8));
-  if (known === undefined) table.put(instance, INSTANCE);
-  await done(transaction);
-  return instance;
-}
-
-/** Deletes this share of the entries, the oldest ones. Returns false if there were none. */
-export async function deleteShare(db: IDBDatabase, share: number): Promise<boolean> {
-  const transaction = db.transaction("entries", "readwrite");
-  const table = transaction.objectStore("entries");
-  const count = await result(table.count());
-  if (count === 0) return false;
-  for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
-  await done(transaction);
-  return true;
-}
+import { asError } from "../errors.ts";
+import { STORE_FULL_PAUSE_MS, STORE_RETRY_MS, STORE_SHARES } from "../limits.ts";
+import { Unusable, type Driver, type Tables } from "./tables.ts";
 
 /** A change of the database. It may run several times. */
 export interface Write {
-  run(db: IDBDatabase): Promise<void>;
+  run(db: Tables): Promise<void>;
   /** Names what it changes. The latest write of each name is repeated until it succeeds. Without a name, it is given up. */
   readonly name?: string;
   /** No server has what it writes, so all stored entries make room for it if necessary. */
@@ -75,10 +18,9 @@ export interface Write {
 }
 
 export class Database {
-  readonly #name: string;
-  readonly #check: (db: IDBDatabase) => Promise<void>;
-  readonly #ended: () => void;
-  #connection: Promise<IDBDatabase> | undefined;
+  readonly #driver: Driver;
+  readonly #check: (db: Tables) => Promise<void>;
+  #connection: Promise<Tables> | undefined;
   #instance: string | undefined;
   #isEnded = false;
   #problem: string | undefined;
@@ -92,11 +34,10 @@ export class Database {
   /** When deleting entries last made no room. */
   #fullAt = -Infinity;
 
-  /** `check` runs for each new connection, and may throw `Unusable`. `ended` is called when no further one follows. */
-  constructor(name: string, check: (db: IDBDatabase) => Promise<void>, ended: () => void) {
-    this.#name = name;
+  /** `check` runs for each new connection, and may throw `Unusable`. */
+  constructor(driver: Driver, check: (db: Tables) => Promise<void>) {
+    this.#driver = driver;
     this.#check = check;
-    this.#ended = ended;
   }
 
   /** Why the last operation failed, until the database has everything again. */
@@ -110,7 +51,7 @@ export class Database {
   }
 
   /** Returns the result of `work`, or `otherwise` if it fails. */
-  async read<T>(work: (db: IDBDatabase) => Promise<T>, otherwise: T): Promise<T> {
+  async read<T>(work: (db: Tables) => Promise<T>, otherwise: T): Promise<T> {
     try {
       return await this.#connected(work);
     } catch (error) {
@@ -131,10 +72,15 @@ export class Database {
     });
   }
 
-  /** Notes a value that this page has read, to write it again if the browser deletes the database. */
+  /** Notes a value that this store has read, to write it again if the system deletes the database. */
   holds(write: Write): void {
     const { name } = write;
     if (name !== undefined && !this.#latest.has(name) && !this.#missing.has(name)) this.#latest.set(name, write);
+  }
+
+  /** Closes the connection after the writes until now. The next operation opens another one. */
+  pause(): void {
+    void this.#enqueue(async () => this.#disconnect(this.#connection));
   }
 
   /** Closes the database for good. */
@@ -146,7 +92,7 @@ export class Database {
     this.#latest.clear();
     this.#missing.clear();
     this.#disconnect(this.#connection);
-    this.#ended();
+    this.#driver.release?.();
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {
@@ -160,8 +106,8 @@ export class Database {
     if (!this.#isEnded && this.#missing.size === 0) this.#problem = undefined;
   }
 
-  /** Connects without waiting for the next write: the page may be closed before it. */
-  #recover(): void {
+  /** Connects and writes what the database lacks, without waiting for the next write: the app may end before it. */
+  recover(): void {
     void this.#enqueue(async () => {
       if (await this.read(async () => true, false)) await this.#catchUp();
     });
@@ -180,7 +126,7 @@ export class Database {
   }
 
   /** Deletes more and more of the oldest entries until the write fits. */
-  async #withRoom(db: IDBDatabase, write: Write): Promise<void> {
+  async #withRoom(db: Tables, write: Write): Promise<void> {
     // Browsers give some space back only later. Until then, each new entry would delete further old ones.
     const isPaused = performance.now() < this.#fullAt + STORE_FULL_PAUSE_MS;
     const shares = write.isOnlyCopy === true ? STORE_SHARES : STORE_SHARES.slice(0, isPaused ? 0 : 2);
@@ -188,9 +134,9 @@ export class Database {
       try {
         return await write.run(db);
       } catch (error) {
-        if (nameOf(error) !== "QuotaExceededError") throw error;
+        if (this.#driver.faultOf(error) !== "full") throw error;
         const share = shares[round];
-        if (share === undefined || !(await deleteShare(db, share))) {
+        if (share === undefined || !(await db.deleteShare(share))) {
           if (round > 0) this.#fullAt = performance.now();
           throw error;
         }
@@ -200,34 +146,32 @@ export class Database {
   }
 
   /** Runs `work`, and once more with a new connection if this one is broken. */
-  async #connected<T>(work: (db: IDBDatabase) => Promise<T>): Promise<T> {
+  async #connected<T>(work: (db: Tables) => Promise<T>): Promise<T> {
     for (let isLast = false; ; isLast = true) {
       if (this.#isEnded) throw new Unusable("it is closed");
       const connection = (this.#connection ??= this.#connect());
-      let db: IDBDatabase | undefined;
+      let db: Tables | undefined;
       try {
         db = await connection;
         return await work(db);
       } catch (error) {
-        const isBroken = BROKEN.has(nameOf(error));
+        const isBroken = this.#driver.faultOf(error) === "broken";
         if (isBroken || db === undefined) this.#disconnect(connection);
         if (!isBroken || isLast) throw error;
       }
     }
   }
 
-  async #connect(): Promise<IDBDatabase> {
-    if (!("indexedDB" in globalThis)) {
-      throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: in Node.js, leave out `store`, and the client keeps everything in memory");
-    }
-    const db = await openDatabase(this.#name);
+  async #connect(): Promise<Tables> {
+    const db = await this.#driver.open({
+      closed: () => {
+        this.#disconnect(connection);
+        this.recover();
+      },
+      ended: (problem) => this.end(problem),
+    });
     const connection = this.#connection;
-    // Another tab has a newer version, or deletes the database because the user signs out: it must not come back.
-    db.onversionchange = () => this.end("another tab has deleted or upgraded the store");
-    db.onclose = () => {
-      this.#disconnect(connection);
-      this.#recover();
-    };
+    if (this.#isEnded) this.#driver.release?.(); // `open` may have taken something since
     try {
       await this.#check(db);
     } catch (error) {
@@ -235,32 +179,33 @@ export class Database {
       throw error;
     }
     // A full database can still be read.
-    const instance = await instanceOf(db).catch(() => undefined);
+    const instance = await db.instance().catch(() => undefined);
     if (instance === undefined || instance !== this.#instance) {
       for (const [name, write] of this.#latest) this.#missing.set(name, write);
     }
     this.#instance = instance;
     if (this.#missing.size > 0) this.#recoverLater();
-    if (this.#isEnded) this.#ended(); // `check` may have taken something since
     return db;
   }
 
-  #disconnect(connection: Promise<IDBDatabase> | undefined): void {
+  #disconnect(connection: Promise<Tables> | undefined): void {
     if (this.#connection === connection) this.#connection = undefined;
     connection?.then((db) => db.close(), () => {});
   }
 
   #failed(error: unknown): void {
     if (this.#isEnded) return;
-    if (error instanceof Unusable || ["VersionError", "SecurityError"].includes(nameOf(error))) return this.end(failed(error));
-    this.#problem = failed(error);
+    // Some errors of browsers have a name and no message.
+    const problem = `${this.#driver.title} failed: ${asError(error).message || (error as Error).name}`;
+    if (error instanceof Unusable || this.#driver.faultOf(error) === "final") return this.end(problem);
+    this.#problem = problem;
     if (this.#missing.size > 0 || this.#connection === undefined) this.#recoverLater();
   }
 
   #recoverLater(): void {
     this.#retry ??= setTimeout(() => {
       this.#retry = undefined;
-      this.#recover();
+      this.recover();
     }, STORE_RETRY_MS);
   }
 }

@@ -1,0 +1,166 @@
+/** The store of browsers: IndexedDB, which all tabs share. */
+import { hex, randomBytes } from "../ids.ts";
+import { STORE_SCAN } from "../limits.ts";
+import { livingTabs, liveAs } from "../platform/browser.ts";
+import { Store, type StoreLimits } from "./store.ts";
+import { Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
+
+export interface StoreOptions extends StoreLimits {
+  /** Name of the database. Use another one for each user who signs in on this device. Default: `folkmoot`. */
+  name?: string;
+  /** Seals texts and names with this key of 32 bytes. Always open the store with the same key. */
+  key?: Uint8Array;
+}
+
+export class BrowserStore extends Store {
+  readonly name: string;
+
+  constructor(options: StoreOptions = {}) {
+    const name = options.name ?? "folkmoot";
+    super(indexedDbDriver(name, () => this.tab), options, options.key);
+    this.name = name;
+  }
+
+  /** @internal */
+  override get channel(): string {
+    return `folkmoot ${this.name}`;
+  }
+}
+
+const VERSION = 1;
+const INSTANCE = "instance";
+/** By the name of the error. Safari sends no event `close` before it reports a broken connection. */
+const FAULTS: Readonly<Record<string, ReturnType<Driver["faultOf"]>>> = {
+  QuotaExceededError: "full",
+  InvalidStateError: "broken", UnknownError: "broken", AbortError: "broken",
+  VersionError: "final", SecurityError: "final",
+};
+
+const result = <T>(request: IDBRequest<T>): Promise<T> => new Promise((resolve, reject) => {
+  request.onsuccess = () => resolve(request.result);
+  // If an earlier request has aborted the transaction, only the transaction has the reason.
+  request.onerror = () => reject(request.transaction?.error ?? request.error);
+});
+const done = (transaction: IDBTransaction): Promise<void> => new Promise((resolve, reject) => {
+  transaction.oncomplete = () => resolve();
+  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
+});
+const seqs = (group: string, from = 0, to = Infinity): IDBKeyRange => IDBKeyRange.bound([group, from], [group, to]);
+
+function indexedDbDriver(name: string, tab: () => string): Driver {
+  /** Each living tab holds a lock with this name. */
+  const lockOf = (tab: string): string => `folkmoot ${name} tab ${tab}`;
+  let release: (() => void) | undefined;
+  return {
+    title: "the browser's store",
+    async open(events) {
+      const db = await openDatabase(name, events);
+      release ??= liveAs(lockOf(tab()));
+      return tablesOf(db, lockOf);
+    },
+    faultOf: (error) => FAULTS[(error as Error | null)?.name ?? ""],
+    release: () => release?.(),
+  };
+}
+
+async function openDatabase(name: string, events: ConnectionEvents): Promise<IDBDatabase> {
+  if (!("indexedDB" in globalThis)) {
+    throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
+  }
+  const request = indexedDB.open(name, VERSION);
+  request.onupgradeneeded = () => {
+    const db = request.result;
+    db.createObjectStore("state");
+    db.createObjectStore("outbox", { keyPath: "id" });
+    const entries = db.createObjectStore("entries", { keyPath: ["group", "seq"] });
+    entries.createIndex("time", "time");
+    entries.createIndex("target", ["group", "target"]);
+  };
+  const db = await result(request);
+  // Another tab has a newer version, or deletes the database because the user signs out: it must not come back.
+  db.onversionchange = () => events.ended("another tab has deleted or upgraded the store");
+  db.onclose = events.closed;
+  return db;
+}
+
+function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
+  const read = (name: string): IDBObjectStore => db.transaction(name).objectStore(name);
+  /** Runs `work` in one transaction. */
+  const write = async <T>(name: string, work: (table: IDBObjectStore) => T | Promise<T>): Promise<T> => {
+    const transaction = db.transaction(name, "readwrite");
+    const [outcome] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
+    return outcome;
+  };
+  return {
+    instance: () => write("state", async (table) => {
+      const known = await result<string | undefined>(table.get(INSTANCE));
+      const instance = known ?? hex(randomBytes(8));
+      if (known === undefined) table.put(instance, INSTANCE);
+      return instance;
+    }),
+    value: (key) => result(read("state").get(key)),
+    setValue: (key, value) => write("state", (table) => void (value === undefined ? table.delete(key) : table.put(value, key))),
+    async values(prefix) {
+      const [table, range] = [read("state"), IDBKeyRange.bound(prefix, `${prefix}\uffff`)];
+      const [keys, values] = await Promise.all([result(table.getAllKeys(range)), result<Uint8Array[]>(table.getAll(range))]);
+      return values.map((value, at) => [String(keys[at]), value]);
+    },
+
+    entries: (group, from, to) => result(read("entries").getAll(seqs(group, from, to))),
+    changes: (group, from, to) => result(read("entries").index("target").getAll(seqs(group, from, to))),
+    async lastSeq(group) {
+      const cursor = await result(read("entries").openKeyCursor(seqs(group), "prev"));
+      return (cursor?.primaryKey as [string, number] | undefined)?.[1] ?? 0;
+    },
+    newest: (before, count) => new Promise((resolve, reject) => {
+      const rows: EntryRow[] = [];
+      const request = read("entries").index("time").openCursor(IDBKeyRange.upperBound(before ?? Infinity, true), "prev");
+      request.onerror = () => reject(request.error);
+      request.onsuccess = () => {
+        const cursor = request.result;
+        const row = cursor?.value as EntryRow | undefined;
+        if (row === undefined || (rows.length >= count && row.time !== rows.at(-1)?.time)) return resolve(rows);
+        rows.push(row);
+        cursor?.continue();
+      };
+    }),
+    async size() {
+      const index = read("entries").index("time");
+      const [count, sample] = await Promise.all([result(index.count()), result<EntryRow[]>(index.getAll(null, STORE_SCAN))]);
+      return (sample.reduce((sum, row) => sum + row.bytes.length + 100, 0) / Math.max(1, sample.length)) * count;
+    },
+    putEntries: (rows) => write("entries", (table) => rows.forEach((row) => table.put(row))),
+    deleteEntries: (group) => write("entries", (table) => void table.delete(seqs(group))),
+    deleteBefore: (time) => write("entries", (table) => {
+      const request = table.index("time").openCursor(IDBKeyRange.upperBound(time, true));
+      request.onsuccess = () => {
+        request.result?.delete();
+        request.result?.continue();
+      };
+    }),
+    deleteShare: (share) => write("entries", async (table) => {
+      const count = await result(table.count());
+      if (count === 0) return false;
+      for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
+      return true;
+    }),
+
+    messages: () => result(read("outbox").getAll()),
+    putMessage: (row) => write("outbox", async (table) => {
+      const known = await result<MessageRow | undefined>(table.get(row.id));
+      table.put({ ...row, order: known?.order ?? row.order });
+    }),
+    deleteMessage: (id) => write("outbox", (table) => void table.delete(id)),
+    async adopt(tab) {
+      const living = new Set(await livingTabs());
+      return write("outbox", async (table) => {
+        const rows = await result<MessageRow[]>(table.getAll());
+        const orphans = rows.filter((row) => row.tab !== tab && !living.has(lockOf(row.tab)));
+        for (const row of orphans) table.put({ ...row, tab });
+        return orphans;
+      });
+    },
+
+    close: () => db.close(),
+  };
+}

@@ -1,0 +1,170 @@
+/** The life of an app on a phone, with a simulated server and simulated timers. */
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import test, { type TestContext } from "node:test";
+import type { ConnectOptions } from "../src/client_types.ts";
+import { BACKGROUND_MS } from "../src/limits.ts";
+import { SqliteStore } from "../src/store/sqlite.ts";
+import { BOB, GROUP, until, world } from "./support/harness.ts";
+import { Phone } from "./support/phone.ts";
+
+const HOUR = 3_600_000;
+
+/** No timer runs unless the test moves the time, as in the background of Android. */
+function app(t: TestContext) {
+  t.mock.timers.enable({ apis: ["setTimeout", "setInterval"] });
+  const [phone, server] = [new Phone(), world(2)];
+  t.after(() => (server.close(), phone.remove()));
+  const start = (options: Partial<ConnectOptions> = {}) => {
+    const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
+    const client = server.connect({ platform: phone.platform, store, random: () => 0.5, ...options });
+    return { client, store, group: client.group(GROUP) };
+  };
+  return { ...server, phone, start };
+}
+
+/** Lets everything happen that needs no timer. */
+async function turns(): Promise<void> {
+  for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
+}
+
+test("in the background the client sends what waits, then nothing, and in front it reconnects without a pause", async (t) => {
+  const { phone, network, log, start } = app(t);
+  const { client, group } = start();
+  await until(() => group.entries.length === 4, "the timeline");
+  const errors: unknown[] = [];
+  client.on("error", (error) => errors.push(error));
+  phone.state = "inactive";
+  await turns();
+  assert.equal(client.state, "online");
+
+  const sent = ["one", "two"].map((text) => group.send(text));
+  phone.state = "background";
+  await until(() => network.sockets.size === 0 && phone.connections === 0, "the end of the session and of the database");
+  assert.deepEqual([client.state, ...sent.map(({ state }) => state)], ["waiting", "committed", "committed"]);
+
+  log.append({ sender: BOB, nick: "bob", text: "while asleep" });
+  const late = group.send("late");
+  phone.network = "cellular";
+  client.reconnectNow();
+  t.mock.timers.tick(HOUR);
+  await turns();
+  assert.equal(network.dialled.length, 1);
+
+  phone.state = "active";
+  await until(() => late.state === "committed" && group.entries.length === 8, "both messages");
+  assert.deepEqual([network.dialled.length, errors], [2, []]);
+  client.close();
+  await until(() => phone.listeners === 0, "the end of the subscriptions");
+});
+
+test("a read position leaves before the client sleeps", async (t) => {
+  const { phone, network, start } = app(t);
+  const { group } = start();
+  await until(() => group.readTo !== undefined && group.entries.length === 4, "the timeline");
+  const read = Promise.all([group.markRead(3), group.markRead(4)]).then(() => "accepted");
+  phone.state = "background";
+  await until(() => network.sockets.size === 0, "the end of the session");
+  assert.equal(await Promise.race([read, turns()]), "accepted");
+});
+
+for (const hasTimers of [true, false]) {
+  test(`the client gives up in the background after its time, ${hasTimers ? "with" : "without"} timers`, async (t) => {
+    const { phone, network, start } = app(t);
+    network.down.add("ws://a");
+    const { client, group } = start();
+    const waits = group.send("waits");
+    await until(() => client.state === "waiting", "the failure");
+    phone.state = "background";
+    await turns();
+    const before = network.dialled.length;
+    phone.network = "wifi";
+    await until(() => network.dialled.length > before && client.state === "waiting", "another attempt within the time");
+
+    const now = Date.now();
+    if (hasTimers) t.mock.timers.tick(BACKGROUND_MS);
+    else t.mock.method(Date, "now", () => now + BACKGROUND_MS);
+    await turns();
+    const dialled = network.dialled.length;
+    network.down.clear();
+    phone.network = "cellular";
+    await turns();
+    assert.deepEqual([network.dialled.length, waits.state], [dialled, "sending"]);
+    phone.state = "active";
+    await until(() => waits.state === "committed", "the message");
+  });
+}
+
+test("a short visit to the background keeps the session, and a handshake ends with the sleep", async (t) => {
+  const { phone, network, start } = app(t);
+  const { client } = start();
+  await client.ready;
+  phone.state = "background";
+  phone.state = "active";
+  await turns();
+  assert.deepEqual([client.state, network.dialled.length], ["online", 1]);
+  client.close();
+
+  let open = 0;
+  class Silent {
+    binaryType = "";
+    onopen = null;
+    onmessage = null;
+    onclose = null;
+    onerror = null;
+    readonly number = ++open;
+    send(): void {}
+    close(): void {
+      open = 0;
+    }
+  }
+  start({ WebSocket: Silent });
+  await until(() => open === 1, "the attempt");
+  phone.state = "background";
+  await until(() => open === 0, "its end");
+  phone.state = "active";
+  await until(() => open === 1, "the next attempt");
+});
+
+test("an app that starts in the background sends the messages of its last run, and then sleeps", async (t) => {
+  const { phone, network, log, start } = app(t);
+  network.down.add("ws://a");
+  const first = start();
+  first.group.send("from before");
+  await turns();
+  first.client.close();
+  first.store.close();
+  network.down.clear();
+  phone.state = "background";
+  const { client } = start();
+  await until(() => log.entries.length === 5 && client.state === "waiting", "the message and the sleep");
+  assert.equal(network.sockets.size, 0);
+});
+
+test("the store writes device, unsent messages and drafts again if the system deletes its file during a sleep", async (t) => {
+  const { phone, network, start } = app(t);
+  network.down.add("ws://a");
+  const first = start();
+  first.group.send("unsent");
+  first.group.setDraft("perhaps");
+  await turns();
+  phone.state = "background";
+  t.mock.timers.tick(BACKGROUND_MS);
+  await until(() => phone.connections === 0, "the closed database");
+  rmSync(phone.file("ann.db"));
+  phone.state = "active";
+  await turns();
+  first.client.close();
+  first.store.close();
+
+  const { client, group } = start();
+  await until(() => group.outgoing.length === 1, "the message");
+  assert.deepEqual([client.device, group.outgoing[0]?.text, group.draft], [first.client.device, "unsent", "perhaps"]);
+});
+
+test("the platform keeps the nearest nodes for the next start", async (t) => {
+  const { phone, network, start } = app(t);
+  phone.values.set("folkmoot edges of chat.example", JSON.stringify(["ws://a"]));
+  await start({ cluster: "chat.example", urls: [] }).client.ready;
+  assert.deepEqual(network.dialled, ["ws://a"]);
+});
