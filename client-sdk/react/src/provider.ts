@@ -1,0 +1,34 @@
+import type { Folkmoot } from "@folkmoot/client";
+import { createContext, createElement, useContext, type ReactElement, type ReactNode } from "react";
+import { OpenGroups } from "./open_groups.ts";
+
+export interface FolkmootProviderProps {
+  /** The application makes it, and closes it when the user signs out. */
+  readonly client: Folkmoot;
+  /** Milliseconds for which a group stays open after its last component; `Infinity`: the hooks close none. Default: 30 seconds. */
+  readonly keepOpenMs?: number;
+  readonly children?: ReactNode;
+}
+
+const Context = createContext<OpenGroups | undefined>(undefined);
+/** All providers of a client share them, or one would close a group that another one shows. */
+const openGroups = new WeakMap<Folkmoot, OpenGroups>();
+
+/** Gives the hooks below it their client. */
+export function FolkmootProvider({ client, keepOpenMs = 30_000, children }: FolkmootProviderProps): ReactElement {
+  const value = openGroups.get(client) ?? new OpenGroups(client, keepOpenMs);
+  openGroups.set(client, value);
+  value.keepOpenMs = keepOpenMs;
+  return createElement(Context.Provider, { value }, children);
+}
+
+export function useOpenGroups(): OpenGroups {
+  const groups = useContext(Context);
+  if (groups === undefined) throw new Error("a hook of @folkmoot/react needs a <FolkmootProvider client={…}> above its component");
+  return groups;
+}
+
+/** The client, for everything that has no hook. */
+export function useClient(): Folkmoot {
+  return useOpenGroups().client;
+}

@@ -1,0 +1,128 @@
+/** The hooks in React's strict mode, against a real node. */
+import assert from "node:assert/strict";
+import test, { after, before, type TestContext } from "node:test";
+import type { Folkmoot } from "@folkmoot/client";
+import { StrictMode } from "react";
+import { act, create } from "react-test-renderer";
+import { eventually } from "../../web/test/support/harness.ts";
+import { RealNode, idOf } from "../../web/test/support/real_node.ts";
+import {
+  FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useMembers, useTimeline, type Timeline,
+} from "../src/index.ts";
+
+let node: RealNode;
+before(async () => (node = await RealNode.start()));
+after(() => node.stop());
+
+const texts = ({ messages }: Timeline): string => messages.filter(({ kind }) => kind === "message").map(({ text }) => text).join();
+
+/** Mounts a component that calls `hook`. `current` is what its last render got. */
+async function mount<T>(t: TestContext, client: Folkmoot, hook: () => T, keepOpenMs?: number) {
+  let current: T | undefined;
+  const Probe = ({ use }: { use: () => T }): null => ((current = use()), null);
+  const tree = (client: Folkmoot, use: () => T) => (
+    <StrictMode><FolkmootProvider client={client} keepOpenMs={keepOpenMs}><Probe use={use} /></FolkmootProvider></StrictMode>
+  );
+  const root = create(tree(client, hook));
+  t.after(() => root.unmount());
+  await eventually(() => current !== undefined, "the first render");
+  return {
+    get current(): T {
+      return current as T;
+    },
+    update: (client: Folkmoot, use: () => T) => root.update(tree(client, use)),
+    unmount: () => root.unmount(),
+  };
+}
+
+test("the connection and the conversations follow the client, and another user's client replaces them", async (t) => {
+  const id = await node.createGroup("tea", "ann");
+  let signIn!: (token: string) => void;
+  const token = new Promise<string>((resolve) => (signIn = resolve));
+  const hook = () => ({ ...useConnection(), list: useConversations(), loaded: useConversationsLoaded() });
+  const screen = await mount(t, node.client({ token: () => token }), hook);
+  assert.deepEqual({ ...screen.current }, { state: "connecting", error: undefined, list: [], loaded: false });
+  signIn(await node.token("ann"));
+  await eventually(() => screen.current.state === "online" && screen.current.loaded, "the list");
+  await (await (await node.connect("bob")).joinGroup(id, "bob")).send("hello").done;
+  await eventually(() => screen.current.list[0]?.last?.text === "hello" && screen.current.list[0].unread === 1, "the last line");
+  screen.update(node.client({ token: "wrong" }), hook);
+  await eventually(() => screen.current.state === "refused", "the refusal");
+  assert.deepEqual([screen.current.list, screen.current.error?.temporary], [[], false]);
+});
+
+test("a timeline shows unsent, new and edited messages, keeps unchanged ones, and follows its id", async (t) => {
+  const [id, other] = [await node.createGroup("one", "cy"), await node.createGroup("other", "cy")];
+  let signIn!: (token: string) => void;
+  const token = new Promise<string>((resolve) => (signIn = resolve));
+  const client = node.client({ token: () => token });
+  const screen = await mount(t, client, () => ({ ...useTimeline(id), members: useMembers(id) }));
+  const { send } = screen.current;
+  send("first");
+  await eventually(() => screen.current.unsent[0]?.state === "sending", "the unsent message");
+  signIn(await node.token("cy"));
+  await eventually(() => texts(screen.current) === "first" && screen.current.unsent.length === 0 && screen.current.complete, "the message");
+  const [first, members] = [screen.current.messages.at(-1), screen.current.members];
+
+  const di = await node.connect("di");
+  const theirs = await di.joinGroup(id, "di");
+  await theirs.moderation.edit(await theirs.send("secnd").done, "second");
+  await eventually(() => texts(screen.current) === "first,second" && screen.current.members.has(idOf(di)), "the edit and the member");
+  assert.ok(screen.current.messages.includes(first!) && screen.current.send === send && !members.has(idOf(di)));
+
+  const banned = await mount(t, di, () => useTimeline(id));
+  await screen.current.group.moderation.ban(idOf(di));
+  await eventually(() => banned.current.lost !== undefined, "the ban");
+
+  await client.group(other).send("elsewhere").done;
+  screen.update(client, () => ({ ...useTimeline(other), members: useMembers(other) }));
+  await eventually(() => texts(screen.current) === "elsewhere", "the other group");
+});
+
+test("older messages load until the timeline is complete", async (t) => {
+  const id = await node.createGroup("older", "ed");
+  const client = node.client({ token: await node.token("ed"), maxEntries: 2 });
+  const screen = await mount(t, client, () => useTimeline(id));
+  for (const text of ["a", "b", "c"]) await screen.current.send(text).done;
+  await eventually(() => texts(screen.current) === "b,c" && !screen.current.complete, "the newest messages");
+  await screen.current.loadOlder();
+  await eventually(() => texts(screen.current) === "a,b,c" && screen.current.complete, "all messages");
+});
+
+test("two components and another device share a draft", async (t) => {
+  const id = await node.createGroup("drafts", "fay");
+  const [here, there] = [await node.connect("fay"), await node.connect("fay")];
+  const [writer, neighbour, device] = await Promise.all([here, here, there].map((client) => mount(t, client, () => useDraft(id))));
+  writer?.current[1]("perhaps");
+  await eventually(() => [writer, neighbour, device].every((screen) => screen?.current[0] === "perhaps"), "the draft everywhere");
+});
+
+test("a group closes after its last component, but not before it has sent everything", async (t) => {
+  const id = await node.createGroup("closing", "gus");
+  let signIn!: (token: string) => void;
+  const token = new Promise<string>((resolve) => (signIn = resolve));
+  const client = node.client({ token: () => token });
+  const sender = await mount(t, client, () => useTimeline(id), 20);
+  const outgoing = sender.current.send("waits");
+  sender.unmount();
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  const [first, second] = [await mount(t, client, () => useTimeline(id), 20), await mount(t, client, () => useTimeline(id), 20)];
+  const { group } = first.current;
+  assert.equal(group, sender.current.group);
+  signIn(await node.token("gus"));
+  await outgoing.done;
+
+  first.unmount();
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  await second.current.send("still open").done;
+  await eventually(() => second.current.unsent.length === 0, "the message");
+  second.unmount();
+  await eventually(() => client.group(id) !== group, "the closed group");
+});
+
+test("a hook without a provider says what is missing", async (t) => {
+  Object.assign(globalThis, { IS_REACT_ACT_ENVIRONMENT: true });
+  t.after(() => Reflect.deleteProperty(globalThis, "IS_REACT_ACT_ENVIRONMENT"));
+  const Alone = (): null => (useConversations(), null);
+  await assert.rejects(async () => act(async () => void create(<Alone />)), /needs a <FolkmootProvider/);
+});
