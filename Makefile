@@ -7,13 +7,14 @@
 # make upgrade      upgrades nine nodes under load, from each released version; RELEASED=80ed165 from one
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
+# make phones       builds the Expo example, and runs it on a simulated phone against a real node
 # make package      a Debian package, with the optimised build
 # make audit        known vulnerabilities of the Rust and npm dependencies, where the network allows
 # make help         this
 
 SHELL := /bin/bash
 
-.PHONY: help demo release package api-fuzz bench test sim sim-mutants chaos chaos-events upgrade fmt lint rust-tests web-tests deny audit deps deps-node deps-nextest deps-web deps-chaos deps-brokers
+.PHONY: help demo release package api-fuzz bench phones test sim sim-mutants chaos chaos-events upgrade fmt lint rust-tests web-tests deny audit deps deps-node deps-nextest deps-web deps-chaos deps-brokers
 .NOTPARALLEL:
 
 help:
@@ -31,6 +32,9 @@ package: deps
 
 api-fuzz: deps
 	@scripts/api-fuzz.sh $(FUZZ)
+
+phones: deps deps-node
+	@scripts/phones.sh
 
 SEEDS ?= 20
 FROM ?= 0

@@ -1,0 +1,54 @@
+/** Connects Folkmoot with the modules of Expo. */
+import { Folkmoot, SqliteStore, hex, nativePlatform } from "@folkmoot/client";
+import { getRandomValues } from "expo-crypto";
+import { addNetworkStateListener } from "expo-network";
+import { openDatabaseAsync } from "expo-sqlite";
+import { Storage } from "expo-sqlite/kv-store";
+import { AppState } from "react-native";
+
+/** A node for development on your computer. In production, pass `cluster` instead of `urls`. */
+const NODE = "127.0.0.1:7080";
+
+const platform = nativePlatform({
+  appState: AppState,
+  getRandomValues,
+  onNetworkChange: addNetworkStateListener,
+  values: { getItem: (key) => Storage.getItemSync(key), setItem: (key, value) => Storage.setItemSync(key, value) },
+});
+
+/** Only a node for development signs in by name. In production, your server signs the tokens. */
+async function fetchToken(name: string): Promise<string> {
+  const response = await fetch(`http://${NODE}/v1/app/token`, {
+    method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ name }),
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return ((await response.json()) as { token: string }).token;
+}
+
+export interface Chat {
+  readonly name: string;
+  readonly client: Folkmoot;
+  signOut(): void;
+}
+
+/** Works without a network too. Each user has a file, which keeps their unsent messages until they sign in again. */
+export function signIn(name: string): Chat {
+  Storage.setItemSync("user", name);
+  const store = new SqliteStore(() => openDatabaseAsync(`chat-${hex(new TextEncoder().encode(name))}.db`));
+  const client = Folkmoot.connect({ urls: [`ws://${NODE}/v1/ws`], token: () => fetchToken(name), store, platform });
+  return {
+    name,
+    client,
+    signOut() {
+      Storage.removeItemSync("user");
+      client.close();
+      store.close();
+    },
+  };
+}
+
+/** Continues with the user of the last run. */
+export function resume(): Chat | undefined {
+  const name = Storage.getItemSync("user");
+  return name === null ? undefined : signIn(name);
+}
