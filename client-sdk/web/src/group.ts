@@ -101,7 +101,7 @@ export class Group extends Emitter<GroupEvents> {
     this.media = new Media(this.id, options.media);
     this.moderation = new Moderation(bytes, () => this.#need());
     this.invites = new Invites(bytes, () => this.#need(), options.changed);
-    this.bots = new Bots(bytes, () => this.#need(), (path) => new URL(path, options.media.access.base()).href);
+    this.bots = new Bots(bytes, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
     this.#timeline = new Timeline(options.maxEntries);
     this.#sync = new Sync(bytes, this.#timeline, {
       appended: (entries) => this.#appended(entries),

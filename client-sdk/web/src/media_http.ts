@@ -35,7 +35,8 @@ export interface MediaResponse {
 /** Returns the address of the media service at the node with this WebSocket. */
 export function mediaBase(url: string): string {
   const http = url.replace(/^ws/, "http");
-  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : new URL("/v1/media", http).href;
+  // The `URL` of React Native cannot resolve a path against another address.
+  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
 }
 
 /** Sends a request with the user's token. Rejects with a FolkmootError if the answer is an error. */
