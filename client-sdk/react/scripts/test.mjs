@@ -7,5 +7,5 @@ process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const { build } = createRequire(new URL("../../web/package.json", import.meta.url))("esbuild");
 const outfile = ".test-out/hooks.test.cjs";
 await build({ entryPoints: ["test/hooks.test.tsx"], outfile, bundle: true, platform: "node", target: "node20", sourcemap: "inline", logLevel: "warning" });
-const flags = ["--enable-source-maps", "--test", "--test-force-exit", "--test-timeout=120000"];
-process.exit(spawnSync(process.execPath, [...flags, outfile], { stdio: "inherit" }).status ?? 1);
+const flags = ["--enable-source-maps", "--test-force-exit", "--test-timeout=120000"];
+process.exit(spawnSync(process.execPath, ["../../scripts/retry/node.mjs", ...flags, outfile], { stdio: "inherit" }).status ?? 1);

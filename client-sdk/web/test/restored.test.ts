@@ -53,7 +53,7 @@ test("contacts that the server has lost disappear", async () => {
   const request = async ({ value }: { value: { since: bigint } }) =>
     create(ContactsSchema, { since: 9n, contacts: known.filter(({ changed }) => changed > value.since) });
   const contacts = new Contacts(undefined, () => 0);
-  contacts.attach({ request, welcome: { user: new Uint8Array() } } as unknown as Session);
+  contacts.attach({ request, now: Date.now, welcome: { user: new Uint8Array() } } as unknown as Session);
   await until(() => contacts.list.length === 2, "the friends");
   known = [contact(BOB, 5n, "older")];
   contacts.readAgain();
