@@ -158,6 +158,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   read(group: string, cursor: Cursor): void {
     if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;
     this.#read.set(group, cursor);
+    if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
     if (this.#groups.has(group)) this.#show();
   }
 
@@ -187,6 +188,15 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#show();
   }
 
+  /** Stores the list without what the user has read since the server's answer: the app may end before the next one. */
+  #keep(): void {
+    void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
+      const { shown, count } = known;
+      const unread = Math.min(shown.unread, Math.max(0, count - (this.#read.get(shown.group)?.count ?? 0)));
+      return { ...known, shown: { ...shown, unread } };
+    })));
+  }
+
   #kick(): void {
     if (!this.#running) void this.#run();
   }
@@ -200,7 +210,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
         let pause = LIST_PAUSE_MS;
         try {
           await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
-          void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()]));
+          this.#keep();
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return; // the next session calls `refresh`
           pause = LIST_RETRY_MS;

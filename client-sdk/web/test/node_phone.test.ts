@@ -93,6 +93,22 @@ test("two users of one phone have a file each, and neither sends what the other 
   assert.equal(group.view.messages.at(-1)?.sender, group.me);
 });
 
+test("what the user has read stays read at the next start without a network", async (t) => {
+  const { phone, start } = phoneOf(t);
+  const id = await node.createGroup("read", "gus");
+  await (await (await node.connect("hal")).joinGroup(id, "hal")).send("news").done;
+  const first = start("gus.db", { token: await node.token("gus") });
+  const group = first.client.group(id);
+  await eventually(() => first.client.conversations.list[0]?.unread === 1 && texts(group) === "news", "the unread message");
+  void group.markRead();
+  phone.state = "background";
+  await eventually(() => first.client.state === "waiting" && phone.connections === 0, "the sleep");
+  first.end();
+  const { conversations } = start("gus.db", { token: () => Promise.reject(new Error("no network")) }).client;
+  await eventually(() => conversations.loaded, "the stored list");
+  assert.equal(conversations.list[0]?.unread, 0);
+});
+
 for (const days of [1, -1]) {
   test(`a phone whose clock is a day ${days > 0 ? "ahead" : "behind"} sends, and ends a mute on time`, async (t) => {
     const { start } = phoneOf(t);
