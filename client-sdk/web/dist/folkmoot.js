@@ -102,8 +102,8 @@ function int64FromString(dec) {
   const base = 1e6;
   let lowBits = 0;
   let highBits = 0;
-  function add1e6digit(begin, end) {
-    const digit1e6 = Number(dec.slice(begin, end));
+  function add1e6digit(begin, end2) {
+    const digit1e6 = Number(dec.slice(begin, end2));
     highBits *= base;
     lowBits = lowBits * base + digit1e6;
     if (lowBits >= TWO_PWR_32_DBL) {
@@ -167,17 +167,17 @@ var decimalFrom1e7WithLeadingZeros = (digit1e7) => {
   const partial = String(digit1e7);
   return "0000000".slice(partial.length) + partial;
 };
-function varint32write(value2, bytes2) {
-  if (value2 >= 0) {
-    while (value2 > 127) {
-      bytes2.push(value2 & 127 | 128);
-      value2 = value2 >>> 7;
+function varint32write(value, bytes2) {
+  if (value >= 0) {
+    while (value > 127) {
+      bytes2.push(value & 127 | 128);
+      value = value >>> 7;
     }
-    bytes2.push(value2);
+    bytes2.push(value);
   } else {
     for (let i = 0; i < 9; i++) {
-      bytes2.push(value2 & 127 | 128);
-      value2 = value2 >> 7;
+      bytes2.push(value & 127 | 128);
+      value = value >> 7;
     }
     bytes2.push(1);
   }
@@ -230,29 +230,29 @@ function makeInt64Support() {
     return {
       zero: BigInt(0),
       supported: true,
-      parse(value2) {
-        const bi = typeof value2 == "bigint" ? value2 : BigInt(value2);
+      parse(value) {
+        const bi = typeof value == "bigint" ? value : BigInt(value);
         if (bi > MAX || bi < MIN) {
-          throw new Error(`invalid int64: ${value2}`);
+          throw new Error(`invalid int64: ${value}`);
         }
         return bi;
       },
-      uParse(value2) {
-        const bi = typeof value2 == "bigint" ? value2 : BigInt(value2);
+      uParse(value) {
+        const bi = typeof value == "bigint" ? value : BigInt(value);
         if (bi > UMAX || bi < UMIN) {
-          throw new Error(`invalid uint64: ${value2}`);
+          throw new Error(`invalid uint64: ${value}`);
         }
         return bi;
       },
-      enc(value2) {
-        dv.setBigInt64(0, this.parse(value2), true);
+      enc(value) {
+        dv.setBigInt64(0, this.parse(value), true);
         return {
           lo: dv.getInt32(0, true),
           hi: dv.getInt32(4, true)
         };
       },
-      uEnc(value2) {
-        dv.setBigInt64(0, this.uParse(value2), true);
+      uEnc(value) {
+        dv.setBigInt64(0, this.uParse(value), true);
         return {
           lo: dv.getInt32(0, true),
           hi: dv.getInt32(4, true)
@@ -273,33 +273,33 @@ function makeInt64Support() {
   return {
     zero: "0",
     supported: false,
-    parse(value2) {
-      if (typeof value2 != "string") {
-        value2 = value2.toString();
+    parse(value) {
+      if (typeof value != "string") {
+        value = value.toString();
       }
-      assertInt64String(value2);
-      return value2;
+      assertInt64String(value);
+      return value;
     },
-    uParse(value2) {
-      if (typeof value2 != "string") {
-        value2 = value2.toString();
+    uParse(value) {
+      if (typeof value != "string") {
+        value = value.toString();
       }
-      assertUInt64String(value2);
-      return value2;
+      assertUInt64String(value);
+      return value;
     },
-    enc(value2) {
-      if (typeof value2 != "string") {
-        value2 = value2.toString();
+    enc(value) {
+      if (typeof value != "string") {
+        value = value.toString();
       }
-      assertInt64String(value2);
-      return int64FromString(value2);
+      assertInt64String(value);
+      return int64FromString(value);
     },
-    uEnc(value2) {
-      if (typeof value2 != "string") {
-        value2 = value2.toString();
+    uEnc(value) {
+      if (typeof value != "string") {
+        value = value.toString();
       }
-      assertUInt64String(value2);
-      return int64FromString(value2);
+      assertUInt64String(value);
+      return int64FromString(value);
     },
     dec(lo, hi) {
       return int64ToString(lo, hi);
@@ -309,14 +309,14 @@ function makeInt64Support() {
     }
   };
 }
-function assertInt64String(value2) {
-  if (!/^-?[0-9]+$/.test(value2)) {
-    throw new Error("invalid int64: " + value2);
+function assertInt64String(value) {
+  if (!/^-?[0-9]+$/.test(value)) {
+    throw new Error("invalid int64: " + value);
   }
 }
-function assertUInt64String(value2) {
-  if (!/^[0-9]+$/.test(value2)) {
-    throw new Error("invalid uint64: " + value2);
+function assertUInt64String(value) {
+  if (!/^[0-9]+$/.test(value)) {
+    throw new Error("invalid uint64: " + value);
   }
 }
 
@@ -342,16 +342,16 @@ function scalarZeroValue(type, longAsString) {
       return 0;
   }
 }
-function isScalarZeroValue(type, value2) {
+function isScalarZeroValue(type, value) {
   switch (type) {
     case ScalarType.BOOL:
-      return value2 === false;
+      return value === false;
     case ScalarType.STRING:
-      return value2 === "";
+      return value === "";
     case ScalarType.BYTES:
-      return value2 instanceof Uint8Array && !value2.byteLength;
+      return value instanceof Uint8Array && !value.byteLength;
     default:
-      return value2 == 0;
+      return value == 0;
   }
 }
 
@@ -398,14 +398,14 @@ function unsafeGet(target, field) {
   }
   return target[field.localName];
 }
-function unsafeSet(target, field, value2) {
+function unsafeSet(target, field, value) {
   if (field.oneof) {
     target[field.oneof.localName] = {
       case: field.localName,
-      value: value2
+      value
     };
   } else {
-    target[field.localName] = value2;
+    target[field.localName] = value;
   }
 }
 function unsafeClear(target, field) {
@@ -504,8 +504,8 @@ function create(schema, init) {
 }
 function initMessage(messageDesc2, message, init) {
   for (const member of messageDesc2.members) {
-    let value2 = init[member.localName];
-    if (value2 == null) {
+    let value = init[member.localName];
+    if (value == null) {
       continue;
     }
     let field;
@@ -515,72 +515,72 @@ function initMessage(messageDesc2, message, init) {
         continue;
       }
       field = oneofField;
-      value2 = unsafeGet(init, oneofField);
+      value = unsafeGet(init, oneofField);
     } else {
       field = member;
     }
     switch (field.fieldKind) {
       case "message":
-        value2 = toMessage(field, value2);
+        value = toMessage(field, value);
         break;
       case "scalar":
-        value2 = initScalar(field, value2);
+        value = initScalar(field, value);
         break;
       case "list":
-        value2 = initList(field, value2);
+        value = initList(field, value);
         break;
       case "map":
-        value2 = initMap(field, value2);
+        value = initMap(field, value);
         break;
     }
-    unsafeSet(message, field, value2);
+    unsafeSet(message, field, value);
   }
   return message;
 }
-function initScalar(field, value2) {
+function initScalar(field, value) {
   if (field.scalar == ScalarType.BYTES) {
-    return toU8Arr(value2);
+    return toU8Arr(value);
   }
-  return value2;
+  return value;
 }
-function initMap(field, value2) {
-  if (isObject(value2)) {
+function initMap(field, value) {
+  if (isObject(value)) {
     if (field.scalar == ScalarType.BYTES) {
-      return convertObjectValues(value2, toU8Arr);
+      return convertObjectValues(value, toU8Arr);
     }
     if (field.mapKind == "message") {
-      return convertObjectValues(value2, (val) => toMessage(field, val));
+      return convertObjectValues(value, (val) => toMessage(field, val));
     }
   }
-  return value2;
+  return value;
 }
-function initList(field, value2) {
-  if (Array.isArray(value2)) {
+function initList(field, value) {
+  if (Array.isArray(value)) {
     if (field.scalar == ScalarType.BYTES) {
-      return value2.map(toU8Arr);
+      return value.map(toU8Arr);
     }
     if (field.listKind == "message") {
-      return value2.map((item) => toMessage(field, item));
+      return value.map((item) => toMessage(field, item));
     }
   }
-  return value2;
+  return value;
 }
-function toMessage(field, value2) {
+function toMessage(field, value) {
   if (field.fieldKind == "message" && !field.oneof && isWrapperDesc(field.message)) {
-    return initScalar(field.message.fields[0], value2);
+    return initScalar(field.message.fields[0], value);
   }
-  if (isObject(value2)) {
+  if (isObject(value)) {
     if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName !== "google.protobuf.Value") {
-      return value2;
+      return value;
     }
-    if (!isMessage(value2, field.message)) {
-      return create(field.message, value2);
+    if (!isMessage(value, field.message)) {
+      return create(field.message, value);
     }
   }
-  return value2;
+  return value;
 }
-function toU8Arr(value2) {
-  return Array.isArray(value2) ? new Uint8Array(value2) : value2;
+function toU8Arr(value) {
+  return Array.isArray(value) ? new Uint8Array(value) : value;
 }
 function convertObjectValues(obj, fn) {
   const ret = {};
@@ -804,94 +804,94 @@ var BinaryWriter = class {
   /**
    * Write a `uint32` value, an unsigned 32 bit varint.
    */
-  uint32(value2) {
-    assertUInt32(value2);
-    while (value2 > 127) {
-      this.buf.push(value2 & 127 | 128);
-      value2 = value2 >>> 7;
+  uint32(value) {
+    assertUInt32(value);
+    while (value > 127) {
+      this.buf.push(value & 127 | 128);
+      value = value >>> 7;
     }
-    this.buf.push(value2);
+    this.buf.push(value);
     return this;
   }
   /**
    * Write a `int32` value, a signed 32 bit varint.
    */
-  int32(value2) {
-    assertInt32(value2);
-    varint32write(value2, this.buf);
+  int32(value) {
+    assertInt32(value);
+    varint32write(value, this.buf);
     return this;
   }
   /**
    * Write a `bool` value, a variant.
    */
-  bool(value2) {
-    this.buf.push(value2 ? 1 : 0);
+  bool(value) {
+    this.buf.push(value ? 1 : 0);
     return this;
   }
   /**
    * Write a `bytes` value, length-delimited arbitrary data.
    */
-  bytes(value2) {
-    this.uint32(value2.byteLength);
-    return this.raw(value2);
+  bytes(value) {
+    this.uint32(value.byteLength);
+    return this.raw(value);
   }
   /**
    * Write a `string` value, length-delimited data converted to UTF-8 text.
    */
-  string(value2) {
-    let chunk = this.encodeUtf8(value2);
+  string(value) {
+    let chunk = this.encodeUtf8(value);
     this.uint32(chunk.byteLength);
     return this.raw(chunk);
   }
   /**
    * Write a `float` value, 32-bit floating point number.
    */
-  float(value2) {
-    assertFloat32(value2);
+  float(value) {
+    assertFloat32(value);
     let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setFloat32(0, value2, true);
+    new DataView(chunk.buffer).setFloat32(0, value, true);
     return this.raw(chunk);
   }
   /**
    * Write a `double` value, a 64-bit floating point number.
    */
-  double(value2) {
+  double(value) {
     let chunk = new Uint8Array(8);
-    new DataView(chunk.buffer).setFloat64(0, value2, true);
+    new DataView(chunk.buffer).setFloat64(0, value, true);
     return this.raw(chunk);
   }
   /**
    * Write a `fixed32` value, an unsigned, fixed-length 32-bit integer.
    */
-  fixed32(value2) {
-    assertUInt32(value2);
+  fixed32(value) {
+    assertUInt32(value);
     let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setUint32(0, value2, true);
+    new DataView(chunk.buffer).setUint32(0, value, true);
     return this.raw(chunk);
   }
   /**
    * Write a `sfixed32` value, a signed, fixed-length 32-bit integer.
    */
-  sfixed32(value2) {
-    assertInt32(value2);
+  sfixed32(value) {
+    assertInt32(value);
     let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setInt32(0, value2, true);
+    new DataView(chunk.buffer).setInt32(0, value, true);
     return this.raw(chunk);
   }
   /**
    * Write a `sint32` value, a signed, zigzag-encoded 32-bit varint.
    */
-  sint32(value2) {
-    assertInt32(value2);
-    value2 = (value2 << 1 ^ value2 >> 31) >>> 0;
-    varint32write(value2, this.buf);
+  sint32(value) {
+    assertInt32(value);
+    value = (value << 1 ^ value >> 31) >>> 0;
+    varint32write(value, this.buf);
     return this;
   }
   /**
    * Write a `fixed64` value, a signed, fixed-length 64-bit integer.
    */
-  sfixed64(value2) {
-    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value2);
+  sfixed64(value) {
+    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value);
     view.setInt32(0, tc.lo, true);
     view.setInt32(4, tc.hi, true);
     return this.raw(chunk);
@@ -899,8 +899,8 @@ var BinaryWriter = class {
   /**
    * Write a `fixed64` value, an unsigned, fixed-length 64 bit integer.
    */
-  fixed64(value2) {
-    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value2);
+  fixed64(value) {
+    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value);
     view.setInt32(0, tc.lo, true);
     view.setInt32(4, tc.hi, true);
     return this.raw(chunk);
@@ -908,24 +908,24 @@ var BinaryWriter = class {
   /**
    * Write a `int64` value, a signed 64-bit varint.
    */
-  int64(value2) {
-    let tc = protoInt64.enc(value2);
+  int64(value) {
+    let tc = protoInt64.enc(value);
     varint64write(tc.lo, tc.hi, this.buf);
     return this;
   }
   /**
    * Write a `sint64` value, a signed, zig-zag-encoded 64-bit varint.
    */
-  sint64(value2) {
-    const tc = protoInt64.enc(value2), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
+  sint64(value) {
+    const tc = protoInt64.enc(value), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
     varint64write(lo, hi, this.buf);
     return this;
   }
   /**
    * Write a `uint64` value, an unsigned 64-bit varint.
    */
-  uint64(value2) {
-    const tc = protoInt64.uEnc(value2);
+  uint64(value) {
+    const tc = protoInt64.uEnc(value);
     varint64write(tc.lo, tc.hi, this.buf);
     return this;
   }
@@ -1124,118 +1124,118 @@ function assertFloat32(arg) {
 }
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
-function checkField(field, value2) {
-  const check = field.fieldKind == "list" ? isReflectList(value2, field) : field.fieldKind == "map" ? isReflectMap(value2, field) : checkSingular(field, value2);
+function checkField(field, value) {
+  const check = field.fieldKind == "list" ? isReflectList(value, field) : field.fieldKind == "map" ? isReflectMap(value, field) : checkSingular(field, value);
   if (check === true) {
     return void 0;
   }
   let reason;
   switch (field.fieldKind) {
     case "list":
-      reason = `expected ${formatReflectList(field)}, got ${formatVal(value2)}`;
+      reason = `expected ${formatReflectList(field)}, got ${formatVal(value)}`;
       break;
     case "map":
-      reason = `expected ${formatReflectMap(field)}, got ${formatVal(value2)}`;
+      reason = `expected ${formatReflectMap(field)}, got ${formatVal(value)}`;
       break;
     default: {
-      reason = reasonSingular(field, value2, check);
+      reason = reasonSingular(field, value, check);
     }
   }
   return new FieldError(field, reason);
 }
-function checkListItem(field, index, value2) {
-  const check = checkSingular(field, value2);
+function checkListItem(field, index, value) {
+  const check = checkSingular(field, value);
   if (check !== true) {
-    return new FieldError(field, `list item #${index + 1}: ${reasonSingular(field, value2, check)}`);
+    return new FieldError(field, `list item #${index + 1}: ${reasonSingular(field, value, check)}`);
   }
   return void 0;
 }
-function checkMapEntry(field, key, value2) {
+function checkMapEntry(field, key, value) {
   const checkKey = checkScalarValue(key, field.mapKey);
   if (checkKey !== true) {
     return new FieldError(field, `invalid map key: ${reasonSingular({ scalar: field.mapKey }, key, checkKey)}`);
   }
-  const checkVal = checkSingular(field, value2);
+  const checkVal = checkSingular(field, value);
   if (checkVal !== true) {
-    return new FieldError(field, `map entry ${formatVal(key)}: ${reasonSingular(field, value2, checkVal)}`);
+    return new FieldError(field, `map entry ${formatVal(key)}: ${reasonSingular(field, value, checkVal)}`);
   }
   return void 0;
 }
-function checkSingular(field, value2) {
+function checkSingular(field, value) {
   if (field.scalar !== void 0) {
-    return checkScalarValue(value2, field.scalar);
+    return checkScalarValue(value, field.scalar);
   }
   if (field.enum !== void 0) {
     if (field.enum.open) {
-      return Number.isInteger(value2);
+      return Number.isInteger(value);
     }
-    return field.enum.values.some((v) => v.number === value2);
+    return field.enum.values.some((v) => v.number === value);
   }
-  return isReflectMessage(value2, field.message);
+  return isReflectMessage(value, field.message);
 }
-function checkScalarValue(value2, scalar) {
+function checkScalarValue(value, scalar) {
   switch (scalar) {
     case ScalarType.DOUBLE:
-      return typeof value2 == "number";
+      return typeof value == "number";
     case ScalarType.FLOAT:
-      if (typeof value2 != "number") {
+      if (typeof value != "number") {
         return false;
       }
-      if (Number.isNaN(value2) || !Number.isFinite(value2)) {
+      if (Number.isNaN(value) || !Number.isFinite(value)) {
         return true;
       }
-      if (value2 > FLOAT32_MAX || value2 < FLOAT32_MIN) {
-        return `${value2.toFixed()} out of range`;
+      if (value > FLOAT32_MAX || value < FLOAT32_MIN) {
+        return `${value.toFixed()} out of range`;
       }
       return true;
     case ScalarType.INT32:
     case ScalarType.SFIXED32:
     case ScalarType.SINT32:
-      if (typeof value2 !== "number" || !Number.isInteger(value2)) {
+      if (typeof value !== "number" || !Number.isInteger(value)) {
         return false;
       }
-      if (value2 > INT32_MAX || value2 < INT32_MIN) {
-        return `${value2.toFixed()} out of range`;
+      if (value > INT32_MAX || value < INT32_MIN) {
+        return `${value.toFixed()} out of range`;
       }
       return true;
     case ScalarType.FIXED32:
     case ScalarType.UINT32:
-      if (typeof value2 !== "number" || !Number.isInteger(value2)) {
+      if (typeof value !== "number" || !Number.isInteger(value)) {
         return false;
       }
-      if (value2 > UINT32_MAX || value2 < 0) {
-        return `${value2.toFixed()} out of range`;
+      if (value > UINT32_MAX || value < 0) {
+        return `${value.toFixed()} out of range`;
       }
       return true;
     case ScalarType.BOOL:
-      return typeof value2 == "boolean";
+      return typeof value == "boolean";
     case ScalarType.STRING:
-      if (typeof value2 != "string") {
+      if (typeof value != "string") {
         return false;
       }
-      return getTextEncoding().checkUtf8(value2) || "invalid UTF8";
+      return getTextEncoding().checkUtf8(value) || "invalid UTF8";
     case ScalarType.BYTES:
-      return value2 instanceof Uint8Array;
+      return value instanceof Uint8Array;
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
-      if (typeof value2 == "bigint" || typeof value2 == "number" || typeof value2 == "string" && value2.length > 0) {
+      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
         try {
-          protoInt64.parse(value2);
+          protoInt64.parse(value);
           return true;
         } catch (_) {
-          return `${value2} out of range`;
+          return `${value} out of range`;
         }
       }
       return false;
     case ScalarType.FIXED64:
     case ScalarType.UINT64:
-      if (typeof value2 == "bigint" || typeof value2 == "number" || typeof value2 == "string" && value2.length > 0) {
+      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
         try {
-          protoInt64.uParse(value2);
+          protoInt64.uParse(value);
           return true;
         } catch (_) {
-          return `${value2} out of range`;
+          return `${value} out of range`;
         }
       }
       return false;
@@ -1385,59 +1385,59 @@ var ReflectMessageImpl = class {
   }
   get(field) {
     assertOwn(this.message, field);
-    const value2 = unsafeGet(this.message, field);
+    const value = unsafeGet(this.message, field);
     switch (field.fieldKind) {
       case "list":
         let list = this.lists.get(field);
-        if (!list || list[unsafeLocal] !== value2) {
+        if (!list || list[unsafeLocal] !== value) {
           this.lists.set(
             field,
             // biome-ignore lint/suspicious/noAssignInExpressions: no
-            list = new ReflectListImpl(field, value2, this.check)
+            list = new ReflectListImpl(field, value, this.check)
           );
         }
         return list;
       case "map":
         let map = this.maps.get(field);
-        if (!map || map[unsafeLocal] !== value2) {
+        if (!map || map[unsafeLocal] !== value) {
           this.maps.set(
             field,
             // biome-ignore lint/suspicious/noAssignInExpressions: no
-            map = new ReflectMapImpl(field, value2, this.check)
+            map = new ReflectMapImpl(field, value, this.check)
           );
         }
         return map;
       case "message":
-        return messageToReflect(field, value2, this.check);
+        return messageToReflect(field, value, this.check);
       case "scalar":
-        return value2 === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value2);
+        return value === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value);
       case "enum":
-        return value2 !== null && value2 !== void 0 ? value2 : field.enum.values[0].number;
+        return value !== null && value !== void 0 ? value : field.enum.values[0].number;
     }
   }
-  set(field, value2) {
+  set(field, value) {
     assertOwn(this.message, field);
     if (this.check) {
-      const err = checkField(field, value2);
+      const err = checkField(field, value);
       if (err) {
         throw err;
       }
     }
     let local;
     if (field.fieldKind == "message") {
-      local = messageToLocal(field, value2);
-    } else if (isReflectMap(value2) || isReflectList(value2)) {
-      local = value2[unsafeLocal];
+      local = messageToLocal(field, value);
+    } else if (isReflectMap(value) || isReflectList(value)) {
+      local = value[unsafeLocal];
     } else {
-      local = longToLocal(field, value2);
+      local = longToLocal(field, value);
     }
     unsafeSet(this.message, field, local);
   }
   getUnknown() {
     return this.message.$unknown;
   }
-  setUnknown(value2) {
-    this.message.$unknown = value2;
+  setUnknown(value) {
+    this.message.$unknown = value;
   }
 };
 function assertOwn(owner, member) {
@@ -1512,14 +1512,14 @@ var ReflectMapImpl = class {
   field() {
     return this._field;
   }
-  set(key, value2) {
+  set(key, value) {
     if (this.check) {
-      const err = checkMapEntry(this._field, key, value2);
+      const err = checkMapEntry(this._field, key, value);
       if (err) {
         throw err;
       }
     }
-    this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value2);
+    this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value);
     return this;
   }
   delete(key) {
@@ -1575,54 +1575,54 @@ var ReflectMapImpl = class {
     }
   }
 };
-function messageToLocal(field, value2) {
-  if (!isReflectMessage(value2)) {
-    return value2;
+function messageToLocal(field, value) {
+  if (!isReflectMessage(value)) {
+    return value;
   }
-  if (isWrapper(value2.message) && !field.oneof && field.fieldKind == "message") {
-    return value2.message.value;
+  if (isWrapper(value.message) && !field.oneof && field.fieldKind == "message") {
+    return value.message.value;
   }
-  if (value2.desc.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value") {
-    return wktStructToLocal(value2.message);
+  if (value.desc.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value") {
+    return wktStructToLocal(value.message);
   }
-  return value2.message;
+  return value.message;
 }
-function messageToReflect(field, value2, check) {
-  if (value2 !== void 0) {
+function messageToReflect(field, value, check) {
+  if (value !== void 0) {
     if (isWrapperDesc(field.message) && !field.oneof && field.fieldKind == "message") {
-      value2 = {
+      value = {
         $typeName: field.message.typeName,
-        value: longToReflect(field.message.fields[0], value2)
+        value: longToReflect(field.message.fields[0], value)
       };
-    } else if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value" && isObject(value2)) {
-      value2 = wktStructToReflect(value2);
+    } else if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value" && isObject(value)) {
+      value = wktStructToReflect(value);
     }
   }
-  return new ReflectMessageImpl(field.message, value2, check);
+  return new ReflectMessageImpl(field.message, value, check);
 }
-function listItemToLocal(field, value2) {
+function listItemToLocal(field, value) {
   if (field.listKind == "message") {
-    return messageToLocal(field, value2);
+    return messageToLocal(field, value);
   }
-  return longToLocal(field, value2);
+  return longToLocal(field, value);
 }
-function listItemToReflect(field, value2, check) {
+function listItemToReflect(field, value, check) {
   if (field.listKind == "message") {
-    return messageToReflect(field, value2, check);
+    return messageToReflect(field, value, check);
   }
-  return longToReflect(field, value2);
+  return longToReflect(field, value);
 }
-function mapValueToLocal(field, value2) {
+function mapValueToLocal(field, value) {
   if (field.mapKind == "message") {
-    return messageToLocal(field, value2);
+    return messageToLocal(field, value);
   }
-  return longToLocal(field, value2);
+  return longToLocal(field, value);
 }
-function mapValueToReflect(field, value2, check) {
+function mapValueToReflect(field, value, check) {
   if (field.mapKind == "message") {
-    return messageToReflect(field, value2, check);
+    return messageToReflect(field, value, check);
   }
-  return value2;
+  return value;
 }
 function mapKeyToLocal(key) {
   return typeof key == "string" || typeof key == "number" ? key : String(key);
@@ -1666,45 +1666,45 @@ function mapKeyToReflect(key, type) {
   }
   return key;
 }
-function longToReflect(field, value2) {
+function longToReflect(field, value) {
   switch (field.scalar) {
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
-      if ("longAsString" in field && field.longAsString && typeof value2 == "string") {
-        value2 = protoInt64.parse(value2);
+      if ("longAsString" in field && field.longAsString && typeof value == "string") {
+        value = protoInt64.parse(value);
       }
       break;
     case ScalarType.FIXED64:
     case ScalarType.UINT64:
-      if ("longAsString" in field && field.longAsString && typeof value2 == "string") {
-        value2 = protoInt64.uParse(value2);
+      if ("longAsString" in field && field.longAsString && typeof value == "string") {
+        value = protoInt64.uParse(value);
       }
       break;
   }
-  return value2;
+  return value;
 }
-function longToLocal(field, value2) {
+function longToLocal(field, value) {
   switch (field.scalar) {
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
       if ("longAsString" in field && field.longAsString) {
-        value2 = String(value2);
-      } else if (typeof value2 == "string" || typeof value2 == "number") {
-        value2 = protoInt64.parse(value2);
+        value = String(value);
+      } else if (typeof value == "string" || typeof value == "number") {
+        value = protoInt64.parse(value);
       }
       break;
     case ScalarType.FIXED64:
     case ScalarType.UINT64:
       if ("longAsString" in field && field.longAsString) {
-        value2 = String(value2);
-      } else if (typeof value2 == "string" || typeof value2 == "number") {
-        value2 = protoInt64.uParse(value2);
+        value = String(value);
+      } else if (typeof value == "string" || typeof value == "number") {
+        value = protoInt64.uParse(value);
       }
       break;
   }
-  return value2;
+  return value;
 }
 function wktStructToReflect(json) {
   const struct = {
@@ -1739,24 +1739,24 @@ function wktValueToLocal(val) {
   }
 }
 function wktValueToReflect(json) {
-  const value2 = {
+  const value = {
     $typeName: "google.protobuf.Value",
     kind: { case: void 0 }
   };
   switch (typeof json) {
     case "number":
-      value2.kind = { case: "numberValue", value: json };
+      value.kind = { case: "numberValue", value: json };
       break;
     case "string":
-      value2.kind = { case: "stringValue", value: json };
+      value.kind = { case: "stringValue", value: json };
       break;
     case "boolean":
-      value2.kind = { case: "boolValue", value: json };
+      value.kind = { case: "boolValue", value: json };
       break;
     case "object":
       if (json === null) {
         const nullValue = 0;
-        value2.kind = { case: "nullValue", value: nullValue };
+        value.kind = { case: "nullValue", value: nullValue };
       } else if (Array.isArray(json)) {
         const listValue = {
           $typeName: "google.protobuf.ListValue",
@@ -1767,19 +1767,19 @@ function wktValueToReflect(json) {
             listValue.values.push(wktValueToReflect(e));
           }
         }
-        value2.kind = {
+        value.kind = {
           case: "listValue",
           value: listValue
         };
       } else {
-        value2.kind = {
+        value.kind = {
           case: "structValue",
           value: wktStructToReflect(json)
         };
       }
       break;
   }
-  return value2;
+  return value;
 }
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
@@ -1915,34 +1915,34 @@ function restoreJsonNames(message) {
 }
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
-function parseTextFormatEnumValue(descEnum, value2) {
-  const enumValue = descEnum.values.find((v) => v.name === value2);
+function parseTextFormatEnumValue(descEnum, value) {
+  const enumValue = descEnum.values.find((v) => v.name === value);
   if (!enumValue) {
-    throw new Error(`cannot parse ${descEnum} default value: ${value2}`);
+    throw new Error(`cannot parse ${descEnum} default value: ${value}`);
   }
   return enumValue.number;
 }
-function parseTextFormatScalarValue(type, value2) {
+function parseTextFormatScalarValue(type, value) {
   switch (type) {
     case ScalarType.STRING:
-      return value2;
+      return value;
     case ScalarType.BYTES: {
-      const u = unescapeBytesDefaultValue(value2);
+      const u = unescapeBytesDefaultValue(value);
       if (u === false) {
-        throw new Error(`cannot parse ${ScalarType[type]} default value: ${value2}`);
+        throw new Error(`cannot parse ${ScalarType[type]} default value: ${value}`);
       }
       return u;
     }
     case ScalarType.INT64:
     case ScalarType.SFIXED64:
     case ScalarType.SINT64:
-      return protoInt64.parse(value2);
+      return protoInt64.parse(value);
     case ScalarType.UINT64:
     case ScalarType.FIXED64:
-      return protoInt64.uParse(value2);
+      return protoInt64.uParse(value);
     case ScalarType.DOUBLE:
     case ScalarType.FLOAT:
-      switch (value2) {
+      switch (value) {
         case "inf":
           return Number.POSITIVE_INFINITY;
         case "-inf":
@@ -1950,16 +1950,16 @@ function parseTextFormatScalarValue(type, value2) {
         case "nan":
           return Number.NaN;
         default:
-          return parseFloat(value2);
+          return parseFloat(value);
       }
     case ScalarType.BOOL:
-      return value2 === "true";
+      return value === "true";
     case ScalarType.INT32:
     case ScalarType.UINT32:
     case ScalarType.SINT32:
     case ScalarType.FIXED32:
     case ScalarType.SFIXED32:
-      return parseInt(value2, 10);
+      return parseInt(value, 10);
   }
 }
 function unescapeBytesDefaultValue(str) {
@@ -2609,13 +2609,13 @@ function newField(proto, parentOrFile, reg, oneof, mapEntries) {
     const mapEntry = type == TYPE_MESSAGE ? mapEntries === null || mapEntries === void 0 ? void 0 : mapEntries.get(trimLeadingDot(proto.typeName)) : void 0;
     if (mapEntry) {
       field.fieldKind = "map";
-      const { key, value: value2 } = findMapEntryFields(mapEntry);
+      const { key, value } = findMapEntryFields(mapEntry);
       field.mapKey = key.scalar;
-      field.mapKind = value2.fieldKind;
-      field.message = value2.message;
+      field.mapKind = value.fieldKind;
+      field.message = value.message;
       field.delimitedEncoding = false;
-      field.enum = value2.enum;
-      field.scalar = value2.scalar;
+      field.enum = value.enum;
+      field.scalar = value.scalar;
       return field;
     }
     field.fieldKind = "list";
@@ -2699,11 +2699,11 @@ function findFileDependencies(proto, reg) {
 }
 function findEnumSharedPrefix(enumName, values) {
   const prefix = camelToSnakeCase(enumName) + "_";
-  for (const value2 of values) {
-    if (!value2.name.toLowerCase().startsWith(prefix)) {
+  for (const value of values) {
+    if (!value.name.toLowerCase().startsWith(prefix)) {
       return void 0;
     }
-    const shortName = value2.name.substring(prefix.length);
+    const shortName = value.name.substring(prefix.length);
     if (shortName.length == 0) {
       return void 0;
     }
@@ -2782,9 +2782,9 @@ function isPackedField(proto, parent) {
 }
 function findMapEntryFields(mapEntry) {
   const key = mapEntry.fields.find((f) => f.number === 1);
-  const value2 = mapEntry.fields.find((f) => f.number === 2);
-  assert(key && key.fieldKind == "scalar" && key.scalar != ScalarType.BYTES && key.scalar != ScalarType.FLOAT && key.scalar != ScalarType.DOUBLE && value2 && value2.fieldKind != "list" && value2.fieldKind != "map");
-  return { key, value: value2 };
+  const value = mapEntry.fields.find((f) => f.number === 2);
+  assert(key && key.fieldKind == "scalar" && key.scalar != ScalarType.BYTES && key.scalar != ScalarType.FLOAT && key.scalar != ScalarType.DOUBLE && value && value.fieldKind != "list" && value.fieldKind != "map");
+  return { key, value };
 }
 function isEnumOpen(desc) {
   var _a;
@@ -3078,11 +3078,11 @@ function fromBinary(schema, bytes2, options) {
 }
 function readMessage(message, reader, options, delimited, lengthOrDelimitedFieldNo) {
   var _a;
-  const end = delimited ? reader.len : reader.pos + lengthOrDelimitedFieldNo;
+  const end2 = delimited ? reader.len : reader.pos + lengthOrDelimitedFieldNo;
   let fieldNo;
   let wireType;
   const unknownFields = (_a = message.getUnknown()) !== null && _a !== void 0 ? _a : [];
-  while (reader.pos < end) {
+  while (reader.pos < end2) {
     [fieldNo, wireType] = reader.tag();
     if (delimited && wireType == WireType.EndGroup) {
       break;
@@ -3149,8 +3149,8 @@ function readMapEntry(reader, map, options) {
   let key;
   let val;
   const len = reader.uint32();
-  const end = reader.pos + len;
-  while (reader.pos < end) {
+  const end2 = reader.pos + len;
+  while (reader.pos < end2) {
     const [fieldNo] = reader.tag();
     switch (fieldNo) {
       case 1:
@@ -3307,8 +3307,8 @@ function writeField(writer, opts, msg, field) {
       break;
   }
 }
-function writeScalar(writer, msgName, fieldName, scalarType, fieldNo, value2) {
-  writeScalarValue(writer.tag(fieldNo, writeTypeOfScalar(scalarType)), msgName, fieldName, scalarType, value2);
+function writeScalar(writer, msgName, fieldName, scalarType, fieldNo, value) {
+  writeScalarValue(writer.tag(fieldNo, writeTypeOfScalar(scalarType)), msgName, fieldName, scalarType, value);
 }
 function writeMessageField(writer, opts, field, message) {
   if (field.delimitedEncoding) {
@@ -3341,68 +3341,68 @@ function writeListField(writer, opts, field, list) {
     writeScalar(writer, field.parent.typeName, field.name, scalarType, field.number, item);
   }
 }
-function writeMapEntry(writer, opts, field, key, value2) {
+function writeMapEntry(writer, opts, field, key, value) {
   var _a;
   writer.tag(field.number, WireType.LengthDelimited).fork();
   writeScalar(writer, field.parent.typeName, field.name, field.mapKey, 1, key);
   switch (field.mapKind) {
     case "scalar":
     case "enum":
-      writeScalar(writer, field.parent.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, 2, value2);
+      writeScalar(writer, field.parent.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, 2, value);
       break;
     case "message":
-      writeFields(writer.tag(2, WireType.LengthDelimited).fork(), opts, value2).join();
+      writeFields(writer.tag(2, WireType.LengthDelimited).fork(), opts, value).join();
       break;
   }
   writer.join();
 }
-function writeScalarValue(writer, msgName, fieldName, type, value2) {
+function writeScalarValue(writer, msgName, fieldName, type, value) {
   try {
     switch (type) {
       case ScalarType.STRING:
-        writer.string(value2);
+        writer.string(value);
         break;
       case ScalarType.BOOL:
-        writer.bool(value2);
+        writer.bool(value);
         break;
       case ScalarType.DOUBLE:
-        writer.double(value2);
+        writer.double(value);
         break;
       case ScalarType.FLOAT:
-        writer.float(value2);
+        writer.float(value);
         break;
       case ScalarType.INT32:
-        writer.int32(value2);
+        writer.int32(value);
         break;
       case ScalarType.INT64:
-        writer.int64(value2);
+        writer.int64(value);
         break;
       case ScalarType.UINT64:
-        writer.uint64(value2);
+        writer.uint64(value);
         break;
       case ScalarType.FIXED64:
-        writer.fixed64(value2);
+        writer.fixed64(value);
         break;
       case ScalarType.BYTES:
-        writer.bytes(value2);
+        writer.bytes(value);
         break;
       case ScalarType.FIXED32:
-        writer.fixed32(value2);
+        writer.fixed32(value);
         break;
       case ScalarType.SFIXED32:
-        writer.sfixed32(value2);
+        writer.sfixed32(value);
         break;
       case ScalarType.SFIXED64:
-        writer.sfixed64(value2);
+        writer.sfixed64(value);
         break;
       case ScalarType.SINT64:
-        writer.sint64(value2);
+        writer.sint64(value);
         break;
       case ScalarType.UINT32:
-        writer.uint32(value2);
+        writer.uint32(value);
         break;
       case ScalarType.SINT32:
-        writer.sint32(value2);
+        writer.sint32(value);
         break;
     }
   } catch (e) {
@@ -3559,9 +3559,9 @@ function base32Decode(text, length) {
   let bits = 0;
   let at = 0;
   for (const c of text) {
-    const value2 = ALPHABET.indexOf(c);
-    if (value2 < 0) return void 0;
-    window = (window << 5 | value2) & 4095;
+    const value = ALPHABET.indexOf(c);
+    if (value < 0) return void 0;
+    window = (window << 5 | value) & 4095;
     bits += 5;
     if (bits >= 8) {
       bits -= 8;
@@ -3630,8 +3630,14 @@ function newClientMsgId(stamp, random = randomBytes(8)) {
   id.set(random.subarray(0, 8), 8);
   return id;
 }
+var fillRandom = (bytes2) => crypto.getRandomValues(bytes2);
+function setRandomSource(fill) {
+  fillRandom = fill;
+}
 function randomBytes(length) {
-  return crypto.getRandomValues(new Uint8Array(length));
+  const bytes2 = new Uint8Array(length);
+  fillRandom(bytes2);
+  return bytes2;
 }
 function newDevice() {
   return new DataView(randomBytes(8).buffer).getBigUint64(0);
@@ -3645,7 +3651,7 @@ function sameBytes(a, b) {
 
 // src/act.ts
 async function act(session, group, kind, what = {}) {
-  const value2 = create(SendSchema, {
+  const value = create(SendSchema, {
     group,
     clientMsgId: newClientMsgId(session.stamp),
     kind,
@@ -3653,7 +3659,7 @@ async function act(session, group, kind, what = {}) {
     subject: what.user === void 0 ? new Uint8Array() : userIdBytes(what.user),
     body: what.body ?? new Uint8Array()
   });
-  const sent = await session.request({ case: "send", value: value2 }, "sent");
+  const sent = await session.request({ case: "send", value }, "sent");
   return Number(sent.seq);
 }
 
@@ -3671,6 +3677,8 @@ var STAY_MS = 6e5;
 var HEARTBEAT_MS = 3e4;
 var PONG_DEADLINE_MS = 1e4;
 var CHECK_DEADLINE_MS = 5e3;
+var BACKGROUND_MS = 1e4;
+var CLOCK_ERROR_MS = 12e4;
 var FRAME_MAX = 256 * 1024;
 var OPEN_REQUESTS = 256;
 var BACKOFF_BASE_MS = 250;
@@ -3694,7 +3702,8 @@ var STORE_FULL_PAUSE_MS = 6e4;
 var STORE_RETRY_MS = 5e3;
 var TAB_ANSWER_MS = 3e3;
 var STORE_SCAN = 500;
-var REACT_MS = 3e4;
+var SQLITE_ROWS = 150;
+var QUEUED_REQUEST_MS = 3e4;
 var KEEP_RESPONSES_MS = 500;
 var RESPONSES_MAX = 1e3;
 var MEETING_ASK_MS = 2e3;
@@ -3721,6 +3730,44 @@ var LIST_PAGES = 500;
 var LIST_PAUSE_MS = 1e3;
 var LIST_RETRY_MS = 5e3;
 var PUSH_TRIES = 4;
+
+// src/background.ts
+var Background = class {
+  /** How often the client has fallen asleep. */
+  sleeps = 0;
+  isAsleep = false;
+  #hooks;
+  /** Set while the client sends its last requests. */
+  #leaving;
+  constructor(hooks) {
+    this.#hooks = hooks;
+  }
+  inFront(isInFront) {
+    if (isInFront) {
+      this.cancel();
+      this.isAsleep = false;
+      return this.#hooks.wake();
+    }
+    if (this.isAsleep || this.#leaving !== void 0) return;
+    const leaving = this.#leaving = { end: Date.now() + BACKGROUND_MS, timer: setTimeout(() => this.#sleep(), BACKGROUND_MS) };
+    void this.#hooks.flush().then(() => this.#leaving === leaving && this.#sleep());
+  }
+  /** Falls asleep if the time for the last requests is over. */
+  checkTime() {
+    if (this.#leaving !== void 0 && Date.now() >= this.#leaving.end) this.#sleep();
+  }
+  /** Does not fall asleep. */
+  cancel() {
+    clearTimeout(this.#leaving?.timer);
+    this.#leaving = void 0;
+  }
+  #sleep() {
+    this.cancel();
+    this.sleeps++;
+    this.isAsleep = true;
+    this.#hooks.sleep();
+  }
+};
 
 // src/backoff.ts
 function fullJitter(attempt2, random = Math.random) {
@@ -3868,75 +3915,11 @@ var disconnected = (why) => new FolkmootError(LocalCode.Disconnected, "disconnec
 var closedError = (what = "this client was closed") => new FolkmootError(LocalCode.Closed, "closed", what, false);
 var protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
 var deadlineError = () => FolkmootError.of(Code.Deadline);
+var canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
 function asError(thrown) {
   if (thrown instanceof FolkmootError) return thrown;
   const text = thrown instanceof Error ? thrown.message : String(thrown);
   return new FolkmootError(Code.Internal, "internal", text, false);
-}
-
-// src/platform.ts
-function platformSocket() {
-  const platform = globalThis;
-  return platform.WebSocket;
-}
-async function packageSocket() {
-  try {
-    const { WebSocket } = await import("ws");
-    return WebSocket;
-  } catch {
-    const help = 'install the package "ws", or pass a WebSocket class as the option `WebSocket`';
-    throw new FolkmootError(LocalCode.Closed, "no_websocket", `this platform has no WebSocket: ${help}`, false);
-  }
-}
-function onReturn(check) {
-  const platform = globalThis;
-  const page = platform.document;
-  const ended = new AbortController();
-  const { signal } = ended;
-  page?.addEventListener?.("visibilitychange", () => page.visibilityState === "visible" && check(), { signal });
-  platform.addEventListener?.("online", check, { signal });
-  return () => ended.abort();
-}
-function onFreeze(freeze, resume) {
-  const page = globalThis.document;
-  const ended = new AbortController();
-  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
-  page?.addEventListener?.("resume", resume, { signal: ended.signal });
-  return () => ended.abort();
-}
-function remember(key, list) {
-  try {
-    globalThis.localStorage?.setItem(key, JSON.stringify(list));
-  } catch {
-  }
-}
-function recall(key) {
-  try {
-    const text = globalThis.localStorage?.getItem(key);
-    const list = JSON.parse(text ?? "[]");
-    return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
-  } catch {
-    return [];
-  }
-}
-function locks() {
-  return globalThis.navigator?.locks;
-}
-function liveAs(name) {
-  let release = () => {
-  };
-  const released = new Promise((resolve) => release = resolve);
-  locks()?.request(name, () => released).catch(() => {
-  });
-  return release;
-}
-async function livingTabs() {
-  const state = await locks()?.query();
-  return (state?.held ?? []).map((lock) => lock.name ?? "");
-}
-function pause() {
-  const { scheduler } = globalThis;
-  return scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve));
 }
 
 // src/carriers.ts
@@ -3983,9 +3966,9 @@ var ByteSocket = class {
   async receiveAll(stream) {
     const reader = stream.getReader();
     for (; ; ) {
-      const { value: value2, done: done2 } = await reader.read();
+      const { value, done: done2 } = await reader.read();
       if (done2 || this.#ended) return;
-      this.receive(value2);
+      this.receive(value);
     }
   }
   end(code, reason) {
@@ -4062,9 +4045,9 @@ var HttpSocket = class extends ByteSocket {
       const response = await this.#fetch("", { method: "POST", signal: held.signal });
       const reader = response.body.getReader();
       for (; ; ) {
-        const { value: value2, done: done2 } = await reader.read();
+        const { value, done: done2 } = await reader.read();
         if (done2 || this.ended) return;
-        this.receive(value2);
+        this.receive(value);
         if (this.#session !== void 0) clearTimeout(timer);
       }
     } catch (error) {
@@ -4135,8 +4118,8 @@ function carrierSocket(carrier, WebSocket) {
       };
   }
 }
-async function carrierSockets(carriers, own) {
-  const WebSocket = carriers.includes("websocket") ? own ?? platformSocket() ?? await packageSocket() : void 0;
+async function carrierSockets(carriers, webSocket) {
+  const WebSocket = carriers.includes("websocket") ? await webSocket() : void 0;
   const sockets = carriers.flatMap((carrier) => carrierSocket(carrier, WebSocket) ?? []);
   if (sockets.length > 0) return sockets;
   throw new FolkmootError(LocalCode.Closed, "no_carrier", `this platform has none of the carriers ${carriers.join(", ")}`, false);
@@ -4151,14 +4134,16 @@ var EdgeList = class {
   #configured;
   #url;
   #key;
+  #platform;
   #order;
-  constructor(urls, cluster) {
+  constructor(urls, cluster, platform) {
+    this.#platform = platform;
     this.follows = cluster !== void 0;
     this.#url = typeof cluster === "function" ? cluster : (edge) => `wss://${edge?.address ?? withPort(cluster ?? "")}/v1/ws`;
     this.#key = typeof cluster === "string" ? `folkmoot edges of ${cluster}` : void 0;
     this.#configured = this.follows ? [this.#url(), ...urls] : urls;
     if (this.#configured.length === 0) throw new TypeError("name the `cluster`, or at least one address in `urls`");
-    this.#order = this.#with(this.#key === void 0 ? [] : recall(this.#key));
+    this.#order = this.#with(this.#key === void 0 ? [] : recall(platform, this.#key));
   }
   /** The address to try next. */
   get first() {
@@ -4177,7 +4162,7 @@ var EdgeList = class {
     if (!this.follows || edges.length === 0) return;
     const urls = edges.map((edge) => this.#url(edge));
     this.#order = this.#with(urls);
-    if (this.#key !== void 0) remember(this.#key, urls);
+    if (this.#key !== void 0) remember(this.#platform, this.#key, urls);
   }
   url(edge) {
     return this.#url(edge);
@@ -4186,6 +4171,20 @@ var EdgeList = class {
     return [.../* @__PURE__ */ new Set([...first, ...this.#configured])];
   }
 };
+function remember(platform, key, list) {
+  try {
+    platform.values?.setItem(key, JSON.stringify(list));
+  } catch {
+  }
+}
+function recall(platform, key) {
+  try {
+    const list = JSON.parse(platform.values?.getItem(key) ?? "[]");
+    return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
+  } catch {
+    return [];
+  }
+}
 function withPort(name) {
   return /:\d+$/.test(name) ? name : `${name}:${DEFAULT_PORT}`;
 }
@@ -4224,7 +4223,7 @@ var EdgeFinder = class {
         edges = await find(session, this.#roundTrips.values);
         continue;
       }
-      await pause2(session, this.#random() * LOOK_SPREAD_MS);
+      await pause(session, this.#random() * LOOK_SPREAD_MS);
       const first = edges.edges[0];
       if (edges.measure && !measured) {
         measured = true;
@@ -4233,7 +4232,7 @@ var EdgeFinder = class {
         this.#staysUntil = Date.now() + STAY_MS;
         return this.#list.url(first);
       } else {
-        await pause2(session, STAY_MS, new Promise((resolve) => this.#look = resolve));
+        await pause(session, STAY_MS, new Promise((resolve) => this.#look = resolve));
         measured = false;
         edges = await find(session, []);
       }
@@ -4244,8 +4243,8 @@ var EdgeFinder = class {
   async #report(session, edges, Socket) {
     const { node } = session.welcome;
     const others = edges.edges.filter((edge) => edge.node !== node);
-    const times = others.map((edge) => shortest(edge.node, () => timeToOpen(Socket, this.#list.url(edge))));
-    const own = shortest(node, async () => {
+    const times = others.map((edge) => shortest(session, edge.node, () => timeToOpen(Socket, this.#list.url(edge))));
+    const own = shortest(session, node, async () => {
       const start = performance.now();
       await session.request({ case: "ping", value: create(PingSchema) }, "pong");
       return performance.now() - start;
@@ -4256,16 +4255,19 @@ var EdgeFinder = class {
     return find(session, values);
   }
 };
-async function shortest(node, measure) {
+async function shortest(session, node, measure) {
   let ms = Infinity;
-  for (let turn = 0; turn < MEASUREMENTS; turn++) ms = Math.min(ms, await measure());
+  for (let turn = 0; turn < MEASUREMENTS; turn++) {
+    if (!session.alive) throw await session.ended;
+    ms = Math.min(ms, await measure());
+  }
   return create(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
 }
 async function find(session, roundTrips) {
-  const value2 = create(FindEdgesSchema, { roundTrips });
-  return session.request({ case: "findEdges", value: value2 }, "edges").catch(() => void 0);
+  const value = create(FindEdgesSchema, { roundTrips });
+  return session.request({ case: "findEdges", value }, "edges").catch(() => void 0);
 }
-async function pause2(session, ms, until) {
+async function pause(session, ms, until) {
   let timer;
   const time = new Promise((resolve) => timer = setTimeout(resolve, ms));
   await Promise.race([session.ended, time, ...until === void 0 ? [] : [until]]);
@@ -4377,10 +4379,10 @@ var PresenceWatch = class {
   async #ask() {
     const [session, users] = [this.#session, this.#users];
     if (session === void 0) return;
-    const value2 = create(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
+    const value = create(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
     for (let attempt2 = 0; this.#session === session && this.#users === users; attempt2++) {
       try {
-        const answer = await session.request({ case: "watchPresence", value: value2 }, "presences");
+        const answer = await session.request({ case: "watchPresence", value }, "presences");
         if (this.#session === session && this.#users === users) this.told(answer);
         return;
       } catch (thrown) {
@@ -4393,8 +4395,8 @@ var PresenceWatch = class {
   }
   async #type(stopped) {
     if (this.#session === void 0) throw disconnected("not connected now");
-    const value2 = create(TypingSchema, { group: this.#group, stopped });
-    await this.#session.request({ case: "typing", value: value2 }, "ok");
+    const value = create(TypingSchema, { group: this.#group, stopped });
+    await this.#session.request({ case: "typing", value }, "ok");
   }
 };
 
@@ -4412,8 +4414,7 @@ function knownOf({ user, state, name, remark, text, hlc: hlc2, blocked, untilMs,
   const shown2 = { user: userIdText(user), relation, name, remark, text, askedAt: hlcMillis(hlc2), blocked, invitations };
   return { shown: shown2, until: Number(untilMs), changed: hlcText(changed2) };
 }
-function current({ shown: shown2, until }) {
-  const now = Date.now();
+function current({ shown: shown2, until }, now) {
   const invitations = (shown2.invitations ?? []).filter((one) => one.until > now);
   const isOver = shown2.relation.startsWith("ask") && until < now;
   return { ...shown2, invitations, ...isOver && { relation: "none", text: "" } };
@@ -4425,6 +4426,8 @@ var Contacts = class extends Emitter {
   #known = /* @__PURE__ */ new Map();
   #list = [];
   #since = 0n;
+  /** The clock by which requests and invitations end: that of the last session. */
+  #now = () => Date.now();
   #card;
   #session;
   #presence;
@@ -4451,7 +4454,7 @@ var Contacts = class extends Emitter {
   get(user) {
     this.#use();
     const known = this.#known.get(user);
-    return known === void 0 ? stranger(user) : current(known);
+    return known === void 0 ? stranger(user) : current(known, this.#now());
   }
   /** The watched friends who are online, by user id. Empty while disconnected. */
   get online() {
@@ -4483,6 +4486,7 @@ var Contacts = class extends Emitter {
   attach(session) {
     const { user } = session.welcome;
     this.#session = session;
+    this.#now = () => session.now();
     if (user.length === 0) return;
     if (this.#own === void 0) {
       this.#own = selfGroupBytes(user);
@@ -4556,8 +4560,8 @@ var Contacts = class extends Emitter {
     }
     let [page, latest] = [new Uint8Array(), this.#since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const value2 = create(GetContactsSchema, { since: this.#since, page });
-      const answer = await session.request({ case: "getContacts", value: value2 }, "contacts");
+      const value = create(GetContactsSchema, { since: this.#since, page });
+      const answer = await session.request({ case: "getContacts", value }, "contacts");
       if (answer.card !== void 0) {
         const { name, unlisted = false, friendsOnly = false } = answer.card;
         this.#card = { name, unlisted, friendsOnly };
@@ -4583,7 +4587,7 @@ var Contacts = class extends Emitter {
       const known = this.#known.get(one.shown.user);
       if (known === void 0 || known.changed < one.changed) this.#known.set(one.shown.user, one);
     }
-    this.#list = [...this.#known.values()].map(current).filter(({ relation, blocked, remark, invitations }) => relation !== "none" || blocked || remark !== "" || invitations.length > 0);
+    this.#list = [...this.#known.values()].map((known) => current(known, this.#now())).filter(({ relation, blocked, remark, invitations }) => relation !== "none" || blocked || remark !== "" || invitations.length > 0);
     this.emit("change", this.#list);
   }
 };
@@ -4591,9 +4595,9 @@ var Contacts = class extends Emitter {
 // src/own_values.ts
 var NOTHING = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
 var DOUBTED2 = hlcText(0n);
-function keptOf({ group, value: value2 }) {
-  const hidden = (value2?.hidden ?? []).map(({ from, more, before, counted: counted2 }) => ({ from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted2) }));
-  const notices = (value2?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
+function keptOf({ group, value }) {
+  const hidden = (value?.hidden ?? []).map(({ from, more, before, counted: counted2 }) => ({ from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted2) }));
+  const notices = (value?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
     id: hex(id),
     text,
     sender: sender.length === 0 ? "" : userIdText(sender),
@@ -4602,7 +4606,7 @@ function keptOf({ group, value: value2 }) {
     until: Number(untilMs),
     ...bot === "" ? {} : { bot }
   }));
-  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n } = value2 ?? {};
+  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n } = value ?? {};
   return [groupIdText(group), { changed: hlcText(changed2), drafted: hlcText(drafted), draft, hidden, notices, mutedUntil: Number(mutedUntilMs) }];
 }
 var isHidden = ({ hidden }, seq) => hidden.some(({ from, to }) => from <= seq && seq <= to);
@@ -4701,8 +4705,8 @@ var Settings = class {
   }
   /** Takes changed rows of the group. `user` is the id of this user. */
   rows(rows, user) {
-    for (const { key, value: value2 } of rows) {
-      if (value2.case === "member" && key.length === 17 && userIdText(key.subarray(1)) === user) this.saw(value2.value.self);
+    for (const { key, value } of rows) {
+      if (value.case === "member" && key.length === 17 && userIdText(key.subarray(1)) === user) this.saw(value.value.self);
     }
   }
   async #set(wanted) {
@@ -4757,7 +4761,7 @@ function conversationOf({ shown: shown2, count }, own, read) {
   const { group, peer, picture, last, applicants = 0, notify = "default" } = shown2;
   const kept = own.get(group);
   const unread = Math.min(shown2.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
-  const mutedUntil = kept.mutedUntil > Date.now() ? kept.mutedUntil : void 0;
+  const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : void 0;
   return {
     ...shown2,
     peer,
@@ -4789,6 +4793,7 @@ var Conversations = class extends Emitter {
   #allStale = true;
   #running = false;
   #loaded = false;
+  #answered;
   /** `Folkmoot` makes it. */
   constructor(session, store, own) {
     super();
@@ -4817,6 +4822,11 @@ var Conversations = class extends Emitter {
     this.#allStale = true;
     this.#kick();
   }
+  /** @internal Resolves when the list that the client is reading has ended: the store keeps only a whole one. */
+  async flush() {
+    await this.#answered?.catch(() => {
+    });
+  }
   /** @internal A group has news. */
   touch(group) {
     this.#stale.add(group);
@@ -4826,6 +4836,7 @@ var Conversations = class extends Emitter {
   read(group, cursor) {
     if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;
     this.#read.set(group, cursor);
+    if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
     if (this.#groups.has(group)) this.#show();
   }
   /** @internal The user has other settings in a group. */
@@ -4850,6 +4861,14 @@ var Conversations = class extends Emitter {
     for (const known of JSON.parse(kept)) this.#groups.set(known.shown.group, known);
     this.#show();
   }
+  /** Stores the list without what the user has read since the server's answer: the app may end before the next one. */
+  #keep() {
+    void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
+      const { shown: shown2, count } = known;
+      const unread = Math.min(shown2.unread, Math.max(0, count - (this.#read.get(shown2.group)?.count ?? 0)));
+      return { ...known, shown: { ...shown2, unread } };
+    })));
+  }
   #kick() {
     if (!this.#running) void this.#run();
   }
@@ -4861,8 +4880,8 @@ var Conversations = class extends Emitter {
         if (session === void 0 || !this.#allStale && this.#stale.size === 0) return;
         let pause4 = LIST_PAUSE_MS;
         try {
-          await (this.#allStale ? this.#askAll(session) : this.#askStale(session));
-          void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()]));
+          await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
+          this.#keep();
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return;
           pause4 = LIST_RETRY_MS;
@@ -4913,24 +4932,25 @@ var Conversations = class extends Emitter {
     }
   }
   #ask(session, page, groups) {
-    const value2 = create(ListGroupsSchema, { page, groups, lastMessages: true });
-    return session.request({ case: "listGroups", value: value2 }, "groups");
+    const value = create(ListGroupsSchema, { page, groups, lastMessages: true });
+    return session.request({ case: "listGroups", value }, "groups");
   }
   /**
-   * Adds groups. If a group's home is unreachable, its last message and the user's settings are missing, and those from
-   * `before` stay.
+   * Adds groups. If the last message of one is missing, the one from `before` stays. If its head is missing too, the
+   * home is unreachable, and the picture and the user's settings also stay.
    */
   #update(groups, before) {
     for (const summary of groups) {
       const now = knownOf2(summary);
       const { shown: shown2 } = now;
       const known = before.get(shown2.group);
-      if (shown2.last !== void 0 || known?.shown.last === void 0) {
+      if (shown2.last !== void 0 || known === void 0) {
         this.#groups.set(shown2.group, now);
         continue;
       }
       const { last, picture, muted, notify, pinned, hidden } = known.shown;
-      this.#groups.set(shown2.group, { ...now, shown: { ...shown2, last, picture, muted, notify, pinned, hidden }, time: known.time });
+      const kept = summary.head === void 0 ? { last, picture, muted, notify, pinned, hidden } : { last };
+      this.#groups.set(shown2.group, { ...now, shown: { ...shown2, ...kept }, time: last === void 0 ? now.time : known.time });
     }
     this.#show();
   }
@@ -5041,8 +5061,8 @@ var Bots = class {
    * knows the URL can post, and nobody can read it again. Only admins can do this.
    */
   async createWebhook(name) {
-    const value2 = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN), name });
-    const { path } = await this.#session().request({ case: "createWebhook", value: value2 }, "newWebhook");
+    const value = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN), name });
+    const { path } = await this.#session().request({ case: "createWebhook", value }, "newWebhook");
     return this.#url(path);
   }
   /** The webhooks that post into this group. Empty if this user is no admin. */
@@ -5052,8 +5072,8 @@ var Bots = class {
   }
   /** Revokes a webhook: nobody can post with its URL any longer. */
   async revokeWebhook(id) {
-    const value2 = create(RevokeWebhookSchema, { group: this.#group, hash: base32Decode(id, HASH_LEN) ?? new Uint8Array() });
-    await this.#session().request({ case: "revokeWebhook", value: value2 }, "ok");
+    const value = create(RevokeWebhookSchema, { group: this.#group, hash: base32Decode(id, HASH_LEN) ?? new Uint8Array() });
+    await this.#session().request({ case: "revokeWebhook", value }, "ok");
   }
   /** The commands of the bots that serve this group. */
   async commands() {
@@ -5081,14 +5101,14 @@ function anumber(n, title = "") {
     throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
   return n;
 }
-function abytes(value2, length, title = "") {
-  if (isBytes(value2) && (length === void 0 || value2.length === length))
-    return value2;
+function abytes(value, length, title = "") {
+  if (isBytes(value) && (length === void 0 || value.length === length))
+    return value;
   if (length !== void 0)
     anumber(length, "length");
-  const bytes2 = isBytes(value2);
+  const bytes2 = isBytes(value);
   const ofLen = length !== void 0 ? ` of length ${length}` : "";
-  const got = bytes2 ? `length=${value2.length}` : `type=${typeof value2}`;
+  const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
   const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
   if (!bytes2)
     throw new TypeError(message);
@@ -5097,16 +5117,16 @@ function abytes(value2, length, title = "") {
 function copyBytes(bytes2) {
   return Uint8Array.from(abytes(bytes2));
 }
-var aobject = (value2, label) => {
-  if (value2 === null || typeof value2 !== "object" || Array.isArray(value2))
-    throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value2);
+var aobject = (value, label) => {
+  if (value === null || typeof value !== "object" || Array.isArray(value))
+    throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value);
 };
-var aopts = (value2, label) => {
-  aobject(value2, label);
-  const proto = Object.getPrototypeOf(value2);
+var aopts = (value, label) => {
+  aobject(value, label);
+  const proto = Object.getPrototypeOf(value);
   if (proto !== Object.prototype && proto !== null)
     throw new TypeError(`"${label}" expected plain object`);
-  if (Object.hasOwn(value2, "__proto__"))
+  if (Object.hasOwn(value, "__proto__"))
     throw new TypeError(`"${label}.__proto__" is not allowed`);
 };
 function aexists(instance, checkFinished = true) {
@@ -5578,7 +5598,7 @@ var rulesOf = (rules) => ({
   recallWithin: Number(rules?.recallWithinMs ?? 0n)
 });
 function changeToWire({ since, pin, unpin, rules, picture, ...texts }) {
-  const given = Object.fromEntries(Object.entries(texts).filter(([, value2]) => value2 !== void 0));
+  const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
   return create(SettingsChangeSchema, {
     ...given,
     announcementVersion: since?.version ?? new Uint8Array(),
@@ -5623,28 +5643,28 @@ var LiveSettings = class {
   }
   /** The settings, as far as this client has read them. */
   get known() {
-    const [value2, profile] = [this.#value, this.#profile];
-    if (value2 === void 0 || profile === void 0) return void 0;
+    const [value, profile] = [this.#value, this.#profile];
+    if (value === void 0 || profile === void 0) return void 0;
     return {
-      name: profile.name || value2.name,
+      name: profile.name || value.name,
       topic: profile.topic,
       announcement: profile.announcement,
       pins: profile.pins.map(Number),
-      open: value2.open,
-      memberCap: value2.memberCap,
-      members: value2.memberCount,
-      applicants: value2.applicants,
-      rules: rulesOf(value2.rules),
-      picture: value2.picture.length === 0 ? void 0 : objectIdText(value2.picture),
-      dissolved: value2.dissolved,
-      direct: value2.kind === 2 /* DIRECT */,
+      open: value.open,
+      memberCap: value.memberCap,
+      members: value.memberCount,
+      applicants: value.applicants,
+      rules: rulesOf(value.rules),
+      picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
+      dissolved: value.dissolved,
+      direct: value.kind === 2 /* DIRECT */,
       version: profile.version
     };
   }
   async read(session) {
     this.#pushed = void 0;
-    const value2 = create(GetSettingsSchema, { group: this.#group });
-    const answer = await session.request({ case: "getSettings", value: value2 }, "settings");
+    const value = create(GetSettingsSchema, { group: this.#group });
+    const answer = await session.request({ case: "getSettings", value }, "settings");
     if (answer.value !== void 0 && !(this.#value && isOlder(answer.value, this.#value))) this.#value = answer.value;
     this.#profile = this.#pushed ?? answer.profile;
     const { known } = this;
@@ -5665,9 +5685,9 @@ var LiveSettings = class {
   }
   /** Takes changed rows of the group. */
   rows(rows) {
-    for (const { value: value2 } of rows) {
-      if (value2.case !== "group" || this.#value === void 0 || isOlder(value2.value, this.#value)) continue;
-      this.#value = value2.value;
+    for (const { value } of rows) {
+      if (value.case !== "group" || this.#value === void 0 || isOlder(value.value, this.#value)) continue;
+      this.#value = value.value;
       this.#tell();
     }
   }
@@ -5816,7 +5836,7 @@ function readEntry(sealed) {
 // src/media_http.ts
 function mediaBase(url) {
   const http = url.replace(/^ws/, "http");
-  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : new URL("/v1/media", http).href;
+  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
 }
 async function mediaRequest(access, path, request) {
   for (let renew = false; ; renew = true) {
@@ -5826,7 +5846,7 @@ async function mediaRequest(access, path, request) {
     const response = await send(base + path, { ...request, headers });
     if (response.status < 400 || response.status === 404 && request.mayMiss === true) return response;
     if (response.status === 401 && !renew) continue;
-    throw await errorOf(response);
+    throw errorOf(response);
   }
 }
 function send(url, request) {
@@ -5835,9 +5855,9 @@ function send(url, request) {
 async function fetchAll(url, { method, headers, body, signal, progress }) {
   try {
     const response = await fetch(url, { method, headers: headers ?? {}, body: body ?? null, signal: signal ?? null, cache: "no-store" });
-    const all = await response.blob();
+    const content = response.ok && method === "GET" ? { file: await response.blob(), text: "" } : { text: await response.text() };
     if (response.ok && body instanceof Blob) progress?.(body.size);
-    return { status: response.status, header: (name) => response.headers.get(name), body: all };
+    return { status: response.status, header: (name) => response.headers.get(name), ...content };
   } catch (error) {
     throw disconnected(asError(error).message);
   }
@@ -5847,12 +5867,10 @@ function sendWithProgress(url, { method, headers, body, signal, progress }) {
     const request = new XMLHttpRequest();
     const abort = () => request.abort();
     request.open(method, url);
-    request.responseType = "blob";
-    for (const [name, value2] of Object.entries(headers ?? {})) request.setRequestHeader(name, value2);
+    for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
     request.upload.onprogress = ({ loaded }) => progress?.(loaded);
     request.onload = () => {
-      const answer = request.response;
-      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), body: answer ?? new Blob() });
+      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
     };
     request.onerror = request.onabort = () => reject(disconnected("the connection broke"));
     request.onloadend = () => signal?.removeEventListener("abort", abort);
@@ -5861,9 +5879,9 @@ function sendWithProgress(url, { method, headers, body, signal, progress }) {
     request.send(body ?? null);
   });
 }
-async function errorOf({ status, body }) {
+function errorOf({ status, text }) {
   try {
-    const error = JSON.parse(await body.text());
+    const error = JSON.parse(text);
     if (typeof error.code === "number") {
       const temporary = error.temporary || status === 409;
       return new FolkmootError(error.code, error.name, error.message, temporary, error.retry_after_ms ?? 0);
@@ -5991,7 +6009,7 @@ var Upload = class _Upload extends Emitter {
         }
         this.#error = error;
         this.#set("waiting");
-        await pause3(Math.max(error.retryAfterMs, fullJitter(isLost ? ++failures : failures, this.#access.random)), signal);
+        await pause2(Math.max(error.retryAfterMs, fullJitter(isLost ? ++failures : failures, this.#access.random)), signal);
         if (this.#state === "waiting") this.#set("sending");
       }
     }
@@ -6020,7 +6038,7 @@ var Upload = class _Upload extends Emitter {
       this.#path = void 0;
       return this.#attempt(signal);
     }
-    return this.#described(attachmentOfJson(await finished.body.text()));
+    return this.#described(attachmentOfJson(finished.text));
   }
   async #create(signal) {
     const metadata = `filename ${base64(this.name)},filetype ${base64(this.type)}`;
@@ -6054,15 +6072,15 @@ function attachmentOfJson(text) {
   const unknown = { width: void 0, height: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
   return { ...unknown, ...rest, thumbhash: placeholder };
 }
-function pause3(ms, signal) {
+function pause2(ms, signal) {
   return new Promise((resolve) => {
-    const end = () => {
+    const end2 = () => {
       clearTimeout(timer);
-      signal.removeEventListener("abort", end);
+      signal.removeEventListener("abort", end2);
       resolve();
     };
-    const timer = setTimeout(end, ms);
-    signal.addEventListener("abort", end);
+    const timer = setTimeout(end2, ms);
+    signal.addEventListener("abort", end2);
   });
 }
 
@@ -6077,7 +6095,7 @@ var MediaKeys = class {
   async get() {
     const base = this.access.base() ?? "";
     if (this.#key === void 0 || this.#key.base !== base || this.#key.until < Date.now()) {
-      const text = mediaRequest(this.access, "/key", { method: "POST" }).then(({ body }) => body.text());
+      const text = mediaRequest(this.access, "/key", { method: "POST" }).then((answer) => answer.text);
       text.catch(() => this.#key = void 0);
       this.#key = { base, text, until: Date.now() + MEDIA_KEY_MS };
     }
@@ -6106,15 +6124,15 @@ var Media = class {
   }
   /** Reads a file: `object` or `thumbnail` of an attachment. */
   async read(object, signal) {
-    const { body } = await mediaRequest(this.#keys.access, `/${this.#group}/${object}`, { method: "GET", signal });
-    return body;
+    const { file } = await mediaRequest(this.#keys.access, `/${this.#group}/${object}`, { method: "GET", signal });
+    return file;
   }
   /** @internal Copies files for messages in another group. Returns the new ids by the old ones. */
   async copyTo(group, objects) {
     const body = JSON.stringify({ from: this.#group, objects });
     const headers = { "content-type": "application/json" };
     const answer = await mediaRequest(this.#keys.access, `/${group}/copies`, { method: "POST", headers, body });
-    const copies = JSON.parse(await answer.body.text());
+    const copies = JSON.parse(answer.text);
     return new Map(objects.map((object, at) => [object, copies[at] ?? ""]));
   }
 };
@@ -6149,7 +6167,7 @@ async function keepResponses(store, group, view) {
   const kept = await store.responses(group);
   if (kept !== void 0 && view.moment === 0) {
     const answer = fromBinary(ResponsesSchema, kept);
-    view.respond(answer, { from: 1, to: Number(answer.countedTo), since: 0 });
+    view.respond(answer, { from: view.messages[0]?.seq ?? 1, to: Number(answer.countedTo), since: 0 });
   }
   let timer;
   view.on("change", (changes) => {
@@ -6166,8 +6184,8 @@ var ROW_GROUP = 1;
 var ROW_MEMBER = 3;
 var ROW_CURSOR = 4;
 var NOWHERE = { seq: 0, quiet: 0 };
-function placeOf(value2) {
-  return value2 === void 0 ? NOWHERE : { seq: Number(value2.seq), quiet: Number(value2.quiet) };
+function placeOf(value) {
+  return value === void 0 ? NOWHERE : { seq: Number(value.seq), quiet: Number(value.quiet) };
 }
 var stateOf = (authority) => ({ role: authority?.role ?? 0, mutedUntil: Number(authority?.mutedUntilMs ?? 0), joined: Number(authority?.cursorBase ?? 0) });
 function isBefore(one, other) {
@@ -6193,11 +6211,11 @@ var Roster = class {
     this.#countPlace = NOWHERE;
   }
   /** Takes the row of the group. */
-  group(value2) {
-    if (value2 === void 0) return;
-    const place = placeOf(value2);
+  group(value) {
+    if (value === void 0) return;
+    const place = placeOf(value);
     if (this.#count !== void 0 && isBefore(place, this.#countPlace)) return;
-    this.#count = value2.memberCount;
+    this.#count = value.memberCount;
     this.#countPlace = place;
   }
   /** Counts an entry with which a member joined or left, unless the group's row already includes it. */
@@ -6207,11 +6225,11 @@ var Roster = class {
     this.#countPlace = { seq, quiet: 0 };
   }
   /** Merges a cursor: the greater seq wins. Returns whether the cursor moved. */
-  cursor(user, value2) {
-    if (value2 === void 0) return false;
-    const seq = Number(value2.seq);
+  cursor(user, value) {
+    if (value === void 0) return false;
+    const seq = Number(value.seq);
     if (seq <= (this.cursors.get(user)?.seq ?? 0)) return false;
-    this.cursors.set(user, { seq, count: Number(value2.count), atAll: Number(value2.atAll) });
+    this.cursors.set(user, { seq, count: Number(value.count), atAll: Number(value.atAll) });
     return true;
   }
   /** Removes the members who have left: those known `before` the member list was read, and not in the list. */
@@ -6221,11 +6239,11 @@ var Roster = class {
     }
   }
   /** Merges the row of a member: the later version wins. Returns whether it changed. */
-  member(user, value2) {
-    if (value2 === void 0) return false;
-    const place = placeOf(value2.authority);
+  member(user, value) {
+    if (value === void 0) return false;
+    const place = placeOf(value.authority);
     if (isBefore(place, this.#authority.get(user) ?? NOWHERE)) return false;
-    this.#set(user, place, value2.authority?.status === 1 /* MEMBER */ ? { user, nick: value2.self?.nick || this.members.get(user)?.nick || "", ...stateOf(value2.authority) } : void 0);
+    this.#set(user, place, value.authority?.status === 1 /* MEMBER */ ? { user, nick: value.self?.nick || this.members.get(user)?.nick || "", ...stateOf(value.authority) } : void 0);
     return true;
   }
   /** Applies an entry to the members. Returns whether they changed. */
@@ -6285,7 +6303,7 @@ var Roster = class {
 };
 
 // src/members.ts
-var membersOf = (rows) => rows.map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", ...stateOf(value2?.authority) }));
+var membersOf = (rows) => rows.map(({ user, value }) => ({ user: userIdText(user), nick: value?.self?.nick ?? "", ...stateOf(value?.authority) }));
 var nextOf = (next) => next.length === 0 ? void 0 : next;
 var readersPage = (answer) => ({ members: membersOf(answer.members), next: nextOf(answer.next) });
 function memberPage(answer) {
@@ -6300,11 +6318,11 @@ async function readMembers(session, group, roster) {
   const listed = /* @__PURE__ */ new Set();
   let page = new Uint8Array();
   for (let read = 0; read < MEMBERS_MAX; ) {
-    const value2 = create(GetMembersSchema, { group, page, limit: 500 });
-    const answer = await session.request({ case: "getMembers", value: value2 }, "members");
-    for (const { user, value: value3 } of answer.members) {
+    const value = create(GetMembersSchema, { group, page, limit: 500 });
+    const answer = await session.request({ case: "getMembers", value }, "members");
+    for (const { user, value: value2 } of answer.members) {
       listed.add(userIdText(user));
-      roster.member(userIdText(user), value3);
+      roster.member(userIdText(user), value2);
     }
     read += Math.max(1, answer.members.length);
     page = answer.next;
@@ -6312,28 +6330,28 @@ async function readMembers(session, group, roster) {
   }
 }
 async function findMembers(session, group, wanted) {
-  const value2 = create(GetMembersSchema, {
+  const value = create(GetMembersSchema, {
     group,
     page: wanted.page ?? new Uint8Array(),
     limit: wanted.limit ?? 100,
     ...wanted.role === void 0 ? { order: 2 /* NICK */, prefix: wanted.prefix ?? "" } : { order: 1 /* ROLE */, role: wanted.role }
   });
-  return memberPage(await session.request({ case: "getMembers", value: value2 }, "members"));
+  return memberPage(await session.request({ case: "getMembers", value }, "members"));
 }
-async function readReceipts(session, group, seqs) {
-  const value2 = create(GetReceiptsSchema, { group, seqs: seqs.map(BigInt) });
-  const answer = await session.request({ case: "getReceipts", value: value2 }, "receipts");
-  const readers = answer.readers.map((number, at) => [seqs[at] ?? 0, Number(number)]);
+async function readReceipts(session, group, seqs2) {
+  const value = create(GetReceiptsSchema, { group, seqs: seqs2.map(BigInt) });
+  const answer = await session.request({ case: "getReceipts", value }, "receipts");
+  const readers = answer.readers.map((number, at) => [seqs2[at] ?? 0, Number(number)]);
   return { readers: new Map(readers), members: Number(answer.members) };
 }
 async function findReaders(session, group, seq, wanted) {
   const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
-  const value2 = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
-  return readersPage(await session.request({ case: "getReaders", value: value2 }, "readers"));
+  const value = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
+  return readersPage(await session.request({ case: "getReaders", value }, "readers"));
 }
 async function findReactors(session, group, seq, { emoji = "", page = new Uint8Array() }) {
-  const value2 = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
-  const answer = await session.request({ case: "getReactors", value: value2 }, "reactors");
+  const value = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
+  const answer = await session.request({ case: "getReactors", value }, "reactors");
   const reactors = answer.reactors.map(({ user, emoji: emoji2, choices, shareCents, shareAtMs }) => ({
     user: userIdText(user),
     emoji: emoji2,
@@ -6358,9 +6376,9 @@ var Latest = class {
   get(seq) {
     return this.#values.get(seq)?.value;
   }
-  put(seq, value2, moment) {
-    if (value2 === void 0 || value2.change <= (this.get(seq)?.change ?? -1n)) return;
-    this.#values.set(seq, { value: value2, moment });
+  put(seq, value, moment) {
+    if (value === void 0 || value.change <= (this.get(seq)?.change ?? -1n)) return;
+    this.#values.set(seq, { value, moment });
   }
   /** Removes what an answer leaves out, unless it arrived after the request. Returns the messages. */
   leaveOut({ from, to, since }, told) {
@@ -6386,25 +6404,30 @@ var Responses = class {
   /** Takes a push, or the answer to a request. Returns the messages that may have changed. */
   take({ messages, countedTo }, asked) {
     this.#moment++;
-    const seqs = /* @__PURE__ */ new Set();
+    const seqs2 = /* @__PURE__ */ new Set();
     for (const { seq, reactions, own } of messages) {
-      seqs.add(Number(seq));
+      seqs2.add(Number(seq));
       this.#reactions.put(Number(seq), reactions, this.#moment);
       this.#own.put(Number(seq), own, this.#moment);
     }
-    if (asked === void 0) return seqs;
+    if (asked === void 0) return seqs2;
     const having = (field) => new Set(messages.filter((message) => message[field] !== void 0).map(({ seq }) => Number(seq)));
-    for (const seq of this.#reactions.leaveOut(asked, having("reactions"))) seqs.add(seq);
-    for (const seq of this.#own.leaveOut(asked, having("own"))) seqs.add(seq);
+    for (const seq of this.#reactions.leaveOut(asked, having("reactions"))) seqs2.add(seq);
+    for (const seq of this.#own.leaveOut(asked, having("own"))) seqs2.add(seq);
     for (const seq of this.#counted.keys()) {
       if (seq < asked.from || seq > asked.to) continue;
       this.#counted.delete(seq);
-      seqs.add(seq);
+      seqs2.add(seq);
+    }
+    for (const seq of this.#threads.keys()) {
+      if (seq < asked.from || seq > asked.to) continue;
+      this.#counted.set(seq, { ...NOT_COUNTED, to: Number(countedTo) });
+      seqs2.add(seq);
     }
     for (const { seq, replies, lastReply } of messages) {
       if (replies > 0n) this.#counted.set(Number(seq), { replies: Number(replies), to: Number(countedTo), last: Number(lastReply) });
     }
-    return seqs;
+    return seqs2;
   }
   reactions(seq) {
     const all = this.#reactions.get(seq);
@@ -6444,7 +6467,7 @@ var Responses = class {
       if (recall2 === void 0 && seq > counted2.to) replies++;
       if (recall2 !== void 0 && seq <= counted2.to && recall2 > counted2.to) replies--;
     }
-    return { replies: Math.max(0, replies), lastReply: last === 0 ? void 0 : last };
+    return replies <= 0 ? NO_REPLIES : { replies, lastReply: last === 0 ? void 0 : last };
   }
   /** Forgets the messages before `first`. */
   forget(first) {
@@ -6500,6 +6523,7 @@ function changed(message, by) {
   return { ...message, text: shown(by), attachments, edited: by.seq };
 }
 var isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
+var isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
 var isHidden2 = (entry) => entry.kind === "unknown" || entry.kind === "listed";
 var View = class _View extends Emitter {
   #messages = [];
@@ -6557,7 +6581,7 @@ var View = class _View extends Emitter {
         messages.push(message);
         changes.push({ kind: "added", seq: entry.seq });
         answered.add(entry.seq);
-        if (message.thread === void 0) continue;
+        if (!isReply(message)) continue;
         this.#responses.reply(message.thread, entry.seq);
         answered.add(message.thread);
         continue;
@@ -6568,10 +6592,10 @@ var View = class _View extends Emitter {
       const before = at === void 0 ? void 0 : messages[at];
       if (at === void 0 || before === void 0) continue;
       const after = changed(before, entry);
+      if (after.recalled && after.thread !== void 0) answered.add(after.thread);
       if (after === before) continue;
       messages[at] = after;
       changes.push({ kind: after.recalled ? "recalled" : "edited", seq: target });
-      if (after.recalled && after.thread !== void 0) answered.add(after.thread);
     }
     const full = (messages[0]?.seq ?? first) < first;
     if (full) this.#forget(first);
@@ -6588,7 +6612,7 @@ var View = class _View extends Emitter {
     for (const [target, changes] of older2.#changes) {
       this.#changes.set(target, [...changes, ...this.#changes.get(target) ?? []]);
     }
-    for (const { thread, seq } of messages) if (thread !== void 0) this.#responses.reply(thread, seq);
+    for (const { thread, seq } of messages.filter(isReply)) this.#responses.reply(thread, seq);
     this.#messages = [...messages, ...this.#messages];
     this.#refresh(messages.map((message) => message.seq));
     this.emit("change", [{ kind: "older" }]);
@@ -6610,11 +6634,11 @@ var View = class _View extends Emitter {
     this.emit("change", [{ kind: "restarted" }]);
   }
   /** Shows the current reactions and replies of these messages. Returns what changed. */
-  #refresh(seqs) {
+  #refresh(seqs2) {
     const before = this.#messages;
     const after = /* @__PURE__ */ new Map();
     const changes = [];
-    for (const seq of seqs) {
+    for (const seq of seqs2) {
       const at = this.#place(before, seq);
       const message = at === void 0 ? void 0 : before[at];
       if (at === void 0 || message === void 0) continue;
@@ -6633,7 +6657,8 @@ var View = class _View extends Emitter {
   /** The seq of the entry that recalled a message, or 0 if the view does not have this entry. */
   #recallOf(seq) {
     const recall2 = this.#changes.get(seq)?.find((entry) => entry.kind === "recall");
-    return recall2?.seq ?? (this.get(seq)?.recalled === true ? 0 : void 0);
+    const message = this.#messages[this.#place(this.#messages, seq) ?? -1];
+    return recall2?.seq ?? (message?.recalled === true ? 0 : void 0);
   }
   /** Forgets the changes before `first`. Later ones stay: their messages can be loaded again. */
   #forget(first) {
@@ -6662,13 +6687,13 @@ function messagesOf({ entries, changes }) {
   return view.messages;
 }
 async function readThread(session, group, thread, { before = 0, limit = 0 }) {
-  const value2 = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
-  const answer = await session.request({ case: "getMessages", value: value2 }, "messages");
+  const value = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
+  const answer = await session.request({ case: "getMessages", value }, "messages");
   return { messages: messagesOf(answer), more: answer.more };
 }
-async function readMessages(session, group, seqs) {
-  const value2 = create(GetMessagesSchema, { group, seqs: seqs.map(BigInt) });
-  return messagesOf(await session.request({ case: "getMessages", value: value2 }, "messages"));
+async function readMessages(session, group, seqs2) {
+  const value = create(GetMessagesSchema, { group, seqs: seqs2.map(BigInt) });
+  return messagesOf(await session.request({ case: "getMessages", value }, "messages"));
 }
 
 // src/invites.ts
@@ -6688,8 +6713,8 @@ async function previewGroup(session, link2, media) {
   return { group: id, name, members, approval, member, asked, picture: url && `${url}&invite=${base32Encode(secret)}` };
 }
 async function joinBy(session, link2, nick, reason) {
-  const value2 = create(JoinBySchema, { ...partsOf(link2), nick, reason });
-  const { group, asked } = await session.request({ case: "joinBy", value: value2 }, "joined");
+  const value = create(JoinBySchema, { ...partsOf(link2), nick, reason });
+  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
   return { group: groupIdText(group), asked };
 }
 var Invites = class {
@@ -6741,17 +6766,17 @@ var Invites = class {
    * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
    */
   async answer(user, add) {
-    const value2 = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
-    await this.#session().request({ case: "answerApplicant", value: value2 }, "ok");
+    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
+    await this.#session().request({ case: "answerApplicant", value }, "ok");
     this.#changed();
   }
   async #change(change) {
-    const value2 = create(ChangeInviteSchema, { ...change, group: this.#group });
-    await this.#session().request({ case: "changeInvite", value: value2 }, "invites");
+    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
+    await this.#session().request({ case: "changeInvite", value }, "invites");
   }
   #read(page) {
-    const value2 = create(GetInvitesSchema, { group: this.#group, page });
-    return this.#session().request({ case: "getInvites", value: value2 }, "invites");
+    const value = create(GetInvitesSchema, { group: this.#group, page });
+    return this.#session().request({ case: "getInvites", value }, "invites");
   }
   #text(secret) {
     return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
@@ -7025,7 +7050,7 @@ var Outbox = class {
           if (item.state !== "sending") continue;
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return;
-          if (error.temporary && !REFUSED.has(error.code)) {
+          if (canSucceedLater(error) && !REFUSED.has(error.code)) {
             const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#hooks.random));
             await new Promise((resolve) => setTimeout(resolve, wait));
           } else {
@@ -7041,8 +7066,8 @@ var Outbox = class {
   }
 };
 
-// src/reacting.ts
-var Reacting = class {
+// src/request_queue.ts
+var RequestQueue = class {
   #group;
   #random;
   #session;
@@ -7071,8 +7096,8 @@ var Reacting = class {
   }
   /** A repeated attempt has the same `clientMsgId`, so the user pays once. */
   sendPacket({ cents, shares, equal = false, greeting = "", seconds = 0 }, clientMsgId) {
-    const value2 = create(SendPacketSchema, { group: this.#group, clientMsgId, greeting, cents: BigInt(cents), shares, equal, seconds });
-    return this.#queue({ case: "sendPacket", value: value2 }, "sent");
+    const value = create(SendPacketSchema, { group: this.#group, clientMsgId, greeting, cents: BigInt(cents), shares, equal, seconds });
+    return this.#queue({ case: "sendPacket", value }, "sent");
   }
   take(seq) {
     return this.#queue({ case: "takeShare", value: create(TakeShareSchema, { group: this.#group, seq: BigInt(seq) }) }, "taken");
@@ -7085,11 +7110,15 @@ var Reacting = class {
     await this.#queue({ case: "tellMember", value: create(TellMemberSchema, { group: this.#group, clientMsgId, user, text }) }, "ok");
   }
   #queue(request, expect) {
-    const end = Date.now() + REACT_MS;
-    const done2 = this.#last.then(() => this.#send(request, expect, end));
+    const end2 = Date.now() + QUEUED_REQUEST_MS;
+    const done2 = this.#last.then(() => this.#send(request, expect, end2));
     this.#last = done2.catch(() => {
     });
     return done2;
+  }
+  /** Resolves when the requests until now have ended. */
+  flush() {
+    return this.#last;
   }
   /** Uses a new session. */
   attach(session) {
@@ -7104,13 +7133,13 @@ var Reacting = class {
     this.#closed = why;
     this.#wake?.();
   }
-  async #send(request, expect, end) {
+  async #send(request, expect, end2) {
     let error = disconnected("not connected now");
-    for (let attempt2 = 0; Date.now() < end; attempt2++) {
+    for (let attempt2 = 0; Date.now() < end2; attempt2++) {
       if (this.#closed !== void 0) throw this.#closed;
       const session = this.#session;
       if (session?.alive !== true) {
-        await this.#pause(end - Date.now());
+        await this.#pause(end2 - Date.now());
         continue;
       }
       try {
@@ -7120,7 +7149,7 @@ var Reacting = class {
         error = asError(thrown);
         if (!session.alive) continue;
         const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#random));
-        if (!error.temporary || Date.now() + wait >= end) throw error;
+        if (!error.temporary || Date.now() + wait >= end2) throw error;
         await this.#pause(wait);
       }
     }
@@ -7165,6 +7194,11 @@ var Reading = class {
     this.#kick();
     await done2;
   }
+  /** Resolves when the position that waits is accepted or refused. */
+  async flush() {
+    await this.#pending?.done.catch(() => {
+    });
+  }
   /** Uses a new session. */
   attach(session) {
     this.#session = session;
@@ -7199,8 +7233,8 @@ var Reading = class {
         const [session, seq] = [this.#session, this.#seq];
         if (session === void 0) return;
         try {
-          const value2 = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
-          await session.request({ case: "markRead", value: value2 }, "ok");
+          const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
+          await session.request({ case: "markRead", value }, "ok");
           attempt2 = 0;
           if (this.#seq === seq) this.#settle();
         } catch (thrown) {
@@ -7248,7 +7282,7 @@ var ResponseRequests = class {
   ask(from, to) {
     const others = this.#ranges.filter((range) => range.from < from || range.to > to);
     const added = [];
-    for (let end = to; end >= from; end -= RESPONSES_MAX) added.push({ from: Math.max(from, end - RESPONSES_MAX + 1), to: end });
+    for (let end2 = to; end2 >= from; end2 -= RESPONSES_MAX) added.push({ from: Math.max(from, end2 - RESPONSES_MAX + 1), to: end2 });
     this.#ranges = [...others, ...added];
     this.#kick();
   }
@@ -7263,9 +7297,9 @@ var ResponseRequests = class {
         const [session, range, view] = [this.#session, this.#ranges[0], this.#view()];
         if (session === void 0 || range === void 0 || view === void 0) return;
         const asked = { ...range, since: view.moment };
-        const value2 = create(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
+        const value = create(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
         try {
-          const answer = await session.request({ case: "getResponses", value: value2 }, "responses");
+          const answer = await session.request({ case: "getResponses", value }, "responses");
           attempt2 = 0;
           this.#ranges = this.#ranges.filter((one) => one !== range);
           view.respond(answer, asked);
@@ -7288,6 +7322,12 @@ var ResponseRequests = class {
     }
   }
 };
+
+// src/platform/platform.ts
+function pause3() {
+  const { scheduler } = globalThis;
+  return scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve));
+}
 
 // src/timeline.ts
 var broken = (what) => new FolkmootError(LocalCode.Chain, "chain", `${what}: the log failed verification`, false);
@@ -7534,7 +7574,7 @@ var Sync = class {
     if (kept.length > 0 && this.timeline.first === before) {
       try {
         const batch2 = { from: before - kept.length, to: before - 1, entries: kept, proven: true };
-        this.#hooks.prepended(this.timeline.prepend(batch2, await verifyOlder(batch2, pause)));
+        this.#hooks.prepended(this.timeline.prepend(batch2, await verifyOlder(batch2, pause3)));
         return !this.complete;
       } catch {
       }
@@ -7543,7 +7583,7 @@ var Sync = class {
     if (session === void 0) return false;
     const slice = await this.#history(session, { before, limit, backward: true });
     const batch = batchOf(slice);
-    const verified = await verifyOlder(batch, pause);
+    const verified = await verifyOlder(batch, pause3);
     if (!this.timeline.started || this.timeline.first !== before) return !this.complete;
     if (slice.gone && slice.entries.length === 0) this.#floor = before - 1;
     if (batch.to !== before - 1) return !this.complete;
@@ -7648,14 +7688,14 @@ var Sync = class {
     this.#hooks.appended(entries);
   }
   async #history(session, ask) {
-    const value2 = create(HistorySchema, {
+    const value = create(HistorySchema, {
       group: this.#group,
       after: BigInt(ask.after ?? 0),
       before: BigInt(ask.before ?? 0),
       limit: ask.limit,
       backward: ask.backward ?? false
     });
-    const slice = await session.request({ case: "history", value: value2 }, "log");
+    const slice = await session.request({ case: "history", value }, "log");
     this.#see(slice.head);
     return slice;
   }
@@ -7687,7 +7727,7 @@ var Group = class extends Emitter {
   #sync;
   #outbox;
   #reading;
-  #reacting;
+  #requestQueue;
   #responses;
   #settings;
   #live;
@@ -7726,7 +7766,7 @@ var Group = class extends Emitter {
     this.media = new Media(this.id, options.media);
     this.moderation = new Moderation(bytes2, () => this.#need());
     this.invites = new Invites(bytes2, () => this.#need(), options.changed);
-    this.bots = new Bots(bytes2, () => this.#need(), (path) => new URL(path, options.media.access.base()).href);
+    this.bots = new Bots(bytes2, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
     this.#timeline = new Timeline(options.maxEntries);
     this.#sync = new Sync(bytes2, this.#timeline, {
       appended: (entries) => this.#appended(entries),
@@ -7749,7 +7789,7 @@ var Group = class extends Emitter {
       random: options.random
     });
     this.#reading = new Reading(bytes2, options.random);
-    this.#reacting = new Reacting(bytes2, options.random);
+    this.#requestQueue = new RequestQueue(bytes2, options.random);
     this.#responses = new ResponseRequests(bytes2, options.random, () => this.#view);
     this.#settings = new Settings(bytes2, { session: () => this.#need(), read: () => this.info(), changed: options.set });
     this.#live = new LiveSettings(bytes2, (settings) => this.emit("settings", settings));
@@ -7859,7 +7899,7 @@ var Group = class extends Emitter {
   }
   /** The lines that only this user sees, oldest first. */
   get notices() {
-    return this.#own.get(this.id).notices.filter((notice) => notice.until > Date.now());
+    return this.#own.get(this.id).notices.filter((notice) => notice.until > this.#own.now());
   }
   /**
    * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
@@ -7904,6 +7944,18 @@ var Group = class extends Emitter {
     if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
     return this.#outbox.add(text, false, mentions, replyTo, thread, extras);
   }
+  /**
+   * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
+   * Without a connection, that can take long.
+   */
+  async flush() {
+    await Promise.all([this.#reading.flush(), this.#requestQueue.flush()]);
+    while (this.outgoing.some(({ state }) => state === "sending")) {
+      await new Promise((resolve) => {
+        const stop = this.on("outbox", () => (stop(), resolve()));
+      });
+    }
+  }
   /** Sends a failed message again. */
   retry(outgoing) {
     this.#outbox.retry(outgoing);
@@ -7922,22 +7974,22 @@ var Group = class extends Emitter {
     this.#own.write(this.id, text);
   }
   /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
-  async hide(seqs) {
-    for (let at = 0; at < seqs.length; at += HIDE_AT_ONCE) {
-      this.#own.take(await this.#reacting.keep({ hide: seqs.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
+  async hide(seqs2) {
+    for (let at = 0; at < seqs2.length; at += HIDE_AT_ONCE) {
+      this.#own.take(await this.#requestQueue.keep({ hide: seqs2.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
     }
   }
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
   async clear() {
     if (this.#head.seq === 0) await this.info();
-    this.#own.take(await this.#reacting.keep({ clearTo: BigInt(this.#head.seq) }));
+    this.#own.take(await this.#requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
   }
   /**
    * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
    * user id.
    */
   async tell(user, text) {
-    await this.#reacting.tell(userIdBytes(user), text, newClientMsgId(this.#need().stamp));
+    await this.#requestQueue.tell(userIdBytes(user), text, newClientMsgId(this.#need().stamp));
   }
   /** @internal The user keeps something else about this group. */
   kept(hidden) {
@@ -7959,25 +8011,25 @@ var Group = class extends Emitter {
    * even if the client has to reconnect first. Rejects after 30 seconds without success.
    */
   async react(seq, emoji, on = true) {
-    await this.#reacting.react(seq, emoji, on);
+    await this.#requestQueue.react(seq, emoji, on);
   }
   /**
    * Votes in the poll of a message: `choices` replace the earlier vote of this user, and an empty list withdraws it.
    * Resolves and rejects like `react`.
    */
   async vote(seq, choices) {
-    await this.#reacting.vote(seq, choices);
+    await this.#requestQueue.vote(seq, choices);
   }
   /** Closes a poll for good. Only its author and admins can do this. */
   async closePoll(seq) {
-    await this.#reacting.closePoll(seq);
+    await this.#requestQueue.closePoll(seq);
   }
   /**
    * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
    * `too_large` if the account contains less.
    */
   async sendPacket(packet) {
-    const { seq } = await this.#reacting.sendPacket(packet, newClientMsgId(this.#need().stamp));
+    const { seq } = await this.#requestQueue.sendPacket(packet, newClientMsgId(this.#need().stamp));
     return Number(seq);
   }
   /**
@@ -7985,7 +8037,7 @@ var Group = class extends Emitter {
    * late. A second call returns the same share.
    */
   async take(seq) {
-    const { cents } = await this.#reacting.take(seq);
+    const { cents } = await this.#requestQueue.take(seq);
     return cents === 0n ? void 0 : Number(cents);
   }
   /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
@@ -8025,7 +8077,7 @@ var Group = class extends Emitter {
   }
   /** Changes settings of the group. Resolves and rejects like `react`. */
   async set(change) {
-    await this.#reacting.set(changeToWire(change));
+    await this.#requestQueue.set(changeToWire(change));
     this.#changed();
     if (this.#live.known !== void 0 && this.#session !== void 0) await this.#live.read(this.#session).catch(() => {
     });
@@ -8035,9 +8087,9 @@ var Group = class extends Emitter {
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
    */
   async setOwn({ mutedFor, ...wanted }) {
-    const isMuted = this.#own.get(this.id).mutedUntil > Date.now();
+    const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
     const time = mutedFor ?? (wanted.muted !== void 0 && isMuted ? 0 : void 0);
-    if (time !== void 0) this.#own.take(await this.#reacting.keep({ muteForMs: BigInt(time) }));
+    if (time !== void 0) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
     if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
   }
   /** Loads older entries. Returns whether there may be more. Rejects with a FolkmootError. */
@@ -8059,8 +8111,8 @@ var Group = class extends Emitter {
   }
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
   async refreshCursors(users = []) {
-    const value2 = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
-    const answer = await this.#need().request({ case: "getCursors", value: value2 }, "cursors");
+    const value = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
+    const answer = await this.#need().request({ case: "getCursors", value }, "cursors");
     let moved = false;
     for (const { user, cursor } of answer.cursors) {
       moved = this.#roster.cursor(userIdText(user), cursor) || moved;
@@ -8080,8 +8132,8 @@ var Group = class extends Emitter {
     return findMembers(this.#need(), this.#bytes, wanted);
   }
   /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
-  async receipts(seqs) {
-    return readReceipts(this.#need(), this.#bytes, seqs);
+  async receipts(seqs2) {
+    return readReceipts(this.#need(), this.#bytes, seqs2);
   }
   /**
    * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
@@ -8092,8 +8144,8 @@ var Group = class extends Emitter {
   }
   /** Reads the name, kind, number of members and home region of the group. */
   async info() {
-    const value2 = create(GetGroupSchema, { group: this.#bytes });
-    const info = await this.#need().request({ case: "getGroup", value: value2 }, "group");
+    const value = create(GetGroupSchema, { group: this.#bytes });
+    const info = await this.#need().request({ case: "getGroup", value }, "group");
     this.#roster.group(info.value);
     if (this.me !== void 0) this.#roster.member(this.me, info.me);
     this.#settings.saw(info.me?.self);
@@ -8147,7 +8199,7 @@ var Group = class extends Emitter {
     if (this.#store !== void 0) await this.restored;
     this.#session = session;
     this.#outside = false;
-    this.#reacting.attach(session);
+    this.#requestQueue.attach(session);
     this.#tentative.clear();
     this.#outbox.again();
     const answer = await this.#sync.attach(session, activated);
@@ -8178,7 +8230,7 @@ var Group = class extends Emitter {
   detach() {
     this.#session = void 0;
     this.#reading.detach();
-    this.#reacting.detach();
+    this.#requestQueue.detach();
     this.#responses.detach();
     this.presence.detach();
     this.#sync.detach();
@@ -8227,7 +8279,7 @@ var Group = class extends Emitter {
     this.#stopped = why;
     this.detach();
     this.#reading.close(why);
-    this.#reacting.close(why);
+    this.#requestQueue.close(why);
     this.#outbox.close(why);
   }
   #need() {
@@ -8235,7 +8287,7 @@ var Group = class extends Emitter {
     return this.#session;
   }
   async #transmit(item) {
-    const value2 = create(SendSchema, {
+    const value = create(SendSchema, {
       group: this.#bytes,
       clientMsgId: item.clientMsgId ?? new Uint8Array(),
       kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
@@ -8245,7 +8297,7 @@ var Group = class extends Emitter {
       thread: BigInt(item.thread ?? 0)
     });
     try {
-      const sent = await this.#need().request({ case: "send", value: value2 }, "sent");
+      const sent = await this.#need().request({ case: "send", value }, "sent");
       queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
       return sent;
     } catch (thrown) {
@@ -8371,21 +8423,21 @@ var Meeting = class _Meeting extends Emitter {
    * others can follow for three minutes.
    */
   async enter() {
-    const end = Date.now() + ENTER_MS;
+    const end2 = Date.now() + ENTER_MS;
     for (let attempt2 = 0; ; attempt2++) {
       try {
         return await this.#enter();
       } catch (thrown) {
         const error = asError(thrown);
         const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#host.random));
-        if (!error.temporary || Date.now() + wait >= end) throw error;
+        if (!error.temporary || Date.now() + wait >= end2) throw error;
         await new Promise((resolve) => setTimeout(resolve, wait));
       }
     }
   }
   async #enter() {
-    const value2 = create(EnterMeetingSchema, this.#where);
-    const { group } = await this.#host.session().request({ case: "enterMeeting", value: value2 }, "groupCreated");
+    const value = create(EnterMeetingSchema, this.#where);
+    const { group } = await this.#host.session().request({ case: "enterMeeting", value }, "groupCreated");
     this.#stop();
     return this.#host.open(groupIdText(group));
   }
@@ -8393,16 +8445,16 @@ var Meeting = class _Meeting extends Emitter {
   leave() {
     if (this.over) return;
     this.#stop();
-    const value2 = create(LeaveMeetingSchema, this.#where);
+    const value = create(LeaveMeetingSchema, this.#where);
     try {
-      this.#host.session().request({ case: "leaveMeeting", value: value2 }, "ok").catch(() => {
+      this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {
       });
     } catch {
     }
   }
   async #ask() {
-    const value2 = create(MeetSchema, this.#where);
-    const { people, count } = await this.#host.session().request({ case: "meet", value: value2 }, "meeting");
+    const value = create(MeetSchema, this.#where);
+    const { people, count } = await this.#host.session().request({ case: "meet", value }, "meeting");
     this.people = people.map(({ user, name, entered }) => ({ user: userIdText(user), name, entered }));
     this.count = count;
   }
@@ -8437,6 +8489,8 @@ var Own = class {
   /** Resolves when the client knows which messages the user has deleted, or after a short time. */
   known;
   isKnown = false;
+  /** The clock by which mutes and notices end: that of the last session. */
+  now = () => Date.now();
   #store;
   /** Called with the id of a group, and whether other messages are deleted now. */
   #changed;
@@ -8510,6 +8564,7 @@ var Own = class {
   }
   attach(session) {
     this.#session = session;
+    this.now = () => session.now();
     void this.#ask();
   }
   detach() {
@@ -8521,7 +8576,7 @@ var Own = class {
     if (kept !== void 0) {
       const { since, groups } = JSON.parse(kept);
       this.#since = since;
-      for (const [group, value2] of groups) if (this.#values.take(group, value2)) this.#changed(group, value2.hidden.length > 0);
+      for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0);
       this.#learn();
     }
     for (const [group, text] of drafts ?? []) {
@@ -8574,17 +8629,20 @@ var Own = class {
   }
   #saveAfter(ms) {
     clearTimeout(this.#timer);
-    const save = () => void (this.#saved = this.#saved.then(() => this.#save()));
-    if (this.#session !== void 0) this.#timer = setTimeout(save, ms);
+    if (this.#session !== void 0) this.#timer = setTimeout(() => void this.saveNow(), ms);
+  }
+  /** Sends the drafts without a pause, if there is a session. */
+  saveNow() {
+    return this.#saved = this.#saved.then(() => this.#save());
   }
   async #save() {
     const session = this.#session;
     for (const group of this.#values.toSave) {
       if (session === void 0 || session !== this.#session) return;
       const after = hlc(this.get(group).drafted);
-      const value2 = create(UpdateOwnSchema, { group: groupIdBytes(group), draft: this.#values.sending(group), after });
+      const value = create(UpdateOwnSchema, { group: groupIdBytes(group), draft: this.#values.sending(group), after });
       try {
-        this.take(await session.request({ case: "updateOwn", value: value2 }, "own"));
+        this.take(await session.request({ case: "updateOwn", value }, "own"));
       } catch (thrown) {
         const error = asError(thrown);
         if (error.code === Code.NotFound) {
@@ -8630,16 +8688,16 @@ var People = class {
     const [session, wanted] = [this.#session(), [...new Set(users)].map(userIdBytes)];
     const names = /* @__PURE__ */ new Map();
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
-      const value2 = create(GetPeopleSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
-      const { people } = await session.request({ case: "getPeople", value: value2 }, "people");
+      const value = create(GetPeopleSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
+      const { people } = await session.request({ case: "getPeople", value }, "people");
       for (const { user, name } of people) names.set(userIdText(user), name);
     }
     return names;
   }
   /** Finds a user by the id that your application uses: the `sub` of its tokens. */
   async find(subject) {
-    const value2 = create(FindUserSchema, { subject });
-    const { people: [found] } = await this.#session().request({ case: "findUser", value: value2 }, "people");
+    const value = create(FindUserSchema, { subject });
+    const { people: [found] } = await this.#session().request({ case: "findUser", value }, "people");
     return found && { user: userIdText(found.user), name: found.name };
   }
   /** Sets what other users see of this user. */
@@ -8678,11 +8736,67 @@ var People = class {
     this.contacts.watch(users);
   }
   async #decide(user, what) {
-    const value2 = create(UpdateContactSchema, { ...what, user: userIdBytes(user) });
-    this.contacts.told(await this.#session().request({ case: "updateContact", value: value2 }, "contacts"));
+    const value = create(UpdateContactSchema, { ...what, user: userIdBytes(user) });
+    this.contacts.told(await this.#session().request({ case: "updateContact", value }, "contacts"));
     return this.contacts.get(user);
   }
 };
+
+// src/platform/browser.ts
+var browserPlatform = {
+  carriers: ["websocket", "webtransport", "http"],
+  get values() {
+    return globalThis.localStorage;
+  },
+  // Node has a WebSocket from version 22 on.
+  webSocket: async () => globalThis.WebSocket ?? packageSocket(),
+  fillRandom(bytes2) {
+    if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
+    crypto.getRandomValues(bytes2);
+  },
+  // A hidden page keeps its session.
+  watch: (listener) => onReturn(() => listener.check())
+};
+async function packageSocket() {
+  try {
+    const { WebSocket } = await import("ws");
+    return WebSocket;
+  } catch {
+    const help = 'install the package "ws", or pass a WebSocket class as the option `WebSocket`';
+    throw new FolkmootError(LocalCode.Closed, "no_websocket", `this platform has no WebSocket: ${help}`, false);
+  }
+}
+function onReturn(check) {
+  const platform = globalThis;
+  const page = platform.document;
+  const ended = new AbortController();
+  const { signal } = ended;
+  page?.addEventListener?.("visibilitychange", () => page.visibilityState === "visible" && check(), { signal });
+  platform.addEventListener?.("online", check, { signal });
+  return () => ended.abort();
+}
+function onFreeze(freeze, resume) {
+  const page = globalThis.document;
+  const ended = new AbortController();
+  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
+  page?.addEventListener?.("resume", resume, { signal: ended.signal });
+  return () => ended.abort();
+}
+function locks() {
+  return globalThis.navigator?.locks;
+}
+function liveAs(name) {
+  let release = () => {
+  };
+  const released = new Promise((resolve) => release = resolve);
+  locks()?.request(name, () => released).catch(() => {
+  });
+  return release;
+}
+async function livingTabs() {
+  const state = await locks()?.query();
+  return (state?.held ?? []).map((lock) => lock.name ?? "");
+}
 
 // src/push.ts
 var bytes = (key) => new Uint8Array(key ?? new ArrayBuffer(0));
@@ -8706,8 +8820,8 @@ var Push = class {
       subscription = null;
     }
     subscription ??= await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: new Uint8Array(key).buffer });
-    const value2 = { endpoint: subscription.endpoint, key: bytes(subscription.getKey("p256dh")), secret: bytes(subscription.getKey("auth")) };
-    await this.#set({ ...settings, service: { case: "web", value: value2 } });
+    const value = { endpoint: subscription.endpoint, key: bytes(subscription.getKey("p256dh")), secret: bytes(subscription.getKey("auth")) };
+    await this.#set({ ...settings, service: { case: "web", value } });
   }
   /** Registers a device that gets notifications through APNs, FCM or the push service of your application. */
   register(token, settings = {}) {
@@ -8722,8 +8836,8 @@ var Push = class {
     await this.#session().request({ case: "setPush", value: create(SetPushSchema) }, "ok");
   }
   async #set(target) {
-    const value2 = create(SetPushSchema, { target });
-    await this.#patiently(() => this.#session().request({ case: "setPush", value: value2 }, "ok"));
+    const value = create(SetPushSchema, { target });
+    await this.#patiently(() => this.#session().request({ case: "setPush", value }, "ok"));
   }
   /** A new cluster supports push notifications after some seconds. */
   async #patiently(request) {
@@ -8759,6 +8873,8 @@ var Session = class _Session {
   #finish;
   #welcome;
   #stamp = 0n;
+  /** Milliseconds that the clock of this device is behind. */
+  #clockError = 0;
   #heartbeat;
   #closing;
   /** The nodes to which the server sent this client when it ended the session. */
@@ -8781,15 +8897,16 @@ var Session = class _Session {
     } catch (error) {
       throw disconnected(asError(error).message);
     }
+    hooks.opening?.(session);
     const late = setTimeout(() => session.end(deadlineError()), deadlineMs);
     try {
       await new Promise((resolve, reject) => {
-        session.#socket.onopen = () => resolve();
+        session.#socket.onopen = () => session.alive ? resolve() : session.#socket.close(1e3);
         void session.ended.then(reject);
       });
       const welcome = await session.request({ case: "hello", value: hello() }, "welcome");
       session.#welcome = welcome;
-      session.#stamp = welcome.stamp;
+      session.#takeStamp(welcome.stamp);
       session.#beat(welcome.heartbeatMs || HEARTBEAT_MS);
       return session;
     } catch (error) {
@@ -8808,6 +8925,10 @@ var Session = class _Session {
   get stamp() {
     return this.#stamp;
   }
+  /** The time in milliseconds since 1970, also on a device with a wrong clock. */
+  now() {
+    return Date.now() + this.#clockError;
+  }
   /** Whether the connection is still open. */
   get alive() {
     return this.#dead === void 0;
@@ -8822,8 +8943,8 @@ var Session = class _Session {
   }
   /** Tells the server not to send the entries of these groups any more. */
   deactivate(groups) {
-    const value2 = create(DeactivateSchema, { groups });
-    this.request({ case: "deactivate", value: value2 }, "ok").catch(() => {
+    const value = create(DeactivateSchema, { groups });
+    this.request({ case: "deactivate", value }, "ok").catch(() => {
     });
   }
   #request(request, expect, deadlineMs = REQUEST_DEADLINE_MS) {
@@ -8881,14 +9002,18 @@ var Session = class _Session {
   check() {
     this.#ping(CHECK_DEADLINE_MS);
   }
+  #takeStamp(stamp) {
+    if (stamp <= this.#stamp) return;
+    this.#stamp = stamp;
+    const error = hlcMillis(stamp) - Date.now();
+    this.#clockError = Math.abs(error) > CLOCK_ERROR_MS ? error : 0;
+  }
   #beat(every) {
     this.#heartbeat = setInterval(() => this.#ping(PONG_DEADLINE_MS), every);
   }
   #ping(deadlineMs) {
     this.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong", deadlineMs).then(
-      (pong) => {
-        if (pong.stamp > this.#stamp) this.#stamp = pong.stamp;
-      },
+      (pong) => this.#takeStamp(pong.stamp),
       (error) => this.end(disconnected(asError(error).message))
     );
   }
@@ -9129,8 +9254,8 @@ var Tabs = class _Tabs {
       this.#answer(tab, id, await session.forward(request));
     } catch (thrown) {
       const { code, name, message, temporary, retryAfterMs } = asError(thrown);
-      const value2 = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs) });
-      this.#answer(tab, id, { case: "error", value: value2 });
+      const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs) });
+      this.#answer(tab, id, { case: "error", value });
     }
   }
   #answer(tab, id, body) {
@@ -9178,7 +9303,6 @@ var TabSocket = class {
 };
 
 // src/client.ts
-var CARRIERS = ["websocket", "webtransport", "http"];
 var SETTLED_MS = 5e3;
 var TOKEN_TRIES = 5;
 var Folkmoot = class _Folkmoot extends Emitter {
@@ -9191,16 +9315,22 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** Notifications for this device while the user has no connection. */
   push;
   #options;
+  #platform;
+  #background;
   #random;
   #edges;
   #finder;
   #groups = /* @__PURE__ */ new Map();
   #kept;
+  /** Resolves when the groups have the unsent messages of earlier visits. */
+  #storeOpened;
   #device;
   #owner;
   #tabs;
   #conversations;
   #session;
+  /** The session whose handshake began last. */
+  #opening;
   /** The carrier of the last session. */
   #Socket;
   #state = "connecting";
@@ -9215,8 +9345,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
   constructor(options) {
     super();
     this.#options = options;
+    this.#platform = options.platform ?? browserPlatform;
+    setRandomSource(this.#platform.fillRandom.bind(this.#platform));
     this.#random = options.random ?? Math.random;
-    this.#edges = new EdgeList(options.urls ?? [], options.cluster);
+    this.#edges = new EdgeList(options.urls ?? [], options.cluster, this.#platform);
     this.#finder = new EdgeFinder(this.#edges, this.#random, (edges) => this.emit("edges", this.edges = edges));
     this.#device = options.device ?? newDevice();
     this.people = new People(() => this.#need(), new Contacts(options.store, this.#random));
@@ -9230,6 +9362,23 @@ var Folkmoot = class _Folkmoot extends Emitter {
       token: async (renew) => (renew ? void 0 : this.#lastToken) ?? this.#token(),
       random: this.#random
     });
+    this.#background = new Background({
+      flush: async () => {
+        await this.#storeOpened;
+        const groups = [...this.#groups.values()].map((group) => group.flush());
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...groups]);
+      },
+      sleep: () => {
+        this.#session?.goodbye();
+        this.#opening?.end(disconnected("the app is in the background"));
+        options.store?.pause();
+      },
+      wake: () => {
+        options.store?.resume();
+        this.reconnectNow();
+        this.#session?.check();
+      }
+    });
     this.ready = new Promise((resolve, reject) => {
       this.on("welcome", resolve);
       this.on("state", (state) => {
@@ -9238,14 +9387,19 @@ var Folkmoot = class _Folkmoot extends Emitter {
     });
     this.ready.catch(() => {
     });
+    this.#storeOpened = this.#openStore();
   }
   /** Makes a client, which connects in the background. You can open groups and send messages at once. */
   static connect(options) {
     const client = new _Folkmoot(options);
-    const stop = onReturn(() => {
-      client.reconnectNow();
-      client.#session?.check();
-      client.#finder.look();
+    const stop = client.#platform.watch({
+      check() {
+        if (client.#mayNotConnect()) return;
+        client.reconnectNow();
+        client.#session?.check();
+        client.#finder.look();
+      },
+      inFront: (isInFront) => client.#background.inFront(isInFront)
     });
     void client.#run().finally(stop);
     return client;
@@ -9317,15 +9471,15 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** Creates a group, with this user as its owner, and opens it. */
   async createGroup(wanted) {
     const session = this.#need();
-    const value2 = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "createGroup", value: value2 }, "groupCreated");
+    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "createGroup", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
   /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. */
   async openDirect(user) {
     const session = this.#need();
-    const value2 = create(OpenDirectSchema, { peer: userIdBytes(user), clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "openDirect", value: value2 }, "groupCreated");
+    const value = create(OpenDirectSchema, { peer: userIdBytes(user), clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "openDirect", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
   /** Finds the people nearby who typed the same four digits, to enter one group with them. */
@@ -9404,7 +9558,12 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (this.#state === "closed") return closedError();
     return this.#state === "refused" ? this.#error : void 0;
   }
-  /** Reconnects at once if the client is waiting to reconnect. */
+  /** Whether this client is closed, or sleeps in the background. */
+  #mayNotConnect() {
+    this.#background.checkTime();
+    return this.#state === "closed" || this.#background.isAsleep;
+  }
+  /** Reconnects at once if the client is waiting to reconnect. In the background of a phone, it goes on waiting. */
   reconnectNow() {
     this.#wake?.();
   }
@@ -9417,6 +9576,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#session?.goodbye();
     this.#session = void 0;
     this.#tabs?.close();
+    this.#background.cancel();
     this.#wake?.();
   }
   async #token() {
@@ -9449,15 +9609,15 @@ var Folkmoot = class _Folkmoot extends Emitter {
       active: [...this.#groups.values()].map((g) => g.resumePoint())
     });
   }
-  /** Starts a session over the first carrier that works. Returns undefined if this client was closed meanwhile. */
+  /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
   async #open(url, Sockets) {
     const token = await this.#token();
     await Promise.all([...this.#groups.values()].map((group) => group.restored));
     let failure;
     for (const Socket of Sockets) {
-      if (this.#state === "closed") return void 0;
+      if (this.#mayNotConnect()) return void 0;
       const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
-      const hooks = { push: (body) => this.#push(body) };
+      const hooks = { push: (body) => this.#push(body), opening: (session) => this.#opening = session };
       try {
         const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
         if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
@@ -9468,7 +9628,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
         this.#Socket = Socket;
         this.#url = url;
         this.#own(session);
-        if (this.#state !== "closed") return session;
+        if (!this.#mayNotConnect()) return session;
         session.goodbye();
         return void 0;
       } catch (error) {
@@ -9483,7 +9643,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
   async #carriers(failures) {
     if (this.#tabs?.leads === false) return [this.#tabs.Socket];
     const { carriers, WebSocket } = this.#options;
-    const all = await carrierSockets(carriers ?? (WebSocket === void 0 ? CARRIERS : ["websocket"]), WebSocket);
+    const wanted = carriers ?? (WebSocket === void 0 ? this.#platform.carriers : ["websocket"]);
+    const all = await carrierSockets(wanted, async () => WebSocket ?? this.#platform.webSocket());
     const isBlocked = failures >= this.#edges.count || this.#Socket !== void 0 && this.#Socket !== all[0];
     return isBlocked ? all : all.slice(0, 1);
   }
@@ -9518,14 +9679,23 @@ var Folkmoot = class _Folkmoot extends Emitter {
     let attempt2 = 0;
     let refusals = 0;
     let failures = 0;
-    await this.#openStore();
+    await this.#storeOpened;
     while (this.#state !== "closed") {
+      if (this.#mayNotConnect()) {
+        await new Promise((resolve) => {
+          this.#wake = resolve;
+          this.#set("waiting");
+        });
+        attempt2 = 0;
+        continue;
+      }
+      const { sleeps } = this.#background;
       this.#set("connecting");
       let error;
       let others = [];
       try {
         const session = await this.#open(this.#edges.first, await this.#carriers(failures++));
-        if (session === void 0) return;
+        if (session === void 0) continue;
         const since = Date.now();
         refusals = failures = 0;
         const [last, reason] = await this.#serve(session);
@@ -9535,11 +9705,12 @@ var Folkmoot = class _Folkmoot extends Emitter {
         error = asError(thrown);
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
-        if (!error.temporary && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
+        if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
           return this.#refused(error);
         }
       }
       if (this.#state === "closed") return;
+      if (this.#background.sleeps !== sleeps) continue;
       this.#edges.firstFailed();
       this.#edges.recommend(others);
       this.#fail(error);
@@ -9557,8 +9728,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const known = await store.device();
     if (device === void 0 && known !== void 0) this.#device = known;
     else await store.rememberDevice(this.#device);
-    if ("BroadcastChannel" in globalThis) {
-      this.#tabs = await Tabs.join(`folkmoot ${store.name}`, {
+    if (store.channel !== void 0 && "BroadcastChannel" in globalThis) {
+      this.#tabs = await Tabs.join(store.channel, {
         session: () => this.#session,
         uses: (group) => this.#groups.has(group),
         connect: () => this.reconnectNow()
@@ -9580,7 +9751,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       void this.#options.store?.rememberOwner(owner);
     } else if (this.#options.store !== void 0 && (known.user !== owner.user || known.cluster !== owner.cluster)) {
       session.goodbye();
-      const help = "this store belongs to another user: pass one with another name";
+      const help = "this store belongs to another user: use another name or file for each user";
       throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
     }
   }
@@ -9601,6 +9772,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     void this.#adopt();
   }
   #push(body) {
+    this.#background.checkTime();
     this.#tabs?.push(body);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes2 = body.value.group;
@@ -9663,56 +9835,14 @@ function contains({ kind, text, attachments, poll, packet }, wanted) {
   return searchForm(parts.join("\n")).includes(wanted);
 }
 
-// src/store_database.ts
-var VERSION = 1;
-var INSTANCE = "instance";
-var BROKEN2 = /* @__PURE__ */ new Set(["InvalidStateError", "UnknownError", "AbortError"]);
-var result = (request) => new Promise((resolve, reject) => {
-  request.onsuccess = () => resolve(request.result);
-  request.onerror = () => reject(request.transaction?.error ?? request.error);
-});
-var done = (transaction) => new Promise((resolve, reject) => {
-  transaction.oncomplete = () => resolve();
-  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
-});
+// src/store/tables.ts
 var Unusable = class extends Error {
 };
-var nameOf = (error) => error?.name ?? "";
-var failed = (error) => `the browser's store failed: ${asError(error).message || nameOf(error)}`;
-function openDatabase(name) {
-  const request = indexedDB.open(name, VERSION);
-  request.onupgradeneeded = () => {
-    const db = request.result;
-    db.createObjectStore("state");
-    db.createObjectStore("outbox", { keyPath: "id" });
-    const entries = db.createObjectStore("entries", { keyPath: ["group", "seq"] });
-    entries.createIndex("time", "time");
-    entries.createIndex("target", ["group", "target"]);
-  };
-  return result(request);
-}
-async function instanceOf(db) {
-  const transaction = db.transaction("state", "readwrite");
-  const table = transaction.objectStore("state");
-  const known = await result(table.get(INSTANCE));
-  const instance = known ?? hex(randomBytes(8));
-  if (known === void 0) table.put(instance, INSTANCE);
-  await done(transaction);
-  return instance;
-}
-async function deleteShare(db, share) {
-  const transaction = db.transaction("entries", "readwrite");
-  const table = transaction.objectStore("entries");
-  const count = await result(table.count());
-  if (count === 0) return false;
-  for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
-  await done(transaction);
-  return true;
-}
+
+// src/store/database.ts
 var Database = class {
-  #name;
+  #driver;
   #check;
-  #ended;
   #connection;
   #instance;
   #isEnded = false;
@@ -9726,11 +9856,10 @@ var Database = class {
   #retry;
   /** When deleting entries last made no room. */
   #fullAt = -Infinity;
-  /** `check` runs for each new connection, and may throw `Unusable`. `ended` is called when no further one follows. */
-  constructor(name, check, ended) {
-    this.#name = name;
+  /** `check` runs for each new connection, and may throw `Unusable`. */
+  constructor(driver, check) {
+    this.#driver = driver;
     this.#check = check;
-    this.#ended = ended;
   }
   /** Why the last operation failed, until the database has everything again. */
   get problem() {
@@ -9760,10 +9889,14 @@ var Database = class {
       if (await this.#run(write)) await this.#catchUp();
     });
   }
-  /** Notes a value that this page has read, to write it again if the browser deletes the database. */
+  /** Notes a value that this store has read, to write it again if the system deletes the database. */
   holds(write) {
     const { name } = write;
     if (name !== void 0 && !this.#latest.has(name) && !this.#missing.has(name)) this.#latest.set(name, write);
+  }
+  /** Closes the connection after the writes until now. The next operation opens another one. */
+  pause() {
+    void this.#enqueue(async () => this.#disconnect(this.#connection));
   }
   /** Closes the database for good. */
   end(problem) {
@@ -9774,7 +9907,7 @@ var Database = class {
     this.#latest.clear();
     this.#missing.clear();
     this.#disconnect(this.#connection);
-    this.#ended();
+    this.#driver.release?.();
   }
   #enqueue(work) {
     return this.#queue = this.#queue.then(() => this.#isEnded ? void 0 : work());
@@ -9785,8 +9918,8 @@ var Database = class {
     for (const write of writes) if (!await this.#run(write)) return;
     if (!this.#isEnded && this.#missing.size === 0) this.#problem = void 0;
   }
-  /** Connects without waiting for the next write: the page may be closed before it. */
-  #recover() {
+  /** Connects and writes what the database lacks, without waiting for the next write: the app may end before it. */
+  recover() {
     void this.#enqueue(async () => {
       if (await this.read(async () => true, false)) await this.#catchUp();
     });
@@ -9810,9 +9943,9 @@ var Database = class {
       try {
         return await write.run(db);
       } catch (error) {
-        if (nameOf(error) !== "QuotaExceededError") throw error;
+        if (this.#driver.faultOf(error) !== "full") throw error;
         const share = shares[round];
-        if (share === void 0 || !await deleteShare(db, share)) {
+        if (share === void 0 || !await db.deleteShare(share)) {
           if (round > 0) this.#fullAt = performance.now();
           throw error;
         }
@@ -9830,36 +9963,34 @@ var Database = class {
         db = await connection;
         return await work(db);
       } catch (error) {
-        const isBroken = BROKEN2.has(nameOf(error));
+        const isBroken = this.#driver.faultOf(error) === "broken";
         if (isBroken || db === void 0) this.#disconnect(connection);
         if (!isBroken || isLast) throw error;
       }
     }
   }
   async #connect() {
-    if (!("indexedDB" in globalThis)) {
-      throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: in Node.js, leave out `store`, and the client keeps everything in memory");
-    }
-    const db = await openDatabase(this.#name);
+    const db = await this.#driver.open({
+      closed: () => {
+        this.#disconnect(connection);
+        this.recover();
+      },
+      ended: (problem) => this.end(problem)
+    });
     const connection = this.#connection;
-    db.onversionchange = () => this.end("another tab has deleted or upgraded the store");
-    db.onclose = () => {
-      this.#disconnect(connection);
-      this.#recover();
-    };
+    if (this.#isEnded) this.#driver.release?.();
     try {
       await this.#check(db);
     } catch (error) {
       db.close();
       throw error;
     }
-    const instance = await instanceOf(db).catch(() => void 0);
+    const instance = await db.instance().catch(() => void 0);
     if (instance === void 0 || instance !== this.#instance) {
       for (const [name, write] of this.#latest) this.#missing.set(name, write);
     }
     this.#instance = instance;
     if (this.#missing.size > 0) this.#recoverLater();
-    if (this.#isEnded) this.#ended();
     return db;
   }
   #disconnect(connection) {
@@ -9869,19 +10000,20 @@ var Database = class {
   }
   #failed(error) {
     if (this.#isEnded) return;
-    if (error instanceof Unusable || ["VersionError", "SecurityError"].includes(nameOf(error))) return this.end(failed(error));
-    this.#problem = failed(error);
+    const problem = `${this.#driver.title} failed: ${asError(error).message || error.name}`;
+    if (error instanceof Unusable || this.#driver.faultOf(error) === "final") return this.end(problem);
+    this.#problem = problem;
     if (this.#missing.size > 0 || this.#connection === void 0) this.#recoverLater();
   }
   #recoverLater() {
     this.#retry ??= setTimeout(() => {
       this.#retry = void 0;
-      this.#recover();
+      this.recover();
     }, STORE_RETRY_MS);
   }
 };
 
-// src/store.ts
+// src/store/store.ts
 var DRAFT = "draft ";
 var RESPONSES = "responses ";
 var IV = 12;
@@ -9891,34 +10023,35 @@ function erased(sealed) {
   const hash = bodyHash(sealed.salt, sealed.body);
   return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }
-var withBytes = (_, value2) => Array.isArray(value2?.bytes) ? Uint8Array.from(value2.bytes) : value2;
+var withBytes = (_, value) => Array.isArray(value?.bytes) ? Uint8Array.from(value.bytes) : value;
 var UNSENT = "unsent ";
-var entriesOf = (group) => IDBKeyRange.bound([group, 0], [group, Infinity]);
-var value = (db, key) => result(db.transaction("state").objectStore("state").get(key));
-async function setValue(db, key, to) {
-  const transaction = db.transaction("state", "readwrite");
-  if (to === void 0) transaction.objectStore("state").delete(key);
-  else transaction.objectStore("state").put(to, key);
-  await done(transaction);
-}
-var BrowserStore = class {
-  name;
-  /** Identifies this tab. */
-  tab = hex(randomBytes(8));
-  #options;
+var Store = class {
+  #limits;
   #database;
+  #rawKey;
+  #tab;
   #key;
-  /** The user of this page's client. */
+  /** The user of this store's client. */
   #owner;
+  /** The last place of the unsent messages that the database had when this store opened it. */
+  #lastOldOrder;
   #order = 0;
-  /** The places of this tab's unsent messages, by id. A new state of a message keeps its place. */
+  /** The places of this tab's unsent messages after `#lastOldOrder`, by id. A new state of a message keeps its place. */
   #orders = /* @__PURE__ */ new Map();
   #kept = 0;
-  #release;
-  constructor(options = {}) {
-    this.#options = options;
-    this.name = options.name ?? "folkmoot";
-    this.#database = new Database(this.name, (db) => this.#check(db), () => this.#release?.());
+  /** @internal With a `key`, the store seals texts and names. */
+  constructor(driver, limits, key) {
+    this.#limits = limits;
+    this.#rawKey = key;
+    this.#database = new Database(driver, (db) => this.#check(db));
+  }
+  /** Identifies this tab, or this run of the app. */
+  get tab() {
+    return this.#tab ??= hex(randomBytes(8));
+  }
+  /** @internal Names the channel of the tabs that share this store and one session. */
+  get channel() {
+    return void 0;
   }
   /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
   get problem() {
@@ -9929,32 +10062,38 @@ var BrowserStore = class {
     return this.#database.read(async () => {
     }, void 0);
   }
+  /** @internal Closes the database while the app sleeps. */
+  pause() {
+    this.#database.pause();
+  }
+  /** @internal Opens it again. If the system has deleted it meanwhile, the store writes what it still knows. */
+  resume() {
+    this.#database.recover();
+  }
   /** Checks that a new connection leads to a database with this key and of this user. */
   async #check(db) {
-    const { key } = this.#options;
+    const key = this.#rawKey;
     try {
       this.#key ??= key && await crypto.subtle.importKey("raw", key, "AES-GCM", false, ["encrypt", "decrypt"]);
     } catch (error) {
       throw new Unusable(`it cannot use the key: ${asError(error).message}`);
     }
-    const check = await value(db, "key");
-    if (check === void 0) await setValue(db, "key", await this.#seal(KEY_CHECK));
+    const check = await db.value("key");
+    if (check === void 0) await db.setValue("key", await this.#seal(KEY_CHECK));
     const opened = check === void 0 ? KEY_CHECK : await this.#unseal(check).catch(() => void 0);
     if (opened === void 0 || !sameBytes(opened, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
     await this.#checkOwner(db);
-    const unsent = await result(db.transaction("outbox").objectStore("outbox").getAll());
-    this.#order = unsent.reduce((last, row) => Math.max(last, row.order), this.#order);
-    this.#release ??= liveAs(this.#lock(this.tab));
+    this.#lastOldOrder ??= (await db.messages()).reduce((last, row) => Math.max(last, row.order), 0);
   }
   /** The client checks this too, but not if the database failed when it started. */
   async #checkOwner(db) {
-    const [kept, owner] = [await value(db, "owner"), this.#owner];
+    const [kept, owner] = [await db.value("owner"), this.#owner];
     if (kept === void 0 || owner === void 0) return;
     if (kept.user !== owner.user || kept.cluster !== owner.cluster) throw new Unusable("it belongs to another user");
   }
   /** @internal */
   async device() {
-    const device = await this.#database.read((db) => value(db, "device"), void 0);
+    const device = await this.#database.read((db) => db.value("device"), void 0);
     if (device !== void 0) this.#database.holds(this.#deviceWrite(device));
     return device;
   }
@@ -9964,7 +10103,7 @@ var BrowserStore = class {
   }
   /** @internal */
   async owner() {
-    const owner = await this.#database.read((db) => value(db, "owner"), void 0);
+    const owner = await this.#database.read((db) => db.value("owner"), void 0);
     if (owner !== void 0) this.#database.holds(this.#ownerWrite(this.#owner = owner));
     return owner;
   }
@@ -9981,46 +10120,42 @@ var BrowserStore = class {
     if (rows.length === 0) return;
     const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
     const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
-    const transaction = db.transaction("entries", "readwrite");
-    const table = transaction.objectStore("entries");
-    if (isOther) table.delete(entriesOf(group));
-    for (const row of rows) table.put(row);
-    const later = await result(table.index("target").getAll(IDBKeyRange.bound([group, from], [group, to])));
-    await done(transaction);
-    const recalls = [...rows, ...later].filter((row) => row.recalls).map((row) => row.target ?? 0);
-    for (const target of new Set(recalls)) await this.#erase(db, group, target);
+    if (isOther) await db.deleteEntries(group);
+    const bySeq = new Map(rows.map((row) => [row.seq, row]));
+    const recalls = [...rows, ...await db.changes(group, from, to)].filter((row) => row.recalls);
+    for (const target of new Set(recalls.map((row) => row.target ?? 0))) {
+      const versions = [...await this.#versions(db, group, target), ...rows.filter((row) => (row.target ?? row.seq) === target)];
+      for (const row of versions) if (!row.recalls) bySeq.set(row.seq, await this.#withoutText(row));
+    }
+    await db.putEntries([...bySeq.values()].sort((a, b) => a.seq - b.seq));
     this.#kept += rows.length;
     if (this.#kept >= STORE_CHECK_EVERY) await this.#deleteOldest(db);
   }
   /** @internal Returns the last entries before `before`, or the newest ones: in order, and none is missing. */
   page(group, before, limit) {
     return this.#database.read(async (db) => {
-      const table = db.transaction("entries").objectStore("entries");
-      const newest = before === void 0 ? (await result(table.openKeyCursor(entriesOf(group), "prev")))?.primaryKey : void 0;
-      const end = before ?? (newest?.[1] ?? 0) + 1;
-      const rows = await result(table.getAll(IDBKeyRange.bound([group, end - limit], [group, end], false, true)));
-      const gap = rows.findLastIndex((row, at) => row.seq !== end - rows.length + at);
+      const end2 = before ?? await db.lastSeq(group) + 1;
+      const rows = await db.entries(group, end2 - limit, end2 - 1);
+      const gap = rows.findLastIndex((row, at) => row.seq !== end2 - rows.length + at);
       return Promise.all(rows.slice(gap + 1).map((row) => this.#sealedEntry(row)));
     }, []);
   }
   /** @internal Deletes the entries of a group, and the reactions to them. */
   forget(group) {
     const run = async (db) => {
-      const transaction = db.transaction(["entries", "state"], "readwrite");
-      transaction.objectStore("entries").delete(entriesOf(group));
-      transaction.objectStore("state").delete(RESPONSES + group);
-      await done(transaction);
+      await db.setValue(RESPONSES + group, void 0);
+      await db.deleteEntries(group);
     };
     return this.#database.write({ name: `entries ${group}`, deletes: true, run });
   }
   /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
   keepResponses(group, responses) {
-    return this.#database.write({ run: async (db) => setValue(db, RESPONSES + group, await this.#seal(responses)) });
+    return this.#database.write({ run: async (db) => db.setValue(RESPONSES + group, await this.#seal(responses)) });
   }
   /** @internal */
   responses(group) {
     return this.#database.read(async (db) => {
-      const kept = await value(db, RESPONSES + group);
+      const kept = await db.value(RESPONSES + group);
       return kept && this.#unseal(kept);
     }, void 0);
   }
@@ -10055,12 +10190,9 @@ var BrowserStore = class {
   /** @internal Returns these drafts by group. */
   drafts() {
     return this.#database.read(async (db) => {
-      const table = db.transaction("state").objectStore("state");
-      const all = IDBKeyRange.bound(DRAFT, `${DRAFT}￿`);
-      const [keys, values] = await Promise.all([result(table.getAllKeys(all)), result(table.getAll(all))]);
-      const texts = await Promise.all(values.map(async (value2) => new TextDecoder().decode(await this.#unseal(value2))));
-      texts.forEach((text, at) => this.#database.holds(this.#textWrite(String(keys[at]), text)));
-      return new Map(texts.map((text, at) => [String(keys[at]).slice(DRAFT.length), text]));
+      const drafts = /* @__PURE__ */ new Map();
+      for (const [key, bytes2] of await db.values(DRAFT)) drafts.set(key.slice(DRAFT.length), await this.#heldText(key, bytes2));
+      return drafts;
     }, /* @__PURE__ */ new Map());
   }
   /** @internal Keeps a message, or its new state. */
@@ -10070,24 +10202,13 @@ var BrowserStore = class {
   /** @internal */
   deleteMessage(id) {
     this.#orders.delete(id);
-    const run = async (db) => {
-      const transaction = db.transaction("outbox", "readwrite");
-      transaction.objectStore("outbox").delete(id);
-      await done(transaction);
-    };
-    return this.#database.write({ name: UNSENT + id, deletes: true, run });
+    return this.#database.write({ name: UNSENT + id, deletes: true, run: (db) => db.deleteMessage(id) });
   }
-  /** @internal Takes over the messages of tabs that were closed. Returns them in order. */
+  /** @internal Takes over the messages of closed tabs and earlier runs. Returns them in order. */
   async adopt() {
     await this.#database.written;
     const messages = await this.#database.read(async (db) => {
-      const living = new Set(await livingTabs());
-      const transaction = db.transaction("outbox", "readwrite");
-      const table = transaction.objectStore("outbox");
-      const rows = await result(table.getAll());
-      const orphans = rows.filter((row) => row.tab !== this.tab && !living.has(this.#lock(row.tab)));
-      for (const row of orphans) table.put({ ...row, tab: this.tab });
-      await done(transaction);
+      const orphans = await db.adopt(this.tab);
       orphans.sort((a, b) => a.order - b.order);
       return Promise.all(orphans.map(async ({ id, group, bytes: bytes2 }) => {
         const kept = JSON.parse(new TextDecoder().decode(await this.#unseal(bytes2)), withBytes);
@@ -10112,7 +10233,7 @@ var BrowserStore = class {
     return this.#database.read(async (db) => {
       let before;
       for (; ; ) {
-        const rows = await this.#newest(db, before, STORE_SCAN);
+        const rows = await db.newest(before, STORE_SCAN);
         for (const row of rows) {
           if (group !== void 0 && row.group !== group || isDeleted(row.group, row.target ?? row.seq)) continue;
           if (!contains(readEntry(await this.#sealedEntry(row)), wanted)) continue;
@@ -10124,48 +10245,25 @@ var BrowserStore = class {
       }
     }, []);
   }
-  /** Closes the database, so that this page can delete it. */
+  /** Closes the database, so that the application can delete it. */
   close() {
     this.#database.end("the application closed the store");
   }
-  /** The newest rows from before this time, and all others of the last one's time. */
-  async #newest(db, before, count) {
-    const index = db.transaction("entries").objectStore("entries").index("time");
-    const range = before === void 0 ? null : IDBKeyRange.upperBound(before, true);
-    const rows = [];
-    return new Promise((resolve, reject) => {
-      const request = index.openCursor(range, "prev");
-      request.onerror = () => reject(request.error);
-      request.onsuccess = () => {
-        const cursor = request.result;
-        const row = cursor?.value;
-        if (row === void 0 || rows.length >= count && row.time !== rows.at(-1)?.time) return resolve(rows);
-        rows.push(row);
-        cursor?.continue();
-      };
-    });
-  }
   /** Reads a message, and its edits and recalls. */
-  #versions(db, group, seq) {
-    const table = db.transaction("entries").objectStore("entries");
-    const changes = table.index("target").getAll(IDBKeyRange.only([group, seq]));
-    return Promise.all([result(table.get([group, seq])), result(changes)]);
+  async #versions(db, group, seq) {
+    return (await Promise.all([db.entries(group, seq, seq), db.changes(group, seq, seq)])).flat();
   }
   /** A message with its edits. */
   async #message(db, group, seq) {
-    const [row, changes] = await this.#versions(db, group, seq);
-    if (row === void 0) return void 0;
     const entries = [];
-    for (const one of [row, ...changes]) entries.push(readEntry(await this.#sealedEntry(one)));
+    for (const row of await this.#versions(db, group, seq)) entries.push(readEntry(await this.#sealedEntry(row)));
     const view = new View();
     view.append(entries, 0);
     return view.get(seq);
   }
   /** Whether the server has replaced the history that the store has: the new entries do not fit to it. */
   async #isOtherHistory(db, group, from, to, entries) {
-    const table = db.transaction("entries").objectStore("entries");
-    const near = await result(table.getAll(IDBKeyRange.bound([group, from - 1], [group, to + 1])));
-    for (const row of near) {
+    for (const row of await db.entries(group, from - 1, to + 1)) {
       const kept = await this.#sealedEntry(row);
       const [before, same, next] = [-1, 0, 1].map((step) => entries.get(row.seq + step));
       if (same !== void 0) {
@@ -10177,37 +10275,15 @@ var BrowserStore = class {
     }
     return false;
   }
-  /** Deletes the texts of a message and of its edits. */
-  async #erase(db, group, seq) {
-    const [row, changes] = await this.#versions(db, group, seq);
-    const rows = [...row === void 0 ? [] : [row], ...changes.filter((change) => !change.recalls)];
-    const without = await Promise.all(rows.map(async (one) => {
-      const sealed = erased(await this.#sealedEntry(one));
-      return { ...one, bytes: await this.#seal(toBinary(SealedEntrySchema, sealed)) };
-    }));
-    const transaction = db.transaction("entries", "readwrite");
-    for (const one of without) transaction.objectStore("entries").put(one);
-    await done(transaction);
+  async #withoutText(row) {
+    return { ...row, bytes: await this.#seal(toBinary(SealedEntrySchema, erased(await this.#sealedEntry(row)))) };
   }
   /** Deletes what is too old, and the oldest tenth if there is too much. A wrong clock of the device deletes nothing. */
   async #deleteOldest(db) {
     this.#kept = 0;
-    const newest = (await this.#newest(db, void 0, 1))[0]?.time ?? 0;
-    await this.#deleteBefore(db, newest - (this.#options.maxAge ?? STORE_AGE_MS));
-    const index = db.transaction("entries").objectStore("entries").index("time");
-    const [count, sample] = await Promise.all([result(index.count()), result(index.getAll(null, STORE_SCAN))]);
-    const bytes2 = sample.reduce((sum, row) => sum + row.bytes.length + 100, 0);
-    if (bytes2 / Math.max(1, sample.length) * count <= (this.#options.maxBytes ?? STORE_BYTES)) return;
-    await deleteShare(db, 0.1);
-  }
-  async #deleteBefore(db, time) {
-    const transaction = db.transaction("entries", "readwrite");
-    const request = transaction.objectStore("entries").index("time").openCursor(IDBKeyRange.upperBound(time, true));
-    request.onsuccess = () => {
-      request.result?.delete();
-      request.result?.continue();
-    };
-    await done(transaction);
+    const newest = (await db.newest(void 0, 1))[0]?.time ?? 0;
+    await db.deleteBefore(newest - (this.#limits.maxAge ?? STORE_AGE_MS));
+    if (await db.size() > (this.#limits.maxBytes ?? STORE_BYTES)) await db.deleteShare(0.1);
   }
   async #row(group, sealed) {
     const { kind, seq, time, header } = readEntry(sealed);
@@ -10233,14 +10309,11 @@ var BrowserStore = class {
     const parts = { name: "AES-GCM", iv: bytes2.slice(0, IV) };
     return new Uint8Array(await crypto.subtle.decrypt(parts, this.#key, bytes2.slice(IV)));
   }
-  #lock(tab) {
-    return `folkmoot ${this.name} tab ${tab}`;
-  }
   #deviceWrite(device) {
-    return { name: "device", isOnlyCopy: true, run: (db) => setValue(db, "device", device) };
+    return { name: "device", isOnlyCopy: true, run: (db) => db.setValue("device", device) };
   }
   #ownerWrite(owner) {
-    return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => setValue(db, "owner", owner)) };
+    return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => db.setValue("owner", owner)) };
   }
   #messageWrite({ id, group, ...rest }) {
     const order = this.#orders.get(id) ?? ++this.#order;
@@ -10248,18 +10321,14 @@ var BrowserStore = class {
     const run = async (db) => {
       const text = JSON.stringify(rest, (_, field) => field instanceof Uint8Array ? { bytes: [...field] } : field);
       const bytes2 = await this.#seal(new TextEncoder().encode(text));
-      const transaction = db.transaction("outbox", "readwrite");
-      const table = transaction.objectStore("outbox");
-      const known = await result(table.get(id));
-      table.put({ id, order: known?.order ?? order, tab: this.tab, group, bytes: bytes2 });
-      await done(transaction);
+      await db.putMessage({ id, order: (this.#lastOldOrder ?? 0) + order, tab: this.tab, group, bytes: bytes2 });
     };
     return { name: UNSENT + id, isOnlyCopy: true, run };
   }
   /** Without a text, it deletes the key. */
   #textWrite(key, text) {
     const run = async (db) => {
-      await setValue(db, key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
+      await db.setValue(key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
     };
     return { name: key, isOnlyCopy: key.startsWith(DRAFT), deletes: text === void 0, run };
   }
@@ -10268,14 +10337,375 @@ var BrowserStore = class {
   }
   #text(key) {
     return this.#database.read(async (db) => {
-      const kept = await value(db, key);
-      if (kept === void 0) return void 0;
-      const text = new TextDecoder().decode(await this.#unseal(kept));
-      this.#database.holds(this.#textWrite(key, text));
-      return text;
+      const kept = await db.value(key);
+      return kept && this.#heldText(key, kept);
     }, void 0);
   }
+  /** Decodes a text, and remembers it in case the system deletes the database. */
+  async #heldText(key, bytes2) {
+    const text = new TextDecoder().decode(await this.#unseal(bytes2));
+    this.#database.holds(this.#textWrite(key, text));
+    return text;
+  }
 };
+
+// src/store/browser.ts
+var BrowserStore = class extends Store {
+  name;
+  constructor(options = {}) {
+    const name = options.name ?? "folkmoot";
+    super(indexedDbDriver(name, () => this.tab), options, options.key);
+    this.name = name;
+  }
+  /** @internal */
+  get channel() {
+    return `folkmoot ${this.name}`;
+  }
+};
+var VERSION = 1;
+var INSTANCE = "instance";
+var FAULTS = {
+  QuotaExceededError: "full",
+  InvalidStateError: "broken",
+  UnknownError: "broken",
+  AbortError: "broken",
+  VersionError: "final",
+  SecurityError: "final"
+};
+var result = (request) => new Promise((resolve, reject) => {
+  request.onsuccess = () => resolve(request.result);
+  request.onerror = () => reject(request.transaction?.error ?? request.error);
+});
+var done = (transaction) => new Promise((resolve, reject) => {
+  transaction.oncomplete = () => resolve();
+  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
+});
+var seqs = (group, from = 0, to = Infinity) => IDBKeyRange.bound([group, from], [group, to]);
+function indexedDbDriver(name, tab) {
+  const lockOf = (tab2) => `folkmoot ${name} tab ${tab2}`;
+  let release;
+  return {
+    title: "the browser's store",
+    async open(events) {
+      const db = await openDatabase(name, events);
+      release ??= liveAs(lockOf(tab()));
+      return tablesOf(db, lockOf);
+    },
+    faultOf: (error) => FAULTS[error?.name ?? ""],
+    release: () => release?.()
+  };
+}
+async function openDatabase(name, events) {
+  if (!("indexedDB" in globalThis)) {
+    throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
+  }
+  const request = indexedDB.open(name, VERSION);
+  request.onupgradeneeded = () => {
+    const db2 = request.result;
+    db2.createObjectStore("state");
+    db2.createObjectStore("outbox", { keyPath: "id" });
+    const entries = db2.createObjectStore("entries", { keyPath: ["group", "seq"] });
+    entries.createIndex("time", "time");
+    entries.createIndex("target", ["group", "target"]);
+  };
+  const db = await result(request);
+  db.onversionchange = () => events.ended("another tab has deleted or upgraded the store");
+  db.onclose = events.closed;
+  return db;
+}
+function tablesOf(db, lockOf) {
+  const read = (name) => db.transaction(name).objectStore(name);
+  const write = async (name, work) => {
+    const transaction = db.transaction(name, "readwrite");
+    const [outcome2] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
+    return outcome2;
+  };
+  return {
+    instance: () => write("state", async (table) => {
+      const known = await result(table.get(INSTANCE));
+      const instance = known ?? hex(randomBytes(8));
+      if (known === void 0) table.put(instance, INSTANCE);
+      return instance;
+    }),
+    value: (key) => result(read("state").get(key)),
+    setValue: (key, value) => write("state", (table) => void (value === void 0 ? table.delete(key) : table.put(value, key))),
+    async values(prefix) {
+      const [table, range] = [read("state"), IDBKeyRange.bound(prefix, `${prefix}￿`)];
+      const [keys, values] = await Promise.all([result(table.getAllKeys(range)), result(table.getAll(range))]);
+      return values.map((value, at) => [String(keys[at]), value]);
+    },
+    entries: (group, from, to) => result(read("entries").getAll(seqs(group, from, to))),
+    changes: (group, from, to) => result(read("entries").index("target").getAll(seqs(group, from, to))),
+    async lastSeq(group) {
+      const cursor = await result(read("entries").openKeyCursor(seqs(group), "prev"));
+      return cursor?.primaryKey?.[1] ?? 0;
+    },
+    newest: (before, count) => new Promise((resolve, reject) => {
+      const rows = [];
+      const request = read("entries").index("time").openCursor(IDBKeyRange.upperBound(before ?? Infinity, true), "prev");
+      request.onerror = () => reject(request.error);
+      request.onsuccess = () => {
+        const cursor = request.result;
+        const row = cursor?.value;
+        if (row === void 0 || rows.length >= count && row.time !== rows.at(-1)?.time) return resolve(rows);
+        rows.push(row);
+        cursor?.continue();
+      };
+    }),
+    async size() {
+      const index = read("entries").index("time");
+      const [count, sample] = await Promise.all([result(index.count()), result(index.getAll(null, STORE_SCAN))]);
+      return sample.reduce((sum, row) => sum + row.bytes.length + 100, 0) / Math.max(1, sample.length) * count;
+    },
+    putEntries: (rows) => write("entries", (table) => rows.forEach((row) => table.put(row))),
+    deleteEntries: (group) => write("entries", (table) => void table.delete(seqs(group))),
+    deleteBefore: (time) => write("entries", (table) => {
+      const request = table.index("time").openCursor(IDBKeyRange.upperBound(time, true));
+      request.onsuccess = () => {
+        request.result?.delete();
+        request.result?.continue();
+      };
+    }),
+    deleteShare: (share) => write("entries", async (table) => {
+      const count = await result(table.count());
+      if (count === 0) return false;
+      for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
+      return true;
+    }),
+    messages: () => result(read("outbox").getAll()),
+    putMessage: (row) => write("outbox", async (table) => {
+      const known = await result(table.get(row.id));
+      table.put({ ...row, order: known?.order ?? row.order });
+    }),
+    deleteMessage: (id) => write("outbox", (table) => void table.delete(id)),
+    async adopt(tab) {
+      const living = new Set(await livingTabs());
+      return write("outbox", async (table) => {
+        const rows = await result(table.getAll());
+        const orphans = rows.filter((row) => row.tab !== tab && !living.has(lockOf(row.tab)));
+        for (const row of orphans) table.put({ ...row, tab });
+        return orphans;
+      });
+    },
+    close: () => db.close()
+  };
+}
+
+// src/store/sqlite.ts
+var SqliteStore = class extends Store {
+  /** Only one store may use a file at a time. */
+  constructor(open, limits = {}) {
+    super(new SqliteDriver(open), limits);
+  }
+};
+var VERSION2 = 1;
+var SCHEMA = [
+  "PRAGMA auto_vacuum = FULL",
+  "CREATE TABLE IF NOT EXISTS state (key TEXT PRIMARY KEY, value BLOB NOT NULL)",
+  "CREATE TABLE IF NOT EXISTS outbox (id TEXT PRIMARY KEY, place INTEGER NOT NULL, tab TEXT NOT NULL, group_id TEXT NOT NULL, bytes BLOB NOT NULL)",
+  `CREATE TABLE IF NOT EXISTS entries (
+    group_id TEXT NOT NULL, seq INTEGER NOT NULL, time INTEGER NOT NULL, target INTEGER, recalls INTEGER NOT NULL, bytes BLOB NOT NULL,
+    PRIMARY KEY (group_id, seq))`,
+  "CREATE INDEX IF NOT EXISTS entries_by_time ON entries (time)",
+  "CREATE INDEX IF NOT EXISTS entries_by_target ON entries (group_id, target, seq) WHERE target IS NOT NULL",
+  "INSERT OR IGNORE INTO state VALUES ('instance', json_quote(hex(randomblob(8))))",
+  `PRAGMA user_version = ${VERSION2}`
+];
+var SqliteError = class extends Error {
+};
+var SqliteDriver = class {
+  title = "the SQLite store";
+  #open;
+  #last = Promise.resolve();
+  constructor(open) {
+    this.#open = open;
+  }
+  async open() {
+    const db = adapted(await this.#inTurn(async () => this.#open()));
+    let isClosed = false;
+    const tables = new SqliteTables(
+      (sql, values) => this.#inTurn(async () => {
+        if (isClosed) throw new Error("the database is closed");
+        return (await db.execute(sql, values)).rows;
+      }),
+      () => void this.#inTurn(async () => {
+        if (isClosed) return;
+        isClosed = true;
+        await db.close();
+      }).catch(() => {
+      })
+      // the connection was already broken
+    );
+    try {
+      await tables.prepare();
+    } catch (error) {
+      tables.close();
+      throw error;
+    }
+    return tables;
+  }
+  faultOf(error) {
+    if (!(error instanceof SqliteError)) return void 0;
+    if (/disk is full/.test(error.message)) return "full";
+    return /not a database|malformed/.test(error.message) ? "final" : "broken";
+  }
+  /** Calls the library one call at a time: it must not close a database during a statement, or open one that it still closes. */
+  #inTurn(call) {
+    const outcome2 = this.#last.then(call).catch((error) => {
+      throw new SqliteError(asError(error).message);
+    });
+    this.#last = outcome2.catch(() => {
+    });
+    return outcome2;
+  }
+};
+function adapted(db) {
+  if (!("getAllAsync" in db)) return db;
+  return { execute: async (sql, values) => ({ rows: await db.getAllAsync(sql, values) }), close: () => db.closeAsync() };
+}
+var bytesOf2 = (blob) => new Uint8Array(blob);
+function encode(value) {
+  if (value instanceof Uint8Array) return value;
+  return typeof value === "bigint" ? `${value}n` : JSON.stringify(value);
+}
+function decode(value) {
+  if (typeof value !== "string") return bytesOf2(value);
+  return value.endsWith("n") ? BigInt(value.slice(0, -1)) : JSON.parse(value);
+}
+var SqliteTables = class {
+  close;
+  #execute;
+  constructor(execute, close) {
+    this.#execute = execute;
+    this.close = close;
+  }
+  /** Creates the tables in a new file. */
+  async prepare() {
+    await this.#run("PRAGMA secure_delete = ON");
+    const version = await this.#number("PRAGMA user_version");
+    if (version > VERSION2) throw new Unusable("a newer version of the app has written it");
+    if (version < VERSION2) for (const statement of SCHEMA) await this.#run(statement);
+  }
+  async instance() {
+    return await this.value("instance") ?? "";
+  }
+  async value(key) {
+    const [row] = await this.#rows("SELECT value FROM state WHERE key = ?", key);
+    return row && decode(row.value);
+  }
+  setValue(key, value) {
+    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode(value));
+    return this.#run("DELETE FROM state WHERE key = ?", key);
+  }
+  async values(prefix) {
+    const rows = await this.#rows("SELECT * FROM state WHERE key BETWEEN ? AND ?", prefix, `${prefix}~`);
+    return rows.map(({ key, value }) => [key, bytesOf2(value)]);
+  }
+  entries(group, from, to) {
+    return this.#entries("group_id = ? AND seq BETWEEN ? AND ? ORDER BY seq", group, from, to);
+  }
+  changes(group, from, to) {
+    return this.#entries("group_id = ? AND target BETWEEN ? AND ? ORDER BY target, seq", group, from, to);
+  }
+  lastSeq(group) {
+    return this.#number("SELECT max(seq) FROM entries WHERE group_id = ?", group);
+  }
+  newest(before, count) {
+    const end2 = before ?? Number.MAX_SAFE_INTEGER;
+    const start = "SELECT min(time) FROM (SELECT time FROM entries WHERE time < ? ORDER BY time DESC LIMIT ?)";
+    return this.#entries(`time < ? AND time >= (${start}) ORDER BY time DESC, group_id DESC, seq DESC`, end2, end2, count);
+  }
+  /** The size of the file, which `auto_vacuum` keeps free of empty pages. */
+  async size() {
+    return await this.#number("PRAGMA page_count") * await this.#number("PRAGMA page_size");
+  }
+  async putEntries(rows) {
+    for (let at = 0; at < rows.length; at += SQLITE_ROWS) {
+      const part = rows.slice(at, at + SQLITE_ROWS);
+      const values = part.flatMap(({ group, seq, time, target, recalls, bytes: bytes2 }) => [group, seq, time, target ?? null, recalls ? 1 : 0, bytes2]);
+      await this.#execute(`INSERT OR REPLACE INTO entries VALUES ${part.map(() => "(?, ?, ?, ?, ?, ?)").join()}`, values);
+    }
+  }
+  deleteEntries(group) {
+    return this.#run("DELETE FROM entries WHERE group_id = ?", group);
+  }
+  deleteBefore(time) {
+    return this.#run("DELETE FROM entries WHERE time < ?", time);
+  }
+  async deleteShare(share) {
+    const count = await this.#number("SELECT count(*) FROM entries");
+    if (count === 0) return false;
+    await this.#run("DELETE FROM entries WHERE rowid IN (SELECT rowid FROM entries ORDER BY time LIMIT ?)", Math.ceil(count * share));
+    return true;
+  }
+  async messages() {
+    const rows = await this.#rows("SELECT * FROM outbox");
+    return rows.map(({ id, place, tab, group_id, bytes: bytes2 }) => ({ id, order: place, tab, group: group_id, bytes: bytesOf2(bytes2) }));
+  }
+  putMessage({ id, order, tab, group, bytes: bytes2 }) {
+    const update = "ON CONFLICT (id) DO UPDATE SET tab = excluded.tab, bytes = excluded.bytes";
+    return this.#run(`INSERT INTO outbox VALUES (?, ?, ?, ?, ?) ${update}`, id, order, tab, group, bytes2);
+  }
+  deleteMessage(id) {
+    return this.#run("DELETE FROM outbox WHERE id = ?", id);
+  }
+  /** All other tabs are earlier runs of the app. */
+  async adopt(tab) {
+    const orphans = (await this.messages()).filter((row) => row.tab !== tab);
+    if (orphans.length > 0) await this.#run("UPDATE outbox SET tab = ?", tab);
+    return orphans;
+  }
+  async #entries(condition, ...values) {
+    const rows = await this.#rows(`SELECT * FROM entries WHERE ${condition}`, ...values);
+    return rows.map(({ group_id, seq, time, target, recalls, bytes: bytes2 }) => ({
+      group: group_id,
+      seq,
+      time: Number(time),
+      bytes: bytesOf2(bytes2),
+      ...target !== null && { target, recalls: recalls === 1 }
+    }));
+  }
+  /** Returns the only column of the first row, and 0 for NULL. */
+  async #number(sql, ...values) {
+    const [row = {}] = await this.#rows(sql, ...values);
+    return Number(Object.values(row)[0] ?? 0);
+  }
+  #rows(sql, ...values) {
+    return this.#execute(sql, values);
+  }
+  async #run(sql, ...values) {
+    await this.#execute(sql, values);
+  }
+};
+
+// src/platform/native.ts
+function end(subscription) {
+  if (typeof subscription === "function") subscription();
+  else subscription?.remove();
+}
+function nativePlatform({ appState, getRandomValues, onNetworkChange, values }) {
+  return {
+    carriers: ["websocket"],
+    // React Native has no WebTransport, and its `fetch` has no streams
+    values,
+    webSocket: async () => globalThis.WebSocket,
+    fillRandom: (bytes2) => void getRandomValues(bytes2),
+    watch(listener) {
+      const report = (state) => {
+        if (state === "active" || state === "background") listener.inFront(state === "active");
+      };
+      const states = appState.addEventListener("change", report);
+      report(appState.currentState);
+      let lastNetwork;
+      const networks = onNetworkChange?.(({ isConnected, type }) => {
+        const network = `${isConnected} ${type}`;
+        if (network !== lastNetwork && isConnected !== false) listener.check();
+        lastNetwork = network;
+      });
+      return () => [states, networks].forEach(end);
+    }
+  };
+}
 export {
   BrowserStore,
   Code,
@@ -10285,6 +10715,7 @@ export {
   LocalCode,
   Role,
   Rules,
+  SqliteStore,
   Upload,
   badge,
   clientMsgIdText,
@@ -10295,6 +10726,7 @@ export {
   hlcMillis,
   messageIdBytes,
   messageIdText,
+  nativePlatform,
   newDevice,
   userIdBytes,
   userIdText

@@ -1,5 +1,4 @@
-import { type Carrier } from "./carriers.js";
-import { type ClusterName } from "./edges.js";
+import type { ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.js";
 import { Conversations } from "./conversations.js";
 import { Emitter } from "./emitter.js";
 import { FolkmootError } from "./errors.js";
@@ -11,73 +10,7 @@ import { Media } from "./media.js";
 import { Meeting, type Place } from "./meetings.js";
 import { People } from "./people.js";
 import { Push } from "./push.js";
-import { type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.js";
-import type { BrowserStore } from "./store.js";
-export interface ConnectOptions {
-    /**
-     * DNS name that leads to any node, such as `chat.example`, with the port if it is not 7443. The client finds the
-     * nearest node by itself. If clients reach the nodes through a proxy, pass a function that returns the address of a
-     * node's WebSocket, or of any node if it is called without one.
-     */
-    cluster?: ClusterName;
-    /** Addresses of nodes, such as `wss://chat.example:7443/v1/ws`, instead of `cluster`. The client tries them in turn. */
-    urls?: readonly string[];
-    /** A JWT, or a function that fetches one. The client calls the function for each connection, and again if it fails. */
-    token: string | (() => string | Promise<string>);
-    /**
-     * Keeps what the user has seen and written: groups open without a connection, and messages are sent later. All tabs
-     * with the same store share one session.
-     */
-    store?: BrowserStore;
-    /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, or a random id. */
-    device?: bigint;
-    /** The WebSocket class to use. Default: that of the platform, or of the package `ws` in Node 20. */
-    WebSocket?: SocketConstructor;
-    /**
-     * How to reach the nodes. The client uses the first carrier, and the others in networks that block it. Default:
-     * `["websocket", "webtransport", "http"]`, or only the first one if `WebSocket` is set.
-     */
-    carriers?: readonly Carrier[];
-    /** Name and version of the application. Nodes write it to their logs. */
-    client?: string;
-    /** Maximum number of entries in each timeline. Default: 5,000. */
-    maxEntries?: number;
-    /** Returns random numbers in [0, 1) for the time between retries. For tests. */
-    random?: () => number;
-}
-/** Describes a new group. */
-export interface NewGroup {
-    name: string;
-    /** Nick of this user in the group. */
-    nick: string;
-    /** Lets every user join. Otherwise a moderator adds the members. */
-    open?: boolean;
-    /** Maximum number of members: up to 1,000,000. Default: 500. */
-    memberCap?: number;
-    /** Hides the messages from before a member joined. */
-    historyFromJoin?: boolean;
-    /** Home region of the group. Default: the region of the connected node. */
-    region?: string;
-}
-/** `waiting`: the client reconnects soon. `refused`: the server rejected this client, which has stopped. */
-export type ClientState = "connecting" | "online" | "waiting" | "refused" | "closed";
-/** News of a group that this client has not opened. */
-export interface Bumped {
-    /** Text of the group's id. */
-    readonly group: string;
-    readonly unread: number;
-    /** New messages since the last event mention this user, by name or together with all members. */
-    readonly mentioned: boolean;
-}
-export type ClientEvents = {
-    state: ClientState;
-    welcome: Welcome;
-    /** The best nodes for this client, the best one first. */
-    edges: readonly EdgeInfo[];
-    /** At most one event a second for a group, but a mention of this user is reported at once. */
-    bump: Bumped;
-    error: FolkmootError;
-};
+import { type Reply, type ReplyCase, type Request } from "./session.js";
 export declare class Folkmoot extends Emitter<ClientEvents> {
     #private;
     /** Resolves when the client is connected for the first time. Rejects if the server refuses this client. */
@@ -138,7 +71,7 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
     balance(): Promise<number | undefined>;
     /** Sends any request of the protocol, once. Rejects with a FolkmootError. */
     request<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>>;
-    /** Reconnects at once if the client is waiting to reconnect. */
+    /** Reconnects at once if the client is waiting to reconnect. In the background of a phone, it goes on waiting. */
     reconnectNow(): void;
     /** Disconnects and closes all groups. The client cannot be used again. */
     close(): void;

@@ -1,6 +1,14 @@
 import { Emitter } from "./emitter.js";
-import type { Card } from "./people.js";
-import type { BrowserStore } from "./store.js";
+import type { Store } from "./store/store.js";
+/** What other users see of this user. */
+export interface Card {
+    /** At most 64 characters. If it is empty, others see the nick in the user's token. */
+    readonly name: string;
+    /** Others cannot find this user with `find`. Default: as before. */
+    readonly unlisted?: boolean;
+    /** Only friends can begin a direct chat with this user and add this user to groups. Default: as before. */
+    readonly friendsOnly?: boolean;
+}
 /** `asked`: this user sent a request. `asks`: the other user sent one. */
 export type Relation = "none" | "friend" | "asked" | "asks";
 /** Another user, about whom this user has decided something, or who sent a request. */
@@ -36,7 +44,7 @@ export type ContactsEvents = {
 export declare class Contacts extends Emitter<ContactsEvents> {
     #private;
     /** `Folkmoot` makes it. */
-    constructor(store: BrowserStore | undefined, random: () => number);
+    constructor(store: Store | undefined, random: () => number);
     /** The contacts, in no particular order. The client asks for them when this is first read. */
     get list(): readonly Contact[];
     /** The contact with a user. Its relation is `none` if nothing is known. */

@@ -2,7 +2,7 @@ import { Emitter } from "./emitter.js";
 import type { Own } from "./own.js";
 import type { Session } from "./session.js";
 import { type OwnSettings } from "./settings.js";
-import type { BrowserStore } from "./store.js";
+import type { Store } from "./store/store.js";
 export interface Conversation extends OwnSettings {
     /** Text of the group's id. */
     readonly group: string;
@@ -42,7 +42,7 @@ export type ConversationsEvents = {
 export declare class Conversations extends Emitter<ConversationsEvents> {
     #private;
     /** `Folkmoot` makes it. */
-    constructor(session: () => Session | undefined, store: BrowserStore | undefined, own: Own);
+    constructor(session: () => Session | undefined, store: Store | undefined, own: Own);
     /** The conversations: the pinned ones first, and then the one with the newest message. */
     get list(): readonly Conversation[];
     /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */

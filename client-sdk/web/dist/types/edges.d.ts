@@ -1,4 +1,5 @@
 import { type EdgeInfo } from "./gen/folkmoot/v1/client_pb.js";
+import type { Platform } from "./platform/platform.js";
 import type { Session, SocketConstructor } from "./session.js";
 /** The name of a cluster, or a function that returns the address of a node, or of any node if there is no argument. */
 export type ClusterName = string | ((edge?: EdgeInfo) => string);
@@ -7,7 +8,7 @@ export declare class EdgeList {
     #private;
     /** Whether nodes recommend others to this client. */
     readonly follows: boolean;
-    constructor(urls: readonly string[], cluster?: ClusterName);
+    constructor(urls: readonly string[], cluster: ClusterName | undefined, platform: Platform);
     /** The address to try next. */
     get first(): string;
     /** Number of addresses. */

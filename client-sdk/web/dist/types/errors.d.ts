@@ -26,5 +26,7 @@ export declare const disconnected: (why: string) => FolkmootError;
 export declare const closedError: (what?: string) => FolkmootError;
 export declare const protocolError: (what: string) => FolkmootError;
 export declare const deadlineError: () => FolkmootError;
+/** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */
+export declare const canSucceedLater: (error: FolkmootError) => boolean;
 /** Turns any thrown value into a FolkmootError. */
 export declare function asError(thrown: unknown): FolkmootError;

@@ -87,6 +87,11 @@ export declare class Group extends Emitter<GroupEvents> {
      * names neither this group nor the author. A poll begins again there.
      */
     forward(seq: number, ...to: readonly Group[]): Promise<readonly Outgoing[]>;
+    /**
+     * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
+     * Without a connection, that can take long.
+     */
+    flush(): Promise<void>;
     /** Sends a failed message again. */
     retry(outgoing: Outgoing): void;
     /** Removes a failed message. */

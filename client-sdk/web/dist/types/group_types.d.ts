@@ -11,7 +11,7 @@ import type { NewPoll } from "./polls.js";
 import type { Presence } from "./presence.js";
 import type { Cursor, Member } from "./roster.js";
 import type { OwnSettings } from "./settings.js";
-import type { BrowserStore } from "./store.js";
+import type { Store } from "./store/store.js";
 /** The newest known entry of a group's log. */
 export interface GroupHead {
     readonly seq: number;
@@ -62,7 +62,7 @@ export interface GroupOptions {
     /** Maximum number of entries in the timeline. */
     maxEntries?: number | undefined;
     random: () => number;
-    store?: BrowserStore | undefined;
+    store?: Store | undefined;
     own: Own;
     media: MediaKeys;
     /** Id of the user, if the store knows it. */

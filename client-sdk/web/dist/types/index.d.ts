@@ -1,12 +1,13 @@
-/** Folkmoot client for browsers and Node. README.md explains how to use it. */
+/** Folkmoot client for browsers, React Native and Node. README.md explains how to use it. */
 export type { Attachment, Extras } from "./attachments.js";
 export { badge } from "./badge.js";
 export type { Bots, SlashCommand, Webhook } from "./bots.js";
 export type { Carrier } from "./carriers.js";
 export type { ClusterName } from "./edges.js";
-export { Folkmoot, type Bumped, type ClientEvents, type ClientState, type ConnectOptions, type NewGroup } from "./client.js";
+export { Folkmoot } from "./client.js";
+export type { Bumped, ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.js";
 export type { EdgeInfo, Edges, GroupInfo, Groups, GroupSummary, Unread, UnreadCount, Welcome } from "./gen/folkmoot/v1/client_pb.js";
-export type { Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.js";
+export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.js";
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.js";
 export { genesis, type Entry, type EntryKind } from "./entry.js";
 export { Code, FolkmootError, LocalCode } from "./errors.js";
@@ -25,7 +26,7 @@ export type { Moderation } from "./moderation.js";
 export type { Outgoing, SendState } from "./outbox.js";
 export type { NewPacket, Packet } from "./packets.js";
 export type { Notice } from "./own_values.js";
-export type { Card, FoundUser, People } from "./people.js";
+export type { FoundUser, People } from "./people.js";
 export type { NewPoll, Poll, PollOption } from "./polls.js";
 export type { Presence, PresenceWatch } from "./presence.js";
 export type { Push, PushRegistration, PushSettings, PushToken } from "./push.js";
@@ -34,5 +35,9 @@ export type { Cursor, Member } from "./roster.js";
 export type { NotifyAbout, OwnSettings } from "./settings.js";
 export { Upload, type UploadEvents, type UploadOptions, type UploadState } from "./upload.js";
 export type { Change, Message, View, ViewEvents } from "./view.js";
-export { BrowserStore, type StoreOptions } from "./store.js";
+export { BrowserStore, type StoreOptions } from "./store/browser.js";
+export { SqliteStore, type ExpoSqliteDatabase, type OpenSqlite, type SqliteDatabase, type SqliteValue } from "./store/sqlite.js";
+export type { Store, StoreLimits } from "./store/store.js";
+export { nativePlatform, type NativeModules } from "./platform/native.js";
+export type { Platform, PlatformListener, SmallValues } from "./platform/platform.js";
 export type { Reply, ReplyCase, Request, Socket, SocketConstructor } from "./session.js";

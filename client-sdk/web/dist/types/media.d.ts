@@ -1,6 +1,6 @@
 import { type MediaAccess } from "./media_http.js";
 import { Upload, type UploadOptions } from "./upload.js";
-import type { FileData, Signal } from "./platform.js";
+import type { FileData, Signal } from "./platform/platform.js";
 /** Makes addresses that browsers can load without the user's token. All groups of a client share it. */
 export declare class MediaKeys {
     #private;

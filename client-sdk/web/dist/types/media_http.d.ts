@@ -1,4 +1,4 @@
-import type { FileData, Signal } from "./platform.js";
+import type { FileData, Signal } from "./platform/platform.js";
 /** What the requests need of the client. */
 export interface MediaAccess {
     /** Address of the media service at the current node; undefined while disconnected. */
@@ -20,7 +20,10 @@ export interface MediaRequest {
 export interface MediaResponse {
     readonly status: number;
     header(name: string): string | null;
-    readonly body: FileData;
+    /** The answer to a successful GET. */
+    readonly file?: FileData;
+    /** All other answers. They are not files, because a `Blob` of React Native has no `text`. */
+    readonly text: string;
 }
 /** Returns the address of the media service at the node with this WebSocket. */
 export declare function mediaBase(url: string): string;

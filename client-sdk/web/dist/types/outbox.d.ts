@@ -7,7 +7,6 @@
 import { type Extras } from "./attachments.js";
 import { FolkmootError } from "./errors.js";
 import type { Sent } from "./gen/folkmoot/v1/client_pb.js";
-import type { KeptMessage } from "./store.js";
 /** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
 export type SendState = "sending" | "accepted" | "committed" | "failed";
 /** An outgoing message. */
@@ -31,6 +30,25 @@ export interface Outgoing extends Extras {
     readonly error: FolkmootError | undefined;
     /** Resolves with the seq of the committed message, or with 0 if a bot got it as a command. Rejects if the message fails; `retry` sets a new promise. */
     readonly done: Promise<number>;
+}
+/** A message that is not in the log yet, as the local store keeps it. */
+export interface KeptMessage extends Extras {
+    /** Identifies the message in the store. */
+    readonly id: string;
+    readonly group: string;
+    readonly text: string;
+    readonly action: boolean;
+    readonly mentions: readonly string[];
+    readonly replyTo: number | undefined;
+    readonly thread: number | undefined;
+    readonly clientMsgId: Uint8Array | undefined;
+    /** Why a server refused the message. */
+    readonly error: {
+        code: number;
+        name: string;
+        message: string;
+        temporary: boolean;
+    } | undefined;
 }
 export interface OutboxHooks {
     /** Makes a client message id. Returns undefined while disconnected. */

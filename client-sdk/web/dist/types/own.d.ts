@@ -1,7 +1,7 @@
 import { type OwnStates } from "./gen/folkmoot/v1/own_pb.js";
 import { type Kept } from "./own_values.js";
 import type { PushBody, Session } from "./session.js";
-import type { BrowserStore } from "./store.js";
+import type { Store } from "./store/store.js";
 export declare class Own {
     #private;
     /** Resolves when the client has what the store has. */
@@ -9,8 +9,10 @@ export declare class Own {
     /** Resolves when the client knows which messages the user has deleted, or after a short time. */
     readonly known: Promise<void>;
     isKnown: boolean;
+    /** The clock by which mutes and notices end: that of the last session. */
+    now: () => number;
     /** `Folkmoot` makes it. */
-    constructor(store: BrowserStore | undefined, changed: (group: string, hidden: boolean) => void);
+    constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void);
     get(group: string): Kept;
     draft(group: string): string;
     /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
@@ -23,4 +25,6 @@ export declare class Own {
     push(body: PushBody): boolean;
     attach(session: Session): void;
     detach(): void;
+    /** Sends the drafts without a pause, if there is a session. */
+    saveNow(): Promise<void>;
 }

@@ -1,14 +1,5 @@
-import type { Contact, Contacts } from "./contacts.js";
+import type { Card, Contact, Contacts } from "./contacts.js";
 import type { Session } from "./session.js";
-/** What other users see of this user. */
-export interface Card {
-    /** At most 64 characters. If it is empty, others see the nick in the user's token. */
-    readonly name: string;
-    /** Others cannot find this user with `find`. Default: as before. */
-    readonly unlisted?: boolean;
-    /** Only friends can begin a direct chat with this user and add this user to groups. Default: as before. */
-    readonly friendsOnly?: boolean;
-}
 /** A user whom `find` found. */
 export interface FoundUser {
     /** User id. */

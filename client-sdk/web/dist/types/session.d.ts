@@ -34,6 +34,8 @@ export declare function closeError(close: number, text: string): FolkmootError;
 export interface SessionHooks {
     /** Called for each message that the server sends without a request. */
     push(body: Body): void;
+    /** Called before the handshake, so that the caller can end it. */
+    opening?(session: Session): void;
 }
 export declare class Session {
     #private;
@@ -48,6 +50,8 @@ export declare class Session {
     get welcome(): Welcome;
     /** The latest stamp of the server: new client message ids begin with it. */
     get stamp(): bigint;
+    /** The time in milliseconds since 1970, also on a device with a wrong clock. */
+    now(): number;
     /** Whether the connection is still open. */
     get alive(): boolean;
     /** Sends a request and waits for its reply. Rejects with a FolkmootError. */

@@ -2234,7 +2234,7 @@ export const FindUserSchema: GenMessage<FindUser> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_client, 47);
 
 /**
- * Without users that do not exist. Users without a name have an empty one.
+ * Without users whose home is unreachable. Unknown users and those without a name have an empty one.
  *
  * @generated from message folkmoot.v1.People
  */

@@ -1273,7 +1273,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
   memberCount: number;
 
   /**
-   * The current name. Of groups that were renamed before apply version 13: name at the
+   * The current name. Of groups that were renamed before apply version 14: name at the
    * creation, and the profile contains the current one.
    *
    * @generated from field: string name = 8;

@@ -1957,7 +1957,7 @@ export type FindUser = Message<"folkmoot.v1.FindUser"> & {
  */
 export declare const FindUserSchema: GenMessage<FindUser>;
 /**
- * Without users that do not exist. Users without a name have an empty one.
+ * Without users whose home is unreachable. Unknown users and those without a name have an empty one.
  *
  * @generated from message folkmoot.v1.People
  */

@@ -1,0 +1,10837 @@
+var __defProp = Object.defineProperty;
+var __getOwnPropNames = Object.getOwnPropertyNames;
+var __esm = (fn, res, err) => function __init() {
+  if (err) throw err[0];
+  try {
+    return fn && (res = (0, fn[__getOwnPropNames(fn)[0]])(fn = 0)), res;
+  } catch (e) {
+    throw err = [e], e;
+  }
+};
+var __export = (target, all) => {
+  for (var name in all)
+    __defProp(target, name, { get: all[name], enumerable: true });
+};
+
+// scripts/without-ws.mjs
+var without_ws_exports = {};
+__export(without_ws_exports, {
+  WebSocket: () => WebSocket
+});
+var WebSocket;
+var init_without_ws = __esm({
+  "scripts/without-ws.mjs"() {
+    "use strict";
+    ({ WebSocket } = globalThis);
+  }
+});
+
+// src/badge.ts
+var MANY = 99;
+function badge(unread) {
+  if (unread <= 0) return "";
+  return unread > MANY ? `${MANY}+` : String(unread);
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/is-message.js
+function isMessage(arg, schema) {
+  const isMessage2 = arg !== null && typeof arg == "object" && "$typeName" in arg && typeof arg.$typeName == "string";
+  if (!isMessage2) {
+    return false;
+  }
+  if (schema === void 0) {
+    return true;
+  }
+  return schema.typeName === arg.$typeName;
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
+var ScalarType;
+(function(ScalarType2) {
+  ScalarType2[ScalarType2["DOUBLE"] = 1] = "DOUBLE";
+  ScalarType2[ScalarType2["FLOAT"] = 2] = "FLOAT";
+  ScalarType2[ScalarType2["INT64"] = 3] = "INT64";
+  ScalarType2[ScalarType2["UINT64"] = 4] = "UINT64";
+  ScalarType2[ScalarType2["INT32"] = 5] = "INT32";
+  ScalarType2[ScalarType2["FIXED64"] = 6] = "FIXED64";
+  ScalarType2[ScalarType2["FIXED32"] = 7] = "FIXED32";
+  ScalarType2[ScalarType2["BOOL"] = 8] = "BOOL";
+  ScalarType2[ScalarType2["STRING"] = 9] = "STRING";
+  ScalarType2[ScalarType2["BYTES"] = 12] = "BYTES";
+  ScalarType2[ScalarType2["UINT32"] = 13] = "UINT32";
+  ScalarType2[ScalarType2["SFIXED32"] = 15] = "SFIXED32";
+  ScalarType2[ScalarType2["SFIXED64"] = 16] = "SFIXED64";
+  ScalarType2[ScalarType2["SINT32"] = 17] = "SINT32";
+  ScalarType2[ScalarType2["SINT64"] = 18] = "SINT64";
+})(ScalarType || (ScalarType = {}));
+
+// node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
+function varint64read() {
+  let lowBits = 0;
+  let highBits = 0;
+  for (let shift = 0; shift < 28; shift += 7) {
+    let b = this.buf[this.pos++];
+    lowBits |= (b & 127) << shift;
+    if ((b & 128) == 0) {
+      this.assertBounds();
+      return [lowBits, highBits];
+    }
+  }
+  let middleByte = this.buf[this.pos++];
+  lowBits |= (middleByte & 15) << 28;
+  highBits = (middleByte & 112) >> 4;
+  if ((middleByte & 128) == 0) {
+    this.assertBounds();
+    return [lowBits, highBits];
+  }
+  for (let shift = 3; shift <= 31; shift += 7) {
+    let b = this.buf[this.pos++];
+    highBits |= (b & 127) << shift;
+    if ((b & 128) == 0) {
+      this.assertBounds();
+      return [lowBits, highBits];
+    }
+  }
+  throw new Error("invalid varint");
+}
+function varint64write(lo, hi, bytes2) {
+  for (let i = 0; i < 28; i = i + 7) {
+    const shift = lo >>> i;
+    const hasNext = !(shift >>> 7 == 0 && hi == 0);
+    const byte = (hasNext ? shift | 128 : shift) & 255;
+    bytes2.push(byte);
+    if (!hasNext) {
+      return;
+    }
+  }
+  const splitBits = lo >>> 28 & 15 | (hi & 7) << 4;
+  const hasMoreBits = !(hi >> 3 == 0);
+  bytes2.push((hasMoreBits ? splitBits | 128 : splitBits) & 255);
+  if (!hasMoreBits) {
+    return;
+  }
+  for (let i = 3; i < 31; i = i + 7) {
+    const shift = hi >>> i;
+    const hasNext = !(shift >>> 7 == 0);
+    const byte = (hasNext ? shift | 128 : shift) & 255;
+    bytes2.push(byte);
+    if (!hasNext) {
+      return;
+    }
+  }
+  bytes2.push(hi >>> 31 & 1);
+}
+var TWO_PWR_32_DBL = 4294967296;
+function int64FromString(dec) {
+  const minus = dec[0] === "-";
+  if (minus) {
+    dec = dec.slice(1);
+  }
+  const base = 1e6;
+  let lowBits = 0;
+  let highBits = 0;
+  function add1e6digit(begin, end2) {
+    const digit1e6 = Number(dec.slice(begin, end2));
+    highBits *= base;
+    lowBits = lowBits * base + digit1e6;
+    if (lowBits >= TWO_PWR_32_DBL) {
+      highBits = highBits + (lowBits / TWO_PWR_32_DBL | 0);
+      lowBits = lowBits % TWO_PWR_32_DBL;
+    }
+  }
+  add1e6digit(-24, -18);
+  add1e6digit(-18, -12);
+  add1e6digit(-12, -6);
+  add1e6digit(-6);
+  return minus ? negate(lowBits, highBits) : newBits(lowBits, highBits);
+}
+function int64ToString(lo, hi) {
+  let bits = newBits(lo, hi);
+  const negative = bits.hi & 2147483648;
+  if (negative) {
+    bits = negate(bits.lo, bits.hi);
+  }
+  const result2 = uInt64ToString(bits.lo, bits.hi);
+  return negative ? "-" + result2 : result2;
+}
+function uInt64ToString(lo, hi) {
+  ({ lo, hi } = toUnsigned(lo, hi));
+  if (hi <= 2097151) {
+    return String(TWO_PWR_32_DBL * hi + lo);
+  }
+  const low = lo & 16777215;
+  const mid = (lo >>> 24 | hi << 8) & 16777215;
+  const high = hi >> 16 & 65535;
+  let digitA = low + mid * 6777216 + high * 6710656;
+  let digitB = mid + high * 8147497;
+  let digitC = high * 2;
+  const base = 1e7;
+  if (digitA >= base) {
+    digitB += Math.floor(digitA / base);
+    digitA %= base;
+  }
+  if (digitB >= base) {
+    digitC += Math.floor(digitB / base);
+    digitB %= base;
+  }
+  return digitC.toString() + decimalFrom1e7WithLeadingZeros(digitB) + decimalFrom1e7WithLeadingZeros(digitA);
+}
+function toUnsigned(lo, hi) {
+  return { lo: lo >>> 0, hi: hi >>> 0 };
+}
+function newBits(lo, hi) {
+  return { lo: lo | 0, hi: hi | 0 };
+}
+function negate(lowBits, highBits) {
+  highBits = ~highBits;
+  if (lowBits) {
+    lowBits = ~lowBits + 1;
+  } else {
+    highBits += 1;
+  }
+  return newBits(lowBits, highBits);
+}
+var decimalFrom1e7WithLeadingZeros = (digit1e7) => {
+  const partial = String(digit1e7);
+  return "0000000".slice(partial.length) + partial;
+};
+function varint32write(value, bytes2) {
+  if (value >= 0) {
+    while (value > 127) {
+      bytes2.push(value & 127 | 128);
+      value = value >>> 7;
+    }
+    bytes2.push(value);
+  } else {
+    for (let i = 0; i < 9; i++) {
+      bytes2.push(value & 127 | 128);
+      value = value >> 7;
+    }
+    bytes2.push(1);
+  }
+}
+function varint32read() {
+  let b = this.buf[this.pos++];
+  let result2 = b & 127;
+  if ((b & 128) == 0) {
+    this.assertBounds();
+    return result2;
+  }
+  b = this.buf[this.pos++];
+  result2 |= (b & 127) << 7;
+  if ((b & 128) == 0) {
+    this.assertBounds();
+    return result2;
+  }
+  b = this.buf[this.pos++];
+  result2 |= (b & 127) << 14;
+  if ((b & 128) == 0) {
+    this.assertBounds();
+    return result2;
+  }
+  b = this.buf[this.pos++];
+  result2 |= (b & 127) << 21;
+  if ((b & 128) == 0) {
+    this.assertBounds();
+    return result2;
+  }
+  b = this.buf[this.pos++];
+  result2 |= (b & 15) << 28;
+  for (let readBytes = 5; (b & 128) !== 0 && readBytes < 10; readBytes++)
+    b = this.buf[this.pos++];
+  if ((b & 128) != 0)
+    throw new Error("invalid varint");
+  this.assertBounds();
+  return result2 >>> 0;
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
+var protoInt64 = /* @__PURE__ */ makeInt64Support();
+function makeInt64Support() {
+  const dv = new DataView(new ArrayBuffer(8));
+  const ok = typeof BigInt === "function" && typeof dv.getBigInt64 === "function" && typeof dv.getBigUint64 === "function" && typeof dv.setBigInt64 === "function" && typeof dv.setBigUint64 === "function" && (!!globalThis.Deno || typeof process != "object" || typeof process.env != "object" || process.env.BUF_BIGINT_DISABLE !== "1");
+  if (ok) {
+    const MIN = BigInt("-9223372036854775808");
+    const MAX = BigInt("9223372036854775807");
+    const UMIN = BigInt("0");
+    const UMAX = BigInt("18446744073709551615");
+    return {
+      zero: BigInt(0),
+      supported: true,
+      parse(value) {
+        const bi = typeof value == "bigint" ? value : BigInt(value);
+        if (bi > MAX || bi < MIN) {
+          throw new Error(`invalid int64: ${value}`);
+        }
+        return bi;
+      },
+      uParse(value) {
+        const bi = typeof value == "bigint" ? value : BigInt(value);
+        if (bi > UMAX || bi < UMIN) {
+          throw new Error(`invalid uint64: ${value}`);
+        }
+        return bi;
+      },
+      enc(value) {
+        dv.setBigInt64(0, this.parse(value), true);
+        return {
+          lo: dv.getInt32(0, true),
+          hi: dv.getInt32(4, true)
+        };
+      },
+      uEnc(value) {
+        dv.setBigInt64(0, this.uParse(value), true);
+        return {
+          lo: dv.getInt32(0, true),
+          hi: dv.getInt32(4, true)
+        };
+      },
+      dec(lo, hi) {
+        dv.setInt32(0, lo, true);
+        dv.setInt32(4, hi, true);
+        return dv.getBigInt64(0, true);
+      },
+      uDec(lo, hi) {
+        dv.setInt32(0, lo, true);
+        dv.setInt32(4, hi, true);
+        return dv.getBigUint64(0, true);
+      }
+    };
+  }
+  return {
+    zero: "0",
+    supported: false,
+    parse(value) {
+      if (typeof value != "string") {
+        value = value.toString();
+      }
+      assertInt64String(value);
+      return value;
+    },
+    uParse(value) {
+      if (typeof value != "string") {
+        value = value.toString();
+      }
+      assertUInt64String(value);
+      return value;
+    },
+    enc(value) {
+      if (typeof value != "string") {
+        value = value.toString();
+      }
+      assertInt64String(value);
+      return int64FromString(value);
+    },
+    uEnc(value) {
+      if (typeof value != "string") {
+        value = value.toString();
+      }
+      assertUInt64String(value);
+      return int64FromString(value);
+    },
+    dec(lo, hi) {
+      return int64ToString(lo, hi);
+    },
+    uDec(lo, hi) {
+      return uInt64ToString(lo, hi);
+    }
+  };
+}
+function assertInt64String(value) {
+  if (!/^-?[0-9]+$/.test(value)) {
+    throw new Error("invalid int64: " + value);
+  }
+}
+function assertUInt64String(value) {
+  if (!/^[0-9]+$/.test(value)) {
+    throw new Error("invalid uint64: " + value);
+  }
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
+function scalarZeroValue(type, longAsString) {
+  switch (type) {
+    case ScalarType.STRING:
+      return "";
+    case ScalarType.BOOL:
+      return false;
+    case ScalarType.DOUBLE:
+    case ScalarType.FLOAT:
+      return 0;
+    case ScalarType.INT64:
+    case ScalarType.UINT64:
+    case ScalarType.SFIXED64:
+    case ScalarType.FIXED64:
+    case ScalarType.SINT64:
+      return longAsString ? "0" : protoInt64.zero;
+    case ScalarType.BYTES:
+      return new Uint8Array(0);
+    default:
+      return 0;
+  }
+}
+function isScalarZeroValue(type, value) {
+  switch (type) {
+    case ScalarType.BOOL:
+      return value === false;
+    case ScalarType.STRING:
+      return value === "";
+    case ScalarType.BYTES:
+      return value instanceof Uint8Array && !value.byteLength;
+    default:
+      return value == 0;
+  }
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
+var IMPLICIT = 2;
+var unsafeLocal = /* @__PURE__ */ Symbol.for("reflect unsafe local");
+function unsafeOneofCase(target, oneof) {
+  const c = target[oneof.localName].case;
+  if (c === void 0) {
+    return c;
+  }
+  return oneof.fields.find((f) => f.localName === c);
+}
+function unsafeIsSet(target, field) {
+  const name = field.localName;
+  if (field.oneof) {
+    return target[field.oneof.localName].case === name;
+  }
+  if (field.presence != IMPLICIT) {
+    return target[name] !== void 0 && Object.prototype.hasOwnProperty.call(target, name);
+  }
+  switch (field.fieldKind) {
+    case "list":
+      return target[name].length > 0;
+    case "map":
+      return Object.keys(target[name]).length > 0;
+    case "scalar":
+      return !isScalarZeroValue(field.scalar, target[name]);
+    case "enum":
+      return target[name] !== field.enum.values[0].number;
+  }
+  throw new Error("message field with implicit presence");
+}
+function unsafeIsSetExplicit(target, localName) {
+  return Object.prototype.hasOwnProperty.call(target, localName) && target[localName] !== void 0;
+}
+function unsafeGet(target, field) {
+  if (field.oneof) {
+    const oneof = target[field.oneof.localName];
+    if (oneof.case === field.localName) {
+      return oneof.value;
+    }
+    return void 0;
+  }
+  return target[field.localName];
+}
+function unsafeSet(target, field, value) {
+  if (field.oneof) {
+    target[field.oneof.localName] = {
+      case: field.localName,
+      value
+    };
+  } else {
+    target[field.localName] = value;
+  }
+}
+function unsafeClear(target, field) {
+  const name = field.localName;
+  if (field.oneof) {
+    const oneofLocalName = field.oneof.localName;
+    if (target[oneofLocalName].case === name) {
+      target[oneofLocalName] = { case: void 0 };
+    }
+  } else if (field.presence != IMPLICIT) {
+    delete target[name];
+  } else {
+    switch (field.fieldKind) {
+      case "map":
+        target[name] = {};
+        break;
+      case "list":
+        target[name] = [];
+        break;
+      case "enum":
+        target[name] = field.enum.values[0].number;
+        break;
+      case "scalar":
+        target[name] = scalarZeroValue(field.scalar, field.longAsString);
+        break;
+    }
+  }
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
+function isObject(arg) {
+  return arg !== null && typeof arg == "object" && !Array.isArray(arg);
+}
+function isReflectList(arg, field) {
+  var _a, _b, _c, _d;
+  if (isObject(arg) && unsafeLocal in arg && "add" in arg && "field" in arg && typeof arg.field == "function") {
+    if (field !== void 0) {
+      const a = field;
+      const b = arg.field();
+      return a.listKind == b.listKind && a.scalar === b.scalar && ((_a = a.message) === null || _a === void 0 ? void 0 : _a.typeName) === ((_b = b.message) === null || _b === void 0 ? void 0 : _b.typeName) && ((_c = a.enum) === null || _c === void 0 ? void 0 : _c.typeName) === ((_d = b.enum) === null || _d === void 0 ? void 0 : _d.typeName);
+    }
+    return true;
+  }
+  return false;
+}
+function isReflectMap(arg, field) {
+  var _a, _b, _c, _d;
+  if (isObject(arg) && unsafeLocal in arg && "has" in arg && "field" in arg && typeof arg.field == "function") {
+    if (field !== void 0) {
+      const a = field, b = arg.field();
+      return a.mapKey === b.mapKey && a.mapKind == b.mapKind && a.scalar === b.scalar && ((_a = a.message) === null || _a === void 0 ? void 0 : _a.typeName) === ((_b = b.message) === null || _b === void 0 ? void 0 : _b.typeName) && ((_c = a.enum) === null || _c === void 0 ? void 0 : _c.typeName) === ((_d = b.enum) === null || _d === void 0 ? void 0 : _d.typeName);
+    }
+    return true;
+  }
+  return false;
+}
+function isReflectMessage(arg, messageDesc2) {
+  return isObject(arg) && unsafeLocal in arg && "desc" in arg && isObject(arg.desc) && arg.desc.kind === "message" && (messageDesc2 === void 0 || arg.desc.typeName == messageDesc2.typeName);
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
+function isWrapper(arg) {
+  return isWrapperTypeName(arg.$typeName);
+}
+function isWrapperDesc(messageDesc2) {
+  const f = messageDesc2.fields[0];
+  return isWrapperTypeName(messageDesc2.typeName) && f !== void 0 && f.fieldKind == "scalar" && f.name == "value" && f.number == 1;
+}
+function isWrapperTypeName(name) {
+  return name.startsWith("google.protobuf.") && [
+    "DoubleValue",
+    "FloatValue",
+    "Int64Value",
+    "UInt64Value",
+    "Int32Value",
+    "UInt32Value",
+    "BoolValue",
+    "StringValue",
+    "BytesValue"
+  ].includes(name.substring(16));
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/create.js
+var EDITION_PROTO3 = 999;
+var EDITION_PROTO2 = 998;
+var IMPLICIT2 = 2;
+function create(schema, init) {
+  if (isMessage(init, schema)) {
+    return init;
+  }
+  const message = createZeroMessage(schema);
+  if (init !== void 0) {
+    initMessage(schema, message, init);
+  }
+  return message;
+}
+function initMessage(messageDesc2, message, init) {
+  for (const member of messageDesc2.members) {
+    let value = init[member.localName];
+    if (value == null) {
+      continue;
+    }
+    let field;
+    if (member.kind == "oneof") {
+      const oneofField = unsafeOneofCase(init, member);
+      if (!oneofField) {
+        continue;
+      }
+      field = oneofField;
+      value = unsafeGet(init, oneofField);
+    } else {
+      field = member;
+    }
+    switch (field.fieldKind) {
+      case "message":
+        value = toMessage(field, value);
+        break;
+      case "scalar":
+        value = initScalar(field, value);
+        break;
+      case "list":
+        value = initList(field, value);
+        break;
+      case "map":
+        value = initMap(field, value);
+        break;
+    }
+    unsafeSet(message, field, value);
+  }
+  return message;
+}
+function initScalar(field, value) {
+  if (field.scalar == ScalarType.BYTES) {
+    return toU8Arr(value);
+  }
+  return value;
+}
+function initMap(field, value) {
+  if (isObject(value)) {
+    if (field.scalar == ScalarType.BYTES) {
+      return convertObjectValues(value, toU8Arr);
+    }
+    if (field.mapKind == "message") {
+      return convertObjectValues(value, (val) => toMessage(field, val));
+    }
+  }
+  return value;
+}
+function initList(field, value) {
+  if (Array.isArray(value)) {
+    if (field.scalar == ScalarType.BYTES) {
+      return value.map(toU8Arr);
+    }
+    if (field.listKind == "message") {
+      return value.map((item) => toMessage(field, item));
+    }
+  }
+  return value;
+}
+function toMessage(field, value) {
+  if (field.fieldKind == "message" && !field.oneof && isWrapperDesc(field.message)) {
+    return initScalar(field.message.fields[0], value);
+  }
+  if (isObject(value)) {
+    if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName !== "google.protobuf.Value") {
+      return value;
+    }
+    if (!isMessage(value, field.message)) {
+      return create(field.message, value);
+    }
+  }
+  return value;
+}
+function toU8Arr(value) {
+  return Array.isArray(value) ? new Uint8Array(value) : value;
+}
+function convertObjectValues(obj, fn) {
+  const ret = {};
+  for (const entry of Object.entries(obj)) {
+    ret[entry[0]] = fn(entry[1]);
+  }
+  return ret;
+}
+var tokenZeroMessageField = /* @__PURE__ */ Symbol();
+var messagePrototypes = /* @__PURE__ */ new WeakMap();
+function createZeroMessage(desc) {
+  let msg;
+  if (!needsPrototypeChain(desc)) {
+    msg = {
+      $typeName: desc.typeName
+    };
+    for (const member of desc.members) {
+      if (member.kind == "oneof" || member.presence == IMPLICIT2) {
+        msg[member.localName] = createZeroField(member);
+      }
+    }
+  } else {
+    const cached = messagePrototypes.get(desc);
+    let prototype;
+    let members;
+    if (cached) {
+      ({ prototype, members } = cached);
+    } else {
+      prototype = {};
+      members = /* @__PURE__ */ new Set();
+      for (const member of desc.members) {
+        if (member.kind == "oneof") {
+          continue;
+        }
+        if (member.fieldKind != "scalar" && member.fieldKind != "enum") {
+          continue;
+        }
+        if (member.presence == IMPLICIT2) {
+          continue;
+        }
+        members.add(member);
+        prototype[member.localName] = createZeroField(member);
+      }
+      messagePrototypes.set(desc, { prototype, members });
+    }
+    msg = Object.create(prototype);
+    msg.$typeName = desc.typeName;
+    for (const member of desc.members) {
+      if (members.has(member)) {
+        continue;
+      }
+      if (member.kind == "field") {
+        if (member.fieldKind == "message") {
+          continue;
+        }
+        if (member.fieldKind == "scalar" || member.fieldKind == "enum") {
+          if (member.presence != IMPLICIT2) {
+            continue;
+          }
+        }
+      }
+      msg[member.localName] = createZeroField(member);
+    }
+  }
+  return msg;
+}
+function needsPrototypeChain(desc) {
+  switch (desc.file.edition) {
+    case EDITION_PROTO3:
+      return false;
+    case EDITION_PROTO2:
+      return true;
+    default:
+      return desc.fields.some((f) => f.presence != IMPLICIT2 && f.fieldKind != "message" && !f.oneof);
+  }
+}
+function createZeroField(field) {
+  if (field.kind == "oneof") {
+    return { case: void 0 };
+  }
+  if (field.fieldKind == "list") {
+    return [];
+  }
+  if (field.fieldKind == "map") {
+    return {};
+  }
+  if (field.fieldKind == "message") {
+    return tokenZeroMessageField;
+  }
+  const defaultValue = field.getDefaultValue();
+  if (defaultValue !== void 0) {
+    return field.fieldKind == "scalar" && field.longAsString ? defaultValue.toString() : defaultValue;
+  }
+  return field.fieldKind == "scalar" ? scalarZeroValue(field.scalar, field.longAsString) : field.enum.values[0].number;
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
+var FieldError = class extends Error {
+  constructor(fieldOrOneof, message, name = "FieldValueInvalidError") {
+    super(message);
+    this.name = name;
+    this.field = () => fieldOrOneof;
+  }
+};
+
+// node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
+var symbol = /* @__PURE__ */ Symbol.for("@bufbuild/protobuf/text-encoding");
+function getTextEncoding() {
+  if (globalThis[symbol] == void 0) {
+    const te = new globalThis.TextEncoder();
+    const td = new globalThis.TextDecoder();
+    globalThis[symbol] = {
+      encodeUtf8(text) {
+        return te.encode(text);
+      },
+      decodeUtf8(bytes2) {
+        return td.decode(bytes2);
+      },
+      checkUtf8(text) {
+        try {
+          encodeURIComponent(text);
+          return true;
+        } catch (_) {
+          return false;
+        }
+      }
+    };
+  }
+  return globalThis[symbol];
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
+var WireType;
+(function(WireType2) {
+  WireType2[WireType2["Varint"] = 0] = "Varint";
+  WireType2[WireType2["Bit64"] = 1] = "Bit64";
+  WireType2[WireType2["LengthDelimited"] = 2] = "LengthDelimited";
+  WireType2[WireType2["StartGroup"] = 3] = "StartGroup";
+  WireType2[WireType2["EndGroup"] = 4] = "EndGroup";
+  WireType2[WireType2["Bit32"] = 5] = "Bit32";
+})(WireType || (WireType = {}));
+var FLOAT32_MAX = 34028234663852886e22;
+var FLOAT32_MIN = -34028234663852886e22;
+var UINT32_MAX = 4294967295;
+var INT32_MAX = 2147483647;
+var INT32_MIN = -2147483648;
+var BinaryWriter = class {
+  constructor(encodeUtf8 = getTextEncoding().encodeUtf8) {
+    this.encodeUtf8 = encodeUtf8;
+    this.stack = [];
+    this.chunks = [];
+    this.buf = [];
+  }
+  /**
+   * Return all bytes written and reset this writer.
+   */
+  finish() {
+    if (this.buf.length) {
+      this.chunks.push(new Uint8Array(this.buf));
+      this.buf = [];
+    }
+    let len = 0;
+    for (let i = 0; i < this.chunks.length; i++)
+      len += this.chunks[i].length;
+    let bytes2 = new Uint8Array(len);
+    let offset = 0;
+    for (let i = 0; i < this.chunks.length; i++) {
+      bytes2.set(this.chunks[i], offset);
+      offset += this.chunks[i].length;
+    }
+    this.chunks = [];
+    return bytes2;
+  }
+  /**
+   * Start a new fork for length-delimited data like a message
+   * or a packed repeated field.
+   *
+   * Must be joined later with `join()`.
+   */
+  fork() {
+    this.stack.push({ chunks: this.chunks, buf: this.buf });
+    this.chunks = [];
+    this.buf = [];
+    return this;
+  }
+  /**
+   * Join the last fork. Write its length and bytes, then
+   * return to the previous state.
+   */
+  join() {
+    let chunk = this.finish();
+    let prev = this.stack.pop();
+    if (!prev)
+      throw new Error("invalid state, fork stack empty");
+    this.chunks = prev.chunks;
+    this.buf = prev.buf;
+    this.uint32(chunk.byteLength);
+    return this.raw(chunk);
+  }
+  /**
+   * Writes a tag (field number and wire type).
+   *
+   * Equivalent to `uint32( (fieldNo << 3 | type) >>> 0 )`.
+   *
+   * Generated code should compute the tag ahead of time and call `uint32()`.
+   */
+  tag(fieldNo, type) {
+    return this.uint32((fieldNo << 3 | type) >>> 0);
+  }
+  /**
+   * Write a chunk of raw bytes.
+   */
+  raw(chunk) {
+    if (this.buf.length) {
+      this.chunks.push(new Uint8Array(this.buf));
+      this.buf = [];
+    }
+    this.chunks.push(chunk);
+    return this;
+  }
+  /**
+   * Write a `uint32` value, an unsigned 32 bit varint.
+   */
+  uint32(value) {
+    assertUInt32(value);
+    while (value > 127) {
+      this.buf.push(value & 127 | 128);
+      value = value >>> 7;
+    }
+    this.buf.push(value);
+    return this;
+  }
+  /**
+   * Write a `int32` value, a signed 32 bit varint.
+   */
+  int32(value) {
+    assertInt32(value);
+    varint32write(value, this.buf);
+    return this;
+  }
+  /**
+   * Write a `bool` value, a variant.
+   */
+  bool(value) {
+    this.buf.push(value ? 1 : 0);
+    return this;
+  }
+  /**
+   * Write a `bytes` value, length-delimited arbitrary data.
+   */
+  bytes(value) {
+    this.uint32(value.byteLength);
+    return this.raw(value);
+  }
+  /**
+   * Write a `string` value, length-delimited data converted to UTF-8 text.
+   */
+  string(value) {
+    let chunk = this.encodeUtf8(value);
+    this.uint32(chunk.byteLength);
+    return this.raw(chunk);
+  }
+  /**
+   * Write a `float` value, 32-bit floating point number.
+   */
+  float(value) {
+    assertFloat32(value);
+    let chunk = new Uint8Array(4);
+    new DataView(chunk.buffer).setFloat32(0, value, true);
+    return this.raw(chunk);
+  }
+  /**
+   * Write a `double` value, a 64-bit floating point number.
+   */
+  double(value) {
+    let chunk = new Uint8Array(8);
+    new DataView(chunk.buffer).setFloat64(0, value, true);
+    return this.raw(chunk);
+  }
+  /**
+   * Write a `fixed32` value, an unsigned, fixed-length 32-bit integer.
+   */
+  fixed32(value) {
+    assertUInt32(value);
+    let chunk = new Uint8Array(4);
+    new DataView(chunk.buffer).setUint32(0, value, true);
+    return this.raw(chunk);
+  }
+  /**
+   * Write a `sfixed32` value, a signed, fixed-length 32-bit integer.
+   */
+  sfixed32(value) {
+    assertInt32(value);
+    let chunk = new Uint8Array(4);
+    new DataView(chunk.buffer).setInt32(0, value, true);
+    return this.raw(chunk);
+  }
+  /**
+   * Write a `sint32` value, a signed, zigzag-encoded 32-bit varint.
+   */
+  sint32(value) {
+    assertInt32(value);
+    value = (value << 1 ^ value >> 31) >>> 0;
+    varint32write(value, this.buf);
+    return this;
+  }
+  /**
+   * Write a `fixed64` value, a signed, fixed-length 64-bit integer.
+   */
+  sfixed64(value) {
+    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value);
+    view.setInt32(0, tc.lo, true);
+    view.setInt32(4, tc.hi, true);
+    return this.raw(chunk);
+  }
+  /**
+   * Write a `fixed64` value, an unsigned, fixed-length 64 bit integer.
+   */
+  fixed64(value) {
+    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value);
+    view.setInt32(0, tc.lo, true);
+    view.setInt32(4, tc.hi, true);
+    return this.raw(chunk);
+  }
+  /**
+   * Write a `int64` value, a signed 64-bit varint.
+   */
+  int64(value) {
+    let tc = protoInt64.enc(value);
+    varint64write(tc.lo, tc.hi, this.buf);
+    return this;
+  }
+  /**
+   * Write a `sint64` value, a signed, zig-zag-encoded 64-bit varint.
+   */
+  sint64(value) {
+    const tc = protoInt64.enc(value), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
+    varint64write(lo, hi, this.buf);
+    return this;
+  }
+  /**
+   * Write a `uint64` value, an unsigned 64-bit varint.
+   */
+  uint64(value) {
+    const tc = protoInt64.uEnc(value);
+    varint64write(tc.lo, tc.hi, this.buf);
+    return this;
+  }
+};
+var BinaryReader = class {
+  constructor(buf, decodeUtf8 = getTextEncoding().decodeUtf8) {
+    this.decodeUtf8 = decodeUtf8;
+    this.varint64 = varint64read;
+    this.uint32 = varint32read;
+    this.buf = buf;
+    this.len = buf.length;
+    this.pos = 0;
+    this.view = new DataView(buf.buffer, buf.byteOffset, buf.byteLength);
+  }
+  /**
+   * Reads a tag - field number and wire type.
+   */
+  tag() {
+    let tag = this.uint32(), fieldNo = tag >>> 3, wireType = tag & 7;
+    if (fieldNo <= 0 || wireType < 0 || wireType > 5)
+      throw new Error("illegal tag: field no " + fieldNo + " wire type " + wireType);
+    return [fieldNo, wireType];
+  }
+  /**
+   * Skip one element and return the skipped data.
+   *
+   * When skipping StartGroup, provide the tags field number to check for
+   * matching field number in the EndGroup tag.
+   */
+  skip(wireType, fieldNo) {
+    let start = this.pos;
+    switch (wireType) {
+      case WireType.Varint:
+        while (this.buf[this.pos++] & 128) {
+        }
+        break;
+      // @ts-ignore TS7029: Fallthrough case in switch -- ignore instead of expect-error for compiler settings without noFallthroughCasesInSwitch: true
+      case WireType.Bit64:
+        this.pos += 4;
+      case WireType.Bit32:
+        this.pos += 4;
+        break;
+      case WireType.LengthDelimited:
+        let len = this.uint32();
+        this.pos += len;
+        break;
+      case WireType.StartGroup:
+        for (; ; ) {
+          const [fn, wt] = this.tag();
+          if (wt === WireType.EndGroup) {
+            if (fieldNo !== void 0 && fn !== fieldNo) {
+              throw new Error("invalid end group tag");
+            }
+            break;
+          }
+          this.skip(wt, fn);
+        }
+        break;
+      default:
+        throw new Error("cant skip wire type " + wireType);
+    }
+    this.assertBounds();
+    return this.buf.subarray(start, this.pos);
+  }
+  /**
+   * Throws error if position in byte array is out of range.
+   */
+  assertBounds() {
+    if (this.pos > this.len)
+      throw new RangeError("premature EOF");
+  }
+  /**
+   * Read a `int32` field, a signed 32 bit varint.
+   */
+  int32() {
+    return this.uint32() | 0;
+  }
+  /**
+   * Read a `sint32` field, a signed, zigzag-encoded 32-bit varint.
+   */
+  sint32() {
+    let zze = this.uint32();
+    return zze >>> 1 ^ -(zze & 1);
+  }
+  /**
+   * Read a `int64` field, a signed 64-bit varint.
+   */
+  int64() {
+    return protoInt64.dec(...this.varint64());
+  }
+  /**
+   * Read a `uint64` field, an unsigned 64-bit varint.
+   */
+  uint64() {
+    return protoInt64.uDec(...this.varint64());
+  }
+  /**
+   * Read a `sint64` field, a signed, zig-zag-encoded 64-bit varint.
+   */
+  sint64() {
+    let [lo, hi] = this.varint64();
+    let s = -(lo & 1);
+    lo = (lo >>> 1 | (hi & 1) << 31) ^ s;
+    hi = hi >>> 1 ^ s;
+    return protoInt64.dec(lo, hi);
+  }
+  /**
+   * Read a `bool` field, a variant.
+   */
+  bool() {
+    let [lo, hi] = this.varint64();
+    return lo !== 0 || hi !== 0;
+  }
+  /**
+   * Read a `fixed32` field, an unsigned, fixed-length 32-bit integer.
+   */
+  fixed32() {
+    return this.view.getUint32((this.pos += 4) - 4, true);
+  }
+  /**
+   * Read a `sfixed32` field, a signed, fixed-length 32-bit integer.
+   */
+  sfixed32() {
+    return this.view.getInt32((this.pos += 4) - 4, true);
+  }
+  /**
+   * Read a `fixed64` field, an unsigned, fixed-length 64 bit integer.
+   */
+  fixed64() {
+    return protoInt64.uDec(this.sfixed32(), this.sfixed32());
+  }
+  /**
+   * Read a `fixed64` field, a signed, fixed-length 64-bit integer.
+   */
+  sfixed64() {
+    return protoInt64.dec(this.sfixed32(), this.sfixed32());
+  }
+  /**
+   * Read a `float` field, 32-bit floating point number.
+   */
+  float() {
+    return this.view.getFloat32((this.pos += 4) - 4, true);
+  }
+  /**
+   * Read a `double` field, a 64-bit floating point number.
+   */
+  double() {
+    return this.view.getFloat64((this.pos += 8) - 8, true);
+  }
+  /**
+   * Read a `bytes` field, length-delimited arbitrary data.
+   */
+  bytes() {
+    let len = this.uint32(), start = this.pos;
+    this.pos += len;
+    this.assertBounds();
+    return this.buf.subarray(start, start + len);
+  }
+  /**
+   * Read a `string` field, length-delimited data converted to UTF-8 text.
+   */
+  string() {
+    return this.decodeUtf8(this.bytes());
+  }
+};
+function assertInt32(arg) {
+  if (typeof arg == "string") {
+    arg = Number(arg);
+  } else if (typeof arg != "number") {
+    throw new Error("invalid int32: " + typeof arg);
+  }
+  if (!Number.isInteger(arg) || arg > INT32_MAX || arg < INT32_MIN)
+    throw new Error("invalid int32: " + arg);
+}
+function assertUInt32(arg) {
+  if (typeof arg == "string") {
+    arg = Number(arg);
+  } else if (typeof arg != "number") {
+    throw new Error("invalid uint32: " + typeof arg);
+  }
+  if (!Number.isInteger(arg) || arg > UINT32_MAX || arg < 0)
+    throw new Error("invalid uint32: " + arg);
+}
+function assertFloat32(arg) {
+  if (typeof arg == "string") {
+    const o = arg;
+    arg = Number(arg);
+    if (Number.isNaN(arg) && o !== "NaN") {
+      throw new Error("invalid float32: " + o);
+    }
+  } else if (typeof arg != "number") {
+    throw new Error("invalid float32: " + typeof arg);
+  }
+  if (Number.isFinite(arg) && (arg > FLOAT32_MAX || arg < FLOAT32_MIN))
+    throw new Error("invalid float32: " + arg);
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
+function checkField(field, value) {
+  const check = field.fieldKind == "list" ? isReflectList(value, field) : field.fieldKind == "map" ? isReflectMap(value, field) : checkSingular(field, value);
+  if (check === true) {
+    return void 0;
+  }
+  let reason;
+  switch (field.fieldKind) {
+    case "list":
+      reason = `expected ${formatReflectList(field)}, got ${formatVal(value)}`;
+      break;
+    case "map":
+      reason = `expected ${formatReflectMap(field)}, got ${formatVal(value)}`;
+      break;
+    default: {
+      reason = reasonSingular(field, value, check);
+    }
+  }
+  return new FieldError(field, reason);
+}
+function checkListItem(field, index, value) {
+  const check = checkSingular(field, value);
+  if (check !== true) {
+    return new FieldError(field, `list item #${index + 1}: ${reasonSingular(field, value, check)}`);
+  }
+  return void 0;
+}
+function checkMapEntry(field, key, value) {
+  const checkKey = checkScalarValue(key, field.mapKey);
+  if (checkKey !== true) {
+    return new FieldError(field, `invalid map key: ${reasonSingular({ scalar: field.mapKey }, key, checkKey)}`);
+  }
+  const checkVal = checkSingular(field, value);
+  if (checkVal !== true) {
+    return new FieldError(field, `map entry ${formatVal(key)}: ${reasonSingular(field, value, checkVal)}`);
+  }
+  return void 0;
+}
+function checkSingular(field, value) {
+  if (field.scalar !== void 0) {
+    return checkScalarValue(value, field.scalar);
+  }
+  if (field.enum !== void 0) {
+    if (field.enum.open) {
+      return Number.isInteger(value);
+    }
+    return field.enum.values.some((v) => v.number === value);
+  }
+  return isReflectMessage(value, field.message);
+}
+function checkScalarValue(value, scalar) {
+  switch (scalar) {
+    case ScalarType.DOUBLE:
+      return typeof value == "number";
+    case ScalarType.FLOAT:
+      if (typeof value != "number") {
+        return false;
+      }
+      if (Number.isNaN(value) || !Number.isFinite(value)) {
+        return true;
+      }
+      if (value > FLOAT32_MAX || value < FLOAT32_MIN) {
+        return `${value.toFixed()} out of range`;
+      }
+      return true;
+    case ScalarType.INT32:
+    case ScalarType.SFIXED32:
+    case ScalarType.SINT32:
+      if (typeof value !== "number" || !Number.isInteger(value)) {
+        return false;
+      }
+      if (value > INT32_MAX || value < INT32_MIN) {
+        return `${value.toFixed()} out of range`;
+      }
+      return true;
+    case ScalarType.FIXED32:
+    case ScalarType.UINT32:
+      if (typeof value !== "number" || !Number.isInteger(value)) {
+        return false;
+      }
+      if (value > UINT32_MAX || value < 0) {
+        return `${value.toFixed()} out of range`;
+      }
+      return true;
+    case ScalarType.BOOL:
+      return typeof value == "boolean";
+    case ScalarType.STRING:
+      if (typeof value != "string") {
+        return false;
+      }
+      return getTextEncoding().checkUtf8(value) || "invalid UTF8";
+    case ScalarType.BYTES:
+      return value instanceof Uint8Array;
+    case ScalarType.INT64:
+    case ScalarType.SFIXED64:
+    case ScalarType.SINT64:
+      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
+        try {
+          protoInt64.parse(value);
+          return true;
+        } catch (_) {
+          return `${value} out of range`;
+        }
+      }
+      return false;
+    case ScalarType.FIXED64:
+    case ScalarType.UINT64:
+      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
+        try {
+          protoInt64.uParse(value);
+          return true;
+        } catch (_) {
+          return `${value} out of range`;
+        }
+      }
+      return false;
+  }
+}
+function reasonSingular(field, val, details) {
+  details = typeof details == "string" ? `: ${details}` : `, got ${formatVal(val)}`;
+  if (field.scalar !== void 0) {
+    return `expected ${scalarTypeDescription(field.scalar)}` + details;
+  }
+  if (field.enum !== void 0) {
+    return `expected ${field.enum.toString()}` + details;
+  }
+  return `expected ${formatReflectMessage(field.message)}` + details;
+}
+function formatVal(val) {
+  switch (typeof val) {
+    case "object":
+      if (val === null) {
+        return "null";
+      }
+      if (val instanceof Uint8Array) {
+        return `Uint8Array(${val.length})`;
+      }
+      if (Array.isArray(val)) {
+        return `Array(${val.length})`;
+      }
+      if (isReflectList(val)) {
+        return formatReflectList(val.field());
+      }
+      if (isReflectMap(val)) {
+        return formatReflectMap(val.field());
+      }
+      if (isReflectMessage(val)) {
+        return formatReflectMessage(val.desc);
+      }
+      if (isMessage(val)) {
+        return `message ${val.$typeName}`;
+      }
+      return "object";
+    case "string":
+      return val.length > 30 ? "string" : `"${val.split('"').join('\\"')}"`;
+    case "boolean":
+      return String(val);
+    case "number":
+      return String(val);
+    case "bigint":
+      return String(val) + "n";
+    default:
+      return typeof val;
+  }
+}
+function formatReflectMessage(desc) {
+  return `ReflectMessage (${desc.typeName})`;
+}
+function formatReflectList(field) {
+  switch (field.listKind) {
+    case "message":
+      return `ReflectList (${field.message.toString()})`;
+    case "enum":
+      return `ReflectList (${field.enum.toString()})`;
+    case "scalar":
+      return `ReflectList (${ScalarType[field.scalar]})`;
+  }
+}
+function formatReflectMap(field) {
+  switch (field.mapKind) {
+    case "message":
+      return `ReflectMap (${ScalarType[field.mapKey]}, ${field.message.toString()})`;
+    case "enum":
+      return `ReflectMap (${ScalarType[field.mapKey]}, ${field.enum.toString()})`;
+    case "scalar":
+      return `ReflectMap (${ScalarType[field.mapKey]}, ${ScalarType[field.scalar]})`;
+  }
+}
+function scalarTypeDescription(scalar) {
+  switch (scalar) {
+    case ScalarType.STRING:
+      return "string";
+    case ScalarType.BOOL:
+      return "boolean";
+    case ScalarType.INT64:
+    case ScalarType.SINT64:
+    case ScalarType.SFIXED64:
+      return "bigint (int64)";
+    case ScalarType.UINT64:
+    case ScalarType.FIXED64:
+      return "bigint (uint64)";
+    case ScalarType.BYTES:
+      return "Uint8Array";
+    case ScalarType.DOUBLE:
+      return "number (float64)";
+    case ScalarType.FLOAT:
+      return "number (float32)";
+    case ScalarType.FIXED32:
+    case ScalarType.UINT32:
+      return "number (uint32)";
+    case ScalarType.INT32:
+    case ScalarType.SFIXED32:
+    case ScalarType.SINT32:
+      return "number (int32)";
+  }
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
+function reflect(messageDesc2, message, check = true) {
+  return new ReflectMessageImpl(messageDesc2, message, check);
+}
+var messageSortedFields = /* @__PURE__ */ new WeakMap();
+var ReflectMessageImpl = class {
+  get sortedFields() {
+    const cached = messageSortedFields.get(this.desc);
+    if (cached) {
+      return cached;
+    }
+    const sortedFields = this.desc.fields.concat().sort((a, b) => a.number - b.number);
+    messageSortedFields.set(this.desc, sortedFields);
+    return sortedFields;
+  }
+  constructor(messageDesc2, message, check = true) {
+    this.lists = /* @__PURE__ */ new Map();
+    this.maps = /* @__PURE__ */ new Map();
+    this.check = check;
+    this.desc = messageDesc2;
+    this.message = this[unsafeLocal] = message !== null && message !== void 0 ? message : create(messageDesc2);
+    this.fields = messageDesc2.fields;
+    this.oneofs = messageDesc2.oneofs;
+    this.members = messageDesc2.members;
+  }
+  findNumber(number) {
+    if (!this._fieldsByNumber) {
+      this._fieldsByNumber = new Map(this.desc.fields.map((f) => [f.number, f]));
+    }
+    return this._fieldsByNumber.get(number);
+  }
+  oneofCase(oneof) {
+    assertOwn(this.message, oneof);
+    return unsafeOneofCase(this.message, oneof);
+  }
+  isSet(field) {
+    assertOwn(this.message, field);
+    return unsafeIsSet(this.message, field);
+  }
+  clear(field) {
+    assertOwn(this.message, field);
+    unsafeClear(this.message, field);
+  }
+  get(field) {
+    assertOwn(this.message, field);
+    const value = unsafeGet(this.message, field);
+    switch (field.fieldKind) {
+      case "list":
+        let list = this.lists.get(field);
+        if (!list || list[unsafeLocal] !== value) {
+          this.lists.set(
+            field,
+            // biome-ignore lint/suspicious/noAssignInExpressions: no
+            list = new ReflectListImpl(field, value, this.check)
+          );
+        }
+        return list;
+      case "map":
+        let map = this.maps.get(field);
+        if (!map || map[unsafeLocal] !== value) {
+          this.maps.set(
+            field,
+            // biome-ignore lint/suspicious/noAssignInExpressions: no
+            map = new ReflectMapImpl(field, value, this.check)
+          );
+        }
+        return map;
+      case "message":
+        return messageToReflect(field, value, this.check);
+      case "scalar":
+        return value === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value);
+      case "enum":
+        return value !== null && value !== void 0 ? value : field.enum.values[0].number;
+    }
+  }
+  set(field, value) {
+    assertOwn(this.message, field);
+    if (this.check) {
+      const err = checkField(field, value);
+      if (err) {
+        throw err;
+      }
+    }
+    let local;
+    if (field.fieldKind == "message") {
+      local = messageToLocal(field, value);
+    } else if (isReflectMap(value) || isReflectList(value)) {
+      local = value[unsafeLocal];
+    } else {
+      local = longToLocal(field, value);
+    }
+    unsafeSet(this.message, field, local);
+  }
+  getUnknown() {
+    return this.message.$unknown;
+  }
+  setUnknown(value) {
+    this.message.$unknown = value;
+  }
+};
+function assertOwn(owner, member) {
+  if (member.parent.typeName !== owner.$typeName) {
+    throw new FieldError(member, `cannot use ${member.toString()} with message ${owner.$typeName}`, "ForeignFieldError");
+  }
+}
+var ReflectListImpl = class {
+  field() {
+    return this._field;
+  }
+  get size() {
+    return this._arr.length;
+  }
+  constructor(field, unsafeInput, check) {
+    this._field = field;
+    this._arr = this[unsafeLocal] = unsafeInput;
+    this.check = check;
+  }
+  get(index) {
+    const item = this._arr[index];
+    return item === void 0 ? void 0 : listItemToReflect(this._field, item, this.check);
+  }
+  set(index, item) {
+    if (index < 0 || index >= this._arr.length) {
+      throw new FieldError(this._field, `list item #${index + 1}: out of range`);
+    }
+    if (this.check) {
+      const err = checkListItem(this._field, index, item);
+      if (err) {
+        throw err;
+      }
+    }
+    this._arr[index] = listItemToLocal(this._field, item);
+  }
+  add(item) {
+    if (this.check) {
+      const err = checkListItem(this._field, this._arr.length, item);
+      if (err) {
+        throw err;
+      }
+    }
+    this._arr.push(listItemToLocal(this._field, item));
+    return void 0;
+  }
+  clear() {
+    this._arr.splice(0, this._arr.length);
+  }
+  [Symbol.iterator]() {
+    return this.values();
+  }
+  keys() {
+    return this._arr.keys();
+  }
+  *values() {
+    for (const item of this._arr) {
+      yield listItemToReflect(this._field, item, this.check);
+    }
+  }
+  *entries() {
+    for (let i = 0; i < this._arr.length; i++) {
+      yield [i, listItemToReflect(this._field, this._arr[i], this.check)];
+    }
+  }
+};
+var ReflectMapImpl = class {
+  constructor(field, unsafeInput, check = true) {
+    this.obj = this[unsafeLocal] = unsafeInput !== null && unsafeInput !== void 0 ? unsafeInput : {};
+    this.check = check;
+    this._field = field;
+  }
+  field() {
+    return this._field;
+  }
+  set(key, value) {
+    if (this.check) {
+      const err = checkMapEntry(this._field, key, value);
+      if (err) {
+        throw err;
+      }
+    }
+    this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value);
+    return this;
+  }
+  delete(key) {
+    const k = mapKeyToLocal(key);
+    const has = Object.prototype.hasOwnProperty.call(this.obj, k);
+    if (has) {
+      delete this.obj[k];
+    }
+    return has;
+  }
+  clear() {
+    for (const key of Object.keys(this.obj)) {
+      delete this.obj[key];
+    }
+  }
+  get(key) {
+    let val = this.obj[mapKeyToLocal(key)];
+    if (val !== void 0) {
+      val = mapValueToReflect(this._field, val, this.check);
+    }
+    return val;
+  }
+  has(key) {
+    return Object.prototype.hasOwnProperty.call(this.obj, mapKeyToLocal(key));
+  }
+  *keys() {
+    for (const objKey of Object.keys(this.obj)) {
+      yield mapKeyToReflect(objKey, this._field.mapKey);
+    }
+  }
+  *entries() {
+    for (const objEntry of Object.entries(this.obj)) {
+      yield [
+        mapKeyToReflect(objEntry[0], this._field.mapKey),
+        mapValueToReflect(this._field, objEntry[1], this.check)
+      ];
+    }
+  }
+  [Symbol.iterator]() {
+    return this.entries();
+  }
+  get size() {
+    return Object.keys(this.obj).length;
+  }
+  *values() {
+    for (const val of Object.values(this.obj)) {
+      yield mapValueToReflect(this._field, val, this.check);
+    }
+  }
+  forEach(callbackfn, thisArg) {
+    for (const mapEntry of this.entries()) {
+      callbackfn.call(thisArg, mapEntry[1], mapEntry[0], this);
+    }
+  }
+};
+function messageToLocal(field, value) {
+  if (!isReflectMessage(value)) {
+    return value;
+  }
+  if (isWrapper(value.message) && !field.oneof && field.fieldKind == "message") {
+    return value.message.value;
+  }
+  if (value.desc.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value") {
+    return wktStructToLocal(value.message);
+  }
+  return value.message;
+}
+function messageToReflect(field, value, check) {
+  if (value !== void 0) {
+    if (isWrapperDesc(field.message) && !field.oneof && field.fieldKind == "message") {
+      value = {
+        $typeName: field.message.typeName,
+        value: longToReflect(field.message.fields[0], value)
+      };
+    } else if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value" && isObject(value)) {
+      value = wktStructToReflect(value);
+    }
+  }
+  return new ReflectMessageImpl(field.message, value, check);
+}
+function listItemToLocal(field, value) {
+  if (field.listKind == "message") {
+    return messageToLocal(field, value);
+  }
+  return longToLocal(field, value);
+}
+function listItemToReflect(field, value, check) {
+  if (field.listKind == "message") {
+    return messageToReflect(field, value, check);
+  }
+  return longToReflect(field, value);
+}
+function mapValueToLocal(field, value) {
+  if (field.mapKind == "message") {
+    return messageToLocal(field, value);
+  }
+  return longToLocal(field, value);
+}
+function mapValueToReflect(field, value, check) {
+  if (field.mapKind == "message") {
+    return messageToReflect(field, value, check);
+  }
+  return value;
+}
+function mapKeyToLocal(key) {
+  return typeof key == "string" || typeof key == "number" ? key : String(key);
+}
+function mapKeyToReflect(key, type) {
+  switch (type) {
+    case ScalarType.STRING:
+      return key;
+    case ScalarType.INT32:
+    case ScalarType.FIXED32:
+    case ScalarType.UINT32:
+    case ScalarType.SFIXED32:
+    case ScalarType.SINT32: {
+      const n = Number.parseInt(key);
+      if (Number.isFinite(n)) {
+        return n;
+      }
+      break;
+    }
+    case ScalarType.BOOL:
+      switch (key) {
+        case "true":
+          return true;
+        case "false":
+          return false;
+      }
+      break;
+    case ScalarType.UINT64:
+    case ScalarType.FIXED64:
+      try {
+        return protoInt64.uParse(key);
+      } catch (_a) {
+      }
+      break;
+    default:
+      try {
+        return protoInt64.parse(key);
+      } catch (_b) {
+      }
+      break;
+  }
+  return key;
+}
+function longToReflect(field, value) {
+  switch (field.scalar) {
+    case ScalarType.INT64:
+    case ScalarType.SFIXED64:
+    case ScalarType.SINT64:
+      if ("longAsString" in field && field.longAsString && typeof value == "string") {
+        value = protoInt64.parse(value);
+      }
+      break;
+    case ScalarType.FIXED64:
+    case ScalarType.UINT64:
+      if ("longAsString" in field && field.longAsString && typeof value == "string") {
+        value = protoInt64.uParse(value);
+      }
+      break;
+  }
+  return value;
+}
+function longToLocal(field, value) {
+  switch (field.scalar) {
+    case ScalarType.INT64:
+    case ScalarType.SFIXED64:
+    case ScalarType.SINT64:
+      if ("longAsString" in field && field.longAsString) {
+        value = String(value);
+      } else if (typeof value == "string" || typeof value == "number") {
+        value = protoInt64.parse(value);
+      }
+      break;
+    case ScalarType.FIXED64:
+    case ScalarType.UINT64:
+      if ("longAsString" in field && field.longAsString) {
+        value = String(value);
+      } else if (typeof value == "string" || typeof value == "number") {
+        value = protoInt64.uParse(value);
+      }
+      break;
+  }
+  return value;
+}
+function wktStructToReflect(json) {
+  const struct = {
+    $typeName: "google.protobuf.Struct",
+    fields: {}
+  };
+  if (isObject(json)) {
+    for (const [k, v] of Object.entries(json)) {
+      struct.fields[k] = wktValueToReflect(v);
+    }
+  }
+  return struct;
+}
+function wktStructToLocal(val) {
+  const json = {};
+  for (const [k, v] of Object.entries(val.fields)) {
+    json[k] = wktValueToLocal(v);
+  }
+  return json;
+}
+function wktValueToLocal(val) {
+  switch (val.kind.case) {
+    case "structValue":
+      return wktStructToLocal(val.kind.value);
+    case "listValue":
+      return val.kind.value.values.map(wktValueToLocal);
+    case "nullValue":
+    case void 0:
+      return null;
+    default:
+      return val.kind.value;
+  }
+}
+function wktValueToReflect(json) {
+  const value = {
+    $typeName: "google.protobuf.Value",
+    kind: { case: void 0 }
+  };
+  switch (typeof json) {
+    case "number":
+      value.kind = { case: "numberValue", value: json };
+      break;
+    case "string":
+      value.kind = { case: "stringValue", value: json };
+      break;
+    case "boolean":
+      value.kind = { case: "boolValue", value: json };
+      break;
+    case "object":
+      if (json === null) {
+        const nullValue = 0;
+        value.kind = { case: "nullValue", value: nullValue };
+      } else if (Array.isArray(json)) {
+        const listValue = {
+          $typeName: "google.protobuf.ListValue",
+          values: []
+        };
+        if (Array.isArray(json)) {
+          for (const e of json) {
+            listValue.values.push(wktValueToReflect(e));
+          }
+        }
+        value.kind = {
+          case: "listValue",
+          value: listValue
+        };
+      } else {
+        value.kind = {
+          case: "structValue",
+          value: wktStructToReflect(json)
+        };
+      }
+      break;
+  }
+  return value;
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
+function base64Decode(base64Str) {
+  const table = getDecodeTable();
+  let es = base64Str.length * 3 / 4;
+  if (base64Str[base64Str.length - 2] == "=")
+    es -= 2;
+  else if (base64Str[base64Str.length - 1] == "=")
+    es -= 1;
+  let bytes2 = new Uint8Array(es), bytePos = 0, groupPos = 0, b, p = 0;
+  for (let i = 0; i < base64Str.length; i++) {
+    b = table[base64Str.charCodeAt(i)];
+    if (b === void 0) {
+      switch (base64Str[i]) {
+        // @ts-ignore TS7029: Fallthrough case in switch -- ignore instead of expect-error for compiler settings without noFallthroughCasesInSwitch: true
+        case "=":
+          groupPos = 0;
+        // reset state when padding found
+        case "\n":
+        case "\r":
+        case "	":
+        case " ":
+          continue;
+        // skip white-space, and padding
+        default:
+          throw Error("invalid base64 string");
+      }
+    }
+    switch (groupPos) {
+      case 0:
+        p = b;
+        groupPos = 1;
+        break;
+      case 1:
+        bytes2[bytePos++] = p << 2 | (b & 48) >> 4;
+        p = b;
+        groupPos = 2;
+        break;
+      case 2:
+        bytes2[bytePos++] = (p & 15) << 4 | (b & 60) >> 2;
+        p = b;
+        groupPos = 3;
+        break;
+      case 3:
+        bytes2[bytePos++] = (p & 3) << 6 | b;
+        groupPos = 0;
+        break;
+    }
+  }
+  if (groupPos == 1)
+    throw Error("invalid base64 string");
+  return bytes2.subarray(0, bytePos);
+}
+var encodeTableStd;
+var encodeTableUrl;
+var decodeTable;
+function getEncodeTable(encoding) {
+  if (!encodeTableStd) {
+    encodeTableStd = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".split("");
+    encodeTableUrl = encodeTableStd.slice(0, -2).concat("-", "_");
+  }
+  return encoding == "url" ? (
+    // biome-ignore lint/style/noNonNullAssertion: TS fails to narrow down
+    encodeTableUrl
+  ) : encodeTableStd;
+}
+function getDecodeTable() {
+  if (!decodeTable) {
+    decodeTable = [];
+    const encodeTable = getEncodeTable("std");
+    for (let i = 0; i < encodeTable.length; i++)
+      decodeTable[encodeTable[i].charCodeAt(0)] = i;
+    decodeTable["-".charCodeAt(0)] = encodeTable.indexOf("+");
+    decodeTable["_".charCodeAt(0)] = encodeTable.indexOf("/");
+  }
+  return decodeTable;
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
+function protoCamelCase(snakeCase) {
+  let capNext = false;
+  const b = [];
+  for (let i = 0; i < snakeCase.length; i++) {
+    let c = snakeCase.charAt(i);
+    switch (c) {
+      case "_":
+        capNext = true;
+        break;
+      case "0":
+      case "1":
+      case "2":
+      case "3":
+      case "4":
+      case "5":
+      case "6":
+      case "7":
+      case "8":
+      case "9":
+        b.push(c);
+        capNext = false;
+        break;
+      default:
+        if (capNext) {
+          capNext = false;
+          c = c.toUpperCase();
+        }
+        b.push(c);
+        break;
+    }
+  }
+  return b.join("");
+}
+var reservedObjectProperties = /* @__PURE__ */ new Set([
+  // names reserved by JavaScript
+  "constructor",
+  "toString",
+  "toJSON",
+  "valueOf"
+]);
+function safeObjectProperty(name) {
+  return reservedObjectProperties.has(name) ? name + "$" : name;
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
+function restoreJsonNames(message) {
+  for (const f of message.field) {
+    if (!unsafeIsSetExplicit(f, "jsonName")) {
+      f.jsonName = protoCamelCase(f.name);
+    }
+  }
+  message.nestedType.forEach(restoreJsonNames);
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
+function parseTextFormatEnumValue(descEnum, value) {
+  const enumValue = descEnum.values.find((v) => v.name === value);
+  if (!enumValue) {
+    throw new Error(`cannot parse ${descEnum} default value: ${value}`);
+  }
+  return enumValue.number;
+}
+function parseTextFormatScalarValue(type, value) {
+  switch (type) {
+    case ScalarType.STRING:
+      return value;
+    case ScalarType.BYTES: {
+      const u = unescapeBytesDefaultValue(value);
+      if (u === false) {
+        throw new Error(`cannot parse ${ScalarType[type]} default value: ${value}`);
+      }
+      return u;
+    }
+    case ScalarType.INT64:
+    case ScalarType.SFIXED64:
+    case ScalarType.SINT64:
+      return protoInt64.parse(value);
+    case ScalarType.UINT64:
+    case ScalarType.FIXED64:
+      return protoInt64.uParse(value);
+    case ScalarType.DOUBLE:
+    case ScalarType.FLOAT:
+      switch (value) {
+        case "inf":
+          return Number.POSITIVE_INFINITY;
+        case "-inf":
+          return Number.NEGATIVE_INFINITY;
+        case "nan":
+          return Number.NaN;
+        default:
+          return parseFloat(value);
+      }
+    case ScalarType.BOOL:
+      return value === "true";
+    case ScalarType.INT32:
+    case ScalarType.UINT32:
+    case ScalarType.SINT32:
+    case ScalarType.FIXED32:
+    case ScalarType.SFIXED32:
+      return parseInt(value, 10);
+  }
+}
+function unescapeBytesDefaultValue(str) {
+  const b = [];
+  const input = {
+    tail: str,
+    c: "",
+    next() {
+      if (this.tail.length == 0) {
+        return false;
+      }
+      this.c = this.tail[0];
+      this.tail = this.tail.substring(1);
+      return true;
+    },
+    take(n) {
+      if (this.tail.length >= n) {
+        const r = this.tail.substring(0, n);
+        this.tail = this.tail.substring(n);
+        return r;
+      }
+      return false;
+    }
+  };
+  while (input.next()) {
+    switch (input.c) {
+      case "\\":
+        if (input.next()) {
+          switch (input.c) {
+            case "\\":
+              b.push(input.c.charCodeAt(0));
+              break;
+            case "b":
+              b.push(8);
+              break;
+            case "f":
+              b.push(12);
+              break;
+            case "n":
+              b.push(10);
+              break;
+            case "r":
+              b.push(13);
+              break;
+            case "t":
+              b.push(9);
+              break;
+            case "v":
+              b.push(11);
+              break;
+            case "0":
+            case "1":
+            case "2":
+            case "3":
+            case "4":
+            case "5":
+            case "6":
+            case "7": {
+              const s = input.c;
+              const t = input.take(2);
+              if (t === false) {
+                return false;
+              }
+              const n = parseInt(s + t, 8);
+              if (Number.isNaN(n)) {
+                return false;
+              }
+              b.push(n);
+              break;
+            }
+            case "x": {
+              const s = input.c;
+              const t = input.take(2);
+              if (t === false) {
+                return false;
+              }
+              const n = parseInt(s + t, 16);
+              if (Number.isNaN(n)) {
+                return false;
+              }
+              b.push(n);
+              break;
+            }
+            case "u": {
+              const s = input.c;
+              const t = input.take(4);
+              if (t === false) {
+                return false;
+              }
+              const n = parseInt(s + t, 16);
+              if (Number.isNaN(n)) {
+                return false;
+              }
+              const chunk = new Uint8Array(4);
+              const view = new DataView(chunk.buffer);
+              view.setInt32(0, n, true);
+              b.push(chunk[0], chunk[1], chunk[2], chunk[3]);
+              break;
+            }
+            case "U": {
+              const s = input.c;
+              const t = input.take(8);
+              if (t === false) {
+                return false;
+              }
+              const tc = protoInt64.uEnc(s + t);
+              const chunk = new Uint8Array(8);
+              const view = new DataView(chunk.buffer);
+              view.setInt32(0, tc.lo, true);
+              view.setInt32(4, tc.hi, true);
+              b.push(chunk[0], chunk[1], chunk[2], chunk[3], chunk[4], chunk[5], chunk[6], chunk[7]);
+              break;
+            }
+          }
+        }
+        break;
+      default:
+        b.push(input.c.charCodeAt(0));
+    }
+  }
+  return new Uint8Array(b);
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
+function* nestedTypes(desc) {
+  switch (desc.kind) {
+    case "file":
+      for (const message of desc.messages) {
+        yield message;
+        yield* nestedTypes(message);
+      }
+      yield* desc.enums;
+      yield* desc.services;
+      yield* desc.extensions;
+      break;
+    case "message":
+      for (const message of desc.nestedMessages) {
+        yield message;
+        yield* nestedTypes(message);
+      }
+      yield* desc.nestedEnums;
+      yield* desc.nestedExtensions;
+      break;
+  }
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/registry.js
+function createFileRegistry(...args) {
+  const registry = createBaseRegistry();
+  if (!args.length) {
+    return registry;
+  }
+  if ("$typeName" in args[0] && args[0].$typeName == "google.protobuf.FileDescriptorSet") {
+    for (const file of args[0].file) {
+      addFile(file, registry);
+    }
+    return registry;
+  }
+  if ("$typeName" in args[0]) {
+    let recurseDeps = function(file) {
+      const deps = [];
+      for (const protoFileName of file.dependency) {
+        if (registry.getFile(protoFileName) != void 0) {
+          continue;
+        }
+        if (seen.has(protoFileName)) {
+          continue;
+        }
+        const dep = resolve(protoFileName);
+        if (!dep) {
+          throw new Error(`Unable to resolve ${protoFileName}, imported by ${file.name}`);
+        }
+        if ("kind" in dep) {
+          registry.addFile(dep, false, true);
+        } else {
+          seen.add(dep.name);
+          deps.push(dep);
+        }
+      }
+      return deps.concat(...deps.map(recurseDeps));
+    };
+    const input = args[0];
+    const resolve = args[1];
+    const seen = /* @__PURE__ */ new Set();
+    for (const file of [input, ...recurseDeps(input)].reverse()) {
+      addFile(file, registry);
+    }
+  } else {
+    for (const fileReg of args) {
+      for (const file of fileReg.files) {
+        registry.addFile(file);
+      }
+    }
+  }
+  return registry;
+}
+function createBaseRegistry() {
+  const types = /* @__PURE__ */ new Map();
+  const extendees = /* @__PURE__ */ new Map();
+  const files = /* @__PURE__ */ new Map();
+  return {
+    kind: "registry",
+    types,
+    extendees,
+    [Symbol.iterator]() {
+      return types.values();
+    },
+    get files() {
+      return files.values();
+    },
+    addFile(file, skipTypes, withDeps) {
+      files.set(file.proto.name, file);
+      if (!skipTypes) {
+        for (const type of nestedTypes(file)) {
+          this.add(type);
+        }
+      }
+      if (withDeps) {
+        for (const f of file.dependencies) {
+          this.addFile(f, skipTypes, withDeps);
+        }
+      }
+    },
+    add(desc) {
+      if (desc.kind == "extension") {
+        let numberToExt = extendees.get(desc.extendee.typeName);
+        if (!numberToExt) {
+          extendees.set(
+            desc.extendee.typeName,
+            // biome-ignore lint/suspicious/noAssignInExpressions: no
+            numberToExt = /* @__PURE__ */ new Map()
+          );
+        }
+        numberToExt.set(desc.number, desc);
+      }
+      types.set(desc.typeName, desc);
+    },
+    get(typeName) {
+      return types.get(typeName);
+    },
+    getFile(fileName) {
+      return files.get(fileName);
+    },
+    getMessage(typeName) {
+      const t = types.get(typeName);
+      return (t === null || t === void 0 ? void 0 : t.kind) == "message" ? t : void 0;
+    },
+    getEnum(typeName) {
+      const t = types.get(typeName);
+      return (t === null || t === void 0 ? void 0 : t.kind) == "enum" ? t : void 0;
+    },
+    getExtension(typeName) {
+      const t = types.get(typeName);
+      return (t === null || t === void 0 ? void 0 : t.kind) == "extension" ? t : void 0;
+    },
+    getExtensionFor(extendee, no) {
+      var _a;
+      return (_a = extendees.get(extendee.typeName)) === null || _a === void 0 ? void 0 : _a.get(no);
+    },
+    getService(typeName) {
+      const t = types.get(typeName);
+      return (t === null || t === void 0 ? void 0 : t.kind) == "service" ? t : void 0;
+    }
+  };
+}
+var EDITION_PROTO22 = 998;
+var EDITION_PROTO32 = 999;
+var TYPE_STRING = 9;
+var TYPE_GROUP = 10;
+var TYPE_MESSAGE = 11;
+var TYPE_BYTES = 12;
+var TYPE_ENUM = 14;
+var LABEL_REPEATED = 3;
+var LABEL_REQUIRED = 2;
+var JS_STRING = 1;
+var IDEMPOTENCY_UNKNOWN = 0;
+var EXPLICIT = 1;
+var IMPLICIT3 = 2;
+var LEGACY_REQUIRED = 3;
+var PACKED = 1;
+var DELIMITED = 2;
+var OPEN = 1;
+var featureDefaults = {
+  // EDITION_PROTO2
+  998: {
+    fieldPresence: 1,
+    // EXPLICIT,
+    enumType: 2,
+    // CLOSED,
+    repeatedFieldEncoding: 2,
+    // EXPANDED,
+    utf8Validation: 3,
+    // NONE,
+    messageEncoding: 1,
+    // LENGTH_PREFIXED,
+    jsonFormat: 2,
+    // LEGACY_BEST_EFFORT,
+    enforceNamingStyle: 2,
+    // STYLE_LEGACY,
+    defaultSymbolVisibility: 1
+    // EXPORT_ALL,
+  },
+  // EDITION_PROTO3
+  999: {
+    fieldPresence: 2,
+    // IMPLICIT,
+    enumType: 1,
+    // OPEN,
+    repeatedFieldEncoding: 1,
+    // PACKED,
+    utf8Validation: 2,
+    // VERIFY,
+    messageEncoding: 1,
+    // LENGTH_PREFIXED,
+    jsonFormat: 1,
+    // ALLOW,
+    enforceNamingStyle: 2,
+    // STYLE_LEGACY,
+    defaultSymbolVisibility: 1
+    // EXPORT_ALL,
+  },
+  // EDITION_2023
+  1e3: {
+    fieldPresence: 1,
+    // EXPLICIT,
+    enumType: 1,
+    // OPEN,
+    repeatedFieldEncoding: 1,
+    // PACKED,
+    utf8Validation: 2,
+    // VERIFY,
+    messageEncoding: 1,
+    // LENGTH_PREFIXED,
+    jsonFormat: 1,
+    // ALLOW,
+    enforceNamingStyle: 2,
+    // STYLE_LEGACY,
+    defaultSymbolVisibility: 1
+    // EXPORT_ALL,
+  },
+  // EDITION_2024
+  1001: {
+    fieldPresence: 1,
+    // EXPLICIT,
+    enumType: 1,
+    // OPEN,
+    repeatedFieldEncoding: 1,
+    // PACKED,
+    utf8Validation: 2,
+    // VERIFY,
+    messageEncoding: 1,
+    // LENGTH_PREFIXED,
+    jsonFormat: 1,
+    // ALLOW,
+    enforceNamingStyle: 1,
+    // STYLE2024,
+    defaultSymbolVisibility: 2
+    // EXPORT_TOP_LEVEL,
+  }
+};
+function addFile(proto, reg) {
+  var _a, _b;
+  const file = {
+    kind: "file",
+    proto,
+    deprecated: (_b = (_a = proto.options) === null || _a === void 0 ? void 0 : _a.deprecated) !== null && _b !== void 0 ? _b : false,
+    edition: getFileEdition(proto),
+    name: proto.name.replace(/\.proto$/, ""),
+    dependencies: findFileDependencies(proto, reg),
+    enums: [],
+    messages: [],
+    extensions: [],
+    services: [],
+    toString() {
+      return `file ${proto.name}`;
+    }
+  };
+  const mapEntriesStore = /* @__PURE__ */ new Map();
+  const mapEntries = {
+    get(typeName) {
+      return mapEntriesStore.get(typeName);
+    },
+    add(desc) {
+      var _a2;
+      assert(((_a2 = desc.proto.options) === null || _a2 === void 0 ? void 0 : _a2.mapEntry) === true);
+      mapEntriesStore.set(desc.typeName, desc);
+    }
+  };
+  for (const enumProto of proto.enumType) {
+    addEnum(enumProto, file, void 0, reg);
+  }
+  for (const messageProto of proto.messageType) {
+    addMessage(messageProto, file, void 0, reg, mapEntries);
+  }
+  for (const serviceProto of proto.service) {
+    addService(serviceProto, file, reg);
+  }
+  addExtensions(file, reg);
+  for (const mapEntry of mapEntriesStore.values()) {
+    addFields(mapEntry, reg, mapEntries);
+  }
+  for (const message of file.messages) {
+    addFields(message, reg, mapEntries);
+    addExtensions(message, reg);
+  }
+  reg.addFile(file, true);
+}
+function addExtensions(desc, reg) {
+  switch (desc.kind) {
+    case "file":
+      for (const proto of desc.proto.extension) {
+        const ext = newField(proto, desc, reg);
+        desc.extensions.push(ext);
+        reg.add(ext);
+      }
+      break;
+    case "message":
+      for (const proto of desc.proto.extension) {
+        const ext = newField(proto, desc, reg);
+        desc.nestedExtensions.push(ext);
+        reg.add(ext);
+      }
+      for (const message of desc.nestedMessages) {
+        addExtensions(message, reg);
+      }
+      break;
+  }
+}
+function addFields(message, reg, mapEntries) {
+  const allOneofs = message.proto.oneofDecl.map((proto) => newOneof(proto, message));
+  const oneofsSeen = /* @__PURE__ */ new Set();
+  for (const proto of message.proto.field) {
+    const oneof = findOneof(proto, allOneofs);
+    const field = newField(proto, message, reg, oneof, mapEntries);
+    message.fields.push(field);
+    message.field[field.localName] = field;
+    if (oneof === void 0) {
+      message.members.push(field);
+    } else {
+      oneof.fields.push(field);
+      if (!oneofsSeen.has(oneof)) {
+        oneofsSeen.add(oneof);
+        message.members.push(oneof);
+      }
+    }
+  }
+  for (const oneof of allOneofs.filter((o) => oneofsSeen.has(o))) {
+    message.oneofs.push(oneof);
+  }
+  for (const child of message.nestedMessages) {
+    addFields(child, reg, mapEntries);
+  }
+}
+function addEnum(proto, file, parent, reg) {
+  var _a, _b, _c, _d, _e;
+  const sharedPrefix = findEnumSharedPrefix(proto.name, proto.value);
+  const desc = {
+    kind: "enum",
+    proto,
+    deprecated: (_b = (_a = proto.options) === null || _a === void 0 ? void 0 : _a.deprecated) !== null && _b !== void 0 ? _b : false,
+    file,
+    parent,
+    open: true,
+    name: proto.name,
+    typeName: makeTypeName(proto, parent, file),
+    value: {},
+    values: [],
+    sharedPrefix,
+    toString() {
+      return `enum ${this.typeName}`;
+    }
+  };
+  desc.open = isEnumOpen(desc);
+  reg.add(desc);
+  for (const p of proto.value) {
+    const name = p.name;
+    desc.values.push(
+      // biome-ignore lint/suspicious/noAssignInExpressions: no
+      desc.value[p.number] = {
+        kind: "enum_value",
+        proto: p,
+        deprecated: (_d = (_c = p.options) === null || _c === void 0 ? void 0 : _c.deprecated) !== null && _d !== void 0 ? _d : false,
+        parent: desc,
+        name,
+        localName: safeObjectProperty(sharedPrefix == void 0 ? name : name.substring(sharedPrefix.length)),
+        number: p.number,
+        toString() {
+          return `enum value ${desc.typeName}.${name}`;
+        }
+      }
+    );
+  }
+  ((_e = parent === null || parent === void 0 ? void 0 : parent.nestedEnums) !== null && _e !== void 0 ? _e : file.enums).push(desc);
+}
+function addMessage(proto, file, parent, reg, mapEntries) {
+  var _a, _b, _c, _d;
+  const desc = {
+    kind: "message",
+    proto,
+    deprecated: (_b = (_a = proto.options) === null || _a === void 0 ? void 0 : _a.deprecated) !== null && _b !== void 0 ? _b : false,
+    file,
+    parent,
+    name: proto.name,
+    typeName: makeTypeName(proto, parent, file),
+    fields: [],
+    field: {},
+    oneofs: [],
+    members: [],
+    nestedEnums: [],
+    nestedMessages: [],
+    nestedExtensions: [],
+    toString() {
+      return `message ${this.typeName}`;
+    }
+  };
+  if (((_c = proto.options) === null || _c === void 0 ? void 0 : _c.mapEntry) === true) {
+    mapEntries.add(desc);
+  } else {
+    ((_d = parent === null || parent === void 0 ? void 0 : parent.nestedMessages) !== null && _d !== void 0 ? _d : file.messages).push(desc);
+    reg.add(desc);
+  }
+  for (const enumProto of proto.enumType) {
+    addEnum(enumProto, file, desc, reg);
+  }
+  for (const messageProto of proto.nestedType) {
+    addMessage(messageProto, file, desc, reg, mapEntries);
+  }
+}
+function addService(proto, file, reg) {
+  var _a, _b;
+  const desc = {
+    kind: "service",
+    proto,
+    deprecated: (_b = (_a = proto.options) === null || _a === void 0 ? void 0 : _a.deprecated) !== null && _b !== void 0 ? _b : false,
+    file,
+    name: proto.name,
+    typeName: makeTypeName(proto, void 0, file),
+    methods: [],
+    method: {},
+    toString() {
+      return `service ${this.typeName}`;
+    }
+  };
+  file.services.push(desc);
+  reg.add(desc);
+  for (const methodProto of proto.method) {
+    const method = newMethod(methodProto, desc, reg);
+    desc.methods.push(method);
+    desc.method[method.localName] = method;
+  }
+}
+function newMethod(proto, parent, reg) {
+  var _a, _b, _c, _d;
+  let methodKind;
+  if (proto.clientStreaming && proto.serverStreaming) {
+    methodKind = "bidi_streaming";
+  } else if (proto.clientStreaming) {
+    methodKind = "client_streaming";
+  } else if (proto.serverStreaming) {
+    methodKind = "server_streaming";
+  } else {
+    methodKind = "unary";
+  }
+  const input = reg.getMessage(trimLeadingDot(proto.inputType));
+  const output = reg.getMessage(trimLeadingDot(proto.outputType));
+  assert(input, `invalid MethodDescriptorProto: input_type ${proto.inputType} not found`);
+  assert(output, `invalid MethodDescriptorProto: output_type ${proto.inputType} not found`);
+  const name = proto.name;
+  return {
+    kind: "rpc",
+    proto,
+    deprecated: (_b = (_a = proto.options) === null || _a === void 0 ? void 0 : _a.deprecated) !== null && _b !== void 0 ? _b : false,
+    parent,
+    name,
+    localName: safeObjectProperty(name.length ? safeObjectProperty(name[0].toLowerCase() + name.substring(1)) : name),
+    methodKind,
+    input,
+    output,
+    idempotency: (_d = (_c = proto.options) === null || _c === void 0 ? void 0 : _c.idempotencyLevel) !== null && _d !== void 0 ? _d : IDEMPOTENCY_UNKNOWN,
+    toString() {
+      return `rpc ${parent.typeName}.${name}`;
+    }
+  };
+}
+function newOneof(proto, parent) {
+  return {
+    kind: "oneof",
+    proto,
+    deprecated: false,
+    parent,
+    fields: [],
+    name: proto.name,
+    localName: safeObjectProperty(protoCamelCase(proto.name)),
+    toString() {
+      return `oneof ${parent.typeName}.${this.name}`;
+    }
+  };
+}
+function newField(proto, parentOrFile, reg, oneof, mapEntries) {
+  var _a, _b, _c;
+  const isExtension = mapEntries === void 0;
+  const field = {
+    kind: "field",
+    proto,
+    deprecated: (_b = (_a = proto.options) === null || _a === void 0 ? void 0 : _a.deprecated) !== null && _b !== void 0 ? _b : false,
+    name: proto.name,
+    number: proto.number,
+    scalar: void 0,
+    message: void 0,
+    enum: void 0,
+    presence: getFieldPresence(proto, oneof, isExtension, parentOrFile),
+    listKind: void 0,
+    mapKind: void 0,
+    mapKey: void 0,
+    delimitedEncoding: void 0,
+    packed: void 0,
+    longAsString: false,
+    getDefaultValue: void 0
+  };
+  if (isExtension) {
+    const file = parentOrFile.kind == "file" ? parentOrFile : parentOrFile.file;
+    const parent = parentOrFile.kind == "file" ? void 0 : parentOrFile;
+    const typeName = makeTypeName(proto, parent, file);
+    field.kind = "extension";
+    field.file = file;
+    field.parent = parent;
+    field.oneof = void 0;
+    field.typeName = typeName;
+    field.jsonName = `[${typeName}]`;
+    field.toString = () => `extension ${typeName}`;
+    const extendee = reg.getMessage(trimLeadingDot(proto.extendee));
+    assert(extendee, `invalid FieldDescriptorProto: extendee ${proto.extendee} not found`);
+    field.extendee = extendee;
+  } else {
+    const parent = parentOrFile;
+    assert(parent.kind == "message");
+    field.parent = parent;
+    field.oneof = oneof;
+    field.localName = oneof ? protoCamelCase(proto.name) : safeObjectProperty(protoCamelCase(proto.name));
+    field.jsonName = proto.jsonName;
+    field.toString = () => `field ${parent.typeName}.${proto.name}`;
+  }
+  const label = proto.label;
+  const type = proto.type;
+  const jstype = (_c = proto.options) === null || _c === void 0 ? void 0 : _c.jstype;
+  if (label === LABEL_REPEATED) {
+    const mapEntry = type == TYPE_MESSAGE ? mapEntries === null || mapEntries === void 0 ? void 0 : mapEntries.get(trimLeadingDot(proto.typeName)) : void 0;
+    if (mapEntry) {
+      field.fieldKind = "map";
+      const { key, value } = findMapEntryFields(mapEntry);
+      field.mapKey = key.scalar;
+      field.mapKind = value.fieldKind;
+      field.message = value.message;
+      field.delimitedEncoding = false;
+      field.enum = value.enum;
+      field.scalar = value.scalar;
+      return field;
+    }
+    field.fieldKind = "list";
+    switch (type) {
+      case TYPE_MESSAGE:
+      case TYPE_GROUP:
+        field.listKind = "message";
+        field.message = reg.getMessage(trimLeadingDot(proto.typeName));
+        assert(field.message);
+        field.delimitedEncoding = isDelimitedEncoding(proto, parentOrFile);
+        break;
+      case TYPE_ENUM:
+        field.listKind = "enum";
+        field.enum = reg.getEnum(trimLeadingDot(proto.typeName));
+        assert(field.enum);
+        break;
+      default:
+        field.listKind = "scalar";
+        field.scalar = type;
+        field.longAsString = jstype == JS_STRING;
+        break;
+    }
+    field.packed = isPackedField(proto, parentOrFile);
+    return field;
+  }
+  switch (type) {
+    case TYPE_MESSAGE:
+    case TYPE_GROUP:
+      field.fieldKind = "message";
+      field.message = reg.getMessage(trimLeadingDot(proto.typeName));
+      assert(field.message, `invalid FieldDescriptorProto: type_name ${proto.typeName} not found`);
+      field.delimitedEncoding = isDelimitedEncoding(proto, parentOrFile);
+      field.getDefaultValue = () => void 0;
+      break;
+    case TYPE_ENUM: {
+      const enumeration = reg.getEnum(trimLeadingDot(proto.typeName));
+      assert(enumeration !== void 0, `invalid FieldDescriptorProto: type_name ${proto.typeName} not found`);
+      field.fieldKind = "enum";
+      field.enum = reg.getEnum(trimLeadingDot(proto.typeName));
+      field.getDefaultValue = () => {
+        return unsafeIsSetExplicit(proto, "defaultValue") ? parseTextFormatEnumValue(enumeration, proto.defaultValue) : void 0;
+      };
+      break;
+    }
+    default: {
+      field.fieldKind = "scalar";
+      field.scalar = type;
+      field.longAsString = jstype == JS_STRING;
+      field.getDefaultValue = () => {
+        return unsafeIsSetExplicit(proto, "defaultValue") ? parseTextFormatScalarValue(type, proto.defaultValue) : void 0;
+      };
+      break;
+    }
+  }
+  return field;
+}
+function getFileEdition(proto) {
+  switch (proto.syntax) {
+    case "":
+    case "proto2":
+      return EDITION_PROTO22;
+    case "proto3":
+      return EDITION_PROTO32;
+    case "editions":
+      if (proto.edition in featureDefaults) {
+        return proto.edition;
+      }
+      throw new Error(`${proto.name}: unsupported edition`);
+    default:
+      throw new Error(`${proto.name}: unsupported syntax "${proto.syntax}"`);
+  }
+}
+function findFileDependencies(proto, reg) {
+  return proto.dependency.map((wantName) => {
+    const dep = reg.getFile(wantName);
+    if (!dep) {
+      throw new Error(`Cannot find ${wantName}, imported by ${proto.name}`);
+    }
+    return dep;
+  });
+}
+function findEnumSharedPrefix(enumName, values) {
+  const prefix = camelToSnakeCase(enumName) + "_";
+  for (const value of values) {
+    if (!value.name.toLowerCase().startsWith(prefix)) {
+      return void 0;
+    }
+    const shortName = value.name.substring(prefix.length);
+    if (shortName.length == 0) {
+      return void 0;
+    }
+    if (/^\d/.test(shortName)) {
+      return void 0;
+    }
+  }
+  return prefix;
+}
+function camelToSnakeCase(camel) {
+  return (camel.substring(0, 1) + camel.substring(1).replace(/[A-Z]/g, (c) => "_" + c)).toLowerCase();
+}
+function makeTypeName(proto, parent, file) {
+  let typeName;
+  if (parent) {
+    typeName = `${parent.typeName}.${proto.name}`;
+  } else if (file.proto.package.length > 0) {
+    typeName = `${file.proto.package}.${proto.name}`;
+  } else {
+    typeName = `${proto.name}`;
+  }
+  return typeName;
+}
+function trimLeadingDot(typeName) {
+  return typeName.startsWith(".") ? typeName.substring(1) : typeName;
+}
+function findOneof(proto, allOneofs) {
+  if (!unsafeIsSetExplicit(proto, "oneofIndex")) {
+    return void 0;
+  }
+  if (proto.proto3Optional) {
+    return void 0;
+  }
+  const oneof = allOneofs[proto.oneofIndex];
+  assert(oneof, `invalid FieldDescriptorProto: oneof #${proto.oneofIndex} for field #${proto.number} not found`);
+  return oneof;
+}
+function getFieldPresence(proto, oneof, isExtension, parent) {
+  if (proto.label == LABEL_REQUIRED) {
+    return LEGACY_REQUIRED;
+  }
+  if (proto.label == LABEL_REPEATED) {
+    return IMPLICIT3;
+  }
+  if (!!oneof || proto.proto3Optional) {
+    return EXPLICIT;
+  }
+  if (isExtension) {
+    return EXPLICIT;
+  }
+  const resolved = resolveFeature("fieldPresence", { proto, parent });
+  if (resolved == IMPLICIT3 && (proto.type == TYPE_MESSAGE || proto.type == TYPE_GROUP)) {
+    return EXPLICIT;
+  }
+  return resolved;
+}
+function isPackedField(proto, parent) {
+  if (proto.label != LABEL_REPEATED) {
+    return false;
+  }
+  switch (proto.type) {
+    case TYPE_STRING:
+    case TYPE_BYTES:
+    case TYPE_GROUP:
+    case TYPE_MESSAGE:
+      return false;
+  }
+  const o = proto.options;
+  if (o && unsafeIsSetExplicit(o, "packed")) {
+    return o.packed;
+  }
+  return PACKED == resolveFeature("repeatedFieldEncoding", {
+    proto,
+    parent
+  });
+}
+function findMapEntryFields(mapEntry) {
+  const key = mapEntry.fields.find((f) => f.number === 1);
+  const value = mapEntry.fields.find((f) => f.number === 2);
+  assert(key && key.fieldKind == "scalar" && key.scalar != ScalarType.BYTES && key.scalar != ScalarType.FLOAT && key.scalar != ScalarType.DOUBLE && value && value.fieldKind != "list" && value.fieldKind != "map");
+  return { key, value };
+}
+function isEnumOpen(desc) {
+  var _a;
+  return OPEN == resolveFeature("enumType", {
+    proto: desc.proto,
+    parent: (_a = desc.parent) !== null && _a !== void 0 ? _a : desc.file
+  });
+}
+function isDelimitedEncoding(proto, parent) {
+  if (proto.type == TYPE_GROUP) {
+    return true;
+  }
+  return DELIMITED == resolveFeature("messageEncoding", {
+    proto,
+    parent
+  });
+}
+function resolveFeature(name, ref) {
+  var _a, _b;
+  const featureSet = (_a = ref.proto.options) === null || _a === void 0 ? void 0 : _a.features;
+  if (featureSet) {
+    const val = featureSet[name];
+    if (val != 0) {
+      return val;
+    }
+  }
+  if ("kind" in ref) {
+    if (ref.kind == "message") {
+      return resolveFeature(name, (_b = ref.parent) !== null && _b !== void 0 ? _b : ref.file);
+    }
+    const editionDefaults = featureDefaults[ref.edition];
+    if (!editionDefaults) {
+      throw new Error(`feature default for edition ${ref.edition} not found`);
+    }
+    return editionDefaults[name];
+  }
+  return resolveFeature(name, ref.parent);
+}
+function assert(condition, msg) {
+  if (!condition) {
+    throw new Error(msg);
+  }
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
+function boot(boot2) {
+  const root = bootFileDescriptorProto(boot2);
+  root.messageType.forEach(restoreJsonNames);
+  const reg = createFileRegistry(root, () => void 0);
+  return reg.getFile(root.name);
+}
+function bootFileDescriptorProto(init) {
+  const proto = /* @__PURE__ */ Object.create({
+    syntax: "",
+    edition: 0
+  });
+  return Object.assign(proto, Object.assign(Object.assign({ $typeName: "google.protobuf.FileDescriptorProto", dependency: [], publicDependency: [], weakDependency: [], optionDependency: [], service: [], extension: [] }, init), { messageType: init.messageType.map(bootDescriptorProto), enumType: init.enumType.map(bootEnumDescriptorProto) }));
+}
+function bootDescriptorProto(init) {
+  var _a, _b, _c, _d, _e, _f, _g, _h;
+  const proto = /* @__PURE__ */ Object.create({
+    visibility: 0
+  });
+  return Object.assign(proto, {
+    $typeName: "google.protobuf.DescriptorProto",
+    name: init.name,
+    field: (_b = (_a = init.field) === null || _a === void 0 ? void 0 : _a.map(bootFieldDescriptorProto)) !== null && _b !== void 0 ? _b : [],
+    extension: [],
+    nestedType: (_d = (_c = init.nestedType) === null || _c === void 0 ? void 0 : _c.map(bootDescriptorProto)) !== null && _d !== void 0 ? _d : [],
+    enumType: (_f = (_e = init.enumType) === null || _e === void 0 ? void 0 : _e.map(bootEnumDescriptorProto)) !== null && _f !== void 0 ? _f : [],
+    extensionRange: (_h = (_g = init.extensionRange) === null || _g === void 0 ? void 0 : _g.map((e) => Object.assign({ $typeName: "google.protobuf.DescriptorProto.ExtensionRange" }, e))) !== null && _h !== void 0 ? _h : [],
+    oneofDecl: [],
+    reservedRange: [],
+    reservedName: []
+  });
+}
+function bootFieldDescriptorProto(init) {
+  const proto = /* @__PURE__ */ Object.create({
+    label: 1,
+    typeName: "",
+    extendee: "",
+    defaultValue: "",
+    oneofIndex: 0,
+    jsonName: "",
+    proto3Optional: false
+  });
+  return Object.assign(proto, Object.assign(Object.assign({ $typeName: "google.protobuf.FieldDescriptorProto" }, init), { options: init.options ? bootFieldOptions(init.options) : void 0 }));
+}
+function bootFieldOptions(init) {
+  var _a, _b, _c;
+  const proto = /* @__PURE__ */ Object.create({
+    ctype: 0,
+    packed: false,
+    jstype: 0,
+    lazy: false,
+    unverifiedLazy: false,
+    deprecated: false,
+    weak: false,
+    debugRedact: false,
+    retention: 0
+  });
+  return Object.assign(proto, Object.assign(Object.assign({ $typeName: "google.protobuf.FieldOptions" }, init), { targets: (_a = init.targets) !== null && _a !== void 0 ? _a : [], editionDefaults: (_c = (_b = init.editionDefaults) === null || _b === void 0 ? void 0 : _b.map((e) => Object.assign({ $typeName: "google.protobuf.FieldOptions.EditionDefault" }, e))) !== null && _c !== void 0 ? _c : [], uninterpretedOption: [] }));
+}
+function bootEnumDescriptorProto(init) {
+  const proto = /* @__PURE__ */ Object.create({
+    visibility: 0
+  });
+  return Object.assign(proto, {
+    $typeName: "google.protobuf.EnumDescriptorProto",
+    name: init.name,
+    reservedName: [],
+    reservedRange: [],
+    value: init.value.map((e) => Object.assign({ $typeName: "google.protobuf.EnumValueDescriptorProto" }, e))
+  });
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
+function messageDesc(file, path, ...paths) {
+  return paths.reduce((acc, cur) => acc.nestedMessages[cur], file.messages[path]);
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
+var file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true" }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
+var FileDescriptorProtoSchema = /* @__PURE__ */ messageDesc(file_google_protobuf_descriptor, 1);
+var ExtensionRangeOptions_VerificationState;
+(function(ExtensionRangeOptions_VerificationState2) {
+  ExtensionRangeOptions_VerificationState2[ExtensionRangeOptions_VerificationState2["DECLARATION"] = 0] = "DECLARATION";
+  ExtensionRangeOptions_VerificationState2[ExtensionRangeOptions_VerificationState2["UNVERIFIED"] = 1] = "UNVERIFIED";
+})(ExtensionRangeOptions_VerificationState || (ExtensionRangeOptions_VerificationState = {}));
+var FieldDescriptorProto_Type;
+(function(FieldDescriptorProto_Type2) {
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["DOUBLE"] = 1] = "DOUBLE";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FLOAT"] = 2] = "FLOAT";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["INT64"] = 3] = "INT64";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["UINT64"] = 4] = "UINT64";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["INT32"] = 5] = "INT32";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FIXED64"] = 6] = "FIXED64";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FIXED32"] = 7] = "FIXED32";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["BOOL"] = 8] = "BOOL";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["STRING"] = 9] = "STRING";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["GROUP"] = 10] = "GROUP";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["MESSAGE"] = 11] = "MESSAGE";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["BYTES"] = 12] = "BYTES";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["UINT32"] = 13] = "UINT32";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["ENUM"] = 14] = "ENUM";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SFIXED32"] = 15] = "SFIXED32";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SFIXED64"] = 16] = "SFIXED64";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SINT32"] = 17] = "SINT32";
+  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SINT64"] = 18] = "SINT64";
+})(FieldDescriptorProto_Type || (FieldDescriptorProto_Type = {}));
+var FieldDescriptorProto_Label;
+(function(FieldDescriptorProto_Label2) {
+  FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["OPTIONAL"] = 1] = "OPTIONAL";
+  FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["REPEATED"] = 3] = "REPEATED";
+  FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["REQUIRED"] = 2] = "REQUIRED";
+})(FieldDescriptorProto_Label || (FieldDescriptorProto_Label = {}));
+var FileOptions_OptimizeMode;
+(function(FileOptions_OptimizeMode2) {
+  FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["SPEED"] = 1] = "SPEED";
+  FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["CODE_SIZE"] = 2] = "CODE_SIZE";
+  FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["LITE_RUNTIME"] = 3] = "LITE_RUNTIME";
+})(FileOptions_OptimizeMode || (FileOptions_OptimizeMode = {}));
+var FieldOptions_CType;
+(function(FieldOptions_CType2) {
+  FieldOptions_CType2[FieldOptions_CType2["STRING"] = 0] = "STRING";
+  FieldOptions_CType2[FieldOptions_CType2["CORD"] = 1] = "CORD";
+  FieldOptions_CType2[FieldOptions_CType2["STRING_PIECE"] = 2] = "STRING_PIECE";
+})(FieldOptions_CType || (FieldOptions_CType = {}));
+var FieldOptions_JSType;
+(function(FieldOptions_JSType2) {
+  FieldOptions_JSType2[FieldOptions_JSType2["JS_NORMAL"] = 0] = "JS_NORMAL";
+  FieldOptions_JSType2[FieldOptions_JSType2["JS_STRING"] = 1] = "JS_STRING";
+  FieldOptions_JSType2[FieldOptions_JSType2["JS_NUMBER"] = 2] = "JS_NUMBER";
+})(FieldOptions_JSType || (FieldOptions_JSType = {}));
+var FieldOptions_OptionRetention;
+(function(FieldOptions_OptionRetention2) {
+  FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_UNKNOWN"] = 0] = "RETENTION_UNKNOWN";
+  FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_RUNTIME"] = 1] = "RETENTION_RUNTIME";
+  FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_SOURCE"] = 2] = "RETENTION_SOURCE";
+})(FieldOptions_OptionRetention || (FieldOptions_OptionRetention = {}));
+var FieldOptions_OptionTargetType;
+(function(FieldOptions_OptionTargetType2) {
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_UNKNOWN"] = 0] = "TARGET_TYPE_UNKNOWN";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_FILE"] = 1] = "TARGET_TYPE_FILE";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_EXTENSION_RANGE"] = 2] = "TARGET_TYPE_EXTENSION_RANGE";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_MESSAGE"] = 3] = "TARGET_TYPE_MESSAGE";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_FIELD"] = 4] = "TARGET_TYPE_FIELD";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ONEOF"] = 5] = "TARGET_TYPE_ONEOF";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ENUM"] = 6] = "TARGET_TYPE_ENUM";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ENUM_ENTRY"] = 7] = "TARGET_TYPE_ENUM_ENTRY";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_SERVICE"] = 8] = "TARGET_TYPE_SERVICE";
+  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_METHOD"] = 9] = "TARGET_TYPE_METHOD";
+})(FieldOptions_OptionTargetType || (FieldOptions_OptionTargetType = {}));
+var MethodOptions_IdempotencyLevel;
+(function(MethodOptions_IdempotencyLevel2) {
+  MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["IDEMPOTENCY_UNKNOWN"] = 0] = "IDEMPOTENCY_UNKNOWN";
+  MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["NO_SIDE_EFFECTS"] = 1] = "NO_SIDE_EFFECTS";
+  MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["IDEMPOTENT"] = 2] = "IDEMPOTENT";
+})(MethodOptions_IdempotencyLevel || (MethodOptions_IdempotencyLevel = {}));
+var FeatureSet_VisibilityFeature_DefaultSymbolVisibility;
+(function(FeatureSet_VisibilityFeature_DefaultSymbolVisibility2) {
+  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["DEFAULT_SYMBOL_VISIBILITY_UNKNOWN"] = 0] = "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN";
+  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["EXPORT_ALL"] = 1] = "EXPORT_ALL";
+  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["EXPORT_TOP_LEVEL"] = 2] = "EXPORT_TOP_LEVEL";
+  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["LOCAL_ALL"] = 3] = "LOCAL_ALL";
+  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["STRICT"] = 4] = "STRICT";
+})(FeatureSet_VisibilityFeature_DefaultSymbolVisibility || (FeatureSet_VisibilityFeature_DefaultSymbolVisibility = {}));
+var FeatureSet_FieldPresence;
+(function(FeatureSet_FieldPresence2) {
+  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["FIELD_PRESENCE_UNKNOWN"] = 0] = "FIELD_PRESENCE_UNKNOWN";
+  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["EXPLICIT"] = 1] = "EXPLICIT";
+  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["IMPLICIT"] = 2] = "IMPLICIT";
+  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["LEGACY_REQUIRED"] = 3] = "LEGACY_REQUIRED";
+})(FeatureSet_FieldPresence || (FeatureSet_FieldPresence = {}));
+var FeatureSet_EnumType;
+(function(FeatureSet_EnumType2) {
+  FeatureSet_EnumType2[FeatureSet_EnumType2["ENUM_TYPE_UNKNOWN"] = 0] = "ENUM_TYPE_UNKNOWN";
+  FeatureSet_EnumType2[FeatureSet_EnumType2["OPEN"] = 1] = "OPEN";
+  FeatureSet_EnumType2[FeatureSet_EnumType2["CLOSED"] = 2] = "CLOSED";
+})(FeatureSet_EnumType || (FeatureSet_EnumType = {}));
+var FeatureSet_RepeatedFieldEncoding;
+(function(FeatureSet_RepeatedFieldEncoding2) {
+  FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["REPEATED_FIELD_ENCODING_UNKNOWN"] = 0] = "REPEATED_FIELD_ENCODING_UNKNOWN";
+  FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["PACKED"] = 1] = "PACKED";
+  FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["EXPANDED"] = 2] = "EXPANDED";
+})(FeatureSet_RepeatedFieldEncoding || (FeatureSet_RepeatedFieldEncoding = {}));
+var FeatureSet_Utf8Validation;
+(function(FeatureSet_Utf8Validation2) {
+  FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["UTF8_VALIDATION_UNKNOWN"] = 0] = "UTF8_VALIDATION_UNKNOWN";
+  FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["VERIFY"] = 2] = "VERIFY";
+  FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["NONE"] = 3] = "NONE";
+})(FeatureSet_Utf8Validation || (FeatureSet_Utf8Validation = {}));
+var FeatureSet_MessageEncoding;
+(function(FeatureSet_MessageEncoding2) {
+  FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["MESSAGE_ENCODING_UNKNOWN"] = 0] = "MESSAGE_ENCODING_UNKNOWN";
+  FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["LENGTH_PREFIXED"] = 1] = "LENGTH_PREFIXED";
+  FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["DELIMITED"] = 2] = "DELIMITED";
+})(FeatureSet_MessageEncoding || (FeatureSet_MessageEncoding = {}));
+var FeatureSet_JsonFormat;
+(function(FeatureSet_JsonFormat2) {
+  FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["JSON_FORMAT_UNKNOWN"] = 0] = "JSON_FORMAT_UNKNOWN";
+  FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["ALLOW"] = 1] = "ALLOW";
+  FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["LEGACY_BEST_EFFORT"] = 2] = "LEGACY_BEST_EFFORT";
+})(FeatureSet_JsonFormat || (FeatureSet_JsonFormat = {}));
+var FeatureSet_EnforceNamingStyle;
+(function(FeatureSet_EnforceNamingStyle2) {
+  FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["ENFORCE_NAMING_STYLE_UNKNOWN"] = 0] = "ENFORCE_NAMING_STYLE_UNKNOWN";
+  FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE2024"] = 1] = "STYLE2024";
+  FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE_LEGACY"] = 2] = "STYLE_LEGACY";
+})(FeatureSet_EnforceNamingStyle || (FeatureSet_EnforceNamingStyle = {}));
+var GeneratedCodeInfo_Annotation_Semantic;
+(function(GeneratedCodeInfo_Annotation_Semantic2) {
+  GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["NONE"] = 0] = "NONE";
+  GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["SET"] = 1] = "SET";
+  GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["ALIAS"] = 2] = "ALIAS";
+})(GeneratedCodeInfo_Annotation_Semantic || (GeneratedCodeInfo_Annotation_Semantic = {}));
+var Edition;
+(function(Edition2) {
+  Edition2[Edition2["EDITION_UNKNOWN"] = 0] = "EDITION_UNKNOWN";
+  Edition2[Edition2["EDITION_LEGACY"] = 900] = "EDITION_LEGACY";
+  Edition2[Edition2["EDITION_PROTO2"] = 998] = "EDITION_PROTO2";
+  Edition2[Edition2["EDITION_PROTO3"] = 999] = "EDITION_PROTO3";
+  Edition2[Edition2["EDITION_2023"] = 1e3] = "EDITION_2023";
+  Edition2[Edition2["EDITION_2024"] = 1001] = "EDITION_2024";
+  Edition2[Edition2["EDITION_UNSTABLE"] = 9999] = "EDITION_UNSTABLE";
+  Edition2[Edition2["EDITION_1_TEST_ONLY"] = 1] = "EDITION_1_TEST_ONLY";
+  Edition2[Edition2["EDITION_2_TEST_ONLY"] = 2] = "EDITION_2_TEST_ONLY";
+  Edition2[Edition2["EDITION_99997_TEST_ONLY"] = 99997] = "EDITION_99997_TEST_ONLY";
+  Edition2[Edition2["EDITION_99998_TEST_ONLY"] = 99998] = "EDITION_99998_TEST_ONLY";
+  Edition2[Edition2["EDITION_99999_TEST_ONLY"] = 99999] = "EDITION_99999_TEST_ONLY";
+  Edition2[Edition2["EDITION_MAX"] = 2147483647] = "EDITION_MAX";
+})(Edition || (Edition = {}));
+var SymbolVisibility;
+(function(SymbolVisibility2) {
+  SymbolVisibility2[SymbolVisibility2["VISIBILITY_UNSET"] = 0] = "VISIBILITY_UNSET";
+  SymbolVisibility2[SymbolVisibility2["VISIBILITY_LOCAL"] = 1] = "VISIBILITY_LOCAL";
+  SymbolVisibility2[SymbolVisibility2["VISIBILITY_EXPORT"] = 2] = "VISIBILITY_EXPORT";
+})(SymbolVisibility || (SymbolVisibility = {}));
+
+// node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
+var readDefaults = {
+  readUnknownFields: true
+};
+function makeReadOptions(options) {
+  return options ? Object.assign(Object.assign({}, readDefaults), options) : readDefaults;
+}
+function fromBinary(schema, bytes2, options) {
+  const msg = reflect(schema, void 0, false);
+  readMessage(msg, new BinaryReader(bytes2), makeReadOptions(options), false, bytes2.byteLength);
+  return msg.message;
+}
+function readMessage(message, reader, options, delimited, lengthOrDelimitedFieldNo) {
+  var _a;
+  const end2 = delimited ? reader.len : reader.pos + lengthOrDelimitedFieldNo;
+  let fieldNo;
+  let wireType;
+  const unknownFields = (_a = message.getUnknown()) !== null && _a !== void 0 ? _a : [];
+  while (reader.pos < end2) {
+    [fieldNo, wireType] = reader.tag();
+    if (delimited && wireType == WireType.EndGroup) {
+      break;
+    }
+    const field = message.findNumber(fieldNo);
+    if (!field) {
+      const data = reader.skip(wireType, fieldNo);
+      if (options.readUnknownFields) {
+        unknownFields.push({ no: fieldNo, wireType, data });
+      }
+      continue;
+    }
+    readField(message, reader, field, wireType, options);
+  }
+  if (delimited) {
+    if (wireType != WireType.EndGroup || fieldNo !== lengthOrDelimitedFieldNo) {
+      throw new Error("invalid end group tag");
+    }
+  }
+  if (unknownFields.length > 0) {
+    message.setUnknown(unknownFields);
+  }
+}
+function readField(message, reader, field, wireType, options) {
+  var _a;
+  switch (field.fieldKind) {
+    case "scalar":
+      message.set(field, readScalar(reader, field.scalar));
+      break;
+    case "enum":
+      const val = readScalar(reader, ScalarType.INT32);
+      if (field.enum.open) {
+        message.set(field, val);
+      } else {
+        const ok = field.enum.values.some((v) => v.number === val);
+        if (ok) {
+          message.set(field, val);
+        } else if (options.readUnknownFields) {
+          const bytes2 = [];
+          varint32write(val, bytes2);
+          const unknownFields = (_a = message.getUnknown()) !== null && _a !== void 0 ? _a : [];
+          unknownFields.push({
+            no: field.number,
+            wireType,
+            data: new Uint8Array(bytes2)
+          });
+          message.setUnknown(unknownFields);
+        }
+      }
+      break;
+    case "message":
+      message.set(field, readMessageField(reader, options, field, message.get(field)));
+      break;
+    case "list":
+      readListField(reader, wireType, message.get(field), options);
+      break;
+    case "map":
+      readMapEntry(reader, message.get(field), options);
+      break;
+  }
+}
+function readMapEntry(reader, map, options) {
+  const field = map.field();
+  let key;
+  let val;
+  const len = reader.uint32();
+  const end2 = reader.pos + len;
+  while (reader.pos < end2) {
+    const [fieldNo] = reader.tag();
+    switch (fieldNo) {
+      case 1:
+        key = readScalar(reader, field.mapKey);
+        break;
+      case 2:
+        switch (field.mapKind) {
+          case "scalar":
+            val = readScalar(reader, field.scalar);
+            break;
+          case "enum":
+            val = reader.int32();
+            break;
+          case "message":
+            val = readMessageField(reader, options, field);
+            break;
+        }
+        break;
+    }
+  }
+  if (key === void 0) {
+    key = scalarZeroValue(field.mapKey, false);
+  }
+  if (val === void 0) {
+    switch (field.mapKind) {
+      case "scalar":
+        val = scalarZeroValue(field.scalar, false);
+        break;
+      case "enum":
+        val = field.enum.values[0].number;
+        break;
+      case "message":
+        val = reflect(field.message, void 0, false);
+        break;
+    }
+  }
+  map.set(key, val);
+}
+function readListField(reader, wireType, list, options) {
+  var _a;
+  const field = list.field();
+  if (field.listKind === "message") {
+    list.add(readMessageField(reader, options, field));
+    return;
+  }
+  const scalarType = (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32;
+  const packed = wireType == WireType.LengthDelimited && scalarType != ScalarType.STRING && scalarType != ScalarType.BYTES;
+  if (!packed) {
+    list.add(readScalar(reader, scalarType));
+    return;
+  }
+  const e = reader.uint32() + reader.pos;
+  while (reader.pos < e) {
+    list.add(readScalar(reader, scalarType));
+  }
+}
+function readMessageField(reader, options, field, mergeMessage) {
+  const delimited = field.delimitedEncoding;
+  const message = mergeMessage !== null && mergeMessage !== void 0 ? mergeMessage : reflect(field.message, void 0, false);
+  readMessage(message, reader, options, delimited, delimited ? field.number : reader.uint32());
+  return message;
+}
+function readScalar(reader, type) {
+  switch (type) {
+    case ScalarType.STRING:
+      return reader.string();
+    case ScalarType.BOOL:
+      return reader.bool();
+    case ScalarType.DOUBLE:
+      return reader.double();
+    case ScalarType.FLOAT:
+      return reader.float();
+    case ScalarType.INT32:
+      return reader.int32();
+    case ScalarType.INT64:
+      return reader.int64();
+    case ScalarType.UINT64:
+      return reader.uint64();
+    case ScalarType.FIXED64:
+      return reader.fixed64();
+    case ScalarType.BYTES:
+      return reader.bytes();
+    case ScalarType.FIXED32:
+      return reader.fixed32();
+    case ScalarType.SFIXED32:
+      return reader.sfixed32();
+    case ScalarType.SFIXED64:
+      return reader.sfixed64();
+    case ScalarType.SINT64:
+      return reader.sint64();
+    case ScalarType.UINT32:
+      return reader.uint32();
+    case ScalarType.SINT32:
+      return reader.sint32();
+  }
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
+function fileDesc(b64, imports) {
+  var _a;
+  const root = fromBinary(FileDescriptorProtoSchema, base64Decode(b64));
+  root.messageType.forEach(restoreJsonNames);
+  root.dependency = (_a = imports === null || imports === void 0 ? void 0 : imports.map((f) => f.proto.name)) !== null && _a !== void 0 ? _a : [];
+  const reg = createFileRegistry(root, (protoFileName) => imports === null || imports === void 0 ? void 0 : imports.find((f) => f.proto.name === protoFileName));
+  return reg.getFile(root.name);
+}
+
+// node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
+var LEGACY_REQUIRED2 = 3;
+var writeDefaults = {
+  writeUnknownFields: true
+};
+function makeWriteOptions(options) {
+  return options ? Object.assign(Object.assign({}, writeDefaults), options) : writeDefaults;
+}
+function toBinary(schema, message, options) {
+  return writeFields(new BinaryWriter(), makeWriteOptions(options), reflect(schema, message)).finish();
+}
+function writeFields(writer, opts, msg) {
+  var _a;
+  for (const f of msg.sortedFields) {
+    if (!msg.isSet(f)) {
+      if (f.presence == LEGACY_REQUIRED2) {
+        throw new Error(`cannot encode ${f} to binary: required field not set`);
+      }
+      continue;
+    }
+    writeField(writer, opts, msg, f);
+  }
+  if (opts.writeUnknownFields) {
+    for (const { no, wireType, data } of (_a = msg.getUnknown()) !== null && _a !== void 0 ? _a : []) {
+      writer.tag(no, wireType).raw(data);
+    }
+  }
+  return writer;
+}
+function writeField(writer, opts, msg, field) {
+  var _a;
+  switch (field.fieldKind) {
+    case "scalar":
+    case "enum":
+      writeScalar(writer, msg.desc.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, field.number, msg.get(field));
+      break;
+    case "list":
+      writeListField(writer, opts, field, msg.get(field));
+      break;
+    case "message":
+      writeMessageField(writer, opts, field, msg.get(field));
+      break;
+    case "map":
+      for (const [key, val] of msg.get(field)) {
+        writeMapEntry(writer, opts, field, key, val);
+      }
+      break;
+  }
+}
+function writeScalar(writer, msgName, fieldName, scalarType, fieldNo, value) {
+  writeScalarValue(writer.tag(fieldNo, writeTypeOfScalar(scalarType)), msgName, fieldName, scalarType, value);
+}
+function writeMessageField(writer, opts, field, message) {
+  if (field.delimitedEncoding) {
+    writeFields(writer.tag(field.number, WireType.StartGroup), opts, message).tag(field.number, WireType.EndGroup);
+  } else {
+    writeFields(writer.tag(field.number, WireType.LengthDelimited).fork(), opts, message).join();
+  }
+}
+function writeListField(writer, opts, field, list) {
+  var _a;
+  if (field.listKind == "message") {
+    for (const item of list) {
+      writeMessageField(writer, opts, field, item);
+    }
+    return;
+  }
+  const scalarType = (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32;
+  if (field.packed) {
+    if (!list.size) {
+      return;
+    }
+    writer.tag(field.number, WireType.LengthDelimited).fork();
+    for (const item of list) {
+      writeScalarValue(writer, field.parent.typeName, field.name, scalarType, item);
+    }
+    writer.join();
+    return;
+  }
+  for (const item of list) {
+    writeScalar(writer, field.parent.typeName, field.name, scalarType, field.number, item);
+  }
+}
+function writeMapEntry(writer, opts, field, key, value) {
+  var _a;
+  writer.tag(field.number, WireType.LengthDelimited).fork();
+  writeScalar(writer, field.parent.typeName, field.name, field.mapKey, 1, key);
+  switch (field.mapKind) {
+    case "scalar":
+    case "enum":
+      writeScalar(writer, field.parent.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, 2, value);
+      break;
+    case "message":
+      writeFields(writer.tag(2, WireType.LengthDelimited).fork(), opts, value).join();
+      break;
+  }
+  writer.join();
+}
+function writeScalarValue(writer, msgName, fieldName, type, value) {
+  try {
+    switch (type) {
+      case ScalarType.STRING:
+        writer.string(value);
+        break;
+      case ScalarType.BOOL:
+        writer.bool(value);
+        break;
+      case ScalarType.DOUBLE:
+        writer.double(value);
+        break;
+      case ScalarType.FLOAT:
+        writer.float(value);
+        break;
+      case ScalarType.INT32:
+        writer.int32(value);
+        break;
+      case ScalarType.INT64:
+        writer.int64(value);
+        break;
+      case ScalarType.UINT64:
+        writer.uint64(value);
+        break;
+      case ScalarType.FIXED64:
+        writer.fixed64(value);
+        break;
+      case ScalarType.BYTES:
+        writer.bytes(value);
+        break;
+      case ScalarType.FIXED32:
+        writer.fixed32(value);
+        break;
+      case ScalarType.SFIXED32:
+        writer.sfixed32(value);
+        break;
+      case ScalarType.SFIXED64:
+        writer.sfixed64(value);
+        break;
+      case ScalarType.SINT64:
+        writer.sint64(value);
+        break;
+      case ScalarType.UINT32:
+        writer.uint32(value);
+        break;
+      case ScalarType.SINT32:
+        writer.sint32(value);
+        break;
+    }
+  } catch (e) {
+    if (e instanceof Error) {
+      throw new Error(`cannot encode field ${msgName}.${fieldName} to binary: ${e.message}`);
+    }
+    throw e;
+  }
+}
+function writeTypeOfScalar(type) {
+  switch (type) {
+    case ScalarType.BYTES:
+    case ScalarType.STRING:
+      return WireType.LengthDelimited;
+    case ScalarType.DOUBLE:
+    case ScalarType.FIXED64:
+    case ScalarType.SFIXED64:
+      return WireType.Bit64;
+    case ScalarType.FIXED32:
+    case ScalarType.SFIXED32:
+    case ScalarType.FLOAT:
+      return WireType.Bit32;
+    default:
+      return WireType.Varint;
+  }
+}
+
+// src/gen/folkmoot/v1/push_pb.ts
+var file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSKpAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIQgkKB3NlcnZpY2UiOAoHV2ViUHVzaBIQCghlbmRwb2ludBgBIAEoCRILCgNrZXkYAiABKAwSDgoGc2VjcmV0GAMgASgMIisKCU90aGVyUHVzaBIPCgdzZXJ2aWNlGAEgASgJEg0KBXRva2VuGAIgASgJIgkKB0dldFB1c2giQgoJUHVzaE9mZmVyEgsKA2tleRgBIAEoDBIMCgRhcG5zGAIgASgIEgsKA2ZjbRgDIAEoCBINCgVvdGhlchgEIAEoCCIyCgdTZXRQdXNoEicKBnRhcmdldBgBIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQiRgoJUHVzaFZhbHVlEg8KB2NoYW5nZWQYASABKAYSKAoHZGV2aWNlcxgCIAMoCzIXLmZvbGttb290LnYxLlB1c2hEZXZpY2UiVgoKUHVzaERldmljZRIOCgZkZXZpY2UYASABKAYSJwoGdGFyZ2V0GAIgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldBIPCgdjbGFpbWVkGAMgASgIImUKCkNoYW5nZVB1c2gSDgoGZGV2aWNlGAEgASgGEicKBnRhcmdldBgCIAEoCzIXLmZvbGttb290LnYxLlB1c2hUYXJnZXQSDQoFZW5kZWQYAyABKAgSDwoHY2xhaW1lZBgEIAEoCCJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwiVwoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDGIGcHJvdG8z");
+var GetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 3);
+var SetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 5);
+
+// src/gen/folkmoot/v1/entry_pb.ts
+var file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIswDCgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GBQgASgMEg0KBWhvbGRzGBYgASgNEhAKCGtleV9uYW1lGBcgASgJEhQKDHdlYmhvb2tfbmFtZRgYIAEoCSIpCghNZW50aW9ucxINCgVuYW1lZBgBIAMoDBIOCgZ0b19hbGwYAiADKAwiWwoLU2VhbGVkRW50cnkSDgoGaGVhZGVyGAEgASgMEgwKBHNhbHQYAiABKAwSDAoEYm9keRgDIAEoDBIRCglib2R5X2hhc2gYBCABKAwSDQoFY2hhaW4YBSABKAwisAEKB0NvbnRlbnQSDAoEdGV4dBgBIAEoCRIQCghmYWxsYmFjaxgCIAEoCBIsCgthdHRhY2htZW50cxgDIAMoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoJZm9yd2FyZGVkGAQgASgNEh8KBHBvbGwYBSABKAsyES5mb2xrbW9vdC52MS5Qb2xsEiMKBnBhY2tldBgGIAEoCzITLmZvbGttb290LnYxLlBhY2tldCJICgZQYWNrZXQSEAoIZ3JlZXRpbmcYASABKAkSDQoFY2VudHMYAiABKAQSDgoGc2hhcmVzGAMgASgNEg0KBWVxdWFsGAQgASgIIlsKC1BhY2tldFJ1bGVzEgoKAmlkGAEgASgMEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCBISCgplbmRzX2F0X21zGAUgASgEImMKBFBvbGwSEAoIcXVlc3Rpb24YASABKAkSDwoHb3B0aW9ucxgCIAMoCRIPCgdzZXZlcmFsGAMgASgIEhEKCWFub255bW91cxgEIAEoCBIUCgxjbG9zZXNfYXRfbXMYBSABKAQiVgoJUG9sbFJ1bGVzEg8KB29wdGlvbnMYASABKA0SDwoHc2V2ZXJhbBgCIAEoCBIRCglhbm9ueW1vdXMYAyABKAgSFAoMY2xvc2VzX2F0X21zGAQgASgEIrIBCgpBdHRhY2htZW50Eg4KBm9iamVjdBgBIAEoDBIMCgR0eXBlGAIgASgJEgwKBG5hbWUYAyABKAkSDAoEc2l6ZRgEIAEoBBINCgV3aWR0aBgFIAEoDRIOCgZoZWlnaHQYBiABKA0SEQoJdGh1bWJoYXNoGAcgASgMEhMKC2R1cmF0aW9uX21zGAggASgNEhAKCHdhdmVmb3JtGAkgASgMEhEKCXRodW1ibmFpbBgKIAEoDCImCghKb2luQm9keRIMCgRuaWNrGAEgASgJEgwKBHJvbGUYAiABKA0iJgoKUmVuYW1lQm9keRIMCgRmcm9tGAEgASgJEgoKAnRvGAIgASgJIosBCgpDcmVhdGVCb2R5EiQKBGtpbmQYASABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSDAoEbmFtZRgCIAEoCRISCgptZW1iZXJfY2FwGAMgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAQgASgIEgwKBG5pY2sYBSABKAkSDAoEb3BlbhgGIAEoCCIYCghSb2xlQm9keRIMCgRyb2xlGAEgASgNIhwKCE11dGVCb2R5EhAKCHVudGlsX21zGAEgASgEIh8KCFNsb3dCb2R5EhMKC2ludGVydmFsX21zGAEgASgEIk0KC1Byb2ZpbGVCb2R5Eg8KB2NoYW5nZXMYASADKAwSLQoIc2V0dGluZ3MYAiABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZSLGAgoOU2V0dGluZ3NDaGFuZ2USEQoEbmFtZRgBIAEoCUgAiAEBEhIKBXRvcGljGAIgASgJSAGIAQESGQoMYW5ub3VuY2VtZW50GAMgASgJSAKIAQESHAoUYW5ub3VuY2VtZW50X3ZlcnNpb24YBCABKAwSCwoDcGluGAUgASgEEg0KBXVucGluGAYgASgEEigKB3BpY3R1cmUYCiABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKBG9wZW4YByABKAhIA4gBARIXCgptZW1iZXJfY2FwGAggASgNSASIAQESJgoFcnVsZXMYCSABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzQgcKBV9uYW1lQggKBl90b3BpY0IPCg1fYW5ub3VuY2VtZW50QgcKBV9vcGVuQg0KC19tZW1iZXJfY2FwImgKCkdyb3VwUnVsZXMSEwoLYWRtaW5zX3Bvc3QYASABKAgSEwoLbWVtYmVyc19hZGQYAiABKAgSFgoOZWRpdF93aXRoaW5fbXMYAyABKAQSGAoQcmVjYWxsX3dpdGhpbl9tcxgEIAEoBCJxCgpMaXN0ZWRCb2R5Eg0KBWdyb3VwGAEgASgMEg4KBmxpc3RlZBgCIAEoCBISCgpzb3VyY2Vfc2VxGAMgASgEEgwKBG5hbWUYBCABKAkSFAoMc291cmNlX3F1aWV0GAUgASgEEgwKBHBlZXIYBiABKAwiIgoGQ292ZXJzEgwKBGZyb20YASABKAQSCgoCdG8YAiABKAQiMgoFRmxvb3ISCwoDc2VxGAEgASgEEg0KBWNvdW50GAIgASgEEg0KBWNoYWluGAMgASgMIoUCCgRIZWFkEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSDQoFY2hhaW4YAyABKAwSDQoFY291bnQYBCABKAQSDgoGYXRfYWxsGAUgASgEEiEKBWVwb2NoGAYgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSIQoFZmxvb3IYByABKAsyEi5mb2xrbW9vdC52MS5GbG9vchIPCgd2ZXJzaW9uGAggASgEEhMKC3Jvd3NfZGlnZXN0GAkgASgMEhIKCnJvd3NfY291bnQYCiABKAQSEgoKdG9tYnN0b25lcxgLIAEoBBIhCgVzdGFydBgMIAEoCzISLmZvbGttb290LnYxLkZsb29yIjkKC0N1cnNvclZhbHVlEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBIOCgZhdF9hbGwYAyABKAQi+AEKD01lbWJlckF1dGhvcml0eRILCgNzZXEYASABKAQSKQoGc3RhdHVzGAIgASgOMhkuZm9sa21vb3QudjEuTWVtYmVyU3RhdHVzEh8KBHJvbGUYAyABKA4yES5mb2xrbW9vdC52MS5Sb2xlEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDHZpc2libGVfZnJvbRgFIAEoBBINCgVxdWlldBgGIAEoBBITCgtjdXJzb3JfYmFzZRgHIAEoBBIRCglwb3N0ZWRfbXMYCCABKAQSEwoLY2hhbmdlZF9zZXEYCSABKAQSEgoKb25seV9hZGRlZBgKIAEoCCKOAQoKTWVtYmVyU2VsZhILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuaWNrGAMgASgJEg0KBW11dGVkGAQgASgIEg4KBnBpbm5lZBgFIAEoCBIOCgZoaWRkZW4YBiABKAgSKAoGbm90aWZ5GAcgASgOMhguZm9sa21vb3QudjEuTm90aWZ5QWJvdXQiZQoLTWVtYmVyVmFsdWUSLwoJYXV0aG9yaXR5GAEgASgLMhwuZm9sa21vb3QudjEuTWVtYmVyQXV0aG9yaXR5EiUKBHNlbGYYAiABKAsyFy5mb2xrbW9vdC52MS5NZW1iZXJTZWxmIq8CCgpHcm91cFZhbHVlEgsKA3NlcRgBIAEoBBIkCgRraW5kGAIgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEhEKCWRpc3NvbHZlZBgDIAEoCBISCgptZW1iZXJfY2FwGAQgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAUgASgIEgwKBG9wZW4YBiABKAgSFAoMbWVtYmVyX2NvdW50GAcgASgNEgwKBG5hbWUYCCABKAkSDQoFb3duZXIYCSABKAwSDQoFcXVpZXQYCiABKAQSDwoHc2xvd19tcxgLIAEoBBImCgVydWxlcxgMIAEoCzIXLmZvbGttb290LnYxLkdyb3VwUnVsZXMSDwoHcGljdHVyZRgNIAEoDBISCgphcHBsaWNhbnRzGA4gASgNIkQKDEludml0ZXNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJAoHaW52aXRlcxgCIAMoCzITLmZvbGttb290LnYxLkludml0ZSJyCgZJbnZpdGUSDgoGc2VjcmV0GAEgASgMEgwKBHVzZXIYAiABKAwSCgoCYnkYAyABKAwSEAoIdW50aWxfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIMCgR1c2VkGAYgASgNEhAKCGFwcHJvdmFsGAcgASgIIlkKCUJvdHNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSLgoId2ViaG9va3MYAiADKAsyHC5mb2xrbW9vdC52MS5JbmNvbWluZ1dlYmhvb2sSDAoEYm90cxgDIAMoCSJNCg9JbmNvbWluZ1dlYmhvb2sSDAoEaGFzaBgBIAEoDBIMCgRuYW1lGAIgASgJEgoKAmJ5GAMgASgMEhIKCmNyZWF0ZWRfbXMYBCABKAQiawoOQXBwbGljYW50VmFsdWUSCwoDc2VxGAEgASgEEg0KBXF1aWV0GAIgASgEEg0KBXdhaXRzGAMgASgIEgwKBG5hbWUYBCABKAkSDgoGcmVhc29uGAUgASgJEhAKCGFza2VkX21zGAYgASgEIlUKC0xpc3RlZFZhbHVlEhIKCnNvdXJjZV9zZXEYASABKAQSDgoGbGlzdGVkGAIgASgIEgwKBG5hbWUYAyABKAkSFAoMc291cmNlX3F1aWV0GAQgASgEIqQBCgtQZXJzb25WYWx1ZRILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuYW1lGAMgASgJEg4KBmNob3NlbhgEIAEoCBIQCgh1bmxpc3RlZBgFIAEoCBIUCgxmcmllbmRzX29ubHkYBiABKAgSEAoIZGlzYWJsZWQYByABKAgSFQoNc2lnbmVkX291dF9tcxgIIAEoBBILCgNzdWIYCSABKAkigAIKDENvbnRhY3RWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiYKBG1pbmUYAiABKAsyGC5mb2xrbW9vdC52MS5Db250YWN0SGFsZhIoCgZ0aGVpcnMYAyABKAsyGC5mb2xrbW9vdC52MS5Db250YWN0SGFsZhIQCghhbnN3ZXJlZBgEIAEoBhIOCgZyZW1hcmsYBSABKAkSEgoKcmVtYXJrX2hsYxgGIAEoBhIPCgdibG9ja2VkGAcgASgIEhMKC2Jsb2NrZWRfaGxjGAggASgGEjEKC2ludml0YXRpb25zGAkgAygLMhwuZm9sa21vb3QudjEuSW52aXRhdGlvblZhbHVlIlAKD0ludml0YXRpb25WYWx1ZRINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEhAKCHVudGlsX21zGAMgASgEEg4KBmNoYW5nZRgEIAEoBCJUCgtDb250YWN0SGFsZhILCgNobGMYASABKAYSDQoFd2FudHMYAiABKAgSDAoEdGV4dBgDIAEoCRIMCgRuYW1lGAQgASgJEg0KBWVuZGVkGAUgASgGIr0BCghPd25WYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBWRyYWZ0GAIgASgJEg8KB2RyYWZ0ZWQYAyABKAYSKAoGaGlkZGVuGAQgAygLMhguZm9sa21vb3QudjEuSGlkZGVuUmFuZ2USKwoHbm90aWNlcxgFIAMoCzIaLmZvbGttb290LnYxLlByaXZhdGVOb3RpY2USFgoObXV0ZWRfdW50aWxfbXMYBiABKAQSEQoJbXV0ZWRfaGxjGAcgASgGIkoKC0hpZGRlblJhbmdlEgwKBGZyb20YASABKAQSDAoEbW9yZRgCIAEoBBIOCgZiZWZvcmUYAyABKAQSDwoHY291bnRlZBgEIAEoBCJ3Cg1Qcml2YXRlTm90aWNlEgoKAmlkGAEgASgMEg4KBnNlbmRlchgCIAEoDBIMCgR0ZXh0GAMgASgJEg4KBmJlaGluZBgEIAEoBBINCgVhdF9tcxgFIAEoBBIQCgh1bnRpbF9tcxgGIAEoBBILCgNib3QYByABKAkirAEKDlJlYWN0aW9uc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIqCgZjb3VudHMYAiADKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvbkNvdW50Eg4KBmNsb3NlZBgDIAEoCBIkCgRwb2xsGAQgASgLMhYuZm9sa21vb3QudjEuUG9sbFZhbHVlEigKBnBhY2tldBgFIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIpsBCgtQYWNrZXRWYWx1ZRInCgVydWxlcxgBIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFJ1bGVzEicKBXN0YXRlGAIgASgOMhguZm9sa21vb3QudjEuUGFja2V0U3RhdGUSDQoFdGFrZW4YAyABKA0SEwoLdGFrZW5fY2VudHMYBCABKAQSFgoOcmV0dXJuZWRfY2VudHMYBSABKAQiYQoJUG9sbFZhbHVlEiUKBXJ1bGVzGAEgASgLMhYuZm9sa21vb3QudjEuUG9sbFJ1bGVzEg0KBXZvdGVzGAIgAygEEg4KBnZvdGVycxgDIAEoBBIOCgZjbG9zZWQYBCABKAgiQAoFVGFrZW4SDQoFY2VudHMYASABKAQSKAoGcGFja2V0GAIgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUiLQoNUmVhY3Rpb25Db3VudBINCgVlbW9qaRgBIAEoCRINCgVjb3VudBgCIAEoBCKXAQoNUmVhY3Rpb25WYWx1ZRIOCgZjaGFuZ2UYASABKAQSKAoJcmVhY3Rpb25zGAIgAygLMhUuZm9sa21vb3QudjEuUmVhY3Rpb24SDwoHY2hvaWNlcxgDIAMoDRIRCgl2b3RlZF9obGMYBCABKAYSEwoLc2hhcmVfY2VudHMYBSABKAQSEwoLc2hhcmVfYXRfbXMYBiABKAQiTwoMQWNjb3VudFZhbHVlEg4KBmNoYW5nZRgBIAEoBBINCgVjZW50cxgCIAEoBBIgCgVob2xkcxgDIAMoCzIRLmZvbGttb290LnYxLkhvbGQiOQoESG9sZBIOCgZwYWNrZXQYASABKAwSDQoFY2VudHMYAiABKAQSEgoKZW5kc19hdF9tcxgDIAEoBCIsCgxQYXltZW50VmFsdWUSDQoFY2VudHMYASABKAQSDQoFYXRfbXMYAiABKAQiNwoIUmVhY3Rpb24SDQoFZW1vamkYASABKAkSCwoDaGxjGAIgASgGEg8KB3JlbW92ZWQYAyABKAgiygUKA1JvdxILCgNrZXkYASABKAwSKAoFZ3JvdXAYAiABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFZhbHVlSAASKgoGbWVtYmVyGAMgASgLMhguZm9sa21vb3QudjEuTWVtYmVyVmFsdWVIABIqCgZjdXJzb3IYBCABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZUgAEhEKB3Byb2ZpbGUYBSABKAxIABIqCgZsaXN0ZWQYBiABKAsyGC5mb2xrbW9vdC52MS5MaXN0ZWRWYWx1ZUgAEioKBnBlcnNvbhgHIAEoCzIYLmZvbGttb290LnYxLlBlcnNvblZhbHVlSAASLAoHY29udGFjdBgIIAEoCzIZLmZvbGttb290LnYxLkNvbnRhY3RWYWx1ZUgAEiQKA293bhgJIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlSAASMAoJcmVhY3Rpb25zGAogASgLMhsuZm9sa21vb3QudjEuUmVhY3Rpb25zVmFsdWVIABIuCghyZWFjdGlvbhgLIAEoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uVmFsdWVIABIsCgdhY2NvdW50GAwgASgLMhkuZm9sa21vb3QudjEuQWNjb3VudFZhbHVlSAASLAoHcGF5bWVudBgNIAEoCzIZLmZvbGttb290LnYxLlBheW1lbnRWYWx1ZUgAEiwKB2ludml0ZXMYDiABKAsyGS5mb2xrbW9vdC52MS5JbnZpdGVzVmFsdWVIABIwCglhcHBsaWNhbnQYDyABKAsyGy5mb2xrbW9vdC52MS5BcHBsaWNhbnRWYWx1ZUgAEiYKBHB1c2gYECABKAsyFi5mb2xrbW9vdC52MS5QdXNoVmFsdWVIABImCgRib3RzGBEgASgLMhYuZm9sa21vb3QudjEuQm90c1ZhbHVlSABCBwoFdmFsdWUiNAoJVG9tYnN0b25lEgsKA2tleRgBIAEoDBILCgNzZXEYAiABKAQSDQoFcXVpZXQYAyABKAQqxAIKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEhAKDEtJTkRfTUVTU0FHRRABEg8KC0tJTkRfQUNUSU9OEAISDQoJS0lORF9KT0lOEAMSDgoKS0lORF9MRUFWRRAEEg8KC0tJTkRfUkVOQU1FEAUSDwoLS0lORF9OT1RJQ0UQBhIPCgtLSU5EX0NSRUFURRAHEg0KCUtJTkRfUk9MRRAIEg0KCUtJTkRfTVVURRAJEgwKCEtJTkRfQkFOEAoSDgoKS0lORF9VTkJBThALEhAKDEtJTkRfUFJPRklMRRAMEg0KCUtJTkRfRURJVBANEg8KC0tJTkRfUkVDQUxMEA4SEQoNS0lORF9ESVNTT0xWRRAPEg8KC0tJTkRfTElTVEVEEBASDQoJS0lORF9TTE9XEBEiBAgSEBIiBAgTEBMiBAgZEBkqKQoGQ2lwaGVyEg8KC0NJUEhFUl9OT05FEAASDgoKQ0lQSEVSX01MUxABKmkKCUdyb3VwS2luZBIaChZHUk9VUF9LSU5EX1VOU1BFQ0lGSUVEEAASFAoQR1JPVVBfS0lORF9HUk9VUBABEhUKEUdST1VQX0tJTkRfRElSRUNUEAISEwoPR1JPVVBfS0lORF9TRUxGEAMqcgoMTWVtYmVyU3RhdHVzEhYKEk1FTUJFUl9TVEFUVVNfTk9ORRAAEhgKFE1FTUJFUl9TVEFUVVNfTUVNQkVSEAESFgoSTUVNQkVSX1NUQVRVU19MRUZUEAISGAoUTUVNQkVSX1NUQVRVU19CQU5ORUQQAypaCgRSb2xlEg0KCVJPTEVfTk9ORRAAEhIKDlJPTEVfUkVBRF9PTkxZEAESDwoLUk9MRV9NRU1CRVIQAhIOCgpST0xFX0FETUlOEAMSDgoKUk9MRV9PV05FUhAEKnIKC05vdGlmeUFib3V0EhgKFE5PVElGWV9BQk9VVF9ERUZBVUxUEAASFAoQTk9USUZZX0FCT1VUX0FMTBABEhkKFU5PVElGWV9BQk9VVF9NRU5USU9OUxACEhgKFE5PVElGWV9BQk9VVF9OT1RISU5HEAMqbwoLUGFja2V0U3RhdGUSGAoUUEFDS0VUX1NUQVRFX1dBSVRJTkcQABIVChFQQUNLRVRfU1RBVEVfT1BFThABEhYKElBBQ0tFVF9TVEFURV9FTkRFRBACEhcKE1BBQ0tFVF9TVEFURV9VTlBBSUQQA2IGcHJvdG8z", [file_folkmoot_v1_push]);
+var EntryHeaderSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 1);
+var SealedEntrySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 3);
+var ContentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 4);
+var PollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 7);
+var AttachmentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 9);
+var JoinBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 10);
+var RenameBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 11);
+var RoleBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 13);
+var MuteBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 14);
+var SlowBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 15);
+var ProfileBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 16);
+var SettingsChangeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 17);
+var GroupRulesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 18);
+var PacketValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 42);
+var Role = /* @__PURE__ */ ((Role2) => {
+  Role2[Role2["NONE"] = 0] = "NONE";
+  Role2[Role2["READ_ONLY"] = 1] = "READ_ONLY";
+  Role2[Role2["MEMBER"] = 2] = "MEMBER";
+  Role2[Role2["ADMIN"] = 3] = "ADMIN";
+  Role2[Role2["OWNER"] = 4] = "OWNER";
+  return Role2;
+})(Role || {});
+
+// src/gen/folkmoot/v1/bots_pb.ts
+var file_folkmoot_v1_bots = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9ib3RzLnByb3RvEgtmb2xrbW9vdC52MSIYCgdHZXRCb3RzEg0KBWdyb3VwGAEgASgMIlsKCUdyb3VwQm90cxIeCgRib3RzGAEgAygLMhAuZm9sa21vb3QudjEuQm90Ei4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rIj4KA0JvdBIMCgRuYW1lGAEgASgJEikKCGNvbW1hbmRzGAIgAygLMhcuZm9sa21vb3QudjEuQm90Q29tbWFuZCIoCgpCb3RDb21tYW5kEgwKBG5hbWUYASABKAkSDAoEaGludBgCIAEoCSI8Cg1DcmVhdGVXZWJob29rEg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuYW1lGAMgASgJIhoKCk5ld1dlYmhvb2sSDAoEcGF0aBgBIAEoCSIsCg1SZXZva2VXZWJob29rEg0KBWdyb3VwGAEgASgMEgwKBGhhc2gYAiABKAxiBnByb3RvMw", [file_folkmoot_v1_entry]);
+var GetBotsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 0);
+var CreateWebhookSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 4);
+var RevokeWebhookSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 6);
+
+// src/gen/folkmoot/v1/invites_pb.ts
+var file_folkmoot_v1_invites = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIn4KDEdyb3VwUHJldmlldxINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB3BpY3R1cmUYAyABKAwSDwoHbWVtYmVycxgEIAEoDRIQCghhcHByb3ZhbBgFIAEoCBIOCgZtZW1iZXIYBiABKAgSDQoFYXNrZWQYByABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIn8KDENoYW5nZUludml0ZRINCgVncm91cBgBIAEoDBIOCgZzZWNyZXQYAiABKAwSDAoEdXNlchgDIAEoDBIQCgh2YWxpZF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEhAKCGFwcHJvdmFsGAYgASgIEhAKCHdpdGhkcmF3GAcgASgIIikKCkdldEludml0ZXMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDCJpCgdJbnZpdGVzEiQKB2ludml0ZXMYASADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUSKgoKYXBwbGljYW50cxgCIAMoCzIWLmZvbGttb290LnYxLkFwcGxpY2FudBIMCgRuZXh0GAMgASgMIkkKCUFwcGxpY2FudBIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEhAKCGFza2VkX21zGAQgASgEIjsKD0Fuc3dlckFwcGxpY2FudBINCgVncm91cBgBIAEoDBIMCgR1c2VyGAIgASgMEgsKA2FkZBgDIAEoCGIGcHJvdG8z", [file_folkmoot_v1_entry]);
+var PreviewGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 0);
+var JoinBySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 2);
+var ChangeInviteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 4);
+var GetInvitesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 5);
+var AnswerApplicantSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 8);
+
+// src/gen/folkmoot/v1/own_pb.ts
+var file_folkmoot_v1_own = /* @__PURE__ */ fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIpEBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQFCCAoGX2RyYWZ0Qg4KDF9tdXRlX2Zvcl9tcyIlCgZHZXRPd24SDQoFc2luY2UYASABKAYSDAoEcGFnZRgCIAEoDCJPCglPd25TdGF0ZXMSJQoGZ3JvdXBzGAEgAygLMhUuZm9sa21vb3QudjEuT3duU3RhdGUSDQoFc2luY2UYAiABKAYSDAoEbmV4dBgDIAEoDCI/CghPd25TdGF0ZRINCgVncm91cBgBIAEoDBIkCgV2YWx1ZRgCIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlIk4KClRlbGxNZW1iZXISDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgR1c2VyGAMgASgMEgwKBHRleHQYBCABKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+var UpdateOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 0);
+var GetOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 1);
+var TellMemberSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 4);
+
+// src/gen/folkmoot/v1/client_pb.ts
+var file_folkmoot_v1_client = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9jbGllbnQucHJvdG8SC2ZvbGttb290LnYxItMUCgtDbGllbnRGcmFtZRIKCgJpZBgBIAEoBBIjCgVoZWxsbxgCIAEoCzISLmZvbGttb290LnYxLkhlbGxvSAASIQoEcGluZxgDIAEoCzIRLmZvbGttb290LnYxLlBpbmdIABIhCgRzZW5kGAQgASgLMhEuZm9sa21vb3QudjEuU2VuZEgAEikKCGFjdGl2YXRlGAUgASgLMhUuZm9sa21vb3QudjEuQWN0aXZhdGVIABItCgpkZWFjdGl2YXRlGAYgASgLMhcuZm9sa21vb3QudjEuRGVhY3RpdmF0ZUgAEicKB2hpc3RvcnkYByABKAsyFC5mb2xrbW9vdC52MS5IaXN0b3J5SAASKgoJbWFya19yZWFkGAggASgLMhUuZm9sa21vb3QudjEuTWFya1JlYWRIABIuCgtnZXRfY3Vyc29ycxgJIAEoCzIXLmZvbGttb290LnYxLkdldEN1cnNvcnNIABIuCgtnZXRfbWVtYmVycxgKIAEoCzIXLmZvbGttb290LnYxLkdldE1lbWJlcnNIABIwCgxjcmVhdGVfZ3JvdXAYCyABKAsyGC5mb2xrbW9vdC52MS5DcmVhdGVHcm91cEgAEioKCWdldF9ncm91cBgMIAEoCzIVLmZvbGttb290LnYxLkdldEdyb3VwSAASLgoLbGlzdF9ncm91cHMYDSABKAsyFy5mb2xrbW9vdC52MS5MaXN0R3JvdXBzSAASLgoLZ2V0X3Byb2ZpbGUYDiABKAsyFy5mb2xrbW9vdC52MS5HZXRQcm9maWxlSAASNAoOdXBkYXRlX3Byb2ZpbGUYDyABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVQcm9maWxlSAASJwoHZ29vZGJ5ZRgQIAEoCzIULmZvbGttb290LnYxLkdvb2RieWVIABIuCgtvcGVuX2RpcmVjdBgRIAEoCzIXLmZvbGttb290LnYxLk9wZW5EaXJlY3RIABIuCgt1cGRhdGVfc2VsZhgSIAEoCzIXLmZvbGttb290LnYxLlVwZGF0ZVNlbGZIABIuCgtkaWdlc3Rfcm93cxgTIAEoCzIXLmZvbGttb290LnYxLkRpZ2VzdFJvd3NIABIsCgpnZXRfdW5yZWFkGBQgASgLMhYuZm9sa21vb3QudjEuR2V0VW5yZWFkSAASMAoMZ2V0X3JlY2VpcHRzGBUgASgLMhguZm9sa21vb3QudjEuR2V0UmVjZWlwdHNIABIuCgtnZXRfcmVhZGVycxgWIAEoCzIXLmZvbGttb290LnYxLkdldFJlYWRlcnNIABI0Cg53YXRjaF9wcmVzZW5jZRgXIAEoCzIaLmZvbGttb290LnYxLldhdGNoUHJlc2VuY2VIABIlCgZ0eXBpbmcYGCABKAsyEy5mb2xrbW9vdC52MS5UeXBpbmdIABIsCgpmaW5kX2VkZ2VzGBkgASgLMhYuZm9sa21vb3QudjEuRmluZEVkZ2VzSAASKAoIcmVhY3RfdG8YGiABKAsyFC5mb2xrbW9vdC52MS5SZWFjdFRvSAASMgoNZ2V0X3Jlc3BvbnNlcxgbIAEoCzIZLmZvbGttb290LnYxLkdldFJlc3BvbnNlc0gAEjAKDGdldF9yZWFjdG9ycxgcIAEoCzIYLmZvbGttb290LnYxLkdldFJlYWN0b3JzSAASMAoMZ2V0X21lc3NhZ2VzGB0gASgLMhguZm9sa21vb3QudjEuR2V0TWVzc2FnZXNIABIsCgpnZXRfcGVvcGxlGB4gASgLMhYuZm9sa21vb3QudjEuR2V0UGVvcGxlSAASKgoJZmluZF91c2VyGB8gASgLMhUuZm9sa21vb3QudjEuRmluZFVzZXJIABIoCghzZXRfY2FyZBggIAEoCzIULmZvbGttb290LnYxLlNldENhcmRIABImCgd2b3RlX2luGCEgASgLMhMuZm9sa21vb3QudjEuVm90ZUluSAASKAoIZW5kX3BvbGwYIiABKAsyFC5mb2xrbW9vdC52MS5FbmRQb2xsSAASMAoMZ2V0X3NldHRpbmdzGCMgASgLMhguZm9sa21vb3QudjEuR2V0U2V0dGluZ3NIABI2Cg9jaGFuZ2Vfc2V0dGluZ3MYJCABKAsyGy5mb2xrbW9vdC52MS5DaGFuZ2VTZXR0aW5nc0gAEi4KC3NlbmRfcGFja2V0GC0gASgLMhcuZm9sa21vb3QudjEuU2VuZFBhY2tldEgAEiwKCnRha2Vfc2hhcmUYLiABKAsyFi5mb2xrbW9vdC52MS5UYWtlU2hhcmVIABIuCgtnZXRfYmFsYW5jZRgvIAEoCzIXLmZvbGttb290LnYxLkdldEJhbGFuY2VIABI0Cg51cGRhdGVfY29udGFjdBgoIAEoCzIaLmZvbGttb290LnYxLlVwZGF0ZUNvbnRhY3RIABIwCgxnZXRfY29udGFjdHMYKSABKAsyGC5mb2xrbW9vdC52MS5HZXRDb250YWN0c0gAEiwKCnVwZGF0ZV9vd24YMiABKAsyFi5mb2xrbW9vdC52MS5VcGRhdGVPd25IABImCgdnZXRfb3duGDMgASgLMhMuZm9sa21vb3QudjEuR2V0T3duSAASLgoLdGVsbF9tZW1iZXIYNCABKAsyFy5mb2xrbW9vdC52MS5UZWxsTWVtYmVySAASMgoNcHJldmlld19ncm91cBg3IAEoCzIZLmZvbGttb290LnYxLlByZXZpZXdHcm91cEgAEiYKB2pvaW5fYnkYOCABKAsyEy5mb2xrbW9vdC52MS5Kb2luQnlIABIyCg1jaGFuZ2VfaW52aXRlGDkgASgLMhkuZm9sa21vb3QudjEuQ2hhbmdlSW52aXRlSAASLgoLZ2V0X2ludml0ZXMYOiABKAsyFy5mb2xrbW9vdC52MS5HZXRJbnZpdGVzSAASOAoQYW5zd2VyX2FwcGxpY2FudBg7IAEoCzIcLmZvbGttb290LnYxLkFuc3dlckFwcGxpY2FudEgAEiEKBG1lZXQYPCABKAsyES5mb2xrbW9vdC52MS5NZWV0SAASMgoNZW50ZXJfbWVldGluZxg9IAEoCzIZLmZvbGttb290LnYxLkVudGVyTWVldGluZ0gAEjIKDWxlYXZlX21lZXRpbmcYPiABKAsyGS5mb2xrbW9vdC52MS5MZWF2ZU1lZXRpbmdIABIoCghnZXRfcHVzaBg/IAEoCzIULmZvbGttb290LnYxLkdldFB1c2hIABIoCghzZXRfcHVzaBhAIAEoCzIULmZvbGttb290LnYxLlNldFB1c2hIABIoCghnZXRfYm90cxhBIAEoCzIULmZvbGttb290LnYxLkdldEJvdHNIABI0Cg5jcmVhdGVfd2ViaG9vaxhCIAEoCzIaLmZvbGttb290LnYxLkNyZWF0ZVdlYmhvb2tIABI0Cg5yZXZva2Vfd2ViaG9vaxhDIAEoCzIaLmZvbGttb290LnYxLlJldm9rZVdlYmhvb2tIAEIJCgdyZXF1ZXN0IssQCgtTZXJ2ZXJGcmFtZRIKCgJpZBgBIAEoBBIjCgVlcnJvchgCIAEoCzISLmZvbGttb290LnYxLkVycm9ySAASJwoHd2VsY29tZRgDIAEoCzIULmZvbGttb290LnYxLldlbGNvbWVIABIhCgRwb25nGAQgASgLMhEuZm9sa21vb3QudjEuUG9uZ0gAEiEKBHNlbnQYBSABKAsyES5mb2xrbW9vdC52MS5TZW50SAASKwoJYWN0aXZhdGVkGAYgASgLMhYuZm9sa21vb3QudjEuQWN0aXZhdGVkSAASHQoCb2sYByABKAsyDy5mb2xrbW9vdC52MS5Pa0gAEiQKA2xvZxgIIAEoCzIVLmZvbGttb290LnYxLkxvZ1NsaWNlSAASJwoHY3Vyc29ycxgJIAEoCzIULmZvbGttb290LnYxLkN1cnNvcnNIABInCgdtZW1iZXJzGAogASgLMhQuZm9sa21vb3QudjEuTWVtYmVyc0gAEjIKDWdyb3VwX2NyZWF0ZWQYCyABKAsyGS5mb2xrbW9vdC52MS5Hcm91cENyZWF0ZWRIABInCgVncm91cBgMIAEoCzIWLmZvbGttb290LnYxLkdyb3VwSW5mb0gAEiUKBmdyb3VwcxgNIAEoCzITLmZvbGttb290LnYxLkdyb3Vwc0gAEicKB3Byb2ZpbGUYDiABKAsyFC5mb2xrbW9vdC52MS5Qcm9maWxlSAASJQoGZGlnZXN0GA8gASgLMhMuZm9sa21vb3QudjEuRGlnZXN0SAASJQoGdW5yZWFkGBAgASgLMhMuZm9sa21vb3QudjEuVW5yZWFkSAASKQoIcmVjZWlwdHMYESABKAsyFS5mb2xrbW9vdC52MS5SZWNlaXB0c0gAEicKB3JlYWRlcnMYEiABKAsyFC5mb2xrbW9vdC52MS5SZWFkZXJzSAASKwoJcHJlc2VuY2VzGBMgASgLMhYuZm9sa21vb3QudjEuUHJlc2VuY2VzSAASIwoFZWRnZXMYFCABKAsyEi5mb2xrbW9vdC52MS5FZGdlc0gAEisKCXJlc3BvbnNlcxgVIAEoCzIWLmZvbGttb290LnYxLlJlc3BvbnNlc0gAEikKCHJlYWN0b3JzGBYgASgLMhUuZm9sa21vb3QudjEuUmVhY3RvcnNIABIpCghtZXNzYWdlcxgXIAEoCzIVLmZvbGttb290LnYxLk1lc3NhZ2VzSAASJQoGcGVvcGxlGBggASgLMhMuZm9sa21vb3QudjEuUGVvcGxlSAASKQoIc2V0dGluZ3MYGSABKAsyFS5mb2xrbW9vdC52MS5TZXR0aW5nc0gAEiUKA293bhgaIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlc0gAEiMKBXRha2VuGB0gASgLMhIuZm9sa21vb3QudjEuVGFrZW5IABInCgdiYWxhbmNlGB4gASgLMhQuZm9sa21vb3QudjEuQmFsYW5jZUgAEikKCGNvbnRhY3RzGBsgASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHNIABIyCg1ncm91cF9wcmV2aWV3GDMgASgLMhkuZm9sa21vb3QudjEuR3JvdXBQcmV2aWV3SAASJQoGam9pbmVkGDQgASgLMhMuZm9sa21vb3QudjEuSm9pbmVkSAASJwoHaW52aXRlcxg1IAEoCzIULmZvbGttb290LnYxLkludml0ZXNIABInCgdtZWV0aW5nGDggASgLMhQuZm9sa21vb3QudjEuTWVldGluZ0gAEiwKCnB1c2hfb2ZmZXIYOSABKAsyFi5mb2xrbW9vdC52MS5QdXNoT2ZmZXJIABIsCgpncm91cF9ib3RzGDogASgLMhYuZm9sa21vb3QudjEuR3JvdXBCb3RzSAASLgoLbmV3X3dlYmhvb2sYOyABKAsyFy5mb2xrbW9vdC52MS5OZXdXZWJob29rSAASJwoHZGVsaXZlchggIAEoCzIULmZvbGttb290LnYxLkRlbGl2ZXJIABIhCgRidW1wGCEgASgLMhEuZm9sa21vb3QudjEuQnVtcEgAEh8KA2dhcBgiIAEoCzIQLmZvbGttb290LnYxLkdhcEgAEjAKDHJvd3NfY2hhbmdlZBgjIAEoCzIYLmZvbGttb290LnYxLlJvd3NDaGFuZ2VkSAASJwoHY2xvc2luZxgkIAEoCzIULmZvbGttb290LnYxLkNsb3NpbmdIABIuCgthY2Nlc3NfbG9zdBglIAEoCzIXLmZvbGttb290LnYxLkFjY2Vzc0xvc3RIABIrCgl0ZW50YXRpdmUYJiABKAsyFi5mb2xrbW9vdC52MS5UZW50YXRpdmVIABIyChBwcmVzZW5jZV9jaGFuZ2VkGCcgASgLMhYuZm9sa21vb3QudjEuUHJlc2VuY2VzSAASJwoHYmFycmllchgoIAEoCzIULmZvbGttb290LnYxLkJhcnJpZXJIABIyCg1zdHJlYW1faGVhZGVyGCkgASgLMhkuZm9sa21vb3QudjEuU3RyZWFtSGVhZGVySAASMwoRcmVzcG9uc2VzX2NoYW5nZWQYKiABKAsyFi5mb2xrbW9vdC52MS5SZXNwb25zZXNIABI0Cg9wcm9maWxlX2NoYW5nZWQYKyABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByb2ZpbGVIABIxChBjb250YWN0c19jaGFuZ2VkGC0gASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHNIABItCgtvd25fY2hhbmdlZBguIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlc0gAQgYKBGJvZHkiXwoFRXJyb3ISDAoEY29kZRgBIAEoDRIMCgRuYW1lGAIgASgJEg8KB21lc3NhZ2UYAyABKAkSEQoJdGVtcG9yYXJ5GAQgASgIEhYKDnJldHJ5X2FmdGVyX21zGAUgASgEIq4BCgVIZWxsbxITCgt2ZXJzaW9uX21pbhgBIAEoDRITCgt2ZXJzaW9uX21heBgCIAEoDRIQCghmZWF0dXJlcxgDIAMoCRINCgV0b2tlbhgEIAEoCRIOCgZkZXZpY2UYBSABKAYSDgoGY2xpZW50GAYgASgJEhUKDWNoYW5nZWRfc2luY2UYByABKAwSIwoGYWN0aXZlGAggAygLMhMuZm9sa21vb3QudjEuUmVzdW1lIjMKBlJlc3VtZRINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFY2hhaW4YAyABKAwikgIKB1dlbGNvbWUSDwoHdmVyc2lvbhgBIAEoDRIQCghmZWF0dXJlcxgCIAMoCRIMCgR1c2VyGAMgASgMEgwKBG5vZGUYBCABKA0SDgoGcmVnaW9uGAUgASgJEg0KBXN0YW1wGAYgASgGEhQKDGhlYXJ0YmVhdF9tcxgHIAEoDRIkCgdjaGFuZ2VkGAggASgLMhMuZm9sa21vb3QudjEuR3JvdXBzEiYKBmFjdGl2ZRgJIAMoCzIWLmZvbGttb290LnYxLkFjdGl2YXRlZBIRCgltYXhfZnJhbWUYCiABKA0SDwoHY2x1c3RlchgLIAEoCRIhCgVlZGdlcxgMIAEoCzISLmZvbGttb290LnYxLkVkZ2VzIgYKBFBpbmciFQoEUG9uZxINCgVzdGFtcBgBIAEoBiIECgJPayIJCgdHb29kYnllIjgKCUZpbmRFZGdlcxIrCgtyb3VuZF90cmlwcxgBIAMoCzIWLmZvbGttb290LnYxLlJvdW5kVHJpcCIlCglSb3VuZFRyaXASDAoEbm9kZRgBIAEoDRIKCgJtcxgCIAEoDSI+CgVFZGdlcxIkCgVlZGdlcxgBIAMoCzIVLmZvbGttb290LnYxLkVkZ2VJbmZvEg8KB21lYXN1cmUYAiABKAgiYwoIRWRnZUluZm8SDAoEbm9kZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgJEg4KBnJlZ2lvbhgDIAEoCRIVCg1yb3VuZF90cmlwX21zGAQgASgNEhEKCWNob3Nlbl9ieRgFIAEoCSKCAgoEU2VuZBINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEh8KBGtpbmQYAyABKA4yES5mb2xrbW9vdC52MS5LaW5kEgwKBGJvZHkYBCABKAwSEAoIbWVudGlvbnMYBSADKAwSFAoMbWVudGlvbnNfYWxsGAYgASgIEg4KBnRocmVhZBgHIAEoBBIOCgZ0YXJnZXQYCCABKAQSEAoIcmVwbHlfdG8YCSABKAQSFQoNZXhwaXJlc19hdF9tcxgKIAEoBBIjCgZjaXBoZXIYCyABKA4yEy5mb2xrbW9vdC52MS5DaXBoZXISDwoHc3ViamVjdBgMIAEoDCJRCgRTZW50EgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSCgoCaWQYAyABKAwSEQoJZHVwbGljYXRlGAQgASgIEhAKCGFjY2VwdGVkGAUgASgIIi8KCEFjdGl2YXRlEiMKBmdyb3VwcxgBIAMoCzITLmZvbGttb290LnYxLlJlc3VtZSIcCgpEZWFjdGl2YXRlEg4KBmdyb3VwcxgBIAMoDCLCAQoJQWN0aXZhdGVkEg0KBWdyb3VwGAEgASgMEh8KBGhlYWQYAiABKAsyES5mb2xrbW9vdC52MS5IZWFkEg8KB3Jlc3VtZWQYAyABKAgSEQoJbGl2ZV9mcm9tGAQgASgEEigKBmN1cnNvchgFIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlEhQKDHZpc2libGVfZnJvbRgGIAEoBBIhCgVlcnJvchgHIAEoCzISLmZvbGttb290LnYxLkVycm9yIlgKB0hpc3RvcnkSDQoFZ3JvdXAYASABKAwSDQoFYWZ0ZXIYAiABKAQSDgoGYmVmb3JlGAMgASgEEg0KBWxpbWl0GAQgASgNEhAKCGJhY2t3YXJkGAUgASgIIq4BCghMb2dTbGljZRINCgVncm91cBgBIAEoDBIjCgZjb3ZlcnMYAiABKAsyEy5mb2xrbW9vdC52MS5Db3ZlcnMSFAoMY2hhaW5fYmVmb3JlGAMgASgMEikKB2VudHJpZXMYBCADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIfCgRoZWFkGAUgASgLMhEuZm9sa21vb3QudjEuSGVhZBIMCgRnb25lGAYgASgIIiYKCE1hcmtSZWFkEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBCIqCgpHZXRDdXJzb3JzEg0KBWdyb3VwGAEgASgMEg0KBXVzZXJzGAIgAygMIkQKClVzZXJDdXJzb3ISDAoEdXNlchgBIAEoDBIoCgZjdXJzb3IYAiABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZSJCCgdDdXJzb3JzEg0KBWdyb3VwGAEgASgMEigKB2N1cnNvcnMYAiADKAsyFy5mb2xrbW9vdC52MS5Vc2VyQ3Vyc29yIioKC0dldFJlY2VpcHRzEg0KBWdyb3VwGAEgASgMEgwKBHNlcXMYAiADKAQiOwoIUmVjZWlwdHMSDQoFZ3JvdXAYASABKAwSDwoHcmVhZGVycxgCIAMoBBIPCgdtZW1iZXJzGAMgASgEIlUKCkdldFJlYWRlcnMSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBnVucmVhZBgDIAEoCBIMCgRwYWdlGAQgASgMEg0KBWxpbWl0GAUgASgNIkwKB1JlYWRlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMIkQKB1JlYWN0VG8SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWVtb2ppGAMgASgJEg4KBnJlbW92ZRgEIAEoCCI1CgZWb3RlSW4SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg8KB2Nob2ljZXMYAyADKA0iJQoHRW5kUG9sbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQigwEKClNlbmRQYWNrZXQSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIQCghncmVldGluZxgDIAEoCRINCgVjZW50cxgEIAEoBBIOCgZzaGFyZXMYBSABKA0SDQoFZXF1YWwYBiABKAgSDwoHc2Vjb25kcxgHIAEoDSInCglUYWtlU2hhcmUSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIgwKCkdldEJhbGFuY2UiJwoHQmFsYW5jZRISCgVjZW50cxgBIAEoBEgAiAEBQggKBl9jZW50cyI3CgxHZXRSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJfCglSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSLwoIbWVzc2FnZXMYAiADKAsyHS5mb2xrbW9vdC52MS5NZXNzYWdlUmVzcG9uc2VzEhIKCmNvdW50ZWRfdG8YAyABKAQingEKEE1lc3NhZ2VSZXNwb25zZXMSCwoDc2VxGAEgASgEEjAKCXJlYWN0aW9ucxgCIAEoCzIdLmZvbGttb290LnYxLk1lc3NhZ2VSZWFjdGlvbnMSJgoDb3duGAMgASgLMhkuZm9sa21vb3QudjEuT3duUmVhY3Rpb25zEg8KB3JlcGxpZXMYBCABKAQSEgoKbGFzdF9yZXBseRgFIAEoBCKeAQoQTWVzc2FnZVJlYWN0aW9ucxIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIkCgRwb2xsGAMgASgLMhYuZm9sa21vb3QudjEuUG9sbFZhbHVlEigKBnBhY2tldBgEIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIlMKDE93blJlYWN0aW9ucxIOCgZjaGFuZ2UYASABKAQSDQoFZW1vamkYAiADKAkSDwoHY2hvaWNlcxgDIAMoDRITCgtzaGFyZV9jZW50cxgEIAEoBCJGCgtHZXRSZWFjdG9ycxINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFZW1vamkYAyABKAkSDAoEcGFnZRgEIAEoDCJPCghSZWFjdG9ycxINCgVncm91cBgBIAEoDBImCghyZWFjdG9ycxgCIAMoCzIULmZvbGttb290LnYxLlJlYWN0b3ISDAoEbmV4dBgDIAEoDCJhCgdSZWFjdG9yEgwKBHVzZXIYASABKAwSDQoFZW1vamkYAiADKAkSDwoHY2hvaWNlcxgDIAMoDRITCgtzaGFyZV9jZW50cxgEIAEoBBITCgtzaGFyZV9hdF9tcxgFIAEoBCJZCgtHZXRNZXNzYWdlcxINCgVncm91cBgBIAEoDBIMCgRzZXFzGAIgAygEEg4KBnRocmVhZBgDIAEoBBIOCgZiZWZvcmUYBCABKAQSDQoFbGltaXQYBSABKA0ifQoITWVzc2FnZXMSDQoFZ3JvdXAYASABKAwSKQoHZW50cmllcxgCIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EikKB2NoYW5nZXMYAyADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIMCgRtb3JlGAQgASgIIhoKCUdldFBlb3BsZRINCgV1c2VycxgBIAMoDCIbCghGaW5kVXNlchIPCgdzdWJqZWN0GAEgASgJIi0KBlBlb3BsZRIjCgZwZW9wbGUYASADKAsyEy5mb2xrbW9vdC52MS5QZXJzb24iJAoGUGVyc29uEgwKBHVzZXIYASABKAwSDAoEbmFtZRgCIAEoCSJnCgdTZXRDYXJkEgwKBG5hbWUYASABKAkSFQoIdW5saXN0ZWQYAiABKAhIAIgBARIZCgxmcmllbmRzX29ubHkYAyABKAhIAYgBAUILCglfdW5saXN0ZWRCDwoNX2ZyaWVuZHNfb25seSKeAQoNVXBkYXRlQ29udGFjdBIMCgR1c2VyGAEgASgMEhMKBmZyaWVuZBgCIAEoCEgAiAEBEgwKBHRleHQYAyABKAkSEwoGcmVtYXJrGAQgASgJSAGIAQESFAoHYmxvY2tlZBgFIAEoCEgCiAEBEg8KB2RlY2xpbmUYBiABKAxCCQoHX2ZyaWVuZEIJCgdfcmVtYXJrQgoKCF9ibG9ja2VkIioKC0dldENvbnRhY3RzEg0KBXNpbmNlGAEgASgGEgwKBHBhZ2UYAiABKAwicwoIQ29udGFjdHMSJgoIY29udGFjdHMYASADKAsyFC5mb2xrbW9vdC52MS5Db250YWN0Eg0KBXNpbmNlGAIgASgGEgwKBG5leHQYAyABKAwSIgoEY2FyZBgEIAEoCzIULmZvbGttb290LnYxLlNldENhcmQi4QEKB0NvbnRhY3QSDAoEdXNlchgBIAEoDBIoCgVzdGF0ZRgCIAEoDjIZLmZvbGttb290LnYxLkNvbnRhY3RTdGF0ZRIMCgRuYW1lGAMgASgJEgwKBHRleHQYBCABKAkSCwoDaGxjGAUgASgGEhAKCHVudGlsX21zGAYgASgEEg4KBnJlbWFyaxgHIAEoCRIPCgdibG9ja2VkGAggASgIEg8KB2NoYW5nZWQYCSABKAYSMQoLaW52aXRhdGlvbnMYCiADKAsyHC5mb2xrbW9vdC52MS5Hcm91cEludml0YXRpb24iQAoPR3JvdXBJbnZpdGF0aW9uEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSEAoIdW50aWxfbXMYAyABKAQikgEKCkdldE1lbWJlcnMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDBINCgVsaW1pdBgDIAEoDRInCgVvcmRlchgEIAEoDjIYLmZvbGttb290LnYxLk1lbWJlck9yZGVyEh8KBHJvbGUYBSABKA4yES5mb2xrbW9vdC52MS5Sb2xlEg4KBnByZWZpeBgGIAEoCSI9CglSb2xlQ291bnQSHwoEcm9sZRgBIAEoDjIRLmZvbGttb290LnYxLlJvbGUSDwoHbWVtYmVycxgCIAEoBCI/CgZNZW1iZXISDAoEdXNlchgBIAEoDBInCgV2YWx1ZRgCIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlInQKB01lbWJlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMEiYKBmNvdW50cxgEIAMoCzIWLmZvbGttb290LnYxLlJvbGVDb3VudCItCg1XYXRjaFByZXNlbmNlEg0KBWdyb3VwGAEgASgMEg0KBXVzZXJzGAIgAygMIkQKCVByZXNlbmNlcxINCgVncm91cBgBIAEoDBIoCgV1c2VycxgCIAMoCzIZLmZvbGttb290LnYxLlVzZXJQcmVzZW5jZSI8CgxVc2VyUHJlc2VuY2USDAoEdXNlchgBIAEoDBIOCgZvbmxpbmUYAiABKAgSDgoGdHlwaW5nGAMgASgIIigKBlR5cGluZxINCgVncm91cBgBIAEoDBIPCgdzdG9wcGVkGAIgASgIIo0BCgtDcmVhdGVHcm91cBIVCg1jbGllbnRfbXNnX2lkGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVnaW9uGAMgASgJEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIMCgRuaWNrGAcgASgJIioKDEdyb3VwQ3JlYXRlZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiMQoKT3BlbkRpcmVjdBIMCgRwZWVyGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwiGQoIR2V0R3JvdXASDQoFZ3JvdXAYASABKAwiwQEKCUdyb3VwSW5mbxINCgVncm91cBgBIAEoDBImCgV2YWx1ZRgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWUSHwoEaGVhZBgDIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDAoEaG9tZRgEIAEoCRIkCgJtZRgFIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlEigKBmN1cnNvchgGIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlIlAKCkxpc3RHcm91cHMSDAoEcGFnZRgBIAEoDBINCgVsaW1pdBgCIAEoDRIVCg1sYXN0X21lc3NhZ2VzGAMgASgIEg4KBmdyb3VwcxgEIAMoDCLsAgoMR3JvdXBTdW1tYXJ5Eg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSHwoEaGVhZBgDIAEoCzIRLmZvbGttb290LnYxLkhlYWQSKAoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUSDgoGdW5yZWFkGAUgASgEEg4KBmxpc3RlZBgGIAEoCBIOCgZhdF9hbGwYByABKAQSEAoIbWVudGlvbnMYCCABKAQSJgoEbGFzdBgJIAEoCzIYLmZvbGttb290LnYxLkxhc3RNZXNzYWdlEgwKBHBlZXIYCiABKAwSDQoFbXV0ZWQYCyABKAgSDgoGcGlubmVkGAwgASgIEg4KBmhpZGRlbhgNIAEoCBIPCgdwaWN0dXJlGBQgASgMEigKBm5vdGlmeRgWIAEoDjIYLmZvbGttb290LnYxLk5vdGlmeUFib3V0EhIKCmFwcGxpY2FudHMYFSABKA0ihgEKC0xhc3RNZXNzYWdlEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSHwoEa2luZBgDIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAQgASgMEgwKBG5pY2sYBSABKAkSDAoEdGV4dBgGIAEoCRIQCghyZWNhbGxlZBgHIAEoCCJnCgZHcm91cHMSKQoGZ3JvdXBzGAEgAygLMhkuZm9sa21vb3QudjEuR3JvdXBTdW1tYXJ5EhUKDWNoYW5nZWRfc2luY2UYAiABKAwSDAoEbmV4dBgDIAEoDBINCgV3aG9sZRgEIAEoCCIZCglHZXRVbnJlYWQSDAoEcGFnZRgBIAEoDCJOCgtVbnJlYWRDb3VudBINCgVncm91cBgBIAEoDBIOCgZ1bnJlYWQYAiABKAQSDgoGYXRfYWxsGAMgASgEEhAKCG1lbnRpb25zGAQgASgEIlEKBlVucmVhZBIoCgZncm91cHMYASADKAsyGC5mb2xrbW9vdC52MS5VbnJlYWRDb3VudBIPCgd1bmtub3duGAIgAygMEgwKBG5leHQYAyABKAwiHAoLR2V0U2V0dGluZ3MSDQoFZ3JvdXAYASABKAwiXgoIU2V0dGluZ3MSJgoFdmFsdWUYASABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFZhbHVlEioKB3Byb2ZpbGUYAiABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByb2ZpbGUibwoMR3JvdXBQcm9maWxlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSDQoFdG9waWMYAyABKAkSFAoMYW5ub3VuY2VtZW50GAQgASgJEgwKBHBpbnMYBSADKAQSDwoHdmVyc2lvbhgGIAEoDCJjCg5DaGFuZ2VTZXR0aW5ncxINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEisKBmNoYW5nZRgDIAEoCzIbLmZvbGttb290LnYxLlNldHRpbmdzQ2hhbmdlIhsKCkdldFByb2ZpbGUSDQoFZ3JvdXAYASABKAwiKgoHUHJvZmlsZRINCgVncm91cBgBIAEoDBIQCghkb2N1bWVudBgCIAEoDCJGCg1VcGRhdGVQcm9maWxlEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDwoHY2hhbmdlcxgDIAMoDCJCCgpVcGRhdGVTZWxmEg0KBWdyb3VwGAEgASgMEiUKBHNlbGYYAiABKAsyFy5mb2xrbW9vdC52MS5NZW1iZXJTZWxmIhsKCkRpZ2VzdFJvd3MSDQoFZ3JvdXAYASABKAwiZwoGRGlnZXN0Eg0KBWdyb3VwGAEgASgMEgwKBHJvd3MYAiABKAwSDwoHbWVtYmVycxgDIAEoDBIPCgdjdXJzb3JzGAQgASgMEg8KB3Byb2ZpbGUYBSABKAwSDQoFY291bnQYBiABKAQiaAoHRGVsaXZlchINCgVncm91cBgBIAEoDBIjCgZjb3ZlcnMYAiABKAsyEy5mb2xrbW9vdC52MS5Db3ZlcnMSKQoHZW50cmllcxgDIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5IlkKBEJ1bXASDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDgoGdW5yZWFkGAMgASgEEhEKCW1lbnRpb25lZBgEIAEoCCI1CgNHYXASDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQiPAoLUm93c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwSHgoEcm93cxgCIAMoCzIQLmZvbGttb290LnYxLlJvdyJiCgdDbG9zaW5nEgwKBGNvZGUYASABKA0SDgoGcmVhc29uGAIgASgJEhYKDnJldHJ5X2FmdGVyX21zGAMgASgEEiEKBWVkZ2VzGAQgASgLMhIuZm9sa21vb3QudjEuRWRnZXMiKQoKQWNjZXNzTG9zdBINCgVncm91cBgBIAEoDBIMCgRjb2RlGAIgASgNIjAKDFN0cmVhbUhlYWRlchIOCgZzdHJlYW0YASABKA0SEAoIYmFycmllcnMYAiABKA0iGQoHQmFycmllchIOCgZzdHJlYW0YASABKA0ibAoJVGVudGF0aXZlEg0KBWdyb3VwGAEgASgMEikKB2VudHJpZXMYAiADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIlCgdzZXR0bGVkGAMgAygLMhQuZm9sa21vb3QudjEuU2V0dGxlZCKJAQoHU2V0dGxlZBIOCgZzZW5kZXIYASABKAwSDgoGZGV2aWNlGAIgASgGEhUKDWNsaWVudF9tc2dfaWQYAyABKAwSCwoDc2VxGAQgASgEEgsKA2hsYxgFIAEoBhIKCgJpZBgGIAEoDBIhCgVlcnJvchgHIAEoCzISLmZvbGttb290LnYxLkVycm9yIjkKBE1lZXQSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPgoFUGxhY2USEAoIbGF0aXR1ZGUYASABKAESEQoJbG9uZ2l0dWRlGAIgASgBEhAKCGFjY3VyYWN5GAMgASgBIkEKDEVudGVyTWVldGluZxIOCgZkaWdpdHMYASABKAkSIQoFcGxhY2UYAiABKAsyEi5mb2xrbW9vdC52MS5QbGFjZSJBCgxMZWF2ZU1lZXRpbmcSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPwoHTWVldGluZxIlCgZwZW9wbGUYASADKAsyFS5mb2xrbW9vdC52MS5BdHRlbmRlZRINCgVjb3VudBgCIAEoDSI3CghBdHRlbmRlZRIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDwoHZW50ZXJlZBgDIAEoCCpxCgxDb250YWN0U3RhdGUSFgoSQ09OVEFDVF9TVEFURV9OT05FEAASGAoUQ09OVEFDVF9TVEFURV9GUklFTkQQARIXChNDT05UQUNUX1NUQVRFX0FTS0VEEAISFgoSQ09OVEFDVF9TVEFURV9BU0tTEAMqUgoLTWVtYmVyT3JkZXISFQoRTUVNQkVSX09SREVSX1VTRVIQABIVChFNRU1CRVJfT1JERVJfUk9MRRABEhUKEU1FTUJFUl9PUkRFUl9OSUNLEAJiBnByb3RvMw", [file_folkmoot_v1_bots, file_folkmoot_v1_entry, file_folkmoot_v1_invites, file_folkmoot_v1_own, file_folkmoot_v1_push]);
+var ClientFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 0);
+var ServerFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 1);
+var ErrorSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 2);
+var HelloSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 3);
+var ResumeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 4);
+var WelcomeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 5);
+var PingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 6);
+var FindEdgesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 10);
+var RoundTripSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 11);
+var SendSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 14);
+var ActivateSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 16);
+var DeactivateSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 17);
+var HistorySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 19);
+var MarkReadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 21);
+var GetCursorsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 22);
+var GetReceiptsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 25);
+var GetReadersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 27);
+var ReactToSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 29);
+var VoteInSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 30);
+var EndPollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 31);
+var SendPacketSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 32);
+var TakeShareSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 33);
+var GetBalanceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 34);
+var GetResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 36);
+var ResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 37);
+var GetReactorsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 41);
+var GetMessagesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 44);
+var GetPeopleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 46);
+var FindUserSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 47);
+var SetCardSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 50);
+var UpdateContactSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 51);
+var GetContactsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 52);
+var GetMembersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 56);
+var WatchPresenceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 60);
+var TypingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 63);
+var CreateGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 64);
+var OpenDirectSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 66);
+var GetGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 67);
+var ListGroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 69);
+var GetUnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 73);
+var UnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 75);
+var GetSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 76);
+var ChangeSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 79);
+var UpdateSelfSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 83);
+var MeetSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 96);
+var EnterMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 98);
+var LeaveMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 99);
+
+// src/ids.ts
+var ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
+var PLACED_LEN = 16;
+var MESSAGE_ID_LEN = 12;
+var OBJECT_ID_LEN = 20;
+var CLASS_AT = 4;
+var CLASSES = { 1: "g", 2: "d", 3: "s", 4: "u" };
+function base32Encode(bytes2) {
+  let text = "";
+  let window = 0;
+  let bits = 0;
+  for (const byte of bytes2) {
+    window = (window << 8 | byte) & 4095;
+    bits += 8;
+    while (bits >= 5) {
+      bits -= 5;
+      text += ALPHABET[window >> bits & 31];
+    }
+  }
+  if (bits > 0) text += ALPHABET[window << 5 - bits & 31];
+  return text;
+}
+function base32Decode(text, length) {
+  if (text.length !== Math.ceil(length * 8 / 5)) return void 0;
+  const bytes2 = new Uint8Array(length);
+  let window = 0;
+  let bits = 0;
+  let at = 0;
+  for (const c of text) {
+    const value = ALPHABET.indexOf(c);
+    if (value < 0) return void 0;
+    window = (window << 5 | value) & 4095;
+    bits += 5;
+    if (bits >= 8) {
+      bits -= 8;
+      bytes2[at++] = window >> bits & 255;
+    }
+  }
+  return at === length && (window & (1 << bits) - 1) === 0 ? bytes2 : void 0;
+}
+function placedText(id, what, classes) {
+  const letter = CLASSES[id[CLASS_AT] ?? 0];
+  if (id.length !== PLACED_LEN || letter === void 0 || !classes.includes(letter)) {
+    throw new TypeError(`not a ${what}: ${id.length} bytes of class ${id[CLASS_AT]}`);
+  }
+  const rest = new Uint8Array(15);
+  rest.set(id.subarray(0, CLASS_AT));
+  rest.set(id.subarray(CLASS_AT + 1), CLASS_AT);
+  return letter + base32Encode(rest);
+}
+function placedBytes(text, what, classes) {
+  const letter = text.slice(0, 1);
+  const rest = base32Decode(text.slice(1), 15);
+  if (rest === void 0 || letter === "" || !classes.includes(letter)) {
+    throw new TypeError(
+      `not a ${what}: ${JSON.stringify(text)} (a letter of "${classes}" and 24 characters of 0-9 a-z without i l o u)`
+    );
+  }
+  const id = new Uint8Array(PLACED_LEN);
+  id.set(rest.subarray(0, CLASS_AT));
+  id[CLASS_AT] = Number(Object.keys(CLASSES).find((k) => CLASSES[Number(k)] === letter));
+  id.set(rest.subarray(CLASS_AT), CLASS_AT + 1);
+  return id;
+}
+var userIdText = (id) => placedText(id, "user id", "u");
+var userIdBytes = (text) => placedBytes(text, "user id", "u");
+var groupIdText = (id) => placedText(id, "group id", "gds");
+var groupIdBytes = (text) => placedBytes(text, "group id", "gds");
+function selfGroupBytes(user) {
+  const group = user.slice();
+  group[CLASS_AT] = 3;
+  return group;
+}
+function messageIdText(id) {
+  if (id.length !== MESSAGE_ID_LEN) throw new TypeError(`a message id is 12 bytes, got ${id.length}`);
+  return `m${base32Encode(id)}`;
+}
+function messageIdBytes(text) {
+  const id = text.startsWith("m") ? base32Decode(text.slice(1), MESSAGE_ID_LEN) : void 0;
+  if (id === void 0) {
+    throw new TypeError(`not a message id: ${JSON.stringify(text)} (m and 20 characters of 0-9 a-z without i l o u)`);
+  }
+  return id;
+}
+function objectIdText(id) {
+  if (id.length !== OBJECT_ID_LEN) throw new TypeError(`an object id is ${OBJECT_ID_LEN} bytes, got ${id.length}`);
+  return `f${base32Encode(id)}`;
+}
+function objectIdBytes(text) {
+  const id = text.startsWith("f") ? base32Decode(text.slice(1), OBJECT_ID_LEN) : void 0;
+  if (id === void 0) throw new TypeError(`not an object id: ${JSON.stringify(text)} (f and 32 characters of 0-9 a-z without i l o u)`);
+  return id;
+}
+var clientMsgIdText = (id) => `c${base32Encode(id)}`;
+function newClientMsgId(stamp, random = randomBytes(8)) {
+  const id = new Uint8Array(16);
+  new DataView(id.buffer).setBigUint64(0, stamp);
+  id.set(random.subarray(0, 8), 8);
+  return id;
+}
+var fillRandom = (bytes2) => crypto.getRandomValues(bytes2);
+function setRandomSource(fill) {
+  fillRandom = fill;
+}
+function randomBytes(length) {
+  const bytes2 = new Uint8Array(length);
+  fillRandom(bytes2);
+  return bytes2;
+}
+function newDevice() {
+  return new DataView(randomBytes(8).buffer).getBigUint64(0);
+}
+var hlcMillis = (hlc2) => Number(hlc2 >> 16n);
+var hlcText = (hlc2) => hlc2.toString(16).padStart(16, "0");
+var hex = (bytes2) => Array.from(bytes2, (b) => b.toString(16).padStart(2, "0")).join("");
+function sameBytes(a, b) {
+  return a.length === b.length && a.every((byte, i) => byte === b[i]);
+}
+
+// src/act.ts
+async function act(session, group, kind, what = {}) {
+  const value = create(SendSchema, {
+    group,
+    clientMsgId: newClientMsgId(session.stamp),
+    kind,
+    target: BigInt(what.target ?? 0),
+    subject: what.user === void 0 ? new Uint8Array() : userIdBytes(what.user),
+    body: what.body ?? new Uint8Array()
+  });
+  const sent = await session.request({ case: "send", value }, "sent");
+  return Number(sent.seq);
+}
+
+// src/limits.ts
+var VERSION_MIN = 1;
+var VERSION_MAX = 1;
+var CONNECT_DEADLINE_MS = 1e4;
+var CARRIER_DEADLINE_MS = 4e3;
+var HTTP_STREAM_MS = 3e3;
+var TOKEN_DEADLINE_MS = 3e4;
+var REQUEST_DEADLINE_MS = 15e3;
+var DEFAULT_PORT = 7443;
+var LOOK_SPREAD_MS = 5e3;
+var STAY_MS = 6e5;
+var HEARTBEAT_MS = 3e4;
+var PONG_DEADLINE_MS = 1e4;
+var CHECK_DEADLINE_MS = 5e3;
+var BACKGROUND_MS = 1e4;
+var CLOCK_ERROR_MS = 12e4;
+var FRAME_MAX = 256 * 1024;
+var OPEN_REQUESTS = 256;
+var BACKOFF_BASE_MS = 250;
+var BACKOFF_CAP_MS = 1e4;
+var OUTBOX_MAX = 1e4;
+var PAGE = 200;
+var FIRST_PAGE = 50;
+var TIMELINE_ENTRIES = 5e3;
+var CATCH_UP_ENTRIES = 1e3;
+var PUSHES_AHEAD = 100;
+var FETCH_TRIES = 6;
+var CHAIN_TRIES = 3;
+var MEMBERS_MAX = 2e3;
+var ACCEPTED_ASK_MS = 3e4;
+var TENTATIVE_MAX = 1e3;
+var STORE_BYTES = 5e8;
+var STORE_AGE_MS = 365 * 24 * 36e5;
+var STORE_CHECK_EVERY = 1e3;
+var STORE_SHARES = [0.1, 0.2, 0.4, 0.7, 1];
+var STORE_FULL_PAUSE_MS = 6e4;
+var STORE_RETRY_MS = 5e3;
+var TAB_ANSWER_MS = 3e3;
+var STORE_SCAN = 500;
+var SQLITE_ROWS = 150;
+var QUEUED_REQUEST_MS = 3e4;
+var KEEP_RESPONSES_MS = 500;
+var RESPONSES_MAX = 1e3;
+var MEETING_ASK_MS = 2e3;
+var MEETING_MS = 18e4;
+var ENTER_MS = 3e4;
+var NAMED_PEOPLE = 100;
+var UPLOAD_PIECE = 8 * 1024 * 1024;
+var UPLOAD_TRIES = 10;
+var UPLOAD_WAIT_MS = 6e4;
+var MEDIA_KEY_MS = 18e5;
+var FORWARDS = 5;
+var FORWARDED_OFTEN = 5;
+var ATTACHMENTS_MAX = 10;
+var POLL_OPTIONS_MIN = 2;
+var POLL_OPTIONS_MAX = 12;
+var HOLDS_POLL = 8;
+var HOLDS_PACKET = 16;
+var DRAFT_MAX = 4096;
+var DRAFT_PAUSE_MS = 3e3;
+var HIDE_AT_ONCE = 100;
+var OWN_WAIT_MS = 1e3;
+var NAMED_GROUPS = 50;
+var LIST_PAGES = 500;
+var LIST_PAUSE_MS = 1e3;
+var LIST_RETRY_MS = 5e3;
+var PUSH_TRIES = 4;
+
+// src/background.ts
+var Background = class {
+  /** How often the client has fallen asleep. */
+  sleeps = 0;
+  isAsleep = false;
+  #hooks;
+  /** Set while the client sends its last requests. */
+  #leaving;
+  constructor(hooks) {
+    this.#hooks = hooks;
+  }
+  inFront(isInFront) {
+    if (isInFront) {
+      this.cancel();
+      this.isAsleep = false;
+      return this.#hooks.wake();
+    }
+    if (this.isAsleep || this.#leaving !== void 0) return;
+    const leaving = this.#leaving = { end: Date.now() + BACKGROUND_MS, timer: setTimeout(() => this.#sleep(), BACKGROUND_MS) };
+    void this.#hooks.flush().then(() => this.#leaving === leaving && this.#sleep());
+  }
+  /** Falls asleep if the time for the last requests is over. */
+  checkTime() {
+    if (this.#leaving !== void 0 && Date.now() >= this.#leaving.end) this.#sleep();
+  }
+  /** Does not fall asleep. */
+  cancel() {
+    clearTimeout(this.#leaving?.timer);
+    this.#leaving = void 0;
+  }
+  #sleep() {
+    this.cancel();
+    this.sleeps++;
+    this.isAsleep = true;
+    this.#hooks.sleep();
+  }
+};
+
+// src/backoff.ts
+function fullJitter(attempt2, random = Math.random) {
+  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt2, 16));
+  return Math.floor(random() * ceiling);
+}
+
+// src/gen/codes.ts
+var CODES = {
+  100: { name: "malformed_frame", temporary: false, message: "the received data is not a frame of this protocol" },
+  101: { name: "frame_too_large", temporary: false, message: "the frame exceeds the limit in Welcome.max_frame" },
+  102: { name: "unsupported_version", temporary: false, message: "client and node have no protocol version in common: update the older one" },
+  103: { name: "unknown_request", temporary: false, message: "this node does not know the request: it may be older than the client" },
+  104: { name: "hello_expected", temporary: false, message: "the first frame of a session must be Hello" },
+  105: { name: "hello_timeout", temporary: true, message: "no Hello arrived in time: send it immediately after connecting" },
+  106: { name: "draining", temporary: true, message: "this node is shutting down: connect to another node" },
+  107: { name: "too_many_requests", temporary: true, message: "too many requests: wait for retry_after" },
+  108: { name: "idle_timeout", temporary: true, message: "the client sent nothing for too long: connect again" },
+  109: { name: "slow_consumer", temporary: true, message: "the client reads too slowly: connect again and fetch the missing entries" },
+  110: { name: "duplicate_request", temporary: false, message: "another open request of this session has the same id" },
+  200: { name: "token_missing", temporary: false, message: "the token is missing: get one from the server of your application" },
+  201: { name: "token_malformed", temporary: false, message: "the token is not a valid JWT" },
+  202: { name: "token_expired", temporary: false, message: "the token has expired: get a new one" },
+  203: { name: "token_audience", temporary: false, message: "the token is for another audience" },
+  204: { name: "token_issuer", temporary: false, message: "this cluster does not trust the issuer of the token" },
+  205: { name: "token_signature", temporary: false, message: "the signature of the token is invalid, or its algorithm is not accepted" },
+  206: { name: "token_not_yet_valid", temporary: true, message: "the token is not valid yet: check the clocks of the servers" },
+  207: { name: "user_disabled", temporary: false, message: "the application has disabled this user" },
+  300: { name: "not_found", temporary: false, message: "there is no such group, or you are not a member of it" },
+  301: { name: "forbidden", temporary: false, message: "your role in the group does not allow this" },
+  302: { name: "banned", temporary: false, message: "you are banned from this group" },
+  303: { name: "muted", temporary: true, message: "you are muted in this group: after retry_after, send the message again with a new client_msg_id" },
+  304: { name: "dissolved", temporary: false, message: "the group was dissolved" },
+  305: { name: "group_full", temporary: false, message: "the group has reached its maximum number of members" },
+  306: { name: "slow_mode", temporary: false, message: "the group is in slow mode: send the message again after retry_after" },
+  400: { name: "invalid", temporary: false, message: "a field is missing or has an invalid value" },
+  401: { name: "not_utf8", temporary: false, message: "text must be UTF-8" },
+  402: { name: "too_large", temporary: false, message: "the content exceeds the size limit" },
+  403: { name: "conflict", temporary: false, message: "this client_msg_id was already used for other content" },
+  404: { name: "expired", temporary: false, message: "this client_msg_id is too old: send the message with a new id" },
+  405: { name: "cursor_ahead", temporary: false, message: "a cursor cannot be beyond the last entry" },
+  406: { name: "already_exists", temporary: false, message: "the object already exists" },
+  407: { name: "gone", temporary: false, message: "this part of the log was deleted" },
+  408: { name: "target_not_found", temporary: false, message: "the target entry does not exist, or its kind does not allow this" },
+  500: { name: "busy", temporary: true, message: "the node is overloaded: retry after retry_after" },
+  501: { name: "unavailable", temporary: true, message: "the home of the group is unreachable: retry with the same client_msg_id" },
+  502: { name: "not_leader", temporary: true, message: "another node leads this shard" },
+  503: { name: "internal", temporary: true, message: "the node had an internal error: see its log" },
+  504: { name: "clock_drift", temporary: true, message: "a clock is wrong by more than the limit: check the time synchronisation" },
+  505: { name: "deadline", temporary: true, message: "no answer arrived in time, and the request may have succeeded: retry with the same client_msg_id" },
+  506: { name: "not_here", temporary: true, message: "this node does not have this part of the log" },
+  507: { name: "storage_failed", temporary: false, message: "the disk of this node failed, and the node is stopping: retry at another node with the same client_msg_id" },
+  508: { name: "moved", temporary: true, message: "the group has moved to another region: retry" },
+  600: { name: "join_refused", temporary: false, message: "`folkmoot start` created this cluster for development, and it accepts no other nodes: create one with `folkmoot init`" },
+  601: { name: "join_token_unknown", temporary: false, message: "the join token is unknown: create one with `folkmoot token create`" },
+  602: { name: "join_token_expired", temporary: false, message: "the join token has expired: create a new one" },
+  603: { name: "join_token_used", temporary: false, message: "the join token was already used: create a new one" },
+  604: { name: "wrong_cluster", temporary: false, message: "the peer belongs to another cluster" },
+  605: { name: "unknown_region", temporary: false, message: "the region does not exist" }
+};
+var Code = {
+  MalformedFrame: 100,
+  FrameTooLarge: 101,
+  UnsupportedVersion: 102,
+  UnknownRequest: 103,
+  HelloExpected: 104,
+  HelloTimeout: 105,
+  Draining: 106,
+  TooManyRequests: 107,
+  IdleTimeout: 108,
+  SlowConsumer: 109,
+  DuplicateRequest: 110,
+  TokenMissing: 200,
+  TokenMalformed: 201,
+  TokenExpired: 202,
+  TokenAudience: 203,
+  TokenIssuer: 204,
+  TokenSignature: 205,
+  TokenNotYetValid: 206,
+  UserDisabled: 207,
+  NotFound: 300,
+  Forbidden: 301,
+  Banned: 302,
+  Muted: 303,
+  Dissolved: 304,
+  GroupFull: 305,
+  SlowMode: 306,
+  Invalid: 400,
+  NotUtf8: 401,
+  TooLarge: 402,
+  Conflict: 403,
+  Expired: 404,
+  CursorAhead: 405,
+  AlreadyExists: 406,
+  Gone: 407,
+  TargetNotFound: 408,
+  Busy: 500,
+  Unavailable: 501,
+  NotLeader: 502,
+  Internal: 503,
+  ClockDrift: 504,
+  Deadline: 505,
+  NotHere: 506,
+  StorageFailed: 507,
+  Moved: 508,
+  JoinRefused: 600,
+  JoinTokenUnknown: 601,
+  JoinTokenExpired: 602,
+  JoinTokenUsed: 603,
+  WrongCluster: 604,
+  UnknownRegion: 605
+};
+
+// src/errors.ts
+var LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5 };
+var FolkmootError = class _FolkmootError extends Error {
+  /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
+  code;
+  /** Whether the same request can succeed later. */
+  temporary;
+  /** Milliseconds to wait before a retry; 0 if the server does not say. */
+  retryAfterMs;
+  constructor(code, name, message, temporary, retryAfterMs = 0) {
+    super(message);
+    this.code = code;
+    this.name = name;
+    this.temporary = temporary;
+    this.retryAfterMs = retryAfterMs;
+  }
+  /** Makes the error that an error frame describes. */
+  static fromWire(error) {
+    return new _FolkmootError(error.code, error.name, error.message, error.temporary, Number(error.retryAfterMs));
+  }
+  /** Makes the error for one of the protocol's codes. */
+  static of(code, retryAfterMs = 0) {
+    const known = CODES[code] ?? {
+      name: "unknown",
+      temporary: false,
+      message: `this client does not know the error code ${code}`
+    };
+    return new _FolkmootError(code, known.name, known.message, known.temporary, retryAfterMs);
+  }
+};
+var disconnected = (why) => new FolkmootError(LocalCode.Disconnected, "disconnected", `the connection ended: ${why}`, true);
+var closedError = (what = "this client was closed") => new FolkmootError(LocalCode.Closed, "closed", what, false);
+var protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
+var deadlineError = () => FolkmootError.of(Code.Deadline);
+var canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
+function asError(thrown) {
+  if (thrown instanceof FolkmootError) return thrown;
+  const text = thrown instanceof Error ? thrown.message : String(thrown);
+  return new FolkmootError(Code.Internal, "internal", text, false);
+}
+
+// src/carriers.ts
+var CLOSE = 2147483648;
+var BROKEN = 1006;
+var ByteSocket = class {
+  binaryType = "arraybuffer";
+  onopen = null;
+  onmessage = null;
+  onclose = null;
+  onerror = null;
+  #rest = new Uint8Array();
+  #ended = false;
+  constructor() {
+    queueMicrotask(() => void this.run().then(
+      () => this.end(BROKEN, "the server ended the connection"),
+      (error) => this.end(BROKEN, asError(error).message)
+    ));
+  }
+  get ended() {
+    return this.#ended;
+  }
+  opened() {
+    this.onopen?.(void 0);
+  }
+  receive(chunk) {
+    let bytes2 = this.#rest.length === 0 ? chunk : concat([this.#rest, chunk]);
+    while (!this.#ended && bytes2.length >= 4) {
+      const view = new DataView(bytes2.buffer, bytes2.byteOffset);
+      const size = view.getUint32(0);
+      const length = size % CLOSE;
+      if (length > 2 * FRAME_MAX) throw new TypeError(`the server announced a message of ${length} bytes`);
+      if (bytes2.length < 4 + length) break;
+      const message = bytes2.slice(4, 4 + length);
+      bytes2 = bytes2.subarray(4 + length);
+      if (size >= CLOSE) this.end(view.getUint16(4), new TextDecoder().decode(message.subarray(2)));
+      else if (length > 0) this.message(message);
+    }
+    this.#rest = bytes2;
+  }
+  message(message) {
+    this.onmessage?.({ data: message.buffer });
+  }
+  async receiveAll(stream) {
+    const reader = stream.getReader();
+    for (; ; ) {
+      const { value, done: done2 } = await reader.read();
+      if (done2 || this.#ended) return;
+      this.receive(value);
+    }
+  }
+  end(code, reason) {
+    if (this.#ended) return;
+    this.#ended = true;
+    this.disconnect();
+    this.onclose?.({ code, reason });
+  }
+  send(data) {
+    const bytes2 = new Uint8Array(4 + data.length);
+    new DataView(bytes2.buffer).setUint32(0, data.length);
+    bytes2.set(data, 4);
+    this.write(bytes2);
+  }
+  close() {
+    this.end(1e3, "");
+  }
+};
+function concat(parts) {
+  const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
+  let at = 0;
+  for (const part of parts) {
+    all.set(part, at);
+    at += part.length;
+  }
+  return all;
+}
+var WebTransportSocket = class extends ByteSocket {
+  #transport;
+  #writer;
+  constructor(transport) {
+    super();
+    this.#transport = transport;
+  }
+  async run() {
+    await this.#transport.ready;
+    const { readable, writable } = await this.#transport.createBidirectionalStream();
+    this.#writer = writable.getWriter();
+    this.opened();
+    await this.receiveAll(readable);
+  }
+  write(bytes2) {
+    this.#writer?.write(bytes2).catch(() => {
+    });
+  }
+  disconnect() {
+    const close = () => {
+      try {
+        this.#transport.close();
+      } catch {
+      }
+    };
+    if (this.#writer === void 0) close();
+    else this.#writer.close().then(close, close);
+  }
+};
+var HttpSocket = class extends ByteSocket {
+  #url;
+  #abort = new AbortController();
+  /** Address of the session, which the server tells first. */
+  #session;
+  #queue = [];
+  #sending = false;
+  constructor(url) {
+    super();
+    this.#url = url;
+  }
+  async run() {
+    const held = new AbortController();
+    const stop = () => held.abort();
+    this.#abort.signal.addEventListener("abort", stop);
+    const timer = setTimeout(stop, HTTP_STREAM_MS);
+    try {
+      const response = await this.#fetch("", { method: "POST", signal: held.signal });
+      const reader = response.body.getReader();
+      for (; ; ) {
+        const { value, done: done2 } = await reader.read();
+        if (done2 || this.ended) return;
+        this.receive(value);
+        if (this.#session !== void 0) clearTimeout(timer);
+      }
+    } catch (error) {
+      if (this.#session !== void 0 || !held.signal.aborted || this.ended) throw error;
+    } finally {
+      clearTimeout(timer);
+    }
+    await this.#poll();
+  }
+  async #poll() {
+    const { signal } = this.#abort;
+    const bytes2 = async (response) => new Uint8Array(await response.arrayBuffer());
+    this.receive(await bytes2(await this.#fetch("?poll", { method: "POST", signal })));
+    while (!this.ended) this.receive(await bytes2(await this.#fetch(`/${this.#session}`, { signal })));
+  }
+  async #fetch(path, options) {
+    const response = await fetch(this.#url + path, { ...options, cache: "no-store" }).catch((error) => {
+      const { cause } = error;
+      throw cause instanceof Error && cause.message !== "" ? cause : error;
+    });
+    if (!response.ok) throw new Error(`${response.status} ${response.statusText}`.trim());
+    return response;
+  }
+  message(message) {
+    if (this.#session !== void 0) return super.message(message);
+    this.#session = new TextDecoder().decode(message);
+    this.opened();
+  }
+  write(bytes2) {
+    this.#queue.push(bytes2);
+    if (!this.#sending) void this.#send();
+  }
+  async #send() {
+    this.#sending = true;
+    try {
+      while (this.#queue.length > 0) {
+        let [count, size] = [1, this.#queue[0]?.length ?? 0];
+        while (count < this.#queue.length && (size += this.#queue[count]?.length ?? 0) <= FRAME_MAX) count++;
+        const body = concat(this.#queue.splice(0, count));
+        await this.#fetch(`/${this.#session}`, { method: "POST", body, keepalive: size < 1e4 });
+      }
+    } catch (error) {
+      this.end(BROKEN, asError(error).message);
+    } finally {
+      this.#sending = false;
+    }
+  }
+  disconnect() {
+    this.#abort.abort();
+  }
+};
+function carrierSocket(carrier, WebSocket2) {
+  const at = (url, path) => url.replace(/^ws/, "http").replace(/\/v1\/ws$/, path);
+  switch (carrier) {
+    case "websocket":
+      return WebSocket2;
+    case "webtransport":
+      return "WebTransport" in globalThis ? class extends WebTransportSocket {
+        constructor(url) {
+          super(new WebTransport(at(url, "/v1/wt")));
+        }
+      } : void 0;
+    case "http":
+      return class extends HttpSocket {
+        constructor(url) {
+          super(at(url, "/v1/stream"));
+        }
+      };
+  }
+}
+async function carrierSockets(carriers, webSocket) {
+  const WebSocket2 = carriers.includes("websocket") ? await webSocket() : void 0;
+  const sockets = carriers.flatMap((carrier) => carrierSocket(carrier, WebSocket2) ?? []);
+  if (sockets.length > 0) return sockets;
+  throw new FolkmootError(LocalCode.Closed, "no_carrier", `this platform has none of the carriers ${carriers.join(", ")}`, false);
+}
+
+// src/edges.ts
+var OPEN_ROUND_TRIPS = 3;
+var MEASUREMENTS = 3;
+var EdgeList = class {
+  /** Whether nodes recommend others to this client. */
+  follows;
+  #configured;
+  #url;
+  #key;
+  #platform;
+  #order;
+  constructor(urls, cluster, platform) {
+    this.#platform = platform;
+    this.follows = cluster !== void 0;
+    this.#url = typeof cluster === "function" ? cluster : (edge) => `wss://${edge?.address ?? withPort(cluster ?? "")}/v1/ws`;
+    this.#key = typeof cluster === "string" ? `folkmoot edges of ${cluster}` : void 0;
+    this.#configured = this.follows ? [this.#url(), ...urls] : urls;
+    if (this.#configured.length === 0) throw new TypeError("name the `cluster`, or at least one address in `urls`");
+    this.#order = this.#with(this.#key === void 0 ? [] : recall(platform, this.#key));
+  }
+  /** The address to try next. */
+  get first() {
+    return this.#order[0];
+  }
+  /** Number of addresses. */
+  get count() {
+    return this.#order.length;
+  }
+  /** Tries another address next. */
+  firstFailed() {
+    this.#order.push(this.#order.shift());
+  }
+  /** Tries these nodes first from now on, and after a restart of the application. */
+  recommend(edges) {
+    if (!this.follows || edges.length === 0) return;
+    const urls = edges.map((edge) => this.#url(edge));
+    this.#order = this.#with(urls);
+    if (this.#key !== void 0) remember(this.#platform, this.#key, urls);
+  }
+  url(edge) {
+    return this.#url(edge);
+  }
+  #with(first) {
+    return [.../* @__PURE__ */ new Set([...first, ...this.#configured])];
+  }
+};
+function remember(platform, key, list) {
+  try {
+    platform.values?.setItem(key, JSON.stringify(list));
+  } catch {
+  }
+}
+function recall(platform, key) {
+  try {
+    const list = JSON.parse(platform.values?.getItem(key) ?? "[]");
+    return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
+  } catch {
+    return [];
+  }
+}
+function withPort(name) {
+  return /:\d+$/.test(name) ? name : `${name}:${DEFAULT_PORT}`;
+}
+var EdgeFinder = class {
+  #list;
+  #random;
+  #found;
+  /** What this client measured last, for the next node that asks. */
+  #roundTrips = { taken: 0, values: [] };
+  /** Until this time, the client follows no recommendation. Nodes that contradict each other do not send it to and fro. */
+  #staysUntil = 0;
+  #look = () => {
+  };
+  /** `found` receives the recommended nodes, the best one first. */
+  constructor(list, random, found) {
+    this.#list = list;
+    this.#random = random;
+    this.#found = found;
+  }
+  /** Looks again now, because the device may be in another network. There, another node may be nearer. */
+  look() {
+    this.#roundTrips.taken = 0;
+    this.#staysUntil = 0;
+    this.#look();
+  }
+  /** Resolves with the address of a nearer node if there is one. Otherwise it stays pending. */
+  async nearer(session, Socket) {
+    const { node } = session.welcome;
+    let edges = session.welcome.edges;
+    let measured = false;
+    while (edges !== void 0 && session.alive) {
+      this.#list.recommend(edges.edges);
+      this.#found(edges.edges);
+      if (edges.measure && !measured && Date.now() < this.#roundTrips.taken + STAY_MS) {
+        measured = true;
+        edges = await find(session, this.#roundTrips.values);
+        continue;
+      }
+      await pause(session, this.#random() * LOOK_SPREAD_MS);
+      const first = edges.edges[0];
+      if (edges.measure && !measured) {
+        measured = true;
+        edges = await this.#report(session, edges, Socket);
+      } else if (first !== void 0 && first.node !== node && Date.now() >= this.#staysUntil) {
+        this.#staysUntil = Date.now() + STAY_MS;
+        return this.#list.url(first);
+      } else {
+        await pause(session, STAY_MS, new Promise((resolve) => this.#look = resolve));
+        measured = false;
+        edges = await find(session, []);
+      }
+    }
+    return new Promise(() => {
+    });
+  }
+  async #report(session, edges, Socket) {
+    const { node } = session.welcome;
+    const others = edges.edges.filter((edge) => edge.node !== node);
+    const times = others.map((edge) => shortest(session, edge.node, () => timeToOpen(Socket, this.#list.url(edge))));
+    const own = shortest(session, node, async () => {
+      const start = performance.now();
+      await session.request({ case: "ping", value: create(PingSchema) }, "pong");
+      return performance.now() - start;
+    });
+    const settled = await Promise.allSettled([own, ...times]);
+    const values = settled.flatMap((one) => one.status === "fulfilled" ? [one.value] : []);
+    this.#roundTrips = { taken: Date.now(), values };
+    return find(session, values);
+  }
+};
+async function shortest(session, node, measure) {
+  let ms = Infinity;
+  for (let turn = 0; turn < MEASUREMENTS; turn++) {
+    if (!session.alive) throw await session.ended;
+    ms = Math.min(ms, await measure());
+  }
+  return create(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
+}
+async function find(session, roundTrips) {
+  const value = create(FindEdgesSchema, { roundTrips });
+  return session.request({ case: "findEdges", value }, "edges").catch(() => void 0);
+}
+async function pause(session, ms, until) {
+  let timer;
+  const time = new Promise((resolve) => timer = setTimeout(resolve, ms));
+  await Promise.race([session.ended, time, ...until === void 0 ? [] : [until]]);
+  clearTimeout(timer);
+}
+async function timeToOpen(Socket, url) {
+  const start = performance.now();
+  const socket = new Socket(url);
+  let timer;
+  try {
+    return await new Promise((resolve, reject) => {
+      timer = setTimeout(reject, CONNECT_DEADLINE_MS);
+      socket.onopen = () => resolve((performance.now() - start) / OPEN_ROUND_TRIPS);
+      socket.onclose = socket.onerror = reject;
+    });
+  } finally {
+    clearTimeout(timer);
+    socket.close();
+  }
+}
+
+// src/emitter.ts
+var Emitter = class {
+  #listeners = /* @__PURE__ */ new Map();
+  /** Calls `listener` for each event. Returns a function that removes the listener. */
+  on(name, listener) {
+    let set2 = this.#listeners.get(name);
+    if (set2 === void 0) this.#listeners.set(name, set2 = /* @__PURE__ */ new Set());
+    set2.add(listener);
+    return () => set2.delete(listener);
+  }
+  emit(name, event) {
+    for (const listener of [...this.#listeners.get(name) ?? []]) {
+      try {
+        listener(event);
+      } catch (error) {
+        queueMicrotask(() => {
+          throw error;
+        });
+      }
+    }
+  }
+};
+
+// src/presence.ts
+var PresenceWatch = class {
+  #group;
+  #random;
+  #changed;
+  #users = [];
+  #people = /* @__PURE__ */ new Map();
+  #session;
+  /** Use `Group.presence` instead. */
+  constructor(group, random, changed2) {
+    this.#group = group;
+    this.#random = random;
+    this.#changed = changed2;
+  }
+  /** The watched users who are online, by user id. Empty while disconnected. */
+  get people() {
+    return this.#people;
+  }
+  /**
+   * Watches these members, and no longer the previous ones. Watch the members on screen: at most 500 in all groups
+   * together. Ids of other users are ignored. A user who was added by a moderator, or who was sent a direct message,
+   * shows as online only after their first message in the group.
+   */
+  watch(users) {
+    const wanted = [...new Set(users)].sort();
+    if (wanted.length === this.#users.length && wanted.every((user, at) => user === this.#users[at])) return;
+    this.#users = wanted;
+    const kept = new Set(wanted);
+    for (const user of [...this.#people.keys()]) if (!kept.has(user)) this.#people.delete(user);
+    void this.#ask();
+  }
+  /**
+   * Shows others that this user is typing, for six seconds. Call it about every four seconds while the user types.
+   * Rejects in groups with more than 200 members.
+   */
+  async typing() {
+    await this.#type(false);
+  }
+  /** Shows others that this user has stopped typing. After a message, this is not necessary. */
+  async stopped() {
+    await this.#type(true);
+  }
+  /** @internal Uses a session in which the group is active. */
+  attach(session) {
+    this.#session = session;
+    if (this.#users.length > 0) void this.#ask();
+  }
+  /** @internal */
+  detach() {
+    this.#session = void 0;
+    if (this.#people.size === 0) return;
+    this.#people.clear();
+    this.#changed();
+  }
+  /** @internal Takes an update from the server. */
+  told(presences) {
+    presences.users.forEach((one) => this.#tell(one));
+    this.#changed();
+  }
+  #tell({ user, online, typing }) {
+    const id = userIdText(user);
+    if (online && this.#users.includes(id)) this.#people.set(id, { user: id, online, typing });
+    else this.#people.delete(id);
+  }
+  async #ask() {
+    const [session, users] = [this.#session, this.#users];
+    if (session === void 0) return;
+    const value = create(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
+    for (let attempt2 = 0; this.#session === session && this.#users === users; attempt2++) {
+      try {
+        const answer = await session.request({ case: "watchPresence", value }, "presences");
+        if (this.#session === session && this.#users === users) this.told(answer);
+        return;
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (!error.temporary || error.code === LocalCode.Disconnected) return;
+        const ms = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#random));
+        await new Promise((resolve) => setTimeout(resolve, ms));
+      }
+    }
+  }
+  async #type(stopped) {
+    if (this.#session === void 0) throw disconnected("not connected now");
+    const value = create(TypingSchema, { group: this.#group, stopped });
+    await this.#session.request({ case: "typing", value }, "ok");
+  }
+};
+
+// src/contacts.ts
+var DOUBTED = hlcText(0n);
+var RELATIONS = {
+  [0 /* NONE */]: "none",
+  [1 /* FRIEND */]: "friend",
+  [2 /* ASKED */]: "asked",
+  [3 /* ASKS */]: "asks"
+};
+function knownOf({ user, state, name, remark, text, hlc: hlc2, blocked, untilMs, changed: changed2, invitations: all }) {
+  const relation = RELATIONS[state] ?? "none";
+  const invitations = all.map((one) => ({ group: groupIdText(one.group), name: one.name, until: Number(one.untilMs) }));
+  const shown2 = { user: userIdText(user), relation, name, remark, text, askedAt: hlcMillis(hlc2), blocked, invitations };
+  return { shown: shown2, until: Number(untilMs), changed: hlcText(changed2) };
+}
+function current({ shown: shown2, until }, now) {
+  const invitations = (shown2.invitations ?? []).filter((one) => one.until > now);
+  const isOver = shown2.relation.startsWith("ask") && until < now;
+  return { ...shown2, invitations, ...isOver && { relation: "none", text: "" } };
+}
+var stranger = (user) => ({ user, relation: "none", name: "", remark: "", text: "", askedAt: 0, blocked: false, invitations: [] });
+var Contacts = class extends Emitter {
+  #store;
+  #random;
+  #known = /* @__PURE__ */ new Map();
+  #list = [];
+  #since = 0n;
+  /** The clock by which requests and invitations end: that of the last session. */
+  #now = () => Date.now();
+  #card;
+  #session;
+  #presence;
+  #watched = [];
+  #own;
+  #restored;
+  #asking = false;
+  /** Changes may have been missed. */
+  #stale = true;
+  /** The server may have lost changes. */
+  #isDoubted = false;
+  /** `Folkmoot` makes it. */
+  constructor(store, random) {
+    super();
+    this.#store = store;
+    this.#random = random;
+  }
+  /** The contacts, in no particular order. The client asks for them when this is first read. */
+  get list() {
+    this.#use();
+    return this.#list;
+  }
+  /** The contact with a user. Its relation is `none` if nothing is known. */
+  get(user) {
+    this.#use();
+    const known = this.#known.get(user);
+    return known === void 0 ? stranger(user) : current(known, this.#now());
+  }
+  /** The watched friends who are online, by user id. Empty while disconnected. */
+  get online() {
+    const people = [...this.#presence?.people.keys() ?? []];
+    return new Set(people.filter((user) => this.get(user).relation === "friend"));
+  }
+  /** What this user has set with `setCard`. Undefined until the client knows it. */
+  get card() {
+    this.#use();
+    return this.#card;
+  }
+  /** @internal */
+  watch(users) {
+    this.#watched = [...users];
+    this.#presence?.watch(this.#watched);
+  }
+  /** @internal Asks for what has changed, because changes may have been missed. */
+  refresh() {
+    this.#stale = true;
+    if (this.#restored !== void 0) void this.#ask();
+  }
+  /** @internal Replaces the contacts with those that the server has, even with older ones. */
+  readAgain() {
+    this.#isDoubted = true;
+    if (this.#store !== void 0) this.#use();
+    this.refresh();
+  }
+  /** @internal A session began. */
+  attach(session) {
+    const { user } = session.welcome;
+    this.#session = session;
+    this.#now = () => session.now();
+    if (user.length === 0) return;
+    if (this.#own === void 0) {
+      this.#own = selfGroupBytes(user);
+      this.#presence = new PresenceWatch(this.#own, this.#random, () => this.emit("change", this.#list));
+      this.#presence.watch(this.#watched);
+    }
+    this.#presence?.attach(session);
+    this.refresh();
+  }
+  /** @internal The session ended. */
+  detach() {
+    this.#session = void 0;
+    this.#presence?.detach();
+  }
+  /** @internal Takes what the server sent without a request. Returns whether it was for the contacts. */
+  push(body) {
+    if (body.case === "contactsChanged") {
+      this.told(body.value);
+      return true;
+    }
+    const isOwn = (group) => this.#own !== void 0 && sameBytes(group, this.#own);
+    if (body.case === "presenceChanged" && isOwn(body.value.group)) this.#presence?.told(body.value);
+    else if (body.case === "gap" && isOwn(body.value.group)) this.refresh();
+    else return false;
+    return true;
+  }
+  /** @internal Takes contacts from the server. */
+  told({ contacts }) {
+    this.#update(contacts.map(knownOf));
+    this.#keep();
+  }
+  /** Reads the store, and asks the server. */
+  #use() {
+    if (this.#restored !== void 0) return;
+    this.#restored = this.#restore();
+    void this.#restored.then(() => this.#ask());
+  }
+  async #restore() {
+    const kept = await this.#store?.contacts();
+    if (kept === void 0) return;
+    const { since, card, known } = JSON.parse(kept);
+    this.#since = BigInt(`0x${since}`);
+    this.#card ??= card;
+    this.#update(known);
+  }
+  async #ask() {
+    await this.#restored;
+    if (this.#asking) return;
+    this.#asking = true;
+    try {
+      while (this.#stale && this.#session !== void 0) {
+        this.#stale = false;
+        try {
+          await this.#askAll(this.#session);
+        } catch (thrown) {
+          const error = asError(thrown);
+          this.#stale = true;
+          if (!error.temporary || error.code === LocalCode.Disconnected) return;
+          await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
+        }
+      }
+    } finally {
+      this.#asking = false;
+    }
+  }
+  async #askAll(session) {
+    if (this.#isDoubted) {
+      this.#isDoubted = false;
+      this.#since = 0n;
+      for (const [user, known] of this.#known) this.#known.set(user, { ...known, changed: DOUBTED });
+    }
+    let [page, latest] = [new Uint8Array(), this.#since];
+    for (let pages = 0; pages < LIST_PAGES; pages++) {
+      const value = create(GetContactsSchema, { since: this.#since, page });
+      const answer = await session.request({ case: "getContacts", value }, "contacts");
+      if (answer.card !== void 0) {
+        const { name, unlisted = false, friendsOnly = false } = answer.card;
+        this.#card = { name, unlisted, friendsOnly };
+      }
+      if (answer.since > latest) latest = answer.since;
+      this.#update(answer.contacts.map(knownOf));
+      page = answer.next;
+      if (page.length === 0) break;
+    }
+    const lost = [...this.#known].filter(([, { changed: changed2 }]) => changed2 === DOUBTED);
+    for (const [user] of lost) this.#known.delete(user);
+    if (lost.length > 0) this.#update([]);
+    this.#since = latest;
+    this.#keep();
+  }
+  #keep() {
+    const kept = { since: hlcText(this.#since), card: this.#card, known: [...this.#known.values()] };
+    void this.#store?.keepContacts(JSON.stringify(kept));
+  }
+  /** An answer can be older than a push. */
+  #update(contacts) {
+    for (const one of contacts) {
+      const known = this.#known.get(one.shown.user);
+      if (known === void 0 || known.changed < one.changed) this.#known.set(one.shown.user, one);
+    }
+    this.#list = [...this.#known.values()].map((known) => current(known, this.#now())).filter(({ relation, blocked, remark, invitations }) => relation !== "none" || blocked || remark !== "" || invitations.length > 0);
+    this.emit("change", this.#list);
+  }
+};
+
+// src/own_values.ts
+var NOTHING = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
+var DOUBTED2 = hlcText(0n);
+function keptOf({ group, value }) {
+  const hidden = (value?.hidden ?? []).map(({ from, more, before, counted: counted2 }) => ({ from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted2) }));
+  const notices = (value?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
+    id: hex(id),
+    text,
+    sender: sender.length === 0 ? "" : userIdText(sender),
+    behind: Number(behind),
+    time: Number(atMs),
+    until: Number(untilMs),
+    ...bot === "" ? {} : { bot }
+  }));
+  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n } = value ?? {};
+  return [groupIdText(group), { changed: hlcText(changed2), drafted: hlcText(drafted), draft, hidden, notices, mutedUntil: Number(mutedUntilMs) }];
+}
+var isHidden = ({ hidden }, seq) => hidden.some(({ from, to }) => from <= seq && seq <= to);
+var clearedTo = ({ hidden: [first] }) => first !== void 0 && first.from <= 1 ? first.to : 0;
+var hiddenUnread = ({ hidden }, read) => hidden.reduce((sum, { before, count }) => sum + Math.max(0, count - Math.max(before, read)), 0);
+function both(mine, theirs) {
+  if (theirs.includes(mine)) return theirs;
+  return mine.includes(theirs) ? mine : `${theirs}
+${mine}`;
+}
+var OwnValues = class {
+  groups = /* @__PURE__ */ new Map();
+  #unsaved = /* @__PURE__ */ new Map();
+  get(group) {
+    return this.groups.get(group) ?? NOTHING;
+  }
+  draft(group) {
+    return this.#unsaved.get(group)?.text ?? this.get(group).draft;
+  }
+  /** The user has written this. */
+  write(group, text) {
+    this.#unsaved.set(group, { text, sent: this.#unsaved.get(group)?.sent });
+  }
+  /** Continues with a draft from an earlier visit, unless the user has already written something else. */
+  restore(group, text) {
+    if (!this.#unsaved.has(group)) this.write(group, text);
+  }
+  /** The text that the server does not have. */
+  unsaved(group) {
+    return this.#unsaved.get(group)?.text;
+  }
+  forget(group) {
+    this.#unsaved.delete(group);
+  }
+  /** The groups whose drafts the server should get. Long ones stay on this device. */
+  get toSave() {
+    const encoder = new TextEncoder();
+    return [...this.#unsaved].filter(([group, { text }]) => text !== this.get(group).draft && encoder.encode(text).length <= DRAFT_MAX).map(([group]) => group);
+  }
+  /** The client sends the draft of a group. */
+  sending(group) {
+    const text = this.draft(group);
+    this.#unsaved.set(group, { text, sent: text });
+    return text;
+  }
+  /** From now on, each state of the server replaces the known one, even an older state. */
+  doubt() {
+    for (const [group, kept] of this.groups) this.groups.set(group, { ...kept, changed: DOUBTED2 });
+  }
+  /** Empty states for the groups of which the server has sent none since `doubt`. */
+  get unconfirmed() {
+    return [...this.groups].filter(([, { changed: changed2 }]) => changed2 === DOUBTED2).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
+  }
+  /** Takes a state of the server. Returns false if this client knows it, or a later one. */
+  take(group, now) {
+    const before = this.get(group);
+    if (before.changed >= now.changed) return false;
+    this.groups.set(group, now);
+    const unsaved = this.#unsaved.get(group);
+    if (unsaved === void 0 || before.drafted === now.drafted) return true;
+    let { text } = unsaved;
+    if (unsaved.sent !== now.draft) text = text === before.draft ? now.draft : both(text, now.draft);
+    if (text === now.draft) this.#unsaved.delete(group);
+    else this.#unsaved.set(group, { text, sent: void 0 });
+    return true;
+  }
+};
+
+// src/settings.ts
+var LEVELS = ["default", "all", "mentions", "nothing"];
+var notifyAbout = (level) => LEVELS[level] ?? "default";
+var Settings = class {
+  #group;
+  #hooks;
+  #own;
+  /** Timestamp of the latest settings from the server. */
+  #hlc = -1n;
+  #last = Promise.resolve();
+  /** `Group` makes it. */
+  constructor(group, hooks) {
+    this.#group = group;
+    this.#hooks = hooks;
+  }
+  /** Changes some settings. The calls follow each other, because each request contains all settings. */
+  set(wanted) {
+    const done2 = this.#last.then(() => this.#set(wanted));
+    this.#last = done2.catch(() => {
+    });
+    return done2;
+  }
+  /** Takes the settings in the user's member row. */
+  saw(self) {
+    if (self === void 0 || self.hlc <= this.#hlc) return;
+    this.#hlc = self.hlc;
+    this.#know({ muted: self.muted, notify: notifyAbout(self.notify), pinned: self.pinned, hidden: self.hidden });
+  }
+  /** Takes changed rows of the group. `user` is the id of this user. */
+  rows(rows, user) {
+    for (const { key, value } of rows) {
+      if (value.case === "member" && key.length === 17 && userIdText(key.subarray(1)) === user) this.saw(value.value.self);
+    }
+  }
+  async #set(wanted) {
+    const session = this.#hooks.session();
+    if (this.#own === void 0) await this.#hooks.read();
+    const own = {
+      muted: wanted.muted ?? this.#own?.muted ?? false,
+      notify: wanted.notify ?? this.#own?.notify ?? "default",
+      pinned: wanted.pinned ?? this.#own?.pinned ?? false,
+      hidden: wanted.hidden ?? this.#own?.hidden ?? false
+    };
+    await session.request({ case: "updateSelf", value: create(UpdateSelfSchema, { group: this.#group, self: { ...own, notify: LEVELS.indexOf(own.notify) } }) }, "ok");
+    this.#know(own);
+  }
+  #know(own) {
+    this.#own = own;
+    this.#hooks.changed(own);
+  }
+};
+
+// src/conversations.ts
+var userText = (id) => id.length === 0 ? "" : userIdText(id);
+function knownOf2(summary) {
+  const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
+  return {
+    shown: {
+      group: groupIdText(summary.group),
+      name,
+      peer: userText(peer) || void 0,
+      unread: Number(unread),
+      mentions: Number(mentions),
+      applicants,
+      muted,
+      notify: notifyAbout(notify),
+      pinned,
+      hidden,
+      picture: picture.length === 0 ? void 0 : objectIdText(picture),
+      last: last && {
+        seq: Number(last.seq),
+        sender: userText(last.sender),
+        nick: last.nick,
+        time: hlcMillis(last.hlc),
+        text: last.text,
+        recalled: last.recalled
+      }
+    },
+    time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
+    count: Number(head?.count ?? 0)
+  };
+}
+function conversationOf({ shown: shown2, count }, own, read) {
+  const { group, peer, picture, last, applicants = 0, notify = "default" } = shown2;
+  const kept = own.get(group);
+  const unread = Math.min(shown2.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
+  const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : void 0;
+  return {
+    ...shown2,
+    peer,
+    picture,
+    applicants,
+    notify,
+    unread,
+    mentions: Math.min(unread, shown2.mentions),
+    draft: own.draft(group) || void 0,
+    last: last && isHidden(kept, last.seq) ? void 0 : last,
+    muted: shown2.muted || mutedUntil !== void 0,
+    mutedUntil
+  };
+}
+function inOrder(a, b) {
+  if (a.shown.pinned !== b.shown.pinned) return a.shown.pinned ? -1 : 1;
+  return a.time > b.time ? -1 : 1;
+}
+var Conversations = class extends Emitter {
+  #session;
+  #store;
+  #own;
+  #groups = /* @__PURE__ */ new Map();
+  /** How far the user has read in open groups. Answers of the server can be older. */
+  #read = /* @__PURE__ */ new Map();
+  #list = [];
+  /** The groups to ask for. */
+  #stale = /* @__PURE__ */ new Set();
+  #allStale = true;
+  #running = false;
+  #loaded = false;
+  #answered;
+  /** `Folkmoot` makes it. */
+  constructor(session, store, own) {
+    super();
+    this.#session = session;
+    this.#store = store;
+    this.#own = own;
+    void this.#restore().then(() => this.#kick());
+  }
+  /** The conversations: the pinned ones first, and then the one with the newest message. */
+  get list() {
+    return this.#list;
+  }
+  /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
+  get loaded() {
+    return this.#loaded;
+  }
+  /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
+  replaced(group) {
+    this.#read.delete(group);
+    const known = this.#groups.get(group);
+    if (known !== void 0) this.#groups.set(group, { ...known, shown: { ...known.shown, last: void 0 } });
+    this.touch(group);
+  }
+  /** @internal Asks for the whole list again, because changes may have been missed. */
+  refresh() {
+    this.#allStale = true;
+    this.#kick();
+  }
+  /** @internal Resolves when the list that the client is reading has ended: the store keeps only a whole one. */
+  async flush() {
+    await this.#answered?.catch(() => {
+    });
+  }
+  /** @internal A group has news. */
+  touch(group) {
+    this.#stale.add(group);
+    this.#kick();
+  }
+  /** @internal The user has read a group up to here. */
+  read(group, cursor) {
+    if ((this.#read.get(group)?.seq ?? 0) >= cursor.seq) return;
+    this.#read.set(group, cursor);
+    if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
+    if (this.#groups.has(group)) this.#show();
+  }
+  /** @internal The user has other settings in a group. */
+  set(group, own) {
+    const known = this.#groups.get(group);
+    if (known === void 0) return;
+    const { shown: shown2 } = known;
+    if (shown2.muted === own.muted && shown2.notify === own.notify && shown2.pinned === own.pinned && shown2.hidden === own.hidden) return;
+    this.#groups.set(group, { ...known, shown: { ...shown2, ...own } });
+    this.#show();
+    setTimeout(() => this.touch(group), LIST_PAUSE_MS);
+  }
+  /** @internal The user keeps something else about a group. `hidden`: other messages are deleted. */
+  kept(group, hidden) {
+    if (hidden) this.touch(group);
+    if (this.#groups.has(group)) this.#show();
+  }
+  async #restore() {
+    const kept = await this.#store?.groups();
+    if (kept === void 0 || this.#loaded || this.#groups.size > 0) return;
+    this.#loaded = true;
+    for (const known of JSON.parse(kept)) this.#groups.set(known.shown.group, known);
+    this.#show();
+  }
+  /** Stores the list without what the user has read since the server's answer: the app may end before the next one. */
+  #keep() {
+    void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
+      const { shown: shown2, count } = known;
+      const unread = Math.min(shown2.unread, Math.max(0, count - (this.#read.get(shown2.group)?.count ?? 0)));
+      return { ...known, shown: { ...shown2, unread } };
+    })));
+  }
+  #kick() {
+    if (!this.#running) void this.#run();
+  }
+  async #run() {
+    this.#running = true;
+    try {
+      for (; ; ) {
+        const session = this.#session();
+        if (session === void 0 || !this.#allStale && this.#stale.size === 0) return;
+        let pause4 = LIST_PAUSE_MS;
+        try {
+          await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
+          this.#keep();
+        } catch (error) {
+          if (asError(error).code === LocalCode.Disconnected) return;
+          pause4 = LIST_RETRY_MS;
+        }
+        await new Promise((resolve) => setTimeout(resolve, pause4));
+      }
+    } finally {
+      this.#running = false;
+    }
+  }
+  async #askAll(session) {
+    this.#allStale = false;
+    this.#stale.clear();
+    const gone = new Set(this.#groups.keys());
+    try {
+      let page = new Uint8Array();
+      for (let pages = 0; pages < LIST_PAGES; pages++) {
+        const answer = await this.#ask(session, page, []);
+        this.#update(answer.groups, this.#groups);
+        for (const { group } of answer.groups) gone.delete(groupIdText(group));
+        page = answer.next;
+        if (page.length === 0) break;
+      }
+    } catch (error) {
+      this.#allStale = true;
+      throw error;
+    }
+    if (gone.size === 0 && this.#loaded) return;
+    this.#loaded = true;
+    for (const group of gone) this.#groups.delete(group);
+    this.#show();
+  }
+  async #askStale(session) {
+    const asked = [...this.#stale].slice(0, NAMED_GROUPS);
+    for (const group of asked) this.#stale.delete(group);
+    try {
+      const { groups } = await this.#ask(session, new Uint8Array(), asked.map(groupIdBytes));
+      if (!groups.every(({ group }) => asked.includes(groupIdText(group)))) {
+        this.#allStale = true;
+        return;
+      }
+      const before = new Map(this.#groups);
+      for (const group of asked) this.#groups.delete(group);
+      this.#update(groups, before);
+    } catch (error) {
+      for (const group of asked) this.#stale.add(group);
+      throw error;
+    }
+  }
+  #ask(session, page, groups) {
+    const value = create(ListGroupsSchema, { page, groups, lastMessages: true });
+    return session.request({ case: "listGroups", value }, "groups");
+  }
+  /**
+   * Adds groups. If the last message of one is missing, the one from `before` stays. If its head is missing too, the
+   * home is unreachable, and the picture and the user's settings also stay.
+   */
+  #update(groups, before) {
+    for (const summary of groups) {
+      const now = knownOf2(summary);
+      const { shown: shown2 } = now;
+      const known = before.get(shown2.group);
+      if (shown2.last !== void 0 || known === void 0) {
+        this.#groups.set(shown2.group, now);
+        continue;
+      }
+      const { last, picture, muted, notify, pinned, hidden } = known.shown;
+      const kept = summary.head === void 0 ? { last, picture, muted, notify, pinned, hidden } : { last };
+      this.#groups.set(shown2.group, { ...now, shown: { ...shown2, ...kept }, time: last === void 0 ? now.time : known.time });
+    }
+    this.#show();
+  }
+  #show() {
+    this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
+      return conversationOf(known, this.#own, this.#read.get(known.shown.group)?.count ?? 0);
+    });
+    this.emit("change", this.#list);
+  }
+};
+
+// src/polls.ts
+function pollOf({ question, options, several = false, anonymous = false, closesAt }) {
+  const texts = options.map((text) => ({ text, votes: 0, own: false }));
+  return { question, options: texts, several, anonymous, closesAt, voters: 0, closed: false };
+}
+function pollAgain({ question, options, several, anonymous }) {
+  return { question, options: options.map(({ text }) => text), several, anonymous };
+}
+function counted(poll, told, own) {
+  const options = poll.options.map(({ text }, at) => ({ text, votes: Number(told.votes[at] ?? 0n), own: own.includes(at) }));
+  return { ...poll, options, voters: Number(told.voters), closed: told.closed };
+}
+function samePoll(one, other) {
+  if (one === void 0 || other === void 0) return one === other;
+  const isSame = ({ votes, own }, at) => votes === other.options[at]?.votes && own === other.options[at].own;
+  return one.closed === other.closed && one.voters === other.voters && one.options.every(isSame);
+}
+function pollFromWire({ question, options, several, anonymous, closesAtMs }) {
+  return { question, options, several, anonymous, closesAt: closesAtMs === 0n ? void 0 : Number(closesAtMs) };
+}
+function pollToWire({ question, options, several = false, anonymous = false, closesAt = 0 }) {
+  return create(PollSchema, { question, options: [...options], several, anonymous, closesAtMs: BigInt(Math.round(closesAt)) });
+}
+function pollInWords({ question, options }) {
+  return [`📊 ${question}`, ...options.map((option) => `• ${option}`)].join("\n");
+}
+
+// src/attachments.ts
+var NO_EXTRAS = { attachments: [], forwarded: 0, poll: void 0 };
+var some = (bytes2) => bytes2.length === 0 ? void 0 : bytes2;
+function attachmentOf(wire) {
+  return {
+    object: objectIdText(wire.object),
+    type: wire.type,
+    name: wire.name,
+    size: Number(wire.size),
+    width: wire.width || void 0,
+    height: wire.height || void 0,
+    thumbhash: some(wire.thumbhash),
+    duration: wire.durationMs || void 0,
+    waveform: some(wire.waveform),
+    thumbnail: wire.thumbnail.length === 0 ? void 0 : objectIdText(wire.thumbnail)
+  };
+}
+function toWire(attachment) {
+  const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
+  return create(AttachmentSchema, {
+    object: objectIdBytes(object),
+    type,
+    name,
+    size: BigInt(size),
+    width: width ?? 0,
+    height: height ?? 0,
+    thumbhash: thumbhash ?? new Uint8Array(),
+    durationMs: Math.round(duration ?? 0),
+    waveform: waveform ?? new Uint8Array(),
+    thumbnail: thumbnail === void 0 ? new Uint8Array() : objectIdBytes(thumbnail)
+  });
+}
+function inWords(attachments) {
+  const words = attachments.map(({ type, name, waveform }) => {
+    if (waveform !== void 0) return "[voice message]";
+    const [kind] = type.split("/");
+    if (kind === "image") return "[photo]";
+    return kind === "video" ? "[video]" : `[file: ${name}]`;
+  });
+  const [first] = words;
+  return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
+}
+function contentOf(text, { attachments, forwarded, poll }) {
+  const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
+  const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
+  return create(ContentSchema, {
+    text: fallback ? words : text,
+    fallback,
+    attachments: attachments.map(toWire),
+    forwarded,
+    ...poll && { poll: pollToWire(poll) }
+  });
+}
+
+// src/bots.ts
+var SECRET_LEN = 16;
+var HASH_LEN = 32;
+var Bots = class {
+  #group;
+  #session;
+  #url;
+  /** `Group` makes it. `session` throws while the client is disconnected. */
+  constructor(group, session, url) {
+    this.#group = group;
+    this.#session = session;
+    this.#url = url;
+  }
+  /**
+   * Creates a URL with which another system posts into this group, in the form that Slack's webhooks take. Everybody who
+   * knows the URL can post, and nobody can read it again. Only admins can do this.
+   */
+  async createWebhook(name) {
+    const value = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN), name });
+    const { path } = await this.#session().request({ case: "createWebhook", value }, "newWebhook");
+    return this.#url(path);
+  }
+  /** The webhooks that post into this group. Empty if this user is no admin. */
+  async webhooks() {
+    const { webhooks } = await this.#read();
+    return webhooks.map(({ hash, name, by, createdMs }) => ({ id: base32Encode(hash), name, by: by.length === 0 ? void 0 : userIdText(by), createdAt: Number(createdMs) }));
+  }
+  /** Revokes a webhook: nobody can post with its URL any longer. */
+  async revokeWebhook(id) {
+    const value = create(RevokeWebhookSchema, { group: this.#group, hash: base32Decode(id, HASH_LEN) ?? new Uint8Array() });
+    await this.#session().request({ case: "revokeWebhook", value }, "ok");
+  }
+  /** The commands of the bots that serve this group. */
+  async commands() {
+    const { bots } = await this.#read();
+    return bots.flatMap(({ name: bot, commands }) => commands.map(({ name, hint }) => ({ name, hint, bot })));
+  }
+  #read() {
+    return this.#session().request({ case: "getBots", value: create(GetBotsSchema, { group: this.#group }) }, "groupBots");
+  }
+};
+
+// node_modules/@noble/hashes/_u64.js
+var fromNumH = (n) => n / 2 ** 32 | 0;
+var fromNumL = (n) => n >>> 0;
+
+// node_modules/@noble/hashes/utils.js
+function isBytes(a) {
+  return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
+}
+var atitle = (title) => title ? `"${title}" ` : "";
+function anumber(n, title = "") {
+  if (typeof n !== "number")
+    throw new TypeError(atitle(title) + "expected number, got " + typeof n);
+  if (!Number.isSafeInteger(n) || n < 0)
+    throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
+  return n;
+}
+function abytes(value, length, title = "") {
+  if (isBytes(value) && (length === void 0 || value.length === length))
+    return value;
+  if (length !== void 0)
+    anumber(length, "length");
+  const bytes2 = isBytes(value);
+  const ofLen = length !== void 0 ? ` of length ${length}` : "";
+  const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
+  const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
+  if (!bytes2)
+    throw new TypeError(message);
+  throw new RangeError(message);
+}
+function copyBytes(bytes2) {
+  return Uint8Array.from(abytes(bytes2));
+}
+var aobject = (value, label) => {
+  if (value === null || typeof value !== "object" || Array.isArray(value))
+    throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value);
+};
+var aopts = (value, label) => {
+  aobject(value, label);
+  const proto = Object.getPrototypeOf(value);
+  if (proto !== Object.prototype && proto !== null)
+    throw new TypeError(`"${label}" expected plain object`);
+  if (Object.hasOwn(value, "__proto__"))
+    throw new TypeError(`"${label}.__proto__" is not allowed`);
+};
+function aexists(instance, checkFinished = true) {
+  if (instance.destroyed)
+    throw new Error("hash was destroyed");
+  if (checkFinished && instance.finished)
+    throw new Error("digest() was already called");
+}
+function aoutput(out, instance) {
+  abytes(out, void 0, "output");
+  const min = instance.outputLen;
+  if (!(out.length >= min)) {
+    throw new RangeError('"output" expected length >= ' + min);
+  }
+}
+function u8(arr) {
+  return new Uint8Array(arr.buffer, arr.byteOffset, arr.byteLength);
+}
+function u32(arr) {
+  return new Uint32Array(arr.buffer, arr.byteOffset, Math.floor(arr.byteLength / 4));
+}
+function clean(...arrays) {
+  for (let i = 0; i < arrays.length; i++) {
+    arrays[i].fill(0);
+  }
+}
+function rotr(word, shift) {
+  return word << 32 - shift | word >>> shift;
+}
+var isLE = /* @__PURE__ */ (() => new Uint8Array(new Uint32Array([287454020]).buffer)[0] === 68)();
+function byteSwap(word) {
+  return word << 24 & 4278190080 | word << 8 & 16711680 | word >>> 8 & 65280 | word >>> 24 & 255;
+}
+var swap8IfBE = isLE ? (n) => n : (n) => byteSwap(n) >>> 0;
+function byteSwap32(arr) {
+  for (let i = 0; i < arr.length; i++) {
+    arr[i] = byteSwap(arr[i]);
+  }
+  return arr;
+}
+var swap32IfBE = isLE ? (u) => u : byteSwap32;
+function checkOpts(defaults, opts, title = "opts") {
+  aopts(defaults, "defaults");
+  if (opts !== void 0)
+    aopts(opts, title);
+  const merged = Object.assign(/* @__PURE__ */ Object.create(null), defaults, opts);
+  return merged;
+}
+function createHasher(hashCons, info = {}) {
+  if (typeof hashCons !== "function")
+    throw new TypeError('"hashCons" expected function, got type=' + typeof hashCons);
+  info = checkOpts({}, info, "info");
+  const hashC = (msg, opts) => hashCons(opts).update(msg).digest();
+  const tmp = hashCons(void 0);
+  hashC.outputLen = tmp.outputLen;
+  hashC.blockLen = tmp.blockLen;
+  hashC.canXOF = tmp.canXOF;
+  hashC.create = (opts) => hashCons(opts);
+  Object.assign(hashC, info);
+  return Object.freeze(hashC);
+}
+
+// node_modules/@noble/hashes/_md.js
+var SHA256_IV = /* @__PURE__ */ Uint32Array.from([
+  1779033703,
+  3144134277,
+  1013904242,
+  2773480762,
+  1359893119,
+  2600822924,
+  528734635,
+  1541459225
+]);
+
+// node_modules/@noble/hashes/_blake.js
+function G1s(a, b, c, d, x) {
+  a = a + b + x | 0;
+  d = rotr(d ^ a, 16);
+  c = c + d | 0;
+  b = rotr(b ^ c, 12);
+  return { a, b, c, d };
+}
+function G2s(a, b, c, d, x) {
+  a = a + b + x | 0;
+  d = rotr(d ^ a, 8);
+  c = c + d | 0;
+  b = rotr(b ^ c, 7);
+  return { a, b, c, d };
+}
+
+// node_modules/@noble/hashes/blake2.js
+var _BLAKE2 = class {
+  buffer;
+  buffer32;
+  finished = false;
+  destroyed = false;
+  length = 0;
+  pos = 0;
+  blockLen;
+  outputLen;
+  canXOF = false;
+  constructor(blockLen, outputLen) {
+    anumber(blockLen);
+    anumber(outputLen);
+    this.blockLen = blockLen;
+    this.outputLen = outputLen;
+    this.buffer = new Uint8Array(blockLen);
+    this.buffer32 = u32(this.buffer);
+  }
+  update(data) {
+    aexists(this);
+    abytes(data);
+    const { blockLen, buffer, buffer32 } = this;
+    const len = data.length;
+    const offset = data.byteOffset;
+    const buf = data.buffer;
+    for (let pos = 0; pos < len; ) {
+      if (this.pos === blockLen) {
+        swap32IfBE(buffer32);
+        this.compress(buffer32, 0, false);
+        swap32IfBE(buffer32);
+        this.pos = 0;
+      }
+      const take = Math.min(blockLen - this.pos, len - pos);
+      const dataOffset = offset + pos;
+      if (take === blockLen && !(dataOffset % 4) && pos + take < len) {
+        const data32 = new Uint32Array(buf, dataOffset, Math.floor((len - pos) / 4));
+        swap32IfBE(data32);
+        for (let pos32 = 0; pos + blockLen < len; pos32 += buffer32.length, pos += blockLen) {
+          this.length += blockLen;
+          this.compress(data32, pos32, false);
+        }
+        swap32IfBE(data32);
+        continue;
+      }
+      buffer.set(pos === 0 && take === len ? data : data.subarray(pos, pos + take), this.pos);
+      this.pos += take;
+      this.length += take;
+      pos += take;
+    }
+    return this;
+  }
+  digestInto(out) {
+    aexists(this);
+    aoutput(out, this);
+    if (out.byteOffset & 3)
+      throw new RangeError('"output" expected 4-byte aligned byteOffset, got ' + out.byteOffset);
+    const { pos, buffer32 } = this;
+    this.finished = true;
+    this.buffer.fill(0, pos);
+    swap32IfBE(buffer32);
+    this.compress(buffer32, 0, true);
+    swap32IfBE(buffer32);
+    const state = this.get();
+    const out32 = out === this.buffer ? buffer32 : u32(out);
+    const full = Math.floor(this.outputLen / 4);
+    for (let i = 0; i < full; i++)
+      out32[i] = swap8IfBE(state[i]);
+    const tail = this.outputLen % 4;
+    if (!tail)
+      return;
+    const off = full * 4;
+    const word = state[full];
+    for (let i = 0; i < tail; i++)
+      out[off + i] = word >>> 8 * i;
+  }
+  digest() {
+    const { buffer, outputLen } = this;
+    this.digestInto(buffer);
+    const res = buffer.slice(0, outputLen);
+    this.destroy();
+    return res;
+  }
+  _cloneInto(to) {
+    const { buffer, length, finished, destroyed, outputLen, pos } = this;
+    to ||= new this.constructor({ dkLen: outputLen });
+    to.set(...this.get());
+    to.buffer.set(buffer);
+    to.destroyed = destroyed;
+    to.finished = finished;
+    to.length = length;
+    to.pos = pos;
+    to.outputLen = outputLen;
+    return to;
+  }
+  clone() {
+    return this._cloneInto();
+  }
+};
+function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15) {
+  let j = 0;
+  for (let i = 0; i < rounds; i++) {
+    ({ a: v0, b: v4, c: v8, d: v12 } = G1s(v0, v4, v8, v12, msg[offset + s[j++]]));
+    ({ a: v0, b: v4, c: v8, d: v12 } = G2s(v0, v4, v8, v12, msg[offset + s[j++]]));
+    ({ a: v1, b: v5, c: v9, d: v13 } = G1s(v1, v5, v9, v13, msg[offset + s[j++]]));
+    ({ a: v1, b: v5, c: v9, d: v13 } = G2s(v1, v5, v9, v13, msg[offset + s[j++]]));
+    ({ a: v2, b: v6, c: v10, d: v14 } = G1s(v2, v6, v10, v14, msg[offset + s[j++]]));
+    ({ a: v2, b: v6, c: v10, d: v14 } = G2s(v2, v6, v10, v14, msg[offset + s[j++]]));
+    ({ a: v3, b: v7, c: v11, d: v15 } = G1s(v3, v7, v11, v15, msg[offset + s[j++]]));
+    ({ a: v3, b: v7, c: v11, d: v15 } = G2s(v3, v7, v11, v15, msg[offset + s[j++]]));
+    ({ a: v0, b: v5, c: v10, d: v15 } = G1s(v0, v5, v10, v15, msg[offset + s[j++]]));
+    ({ a: v0, b: v5, c: v10, d: v15 } = G2s(v0, v5, v10, v15, msg[offset + s[j++]]));
+    ({ a: v1, b: v6, c: v11, d: v12 } = G1s(v1, v6, v11, v12, msg[offset + s[j++]]));
+    ({ a: v1, b: v6, c: v11, d: v12 } = G2s(v1, v6, v11, v12, msg[offset + s[j++]]));
+    ({ a: v2, b: v7, c: v8, d: v13 } = G1s(v2, v7, v8, v13, msg[offset + s[j++]]));
+    ({ a: v2, b: v7, c: v8, d: v13 } = G2s(v2, v7, v8, v13, msg[offset + s[j++]]));
+    ({ a: v3, b: v4, c: v9, d: v14 } = G1s(v3, v4, v9, v14, msg[offset + s[j++]]));
+    ({ a: v3, b: v4, c: v9, d: v14 } = G2s(v3, v4, v9, v14, msg[offset + s[j++]]));
+  }
+  return { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 };
+}
+
+// node_modules/@noble/hashes/blake3.js
+var B3_Flags = {
+  CHUNK_START: 1,
+  CHUNK_END: 2,
+  PARENT: 4,
+  ROOT: 8,
+  KEYED_HASH: 16,
+  DERIVE_KEY_CONTEXT: 32,
+  DERIVE_KEY_MATERIAL: 64
+};
+var B3_IV = /* @__PURE__ */ SHA256_IV.slice();
+var B3_SIGMA = /* @__PURE__ */ (() => {
+  const Id = Array.from({ length: 16 }, (_, i) => i);
+  const permute = (arr) => [2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8].map((i) => arr[i]);
+  const res = [];
+  for (let i = 0, v = Id; i < 7; i++, v = permute(v))
+    res.push(...v);
+  return Uint8Array.from(res);
+})();
+var _BLAKE3 = class __BLAKE3 extends _BLAKE2 {
+  canXOF = true;
+  chunkPos = 0;
+  // Position of current block in chunk
+  // How many chunks we already have; exact while this stays within
+  // JS's safe-integer range.
+  chunksDone = 0;
+  flags = 0 | 0;
+  IV;
+  state;
+  stack = [];
+  // Output
+  posOut = 0;
+  bufferOut32 = new Uint32Array(16);
+  bufferOut;
+  // Index of output chunk; exact while this stays within JS's
+  // safe-integer range.
+  chunkOut = 0;
+  enableXOF = true;
+  constructor(opts = {}, flags = 0) {
+    opts = checkOpts({}, opts);
+    super(64, opts.dkLen === void 0 ? 32 : opts.dkLen);
+    const { key, context } = opts;
+    const hasContext = context !== void 0;
+    if (key !== void 0) {
+      if (hasContext)
+        throw new Error('cannot use both "key" and "context"');
+      abytes(key, 32, "key");
+      const k = copyBytes(key);
+      this.IV = u32(k);
+      swap32IfBE(this.IV);
+      this.flags = flags | B3_Flags.KEYED_HASH;
+    } else if (hasContext) {
+      abytes(context, void 0, "context");
+      const ctx = context;
+      const contextKey = new __BLAKE3({ dkLen: 32 }, B3_Flags.DERIVE_KEY_CONTEXT).update(ctx).digest();
+      this.IV = u32(contextKey);
+      swap32IfBE(this.IV);
+      this.flags = flags | B3_Flags.DERIVE_KEY_MATERIAL;
+    } else {
+      this.IV = B3_IV;
+      this.flags = flags;
+    }
+    this.state = this.IV.slice();
+    this.bufferOut = u8(this.bufferOut32);
+  }
+  // _BLAKE2's scalar-state hooks are unused here: BLAKE3 keeps its tree/XOF state in arrays and
+  // copies it directly in _cloneInto().
+  get() {
+    return [];
+  }
+  set() {
+  }
+  // Truncated chunk/parent compression: seed v8..v15 as IV[0..3], t0, t1,
+  // block length, and flags, then keep only the first 8 output words.
+  b2Compress(counter, flags, buf, bufPos = 0) {
+    const { state: s, pos } = this;
+    const t0 = fromNumL(counter);
+    const t1 = fromNumH(counter);
+    const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, bufPos, buf, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
+    s[0] = v0 ^ v8;
+    s[1] = v1 ^ v9;
+    s[2] = v2 ^ v10;
+    s[3] = v3 ^ v11;
+    s[4] = v4 ^ v12;
+    s[5] = v5 ^ v13;
+    s[6] = v6 ^ v14;
+    s[7] = v7 ^ v15;
+  }
+  compress(buf, bufPos = 0, isLast = false) {
+    let flags = this.flags;
+    if (!this.chunkPos)
+      flags |= B3_Flags.CHUNK_START;
+    if (this.chunkPos === 15 || isLast)
+      flags |= B3_Flags.CHUNK_END;
+    if (!isLast)
+      this.pos = this.blockLen;
+    this.b2Compress(this.chunksDone, flags, buf, bufPos);
+    this.chunkPos += 1;
+    if (this.chunkPos === 16 || isLast) {
+      let chunk = this.state;
+      this.state = this.IV.slice();
+      for (let last, chunks = this.chunksDone + 1; isLast || !(chunks & 1); chunks = Math.floor(chunks / 2)) {
+        if (!(last = this.stack.pop()))
+          break;
+        this.buffer32.set(last, 0);
+        this.buffer32.set(chunk, 8);
+        this.pos = this.blockLen;
+        this.b2Compress(0, this.flags | B3_Flags.PARENT, this.buffer32, 0);
+        chunk = this.state;
+        this.state = this.IV.slice();
+      }
+      this.chunksDone++;
+      this.chunkPos = 0;
+      this.stack.push(chunk);
+    }
+    this.pos = 0;
+  }
+  // Overriding hides _BLAKE2's flat implementation, which would otherwise be inherited
+  // and silently miss the tree state (CV stack, chunk counters; get()/set() are stubs here).
+  _cloneInto(to) {
+    const staleOutput = !!to && to.finished && !to.destroyed;
+    to = super._cloneInto(to);
+    const { IV: IV2, flags, state, chunkPos, posOut, chunkOut, stack, chunksDone } = this;
+    to.state.set(state);
+    to.stack = stack.map((i) => Uint32Array.from(i));
+    if (IV2 === B3_IV) {
+      if (to.IV !== B3_IV)
+        clean(to.IV);
+      to.IV = B3_IV;
+    } else if (to.IV === B3_IV) {
+      to.IV = IV2.slice();
+    } else {
+      to.IV.set(IV2);
+    }
+    to.flags = flags;
+    to.chunkPos = chunkPos;
+    to.chunksDone = chunksDone;
+    to.posOut = posOut;
+    to.chunkOut = chunkOut;
+    to.enableXOF = this.enableXOF;
+    if (this.finished) {
+      to.bufferOut32.set(this.bufferOut32);
+    } else if (staleOutput) {
+      clean(to.bufferOut32);
+    }
+    return to;
+  }
+  destroy() {
+    this.destroyed = true;
+    clean(this.state, this.buffer32, this.bufferOut32);
+    if (this.IV !== B3_IV)
+      clean(this.IV);
+    clean(...this.stack);
+  }
+  // Root/XOF compression: rerun the same ROOT inputs with incrementing output
+  // counter `t` and materialize all 16 output words.
+  // Same as b2Compress, but doesn't modify state and returns 16 u32 array (instead of 8)
+  b2CompressOut() {
+    const { state: s, pos, flags, buffer32, bufferOut32: out32 } = this;
+    const outCounter = this.chunkOut++;
+    const t0 = fromNumL(outCounter);
+    const t1 = fromNumH(outCounter);
+    swap32IfBE(buffer32);
+    const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, 0, buffer32, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
+    out32[0] = v0 ^ v8;
+    out32[1] = v1 ^ v9;
+    out32[2] = v2 ^ v10;
+    out32[3] = v3 ^ v11;
+    out32[4] = v4 ^ v12;
+    out32[5] = v5 ^ v13;
+    out32[6] = v6 ^ v14;
+    out32[7] = v7 ^ v15;
+    out32[8] = s[0] ^ v8;
+    out32[9] = s[1] ^ v9;
+    out32[10] = s[2] ^ v10;
+    out32[11] = s[3] ^ v11;
+    out32[12] = s[4] ^ v12;
+    out32[13] = s[5] ^ v13;
+    out32[14] = s[6] ^ v14;
+    out32[15] = s[7] ^ v15;
+    swap32IfBE(buffer32);
+    swap32IfBE(out32);
+    this.posOut = 0;
+  }
+  finish() {
+    if (this.finished)
+      return;
+    this.finished = true;
+    this.buffer.fill(0, this.pos);
+    let flags = this.flags | B3_Flags.ROOT;
+    if (this.stack.length) {
+      flags |= B3_Flags.PARENT;
+      swap32IfBE(this.buffer32);
+      this.compress(this.buffer32, 0, true);
+      swap32IfBE(this.buffer32);
+      this.chunksDone = 0;
+      this.pos = this.blockLen;
+    } else {
+      flags |= (!this.chunkPos ? B3_Flags.CHUNK_START : 0) | B3_Flags.CHUNK_END;
+    }
+    this.flags = flags;
+    this.b2CompressOut();
+  }
+  writeInto(out) {
+    aexists(this, false);
+    abytes(out);
+    this.finish();
+    const { blockLen, bufferOut } = this;
+    for (let pos = 0, len = out.length; pos < len; ) {
+      if (this.posOut >= blockLen)
+        this.b2CompressOut();
+      const take = Math.min(blockLen - this.posOut, len - pos);
+      out.set(bufferOut.subarray(this.posOut, this.posOut + take), pos);
+      this.posOut += take;
+      pos += take;
+    }
+    return out;
+  }
+  xofInto(out) {
+    if (!this.enableXOF)
+      throw new Error("no XOF after digest()");
+    return this.writeInto(out);
+  }
+  xof(bytes2) {
+    anumber(bytes2);
+    return this.xofInto(new Uint8Array(bytes2));
+  }
+  digestInto(out) {
+    aoutput(out, this);
+    if (this.finished)
+      throw new Error("digest() was already called");
+    this.enableXOF = false;
+    this.writeInto(out.length === this.outputLen ? out : out.subarray(0, this.outputLen));
+    this.destroy();
+  }
+  digest() {
+    const out = new Uint8Array(this.outputLen);
+    this.digestInto(out);
+    return out;
+  }
+};
+var blake3 = /* @__PURE__ */ createHasher((opts = {}) => new _BLAKE3(opts));
+
+// src/group_settings.ts
+var MINUTE = 6e4;
+var DAY = 24 * 60 * MINUTE;
+var Rules = {
+  /** The rules of a new group. */
+  none: { adminsPost: false, membersAdd: false, editWithin: 0, recallWithin: 0 },
+  chat: { adminsPost: false, membersAdd: true, editWithin: 15 * MINUTE, recallWithin: 2 * DAY },
+  channel: { adminsPost: true, membersAdd: false, editWithin: 2 * DAY, recallWithin: 0 }
+};
+var rulesOf = (rules) => ({
+  adminsPost: rules?.adminsPost ?? false,
+  membersAdd: rules?.membersAdd ?? false,
+  editWithin: Number(rules?.editWithinMs ?? 0n),
+  recallWithin: Number(rules?.recallWithinMs ?? 0n)
+});
+function changeToWire({ since, pin, unpin, rules, picture, ...texts }) {
+  const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
+  return create(SettingsChangeSchema, {
+    ...given,
+    announcementVersion: since?.version ?? new Uint8Array(),
+    pin: BigInt(pin ?? 0),
+    unpin: BigInt(unpin ?? 0),
+    ...picture !== void 0 && { picture: picture === null ? create(AttachmentSchema) : toWire(picture) },
+    ...rules && {
+      rules: create(GroupRulesSchema, {
+        adminsPost: rules.adminsPost,
+        membersAdd: rules.membersAdd,
+        editWithinMs: BigInt(rules.editWithin),
+        recallWithinMs: BigInt(rules.recallWithin)
+      })
+    }
+  });
+}
+function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture }) {
+  return {
+    name,
+    topic,
+    announcement,
+    open,
+    memberCap,
+    pin: Number(pin) || void 0,
+    unpin: Number(unpin) || void 0,
+    rules: rules && rulesOf(rules),
+    picture: picture && (picture.object.length === 0 ? null : attachmentOf(picture))
+  };
+}
+var isOlder = (one, other) => one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
+var LiveSettings = class {
+  #group;
+  #changed;
+  #value;
+  #profile;
+  /** The latest profile that arrived during a request, whose answer can be older. */
+  #pushed;
+  /** `Group` makes it. */
+  constructor(group, changed2) {
+    this.#group = group;
+    this.#changed = changed2;
+  }
+  /** The settings, as far as this client has read them. */
+  get known() {
+    const [value, profile] = [this.#value, this.#profile];
+    if (value === void 0 || profile === void 0) return void 0;
+    return {
+      name: profile.name || value.name,
+      topic: profile.topic,
+      announcement: profile.announcement,
+      pins: profile.pins.map(Number),
+      open: value.open,
+      memberCap: value.memberCap,
+      members: value.memberCount,
+      applicants: value.applicants,
+      rules: rulesOf(value.rules),
+      picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
+      dissolved: value.dissolved,
+      direct: value.kind === 2 /* DIRECT */,
+      version: profile.version
+    };
+  }
+  async read(session) {
+    this.#pushed = void 0;
+    const value = create(GetSettingsSchema, { group: this.#group });
+    const answer = await session.request({ case: "getSettings", value }, "settings");
+    if (answer.value !== void 0 && !(this.#value && isOlder(answer.value, this.#value))) this.#value = answer.value;
+    this.#profile = this.#pushed ?? answer.profile;
+    const { known } = this;
+    if (known === void 0) throw FolkmootError.of(Code.NotFound);
+    this.#changed(known);
+    return known;
+  }
+  /** Lets the next row of the group replace the known one, even if its version is earlier. */
+  forgetVersion() {
+    if (this.#value !== void 0) this.#value = { ...this.#value, seq: 0n, quiet: 0n };
+  }
+  /** Takes a changed profile from the server. */
+  profile(profile) {
+    this.#pushed = profile;
+    if (this.#profile === void 0) return;
+    this.#profile = profile;
+    this.#tell();
+  }
+  /** Takes changed rows of the group. */
+  rows(rows) {
+    for (const { value } of rows) {
+      if (value.case !== "group" || this.#value === void 0 || isOlder(value.value, this.#value)) continue;
+      this.#value = value.value;
+      this.#tell();
+    }
+  }
+  #tell() {
+    const { known } = this;
+    if (known !== void 0) this.#changed(known);
+  }
+};
+
+// src/packets.ts
+var STATES = {
+  [0 /* WAITING */]: "waiting",
+  [1 /* OPEN */]: "open",
+  [2 /* ENDED */]: "ended",
+  [3 /* UNPAID */]: "unpaid"
+};
+function packetFromWire({ greeting, cents, shares, equal }) {
+  return { greeting, cents: Number(cents), shares, equal, state: "waiting", taken: 0, takenCents: 0, endsAt: 0, own: void 0 };
+}
+function packetToWire({ state, taken, takenCents, endsAt }) {
+  const code = Object.entries(STATES).find(([, name]) => name === state)?.[0];
+  return create(PacketValueSchema, { state: Number(code), taken, takenCents: BigInt(takenCents), rules: { endsAtMs: BigInt(endsAt) } });
+}
+function sharedOut(packet, told, own) {
+  return {
+    ...packet,
+    state: STATES[told.state] ?? "ended",
+    taken: told.taken,
+    takenCents: Number(told.takenCents),
+    endsAt: Number(told.rules?.endsAtMs ?? 0n),
+    own: own === 0n ? void 0 : Number(own)
+  };
+}
+function samePacket(one, other) {
+  if (one === void 0 || other === void 0) return one === other;
+  return one.state === other.state && one.taken === other.taken && one.endsAt === other.endsAt && one.own === other.own;
+}
+
+// src/entry.ts
+var CHAIN_LEN = 32;
+var utf8 = new TextEncoder();
+function genesis(cluster, group) {
+  const hasher = blake3.create({ context: utf8.encode("folkmoot v1 chain") });
+  return hasher.update(cluster).update(group).digest();
+}
+function bodyHash(salt, body) {
+  const length = new Uint8Array(8);
+  new DataView(length.buffer).setBigUint64(0, BigInt(salt.length));
+  return blake3.create().update(length).update(salt).update(body).digest();
+}
+function link(previous, header, hash) {
+  const length = new Uint8Array(4);
+  new DataView(length.buffer).setUint32(0, header.length);
+  return blake3.create().update(previous).update(length).update(header).update(hash).digest();
+}
+function follows(sealed, previous) {
+  const erased2 = sealed.bodyHash.length > 0;
+  if (erased2 && sealed.bodyHash.length !== CHAIN_LEN) return false;
+  const hash = erased2 ? sealed.bodyHash : bodyHash(sealed.salt, sealed.body);
+  return sameBytes(link(previous, sealed.header, hash), sealed.chain);
+}
+var KINDS = {
+  [1 /* MESSAGE */]: "message",
+  [2 /* ACTION */]: "action",
+  [3 /* JOIN */]: "join",
+  [4 /* LEAVE */]: "leave",
+  [5 /* RENAME */]: "rename",
+  [6 /* NOTICE */]: "notice",
+  [7 /* CREATE */]: "create",
+  [8 /* ROLE */]: "role",
+  [9 /* MUTE */]: "mute",
+  [10 /* BAN */]: "ban",
+  [11 /* UNBAN */]: "unban",
+  [12 /* PROFILE */]: "profile",
+  [13 /* EDIT */]: "edit",
+  [14 /* RECALL */]: "recall",
+  [15 /* DISSOLVE */]: "dissolve",
+  [16 /* LISTED */]: "listed",
+  [17 /* SLOW */]: "slow"
+};
+var userText2 = (id) => id.length === 0 ? "" : userIdText(id);
+var EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
+function readBody(kind, body, holds) {
+  switch (kind) {
+    case "message":
+    case "action":
+    case "notice":
+    case "edit": {
+      const { text, fallback, attachments, forwarded, poll, packet } = fromBinary(ContentSchema, body);
+      const uncounted = poll !== void 0 && (holds & HOLDS_POLL) === 0;
+      const unpaid = packet !== void 0 && (holds & HOLDS_PACKET) === 0;
+      return {
+        text,
+        fallback: fallback && !uncounted && !unpaid,
+        attachments: attachments.map(attachmentOf),
+        forwarded,
+        poll: poll === void 0 || uncounted ? void 0 : pollFromWire(poll),
+        packet: packet === void 0 || unpaid ? void 0 : packetFromWire(packet)
+      };
+    }
+    case "join":
+      return { ...EMPTY, text: fromBinary(JoinBodySchema, body).nick };
+    case "rename":
+      return { ...EMPTY, text: fromBinary(RenameBodySchema, body).to };
+    case "mute":
+      return { ...EMPTY, mutedUntil: Number(fromBinary(MuteBodySchema, body).untilMs) };
+    case "profile": {
+      const { settings } = fromBinary(ProfileBodySchema, body);
+      return { ...EMPTY, settings: settings && changeFromWire(settings) };
+    }
+    default:
+      return EMPTY;
+  }
+}
+function readEntry(sealed) {
+  const header = fromBinary(EntryHeaderSchema, sealed.header);
+  const kind = KINDS[header.kind] ?? "unknown";
+  const erased2 = sealed.bodyHash.length > 0;
+  let body = EMPTY;
+  try {
+    if (!erased2 && header.cipher === 0 /* NONE */) body = readBody(kind, sealed.body, header.holds);
+  } catch {
+  }
+  return {
+    seq: Number(header.seq),
+    hlc: header.hlc,
+    time: hlcMillis(header.hlc),
+    id: header.id.length === 0 ? "" : messageIdText(header.id),
+    kind,
+    sender: userText2(header.sender),
+    nick: header.nick,
+    subject: userText2(header.subject),
+    ...body,
+    erased: erased2,
+    mentions: header.mentions.map(userText2),
+    mentionsAll: header.mentionsAll,
+    count: Number(header.count),
+    atAll: Number(header.atAll),
+    clientMsgId: header.clientMsgId,
+    device: header.device,
+    chain: sealed.chain,
+    header
+  };
+}
+
+// src/media_http.ts
+function mediaBase(url) {
+  const http = url.replace(/^ws/, "http");
+  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
+}
+async function mediaRequest(access, path, request) {
+  for (let renew = false; ; renew = true) {
+    const base = access.base();
+    if (base === void 0) throw disconnected("not connected now");
+    const headers = { authorization: `Bearer ${await access.token(renew)}`, ...request.headers };
+    const response = await send(base + path, { ...request, headers });
+    if (response.status < 400 || response.status === 404 && request.mayMiss === true) return response;
+    if (response.status === 401 && !renew) continue;
+    throw errorOf(response);
+  }
+}
+function send(url, request) {
+  return request.progress !== void 0 && "XMLHttpRequest" in globalThis ? sendWithProgress(url, request) : fetchAll(url, request);
+}
+async function fetchAll(url, { method, headers, body, signal, progress }) {
+  try {
+    const response = await fetch(url, { method, headers: headers ?? {}, body: body ?? null, signal: signal ?? null, cache: "no-store" });
+    const content = response.ok && method === "GET" ? { file: await response.blob(), text: "" } : { text: await response.text() };
+    if (response.ok && body instanceof Blob) progress?.(body.size);
+    return { status: response.status, header: (name) => response.headers.get(name), ...content };
+  } catch (error) {
+    throw disconnected(asError(error).message);
+  }
+}
+function sendWithProgress(url, { method, headers, body, signal, progress }) {
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest();
+    const abort = () => request.abort();
+    request.open(method, url);
+    for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
+    request.upload.onprogress = ({ loaded }) => progress?.(loaded);
+    request.onload = () => {
+      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
+    };
+    request.onerror = request.onabort = () => reject(disconnected("the connection broke"));
+    request.onloadend = () => signal?.removeEventListener("abort", abort);
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted === true) return reject(disconnected("aborted"));
+    request.send(body ?? null);
+  });
+}
+function errorOf({ status, text }) {
+  try {
+    const error = JSON.parse(text);
+    if (typeof error.code === "number") {
+      const temporary = error.temporary || status === 409;
+      return new FolkmootError(error.code, error.name, error.message, temporary, error.retry_after_ms ?? 0);
+    }
+  } catch {
+  }
+  return new FolkmootError(LocalCode.Protocol, "http", `the server answered with status ${status}`, status >= 500);
+}
+
+// src/upload.ts
+var TUS = { "tus-resumable": "1.0.0" };
+function base64(text) {
+  return btoa(String.fromCharCode(...new TextEncoder().encode(text)));
+}
+var Upload = class _Upload extends Emitter {
+  name;
+  type;
+  /** In bytes. */
+  size;
+  /** Resolves with the attachment for `group.post`. Rejects if the upload fails or is cancelled. */
+  done;
+  #access;
+  #group;
+  #file;
+  #options;
+  #resolve;
+  #reject;
+  #state = "sending";
+  #sent = 0;
+  #error;
+  #path;
+  #preview;
+  #abort = new AbortController();
+  #running = false;
+  /** `group.media.upload` makes it. */
+  constructor(access, group, file, options) {
+    super();
+    this.#access = access;
+    this.#group = group;
+    this.#file = file;
+    this.#options = options;
+    this.name = options.name ?? ("name" in file && typeof file.name === "string" ? file.name : "file");
+    this.type = options.type ?? file.type;
+    this.size = file.size;
+    this.#path = options.begun;
+    this.done = new Promise((resolve, reject) => [this.#resolve, this.#reject] = [resolve, reject]);
+    this.done.catch(() => {
+    });
+    if (options.preview !== void 0) this.#preview = new _Upload(access, group, options.preview, { name: "preview" });
+    void this.#run();
+  }
+  get state() {
+    return this.#state;
+  }
+  /** Number of bytes that the server has or is receiving. */
+  get sent() {
+    return this.#sent;
+  }
+  /** Where the server keeps the upload. After a restart, pass it on as `begun`. */
+  get address() {
+    return this.#path;
+  }
+  /** Why the upload failed, or why it waits. */
+  get error() {
+    return this.#error;
+  }
+  /** Stops sending until `resume`. The server keeps what it has for a day. */
+  pause() {
+    if (this.#state !== "sending" && this.#state !== "waiting") return;
+    this.#set("paused");
+    this.#stop();
+  }
+  /** Continues after `pause`, and tries a failed upload again at once while it waits. */
+  resume() {
+    if (this.#state !== "paused" && this.#state !== "waiting") return;
+    this.#set("sending");
+    this.#stop();
+    void this.#run();
+  }
+  /** Ends the upload, and deletes what the server has. */
+  cancel() {
+    if (this.#state === "done" || this.#state === "failed" || this.#state === "cancelled") return;
+    this.#set("cancelled");
+    this.#stop();
+    this.#preview?.cancel();
+    if (this.#path !== void 0) this.#request(this.#path, { method: "DELETE" }).catch(() => {
+    });
+    this.#reject(closedError("the upload was cancelled"));
+  }
+  #stop() {
+    this.#abort.abort();
+    this.#abort = new AbortController();
+  }
+  #set(state) {
+    this.#state = state;
+    this.emit("change", this);
+  }
+  #progress(sent) {
+    this.#sent = Math.min(sent, this.size);
+    this.emit("change", this);
+  }
+  async #run() {
+    if (this.#running) return;
+    this.#running = true;
+    let failures = 0;
+    while (this.#state === "sending" || this.#state === "waiting") {
+      const { signal } = this.#abort;
+      const before = this.#sent;
+      try {
+        const attachment = await this.#attempt(signal);
+        if (signal.aborted) continue;
+        this.#error = void 0;
+        this.#set("done");
+        this.#resolve(attachment);
+      } catch (thrown) {
+        if (signal.aborted) continue;
+        const error = asError(thrown);
+        if (this.#sent > before) failures = 0;
+        const isLost = error.code === LocalCode.Disconnected;
+        if (!isLost && (!error.temporary || error.retryAfterMs > UPLOAD_WAIT_MS || ++failures > UPLOAD_TRIES)) {
+          this.#error = error;
+          this.#set("failed");
+          this.#reject(error);
+          break;
+        }
+        this.#error = error;
+        this.#set("waiting");
+        await pause2(Math.max(error.retryAfterMs, fullJitter(isLost ? ++failures : failures, this.#access.random)), signal);
+        if (this.#state === "waiting") this.#set("sending");
+      }
+    }
+    this.#running = false;
+  }
+  /** Sends what the server does not have yet. Rejects when the connection breaks. */
+  async #attempt(signal) {
+    const path = this.#path ?? await this.#create(signal);
+    const state = await this.#request(path, { method: "HEAD", signal, mayMiss: true });
+    let offset = state.status === 404 ? this.size : Number(state.header("upload-offset"));
+    this.#progress(offset);
+    while (offset < this.size) {
+      const from = offset;
+      const response = await this.#request(path, {
+        method: "PATCH",
+        signal,
+        body: this.#file.slice(from, from + UPLOAD_PIECE),
+        headers: { "upload-offset": String(from), "content-type": "application/offset+octet-stream" },
+        progress: (sent) => this.#progress(from + sent)
+      });
+      offset = Number(response.header("upload-offset"));
+      this.#progress(offset);
+    }
+    const finished = await this.#request(path, { method: "POST", signal, mayMiss: true });
+    if (finished.status === 404) {
+      this.#path = void 0;
+      return this.#attempt(signal);
+    }
+    return this.#described(attachmentOfJson(finished.text));
+  }
+  async #create(signal) {
+    const metadata = `filename ${base64(this.name)},filetype ${base64(this.type)}`;
+    const headers = { "upload-length": String(this.size), "upload-metadata": metadata };
+    const created = await this.#request(`/${this.#group}`, { method: "POST", headers, signal });
+    const id = created.header("location")?.split("/").at(-1) ?? "";
+    this.#path = `/uploads/${id}`;
+    return this.#path;
+  }
+  #request(path, request) {
+    return mediaRequest(this.#access, path, { ...request, headers: { ...TUS, ...request.headers } });
+  }
+  /** Adds what only the sender knows. */
+  async #described(attachment) {
+    const { width, height, duration, waveform } = this.#options;
+    const preview = await this.#preview?.done;
+    return {
+      ...attachment,
+      duration,
+      waveform: waveform?.slice(0, 64),
+      width: attachment.width ?? width,
+      height: attachment.height ?? height,
+      thumbhash: attachment.thumbhash ?? preview?.thumbhash,
+      thumbnail: attachment.thumbnail ?? preview?.thumbnail ?? preview?.object
+    };
+  }
+};
+function attachmentOfJson(text) {
+  const { thumbhash, ...rest } = JSON.parse(text);
+  const placeholder = thumbhash === void 0 ? void 0 : Uint8Array.from(atob(thumbhash), (c) => c.charCodeAt(0));
+  const unknown = { width: void 0, height: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
+  return { ...unknown, ...rest, thumbhash: placeholder };
+}
+function pause2(ms, signal) {
+  return new Promise((resolve) => {
+    const end2 = () => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", end2);
+      resolve();
+    };
+    const timer = setTimeout(end2, ms);
+    signal.addEventListener("abort", end2);
+  });
+}
+
+// src/media.ts
+var MediaKeys = class {
+  access;
+  #key;
+  constructor(access) {
+    this.access = access;
+  }
+  /** Returns a key for the current node, and the address of its media service. */
+  async get() {
+    const base = this.access.base() ?? "";
+    if (this.#key === void 0 || this.#key.base !== base || this.#key.until < Date.now()) {
+      const text = mediaRequest(this.access, "/key", { method: "POST" }).then((answer) => answer.text);
+      text.catch(() => this.#key = void 0);
+      this.#key = { base, text, until: Date.now() + MEDIA_KEY_MS };
+    }
+    return { base, key: await this.#key.text };
+  }
+};
+var Media = class {
+  #group;
+  #keys;
+  /** `Group` makes it. */
+  constructor(group, keys) {
+    this.#group = group;
+    this.#keys = keys;
+  }
+  /** Uploads a file for this group. When it is `done`, send it with `group.post`. */
+  upload(file, options = {}) {
+    return new Upload(this.#keys.access, this.#group, file, options);
+  }
+  /**
+   * Returns the address of a file for an `img`, `video` or link: `object` or `thumbnail` of an attachment. It is valid
+   * for at least half an hour, and only while this user is a member.
+   */
+  async url(object) {
+    const { base, key } = await this.#keys.get();
+    return `${base}/${this.#group}/${object}?key=${key}`;
+  }
+  /** Reads a file: `object` or `thumbnail` of an attachment. */
+  async read(object, signal) {
+    const { file } = await mediaRequest(this.#keys.access, `/${this.#group}/${object}`, { method: "GET", signal });
+    return file;
+  }
+  /** @internal Copies files for messages in another group. Returns the new ids by the old ones. */
+  async copyTo(group, objects) {
+    const body = JSON.stringify({ from: this.#group, objects });
+    const headers = { "content-type": "application/json" };
+    const answer = await mediaRequest(this.#keys.access, `/${group}/copies`, { method: "POST", headers, body });
+    const copies = JSON.parse(answer.text);
+    return new Map(objects.map((object, at) => [object, copies[at] ?? ""]));
+  }
+};
+
+// src/kept_responses.ts
+var OLDEST = 0n;
+function bytesOf(view) {
+  const newest = view.messages.slice(-RESPONSES_MAX);
+  const answered = newest.filter(({ reactions, poll, packet, replies }) => reactions.length > 0 || poll !== void 0 || packet !== void 0 || replies > 0);
+  return toBinary(ResponsesSchema, create(ResponsesSchema, {
+    countedTo: BigInt(newest.at(-1)?.seq ?? 0),
+    messages: answered.map(({ seq, reactions, poll, packet, replies, lastReply = 0 }) => ({
+      seq: BigInt(seq),
+      replies: BigInt(replies),
+      lastReply: BigInt(lastReply),
+      reactions: {
+        change: OLDEST,
+        counts: reactions.map(({ emoji, count }) => ({ emoji, count: BigInt(count) })),
+        ...poll && { poll: { votes: poll.options.map(({ votes }) => BigInt(votes)), voters: BigInt(poll.voters), closed: poll.closed } },
+        ...packet && { packet: packetToWire(packet) }
+      },
+      own: {
+        change: OLDEST,
+        emoji: reactions.filter((one) => one.own).map((one) => one.emoji),
+        shareCents: BigInt(packet?.own ?? 0),
+        choices: poll?.options.flatMap(({ own }, at) => own ? [at] : []) ?? []
+      }
+    }))
+  }));
+}
+async function keepResponses(store, group, view) {
+  const kept = await store.responses(group);
+  if (kept !== void 0 && view.moment === 0) {
+    const answer = fromBinary(ResponsesSchema, kept);
+    view.respond(answer, { from: view.messages[0]?.seq ?? 1, to: Number(answer.countedTo), since: 0 });
+  }
+  let timer;
+  view.on("change", (changes) => {
+    if (!changes.some((one) => one.kind === "responses")) return;
+    timer ??= setTimeout(() => {
+      timer = void 0;
+      void store.keepResponses(group, bytesOf(view));
+    }, KEEP_RESPONSES_MS);
+  });
+}
+
+// src/roster.ts
+var ROW_GROUP = 1;
+var ROW_MEMBER = 3;
+var ROW_CURSOR = 4;
+var NOWHERE = { seq: 0, quiet: 0 };
+function placeOf(value) {
+  return value === void 0 ? NOWHERE : { seq: Number(value.seq), quiet: Number(value.quiet) };
+}
+var stateOf = (authority) => ({ role: authority?.role ?? 0, mutedUntil: Number(authority?.mutedUntilMs ?? 0), joined: Number(authority?.cursorBase ?? 0) });
+function isBefore(one, other) {
+  return one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
+}
+var Roster = class {
+  cursors = /* @__PURE__ */ new Map();
+  members = /* @__PURE__ */ new Map();
+  #count;
+  /** The version of the group's row from which `#count` comes. */
+  #countPlace = NOWHERE;
+  #authority = /* @__PURE__ */ new Map();
+  /** Number of members: from the group's row and the later entries. */
+  get count() {
+    return this.#count;
+  }
+  /** Forgets everything, so that earlier versions count again. */
+  clear() {
+    this.cursors.clear();
+    this.members.clear();
+    this.#authority.clear();
+    this.#count = void 0;
+    this.#countPlace = NOWHERE;
+  }
+  /** Takes the row of the group. */
+  group(value) {
+    if (value === void 0) return;
+    const place = placeOf(value);
+    if (this.#count !== void 0 && isBefore(place, this.#countPlace)) return;
+    this.#count = value.memberCount;
+    this.#countPlace = place;
+  }
+  /** Counts an entry with which a member joined or left, unless the group's row already includes it. */
+  #counts(seq, change) {
+    if (this.#count === void 0 || seq <= this.#countPlace.seq) return;
+    this.#count += change;
+    this.#countPlace = { seq, quiet: 0 };
+  }
+  /** Merges a cursor: the greater seq wins. Returns whether the cursor moved. */
+  cursor(user, value) {
+    if (value === void 0) return false;
+    const seq = Number(value.seq);
+    if (seq <= (this.cursors.get(user)?.seq ?? 0)) return false;
+    this.cursors.set(user, { seq, count: Number(value.count), atAll: Number(value.atAll) });
+    return true;
+  }
+  /** Removes the members who have left: those known `before` the member list was read, and not in the list. */
+  gone(before, listed) {
+    for (const [user, member] of before) {
+      if (!listed.has(user) && this.members.get(user) === member) this.members.delete(user);
+    }
+  }
+  /** Merges the row of a member: the later version wins. Returns whether it changed. */
+  member(user, value) {
+    if (value === void 0) return false;
+    const place = placeOf(value.authority);
+    if (isBefore(place, this.#authority.get(user) ?? NOWHERE)) return false;
+    this.#set(user, place, value.authority?.status === 1 /* MEMBER */ ? { user, nick: value.self?.nick || this.members.get(user)?.nick || "", ...stateOf(value.authority) } : void 0);
+    return true;
+  }
+  /** Applies an entry to the members. Returns whether they changed. */
+  entry(entry) {
+    const known = this.members.get(entry.subject || entry.sender);
+    const user = entry.subject || entry.sender;
+    if (entry.seq <= (this.#authority.get(user) ?? NOWHERE).seq) return false;
+    const place = { seq: entry.seq, quiet: 0 };
+    switch (entry.kind) {
+      case "join":
+        this.#counts(entry.seq, 1);
+        this.#set(user, place, { user, nick: entry.text || entry.nick, role: known?.role ?? 2, mutedUntil: known?.mutedUntil, joined: entry.seq });
+        return true;
+      case "leave":
+      case "ban":
+        if (entry.kind === "leave" || known !== void 0) this.#counts(entry.seq, -1);
+        this.#set(user, place, void 0);
+        return true;
+      case "rename":
+        if (known === void 0) return false;
+        this.members.set(user, { ...known, nick: entry.text });
+        return true;
+      case "mute":
+        if (known === void 0) return false;
+        this.members.set(user, { ...known, mutedUntil: entry.mutedUntil });
+        return true;
+      default:
+        return false;
+    }
+  }
+  /** Takes changed rows. Rows of unknown kinds are ignored. */
+  rows(rows) {
+    const changed2 = { cursors: false, members: false };
+    for (const row of rows) {
+      const kind = row.key[0];
+      if (kind === ROW_GROUP && row.value.case === "group") {
+        this.group(row.value.value);
+        changed2.members = true;
+      } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
+        changed2.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed2.cursors;
+      } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
+        changed2.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed2.members;
+      }
+    }
+    return changed2;
+  }
+  #set(user, place, member) {
+    const had = this.members.has(user);
+    this.#authority.set(user, place);
+    if (member === void 0) this.members.delete(user);
+    else if (had || this.members.size < MEMBERS_MAX) this.members.set(user, member);
+    if (this.#authority.size > MEMBERS_MAX * 2) {
+      const oldest = this.#authority.keys().next().value;
+      if (oldest !== void 0) this.#authority.delete(oldest);
+    }
+  }
+};
+
+// src/members.ts
+var membersOf = (rows) => rows.map(({ user, value }) => ({ user: userIdText(user), nick: value?.self?.nick ?? "", ...stateOf(value?.authority) }));
+var nextOf = (next) => next.length === 0 ? void 0 : next;
+var readersPage = (answer) => ({ members: membersOf(answer.members), next: nextOf(answer.next) });
+function memberPage(answer) {
+  return {
+    members: membersOf(answer.members),
+    next: nextOf(answer.next),
+    counts: new Map(answer.counts.map(({ role, members }) => [role, Number(members)]))
+  };
+}
+async function readMembers(session, group, roster) {
+  const before = new Map(roster.members);
+  const listed = /* @__PURE__ */ new Set();
+  let page = new Uint8Array();
+  for (let read = 0; read < MEMBERS_MAX; ) {
+    const value = create(GetMembersSchema, { group, page, limit: 500 });
+    const answer = await session.request({ case: "getMembers", value }, "members");
+    for (const { user, value: value2 } of answer.members) {
+      listed.add(userIdText(user));
+      roster.member(userIdText(user), value2);
+    }
+    read += Math.max(1, answer.members.length);
+    page = answer.next;
+    if (page.length === 0) return roster.gone(before, listed);
+  }
+}
+async function findMembers(session, group, wanted) {
+  const value = create(GetMembersSchema, {
+    group,
+    page: wanted.page ?? new Uint8Array(),
+    limit: wanted.limit ?? 100,
+    ...wanted.role === void 0 ? { order: 2 /* NICK */, prefix: wanted.prefix ?? "" } : { order: 1 /* ROLE */, role: wanted.role }
+  });
+  return memberPage(await session.request({ case: "getMembers", value }, "members"));
+}
+async function readReceipts(session, group, seqs2) {
+  const value = create(GetReceiptsSchema, { group, seqs: seqs2.map(BigInt) });
+  const answer = await session.request({ case: "getReceipts", value }, "receipts");
+  const readers = answer.readers.map((number, at) => [seqs2[at] ?? 0, Number(number)]);
+  return { readers: new Map(readers), members: Number(answer.members) };
+}
+async function findReaders(session, group, seq, wanted) {
+  const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
+  const value = create(GetReadersSchema, { group, seq: BigInt(seq), unread, page, limit });
+  return readersPage(await session.request({ case: "getReaders", value }, "readers"));
+}
+async function findReactors(session, group, seq, { emoji = "", page = new Uint8Array() }) {
+  const value = create(GetReactorsSchema, { group, seq: BigInt(seq), emoji, page });
+  const answer = await session.request({ case: "getReactors", value }, "reactors");
+  const reactors = answer.reactors.map(({ user, emoji: emoji2, choices, shareCents, shareAtMs }) => ({
+    user: userIdText(user),
+    emoji: emoji2,
+    choices,
+    share: shareCents === 0n ? void 0 : { cents: Number(shareCents), time: Number(shareAtMs) }
+  }));
+  return { reactors, next: nextOf(answer.next) };
+}
+
+// src/responses.ts
+var NOT_COUNTED = { replies: 0, to: 0, last: 0 };
+var NO_REPLIES = { replies: 0, lastReply: void 0 };
+var NO_REACTIONS = [];
+function sameReactions(some2, others) {
+  return some2.length === others.length && some2.every((one, at) => {
+    const other = others[at];
+    return one.emoji === other?.emoji && one.count === other.count && one.own === other.own;
+  });
+}
+var Latest = class {
+  #values = /* @__PURE__ */ new Map();
+  get(seq) {
+    return this.#values.get(seq)?.value;
+  }
+  put(seq, value, moment) {
+    if (value === void 0 || value.change <= (this.get(seq)?.change ?? -1n)) return;
+    this.#values.set(seq, { value, moment });
+  }
+  /** Removes what an answer leaves out, unless it arrived after the request. Returns the messages. */
+  leaveOut({ from, to, since }, told) {
+    const gone = [...this.#values].filter(([seq, { moment }]) => seq >= from && seq <= to && moment <= since && !told.has(seq));
+    for (const [seq] of gone) this.#values.delete(seq);
+    return gone.map(([seq]) => seq);
+  }
+  forget(first) {
+    for (const seq of this.#values.keys()) if (seq < first) this.#values.delete(seq);
+  }
+};
+var Responses = class {
+  #reactions = new Latest();
+  #own = new Latest();
+  #counted = /* @__PURE__ */ new Map();
+  /** The replies of the view, by the first message of their thread. */
+  #threads = /* @__PURE__ */ new Map();
+  #moment = 0;
+  /** Number of answers and pushes until now. */
+  get moment() {
+    return this.#moment;
+  }
+  /** Takes a push, or the answer to a request. Returns the messages that may have changed. */
+  take({ messages, countedTo }, asked) {
+    this.#moment++;
+    const seqs2 = /* @__PURE__ */ new Set();
+    for (const { seq, reactions, own } of messages) {
+      seqs2.add(Number(seq));
+      this.#reactions.put(Number(seq), reactions, this.#moment);
+      this.#own.put(Number(seq), own, this.#moment);
+    }
+    if (asked === void 0) return seqs2;
+    const having = (field) => new Set(messages.filter((message) => message[field] !== void 0).map(({ seq }) => Number(seq)));
+    for (const seq of this.#reactions.leaveOut(asked, having("reactions"))) seqs2.add(seq);
+    for (const seq of this.#own.leaveOut(asked, having("own"))) seqs2.add(seq);
+    for (const seq of this.#counted.keys()) {
+      if (seq < asked.from || seq > asked.to) continue;
+      this.#counted.delete(seq);
+      seqs2.add(seq);
+    }
+    for (const seq of this.#threads.keys()) {
+      if (seq < asked.from || seq > asked.to) continue;
+      this.#counted.set(seq, { ...NOT_COUNTED, to: Number(countedTo) });
+      seqs2.add(seq);
+    }
+    for (const { seq, replies, lastReply } of messages) {
+      if (replies > 0n) this.#counted.set(Number(seq), { replies: Number(replies), to: Number(countedTo), last: Number(lastReply) });
+    }
+    return seqs2;
+  }
+  reactions(seq) {
+    const all = this.#reactions.get(seq);
+    if (all === void 0) return NO_REACTIONS;
+    const own = this.#own.get(seq)?.emoji ?? [];
+    return all.counts.map(({ emoji, count }) => ({ emoji, count: Number(count), own: own.includes(emoji) }));
+  }
+  /** Returns the poll of a message with its current votes. */
+  poll(seq, poll) {
+    const told = this.#reactions.get(seq)?.poll;
+    return poll === void 0 || told === void 0 ? poll : counted(poll, told, this.#own.get(seq)?.choices ?? []);
+  }
+  /** Returns the red packet of a message with what was taken. */
+  packet(seq, packet) {
+    const told = this.#reactions.get(seq)?.packet;
+    return packet === void 0 || told === void 0 ? packet : sharedOut(packet, told, this.#own.get(seq)?.shareCents ?? 0n);
+  }
+  /** Adds a reply of the view. */
+  reply(thread, seq) {
+    if (thread >= seq) return;
+    const replies = this.#threads.get(thread);
+    if (replies === void 0) this.#threads.set(thread, /* @__PURE__ */ new Set([seq]));
+    else replies.add(seq);
+  }
+  /**
+   * Counts the replies in the thread that begins with this message. The server's number can be older or newer than the
+   * view. `recallOf` returns the seq of the entry that recalled a message, or 0 if it is unknown.
+   */
+  replies(thread, recallOf) {
+    const [counted2, known] = [this.#counted.get(thread) ?? NOT_COUNTED, this.#threads.get(thread)];
+    if (counted2 === NOT_COUNTED && known === void 0) return NO_REPLIES;
+    let { replies, last } = counted2;
+    if (recallOf(last) !== void 0) last = 0;
+    for (const seq of known ?? []) {
+      const recall2 = recallOf(seq);
+      if (recall2 === void 0) last = Math.max(last, seq);
+      if (recall2 === void 0 && seq > counted2.to) replies++;
+      if (recall2 !== void 0 && seq <= counted2.to && recall2 > counted2.to) replies--;
+    }
+    return replies <= 0 ? NO_REPLIES : { replies, lastReply: last === 0 ? void 0 : last };
+  }
+  /** Forgets the messages before `first`. */
+  forget(first) {
+    this.#reactions.forget(first);
+    this.#own.forget(first);
+    for (const seq of this.#counted.keys()) if (seq < first) this.#counted.delete(seq);
+    for (const [thread, replies] of this.#threads) {
+      for (const seq of replies) if (seq < first) replies.delete(seq);
+      if (replies.size === 0) this.#threads.delete(thread);
+    }
+  }
+};
+
+// src/view.ts
+var set = (seq) => seq === 0n ? void 0 : Number(seq);
+var withdrawn = (message) => ({
+  ...message,
+  text: "",
+  ...NO_EXTRAS,
+  poll: void 0,
+  packet: void 0,
+  recalled: true,
+  reactions: NO_REACTIONS,
+  entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: void 0, erased: true }
+});
+var shown = ({ text, fallback }) => fallback ? "" : text;
+function messageOf(entry) {
+  return {
+    seq: entry.seq,
+    kind: entry.kind,
+    sender: entry.sender,
+    nick: entry.nick,
+    time: entry.time,
+    text: shown(entry),
+    attachments: entry.attachments,
+    forwarded: entry.forwarded,
+    poll: entry.poll && pollOf(entry.poll),
+    packet: entry.packet,
+    edited: void 0,
+    recalled: entry.erased,
+    replyTo: set(entry.header.replyTo),
+    thread: set(entry.header.thread),
+    reactions: NO_REACTIONS,
+    replies: 0,
+    lastReply: void 0,
+    entry
+  };
+}
+function changed(message, by) {
+  if (message.recalled) return message;
+  if (by.kind === "recall") return withdrawn(message);
+  const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
+  return { ...message, text: shown(by), attachments, edited: by.seq };
+}
+var isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
+var isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
+var isHidden2 = (entry) => entry.kind === "unknown" || entry.kind === "listed";
+var View = class _View extends Emitter {
+  #messages = [];
+  /** The edits and recalls, by the message that they change. Some of these messages may be on older pages. */
+  #changes = /* @__PURE__ */ new Map();
+  #responses = new Responses();
+  #isHidden;
+  /** The messages that the user has not deleted, and all of them. */
+  #shown;
+  #unsent = [];
+  #isUnsentNew = false;
+  /** The messages, oldest first. Unchanged messages are the same objects as before. */
+  get messages() {
+    const [all, isHidden3] = [this.#messages, this.#isHidden];
+    if (isHidden3 === void 0) return all;
+    if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden3(seq)) };
+    return this.#shown.messages;
+  }
+  /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+  get unsent() {
+    return this.#unsent;
+  }
+  /** @internal Listeners learn it a moment later, when a message that has left the outbox is in `messages`. */
+  showUnsent(unsent) {
+    if (unsent.length === 0 && this.#unsent.length === 0) return;
+    this.#unsent = [...unsent];
+    if (this.#isUnsentNew) return;
+    this.#isUnsentNew = true;
+    queueMicrotask(() => {
+      this.#isUnsentNew = false;
+      this.emit("change", [{ kind: "unsent" }]);
+    });
+  }
+  /** @internal Leaves out the messages that the user has deleted. */
+  hide(isHidden3) {
+    this.#isHidden = isHidden3;
+    this.#shown = void 0;
+    this.emit("change", [{ kind: "hidden" }]);
+  }
+  /** Returns the message with this seq, if the view has it. */
+  get(seq) {
+    if (this.#isHidden?.(seq) === true) return void 0;
+    const at = this.#place(this.#messages, seq);
+    return at === void 0 ? void 0 : this.#messages[at];
+  }
+  /** @internal Adds the next entries of the log, and forgets those before `first`. */
+  append(entries, first) {
+    const messages = [...this.#messages];
+    const changes = [];
+    const answered = /* @__PURE__ */ new Set();
+    for (const entry of entries) {
+      if (isHidden2(entry)) continue;
+      if (!isChange(entry)) {
+        const message = messageOf(entry);
+        messages.push(message);
+        changes.push({ kind: "added", seq: entry.seq });
+        answered.add(entry.seq);
+        if (!isReply(message)) continue;
+        this.#responses.reply(message.thread, entry.seq);
+        answered.add(message.thread);
+        continue;
+      }
+      const target = Number(entry.header.target);
+      this.#changes.set(target, [...this.#changes.get(target) ?? [], entry]);
+      const at = this.#place(messages, target);
+      const before = at === void 0 ? void 0 : messages[at];
+      if (at === void 0 || before === void 0) continue;
+      const after = changed(before, entry);
+      if (after.recalled && after.thread !== void 0) answered.add(after.thread);
+      if (after === before) continue;
+      messages[at] = after;
+      changes.push({ kind: after.recalled ? "recalled" : "edited", seq: target });
+    }
+    const full = (messages[0]?.seq ?? first) < first;
+    if (full) this.#forget(first);
+    this.#messages = full ? messages.filter((message) => message.seq >= first) : messages;
+    const added = entries[0]?.seq ?? 0;
+    changes.push(...this.#refresh(answered).filter((change) => change.seq < added));
+    if (changes.length > 0) this.emit("change", changes);
+  }
+  /** @internal Adds the entries before the first one. */
+  prepend(entries) {
+    const older2 = new _View();
+    older2.append(entries, 0);
+    const messages = older2.messages.map((message) => (this.#changes.get(message.seq) ?? []).reduce(changed, message));
+    for (const [target, changes] of older2.#changes) {
+      this.#changes.set(target, [...changes, ...this.#changes.get(target) ?? []]);
+    }
+    for (const { thread, seq } of messages.filter(isReply)) this.#responses.reply(thread, seq);
+    this.#messages = [...messages, ...this.#messages];
+    this.#refresh(messages.map((message) => message.seq));
+    this.emit("change", [{ kind: "older" }]);
+  }
+  /** @internal The `since` of a request for reactions and replies. */
+  get moment() {
+    return this.#responses.moment;
+  }
+  /** @internal Takes reactions and replies: a push, or the answer to a request. */
+  respond(answer, asked) {
+    const changes = this.#refresh(this.#responses.take(answer, asked));
+    if (changes.length > 0) this.emit("change", changes);
+  }
+  /** @internal Removes everything: the client reads the log again. */
+  restart() {
+    this.#messages = [];
+    this.#changes.clear();
+    this.#responses.forget(Infinity);
+    this.emit("change", [{ kind: "restarted" }]);
+  }
+  /** Shows the current reactions and replies of these messages. Returns what changed. */
+  #refresh(seqs2) {
+    const before = this.#messages;
+    const after = /* @__PURE__ */ new Map();
+    const changes = [];
+    for (const seq of seqs2) {
+      const at = this.#place(before, seq);
+      const message = at === void 0 ? void 0 : before[at];
+      if (at === void 0 || message === void 0) continue;
+      const reactions = message.recalled ? NO_REACTIONS : this.#responses.reactions(seq);
+      const { replies, lastReply } = this.#responses.replies(seq, (reply) => this.#recallOf(reply));
+      const poll = this.#responses.poll(seq, message.poll);
+      const packet = this.#responses.packet(seq, message.packet);
+      const isSame = replies === message.replies && lastReply === message.lastReply && samePoll(poll, message.poll) && samePacket(packet, message.packet);
+      if (isSame && sameReactions(reactions, message.reactions)) continue;
+      after.set(at, { ...message, reactions, poll, packet, replies, lastReply });
+      changes.push({ kind: "responses", seq });
+    }
+    if (changes.length > 0) this.#messages = before.map((message, at) => after.get(at) ?? message);
+    return changes;
+  }
+  /** The seq of the entry that recalled a message, or 0 if the view does not have this entry. */
+  #recallOf(seq) {
+    const recall2 = this.#changes.get(seq)?.find((entry) => entry.kind === "recall");
+    const message = this.#messages[this.#place(this.#messages, seq) ?? -1];
+    return recall2?.seq ?? (message?.recalled === true ? 0 : void 0);
+  }
+  /** Forgets the changes before `first`. Later ones stay: their messages can be loaded again. */
+  #forget(first) {
+    this.#responses.forget(first);
+    for (const [target, changes] of this.#changes) {
+      const kept = changes.filter((entry) => entry.seq >= first);
+      if (kept.length === 0) this.#changes.delete(target);
+      else if (kept.length < changes.length) this.#changes.set(target, kept);
+    }
+  }
+  #place(messages, seq) {
+    let [low, high] = [0, messages.length];
+    while (low < high) {
+      const middle = low + high >> 1;
+      if (messages[middle].seq < seq) low = middle + 1;
+      else high = middle;
+    }
+    return messages[low]?.seq === seq ? low : void 0;
+  }
+};
+
+// src/messages.ts
+function messagesOf({ entries, changes }) {
+  const view = new View();
+  view.append([...entries, ...changes].map((sealed) => readEntry(sealed)), 0);
+  return view.messages;
+}
+async function readThread(session, group, thread, { before = 0, limit = 0 }) {
+  const value = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
+  const answer = await session.request({ case: "getMessages", value }, "messages");
+  return { messages: messagesOf(answer), more: answer.more };
+}
+async function readMessages(session, group, seqs2) {
+  const value = create(GetMessagesSchema, { group, seqs: seqs2.map(BigInt) });
+  return messagesOf(await session.request({ case: "getMessages", value }, "messages"));
+}
+
+// src/invites.ts
+var SECRET_LEN2 = 16;
+function partsOf(text) {
+  const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
+  const bytes2 = secret === void 0 ? new Uint8Array() : base32Decode(secret, SECRET_LEN2);
+  if (bytes2 === void 0) throw new TypeError("this is no link into a group");
+  return { group: groupIdBytes(group), secret: bytes2 };
+}
+async function previewGroup(session, link2, media) {
+  const { group, secret } = partsOf(link2);
+  const answer = await session.request({ case: "previewGroup", value: create(PreviewGroupSchema, { group, secret }) }, "groupPreview");
+  const { name, members, approval, member, asked } = answer;
+  const id = groupIdText(group);
+  const url = answer.picture.length === 0 ? void 0 : await media(id).url(objectIdText(answer.picture)).catch(() => void 0);
+  return { group: id, name, members, approval, member, asked, picture: url && `${url}&invite=${base32Encode(secret)}` };
+}
+async function joinBy(session, link2, nick, reason) {
+  const value = create(JoinBySchema, { ...partsOf(link2), nick, reason });
+  const { group, asked } = await session.request({ case: "joinBy", value }, "joined");
+  return { group: groupIdText(group), asked };
+}
+var Invites = class {
+  #group;
+  #session;
+  #changed;
+  /** `Group` makes it. `session` throws while the client is disconnected. */
+  constructor(group, session, changed2) {
+    this.#group = group;
+    this.#session = session;
+    this.#changed = changed2;
+  }
+  /** Makes a link with which users can join. It is safe at the end of a web address. */
+  async link({ uses = 0, validFor = 0, approval = false } = {}) {
+    const secret = randomBytes(SECRET_LEN2);
+    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval });
+    return this.#text(secret);
+  }
+  /**
+   * Invites a user, who then has 7 days to join. The user finds the invitation in `client.people.contacts`. If the user
+   * has blocked this one, no invitation appears there.
+   */
+  async user(user) {
+    await this.#change({ user: userIdBytes(user) });
+  }
+  /** Withdraws an invitation, so that nobody joins with it any more. Members withdraw their own, and admins all of them. */
+  async withdraw({ link: link2, user }) {
+    const who = link2 === void 0 ? { user: userIdBytes(user ?? "") } : { secret: partsOf(link2).secret };
+    await this.#change({ ...who, withdraw: true });
+  }
+  /** Reads the valid invitations: those of this user, or of all members if this user is an admin. */
+  async list() {
+    const { invites } = await this.#read(new Uint8Array());
+    return invites.map((invite) => this.#invitation(invite));
+  }
+  /** Reads the users who wait for an answer of the admins. Empty if this user is no admin. */
+  async applicants() {
+    const all = [];
+    let page = new Uint8Array();
+    for (let pages = 0; pages < LIST_PAGES; pages++) {
+      const { applicants, next } = await this.#read(page);
+      all.push(...applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) })));
+      if (next.length === 0) break;
+      page = next;
+    }
+    return all;
+  }
+  /**
+   * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
+   */
+  async answer(user, add) {
+    const value = create(AnswerApplicantSchema, { group: this.#group, user: userIdBytes(user), add });
+    await this.#session().request({ case: "answerApplicant", value }, "ok");
+    this.#changed();
+  }
+  async #change(change) {
+    const value = create(ChangeInviteSchema, { ...change, group: this.#group });
+    await this.#session().request({ case: "changeInvite", value }, "invites");
+  }
+  #read(page) {
+    const value = create(GetInvitesSchema, { group: this.#group, page });
+    return this.#session().request({ case: "getInvites", value }, "invites");
+  }
+  #text(secret) {
+    return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
+  }
+  #invitation({ secret, user, by, untilMs, uses, used, approval }) {
+    return {
+      link: secret.length === 0 ? void 0 : this.#text(secret),
+      user: user.length === 0 ? void 0 : userIdText(user),
+      by: userIdText(by),
+      until: Number(untilMs),
+      uses,
+      used,
+      approval
+    };
+  }
+};
+
+// src/moderation.ts
+var Moderation = class {
+  #group;
+  #session;
+  /** `Group` makes it. `session` throws while the client is disconnected. */
+  constructor(group, session) {
+    this.#group = group;
+    this.#session = session;
+  }
+  /** Replaces the text of a message of this user. */
+  edit(seq, text) {
+    return this.#act(13 /* EDIT */, { target: seq, body: toBinary(ContentSchema, create(ContentSchema, { text })) });
+  }
+  /** Recalls a message of this user. Admins can recall the messages of all members. */
+  recall(seq) {
+    return this.#act(14 /* RECALL */, { target: seq });
+  }
+  /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
+  setRole(user, role) {
+    const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
+    return this.#act(8 /* ROLE */, { user, body });
+  }
+  /** Stops a member from sending messages until this time. */
+  mute(user, until) {
+    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()) }));
+    return this.#act(9 /* MUTE */, { user, body });
+  }
+  /** Adds a user with this nick, even if the group is closed. */
+  add(user, nick) {
+    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
+    return this.#act(3 /* JOIN */, { user, body });
+  }
+  /** Removes a member, who can join again if the group is open. */
+  remove(user) {
+    return this.#act(4 /* LEAVE */, { user });
+  }
+  /** Removes a member, who cannot join again until `unban`. */
+  ban(user) {
+    return this.#act(10 /* BAN */, { user });
+  }
+  /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
+  unban(user) {
+    return this.#act(11 /* UNBAN */, { user });
+  }
+  /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
+  setSlowMode(ms) {
+    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms) }));
+    return this.#act(17 /* SLOW */, { body });
+  }
+  /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
+  dissolve() {
+    return this.#act(15 /* DISSOLVE */, {});
+  }
+  #act(kind, what) {
+    return act(this.#session(), this.#group, kind, what);
+  }
+};
+
+// src/outbox.ts
+function outcome() {
+  let resolve;
+  let reject;
+  const done2 = new Promise((yes, no) => [resolve, reject] = [yes, no]);
+  done2.catch(() => {
+  });
+  return { done: done2, resolve, reject };
+}
+var REFUSED = /* @__PURE__ */ new Set([Code.Muted]);
+var Outbox = class {
+  #hooks;
+  #items = [];
+  /** Number of messages from an earlier visit, which come first. */
+  #restored = 0;
+  /** Messages that failed because the outbox was full. `retry` adds them. */
+  #overflow = /* @__PURE__ */ new WeakSet();
+  #next = 1;
+  #running = false;
+  #closed;
+  #ask;
+  constructor(hooks) {
+    this.#hooks = hooks;
+  }
+  /** All messages that are not in the timeline yet, oldest first. */
+  get items() {
+    return this.#items;
+  }
+  /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
+  add(text, action, mentions, replyTo, thread, extras = NO_EXTRAS) {
+    const item = {
+      key: this.#next++,
+      text,
+      action,
+      mentions,
+      replyTo,
+      thread,
+      ...extras,
+      state: "sending",
+      id: hex(randomBytes(8)),
+      clientMsgId: void 0,
+      seq: void 0,
+      error: void 0,
+      became: void 0,
+      ...outcome()
+    };
+    if (this.#items.length >= OUTBOX_MAX) {
+      const full = new FolkmootError(LocalCode.QueueFull, "queue_full", `${OUTBOX_MAX} messages are already waiting`, true);
+      this.#fail(item, this.#closed ?? full, false);
+      this.#overflow.add(item);
+      return item;
+    }
+    this.#items.push(item);
+    if (this.#closed === void 0) void this.#hooks.keep(item.id, item);
+    else this.#fail(item, this.#closed, this.#closed.code !== LocalCode.Closed);
+    this.#hooks.changed();
+    this.kick();
+    return item;
+  }
+  /** Takes over a message from an earlier visit, in their order. */
+  restore({ id, text, action, mentions, replyTo, thread, attachments, forwarded, poll, clientMsgId, error }) {
+    const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
+    this.#items.splice(this.#restored++, 0, {
+      key: this.#next++,
+      text,
+      action,
+      mentions,
+      replyTo,
+      thread,
+      attachments,
+      forwarded,
+      poll,
+      id,
+      clientMsgId,
+      state: refused === void 0 ? "sending" : "failed",
+      seq: void 0,
+      error: refused,
+      became: void 0,
+      ...outcome()
+    });
+    this.#hooks.changed();
+    this.kick();
+  }
+  /** Sends a failed message again. */
+  retry(outgoing) {
+    if (this.#items.length < OUTBOX_MAX && this.#overflow.delete(outgoing)) this.#items.push(outgoing);
+    const item = this.#items.find((i) => i.key === outgoing.key);
+    if (item === void 0 || item.state !== "failed" || this.#closed !== void 0) return;
+    const code = item.error?.code ?? 0;
+    if (code >= 300 && code < 500) item.clientMsgId = void 0;
+    item.state = "sending";
+    item.error = item.became = void 0;
+    Object.assign(item, outcome());
+    void this.#hooks.keep(item.id, item);
+    this.#hooks.changed();
+    this.kick();
+  }
+  /** Removes a failed message. */
+  discard(outgoing) {
+    const item = this.#items.find((i) => i.key === outgoing.key && i.state === "failed");
+    if (item === void 0) return;
+    this.#items = this.#items.filter((i) => i !== item);
+    this.#hooks.forget(item.id);
+    this.#hooks.changed();
+  }
+  /** Sends the accepted messages again, before any new message, to learn their results. */
+  again() {
+    clearTimeout(this.#ask);
+    this.#ask = void 0;
+    for (const item of this.#items) if (item.state === "accepted") item.state = "sending";
+    this.kick();
+  }
+  /** Takes the result of an accepted message: its seq or an error. */
+  settled(clientMsgId, result2) {
+    const id = clientMsgIdText(clientMsgId);
+    const item = this.#items.find((i) => i.clientMsgId !== void 0 && clientMsgIdText(i.clientMsgId) === id);
+    if (item?.state === "sending") item.became = result2;
+    if (item?.state !== "accepted") return;
+    this.#settle(item, result2);
+    this.#hooks.changed();
+  }
+  /** Starts to send, if there is a session and something to send. */
+  kick() {
+    if (!this.#running && this.#closed === void 0) void this.#run();
+  }
+  /** Removes a message whose entry is now in the timeline. */
+  seen(clientMsgId, seq) {
+    const id = clientMsgIdText(clientMsgId);
+    const at = this.#items.findIndex((i) => i.clientMsgId !== void 0 && clientMsgIdText(i.clientMsgId) === id);
+    const item = this.#items[at];
+    if (item === void 0) return;
+    this.#commit(item, seq);
+    this.#items.splice(at, 1);
+    this.#hooks.changed();
+  }
+  /** Removes the committed messages up to the seq `tip`: the timeline includes them. */
+  covered(tip) {
+    const left = this.#items.filter((i) => i.state !== "committed" || (i.seq ?? 0) > tip);
+    if (left.length === this.#items.length) return;
+    this.#items = left;
+    this.#hooks.changed();
+  }
+  /** Fails the remaining messages. Further ones fail with `why` too. */
+  close(why) {
+    this.#closed = why;
+    clearTimeout(this.#ask);
+    const open = this.#items.filter((item) => item.state === "sending" || item.state === "accepted");
+    for (const item of open) this.#fail(item, why, false);
+    if (open.length > 0) this.#hooks.changed();
+  }
+  #accept(item) {
+    if (item.became !== void 0) return this.#settle(item, item.became);
+    item.state = "accepted";
+    this.#ask ??= setTimeout(() => this.again(), ACCEPTED_ASK_MS);
+  }
+  #settle(item, result2) {
+    if (typeof result2 === "number") this.#commit(item, result2);
+    else this.#fail(item, result2);
+  }
+  #commit(item, seq) {
+    item.state = "committed";
+    item.error = void 0;
+    item.seq = seq;
+    item.resolve(seq);
+    this.#hooks.forget(item.id);
+  }
+  #fail(item, error, keep = true) {
+    item.state = "failed";
+    item.error = error;
+    item.reject(error);
+    if (keep) void this.#hooks.keep(item.id, item);
+  }
+  async #run() {
+    this.#running = true;
+    let attempt2 = 0;
+    try {
+      for (; ; ) {
+        const item = this.#items.find((i) => i.state === "sending");
+        if (item === void 0 || this.#closed !== void 0) return;
+        if (item.clientMsgId === void 0) {
+          item.clientMsgId = this.#hooks.newId();
+          if (item.clientMsgId === void 0) return;
+          await this.#hooks.keep(item.id, item);
+          if (item.state !== "sending") continue;
+        }
+        try {
+          const sent = await this.#hooks.transmit(item);
+          if (item.state === "sending") {
+            if (sent.accepted) this.#accept(item);
+            else this.#commit(item, Number(sent.seq));
+            if (item.seq === 0) this.#items = this.#items.filter((one) => one !== item);
+          }
+          attempt2 = 0;
+          this.#hooks.changed();
+        } catch (thrown) {
+          if (item.state !== "sending") continue;
+          const error = asError(thrown);
+          if (error.code === LocalCode.Disconnected) return;
+          if (canSucceedLater(error) && !REFUSED.has(error.code)) {
+            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#hooks.random));
+            await new Promise((resolve) => setTimeout(resolve, wait));
+          } else {
+            attempt2 = 0;
+            this.#fail(item, error);
+            this.#hooks.changed();
+          }
+        }
+      }
+    } finally {
+      this.#running = false;
+    }
+  }
+};
+
+// src/request_queue.ts
+var RequestQueue = class {
+  #group;
+  #random;
+  #session;
+  #last = Promise.resolve();
+  #wake;
+  #closed;
+  /** `Group` makes it. */
+  constructor(group, random) {
+    this.#group = group;
+    this.#random = random;
+  }
+  /** Resolves when a server has accepted the reaction, or its removal. */
+  async react(seq, emoji, on) {
+    await this.#queue({ case: "reactTo", value: create(ReactToSchema, { group: this.#group, seq: BigInt(seq), emoji, remove: !on }) }, "ok");
+  }
+  /** Resolves when a server has accepted the vote. */
+  async vote(seq, choices) {
+    await this.#queue({ case: "voteIn", value: create(VoteInSchema, { group: this.#group, seq: BigInt(seq), choices: [...choices] }) }, "ok");
+  }
+  async closePoll(seq) {
+    await this.#queue({ case: "endPoll", value: create(EndPollSchema, { group: this.#group, seq: BigInt(seq) }) }, "ok");
+  }
+  /** Resolves when a server has accepted the change. */
+  async set(change) {
+    await this.#queue({ case: "changeSettings", value: create(ChangeSettingsSchema, { group: this.#group, change }) }, "sent");
+  }
+  /** A repeated attempt has the same `clientMsgId`, so the user pays once. */
+  sendPacket({ cents, shares, equal = false, greeting = "", seconds = 0 }, clientMsgId) {
+    const value = create(SendPacketSchema, { group: this.#group, clientMsgId, greeting, cents: BigInt(cents), shares, equal, seconds });
+    return this.#queue({ case: "sendPacket", value }, "sent");
+  }
+  take(seq) {
+    return this.#queue({ case: "takeShare", value: create(TakeShareSchema, { group: this.#group, seq: BigInt(seq) }) }, "taken");
+  }
+  /** Changes what the user keeps about the group. */
+  keep(change) {
+    return this.#queue({ case: "updateOwn", value: create(UpdateOwnSchema, { ...change, group: this.#group }) }, "own");
+  }
+  async tell(user, text, clientMsgId) {
+    await this.#queue({ case: "tellMember", value: create(TellMemberSchema, { group: this.#group, clientMsgId, user, text }) }, "ok");
+  }
+  #queue(request, expect) {
+    const end2 = Date.now() + QUEUED_REQUEST_MS;
+    const done2 = this.#last.then(() => this.#send(request, expect, end2));
+    this.#last = done2.catch(() => {
+    });
+    return done2;
+  }
+  /** Resolves when the requests until now have ended. */
+  flush() {
+    return this.#last;
+  }
+  /** Uses a new session. */
+  attach(session) {
+    this.#session = session;
+    this.#wake?.();
+  }
+  detach() {
+    this.#session = void 0;
+  }
+  /** Fails the open requests, and all further ones. */
+  close(why) {
+    this.#closed = why;
+    this.#wake?.();
+  }
+  async #send(request, expect, end2) {
+    let error = disconnected("not connected now");
+    for (let attempt2 = 0; Date.now() < end2; attempt2++) {
+      if (this.#closed !== void 0) throw this.#closed;
+      const session = this.#session;
+      if (session?.alive !== true) {
+        await this.#pause(end2 - Date.now());
+        continue;
+      }
+      try {
+        if (request.case === "changeSettings" && request.value.clientMsgId.length === 0) request.value.clientMsgId = newClientMsgId(session.stamp);
+        return await session.request(request, expect);
+      } catch (thrown) {
+        error = asError(thrown);
+        if (!session.alive) continue;
+        const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#random));
+        if (!error.temporary || Date.now() + wait >= end2) throw error;
+        await this.#pause(wait);
+      }
+    }
+    throw this.#closed ?? error;
+  }
+  #pause(ms) {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, ms);
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+};
+
+// src/reading.ts
+function pending() {
+  let resolve;
+  let reject;
+  const done2 = new Promise((yes, no) => [resolve, reject] = [yes, no]);
+  return { done: done2, resolve, reject };
+}
+var Reading = class {
+  #group;
+  #random;
+  #session;
+  #seq = 0;
+  #pending;
+  #running = false;
+  #closed;
+  /** `Group` makes it. */
+  constructor(group, random) {
+    this.#group = group;
+    this.#random = random;
+  }
+  /** Resolves when a server has accepted this position or a later one. Rejects if the server refuses it. */
+  async upTo(seq) {
+    if (this.#closed !== void 0) throw this.#closed;
+    this.#seq = this.#pending === void 0 ? seq : Math.max(this.#seq, seq);
+    const { done: done2 } = this.#pending ??= pending();
+    this.#kick();
+    await done2;
+  }
+  /** Resolves when the position that waits is accepted or refused. */
+  async flush() {
+    await this.#pending?.done.catch(() => {
+    });
+  }
+  /** Uses a new session. */
+  attach(session) {
+    this.#session = session;
+    this.#kick();
+  }
+  detach() {
+    this.#session = void 0;
+  }
+  /** Gives up the position that waits: in another history, its seq names another entry. */
+  discard() {
+    this.#settle();
+  }
+  /** Fails the open request, and all further ones. */
+  close(why) {
+    this.#closed = why;
+    this.#settle(why);
+  }
+  #settle(error) {
+    const settled = this.#pending;
+    this.#pending = void 0;
+    if (error === void 0) settled?.resolve();
+    else settled?.reject(error);
+  }
+  #kick() {
+    if (!this.#running) void this.#run();
+  }
+  async #run() {
+    this.#running = true;
+    let attempt2 = 0;
+    try {
+      while (this.#pending !== void 0) {
+        const [session, seq] = [this.#session, this.#seq];
+        if (session === void 0) return;
+        try {
+          const value = create(MarkReadSchema, { group: this.#group, seq: BigInt(seq) });
+          await session.request({ case: "markRead", value }, "ok");
+          attempt2 = 0;
+          if (this.#seq === seq) this.#settle();
+        } catch (thrown) {
+          const error = asError(thrown);
+          if (!session.alive) {
+            if (this.#session === session) return;
+          } else if (error.temporary) {
+            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
+            await new Promise((resolve) => setTimeout(resolve, wait));
+          } else {
+            this.#settle(error);
+          }
+        }
+      }
+    } finally {
+      this.#running = false;
+    }
+  }
+};
+
+// src/response_requests.ts
+var ResponseRequests = class {
+  #group;
+  #random;
+  #view;
+  #session;
+  /** What remains to be asked for. */
+  #ranges = [];
+  #running = false;
+  /** `Group` makes it. */
+  constructor(group, random, view) {
+    this.#group = group;
+    this.#random = random;
+    this.#view = view;
+  }
+  /** Uses a session in which the group is active, so that no change is missed after the answer. */
+  attach(session) {
+    this.#session = session;
+    this.#kick();
+  }
+  detach() {
+    this.#session = void 0;
+  }
+  /** Asks for the messages `from` to `to`, in this session or in the next one. */
+  ask(from, to) {
+    const others = this.#ranges.filter((range) => range.from < from || range.to > to);
+    const added = [];
+    for (let end2 = to; end2 >= from; end2 -= RESPONSES_MAX) added.push({ from: Math.max(from, end2 - RESPONSES_MAX + 1), to: end2 });
+    this.#ranges = [...others, ...added];
+    this.#kick();
+  }
+  #kick() {
+    if (!this.#running) void this.#run();
+  }
+  async #run() {
+    this.#running = true;
+    let attempt2 = 0;
+    try {
+      for (; ; ) {
+        const [session, range, view] = [this.#session, this.#ranges[0], this.#view()];
+        if (session === void 0 || range === void 0 || view === void 0) return;
+        const asked = { ...range, since: view.moment };
+        const value = create(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
+        try {
+          const answer = await session.request({ case: "getResponses", value }, "responses");
+          attempt2 = 0;
+          this.#ranges = this.#ranges.filter((one) => one !== range);
+          view.respond(answer, asked);
+        } catch (thrown) {
+          const error = asError(thrown);
+          if (!session.alive) {
+            if (this.#session === session) return;
+          } else if (error.temporary) {
+            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
+            await new Promise((resolve) => setTimeout(resolve, wait));
+          } else if (error.code === Code.UnknownRequest) {
+            this.#session = void 0;
+          } else {
+            this.#ranges = this.#ranges.filter((one) => one !== range);
+          }
+        }
+      }
+    } finally {
+      this.#running = false;
+    }
+  }
+};
+
+// src/platform/platform.ts
+function pause3() {
+  const { scheduler } = globalThis;
+  return scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve));
+}
+
+// src/timeline.ts
+var broken = (what) => new FolkmootError(LocalCode.Chain, "chain", `${what}: the log failed verification`, false);
+var STEP = 25;
+function* verify(batch, covered, chain) {
+  const entries = [];
+  let last = covered;
+  let known = chain;
+  for (const sealed of batch.entries) {
+    const entry = readEntry(sealed);
+    if (entry.seq < batch.from || entry.seq > batch.to) {
+      throw broken(`entry ${entry.seq} outside of ${batch.from} to ${batch.to}`);
+    }
+    if (entry.seq <= covered) continue;
+    if (entry.seq <= last) throw broken(`entry ${entry.seq} after ${last}`);
+    if (batch.proven !== true && entry.seq === last + 1 && known !== void 0 && !follows(sealed, known)) {
+      throw broken(`entry ${entry.seq}`);
+    }
+    entries.push(entry);
+    last = entry.seq;
+    known = sealed.chain;
+    if (entries.length % STEP === 0) yield;
+  }
+  return entries;
+}
+function atOnce(steps) {
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  return step.value;
+}
+var older = (batch) => verify(batch, batch.from - 1, chainOf(batch.chainBefore));
+async function verifyOlder(batch, pause4) {
+  const steps = older(batch);
+  let step = steps.next();
+  while (step.done !== true) {
+    await pause4();
+    step = steps.next();
+  }
+  return step.value;
+}
+var chainOf = (bytes2) => bytes2 !== void 0 && bytes2.length > 0 ? bytes2 : void 0;
+var Timeline = class {
+  #entries = [];
+  #started = false;
+  #base = 0;
+  // the seq before the first one
+  #baseChain;
+  #tip = 0;
+  // the last seq
+  #tipChain;
+  // undefined if the server left out the entry at the tip
+  #resume;
+  #max;
+  constructor(max = TIMELINE_ENTRIES) {
+    this.#max = max;
+  }
+  /** The entries, oldest first. It is a new array after each change at the start. */
+  get entries() {
+    return this.#entries;
+  }
+  /** Whether the timeline has its first page. */
+  get started() {
+    return this.#started;
+  }
+  /** The first seq of the timeline. */
+  get first() {
+    return this.#base + 1;
+  }
+  /** The last seq of the timeline; 0 if it is empty. */
+  get tip() {
+    return this.#tip;
+  }
+  /** Seq and chain value of the last entry: the client resumes there. */
+  get resume() {
+    return this.#resume;
+  }
+  /** Starts the timeline with this page. Throws if the page fails verification. */
+  start(batch) {
+    this.reset();
+    const chain = chainOf(batch.chainBefore);
+    const entries = atOnce(older(batch));
+    this.#started = true;
+    this.#base = batch.from - 1;
+    this.#baseChain = chain;
+    this.#tip = this.#base;
+    this.#tipChain = chain;
+    this.#push(entries, batch.to);
+    return entries;
+  }
+  /** Adds the entries after the tip and ignores the known ones. Throws if they fail verification. */
+  append(batch) {
+    if (!this.#started || batch.from > this.#tip + 1) return { gap: true };
+    if (batch.to <= this.#tip) return { gap: false, entries: [] };
+    const before = chainOf(batch.chainBefore);
+    if (before !== void 0 && batch.from === this.#tip + 1 && this.#tipChain !== void 0) {
+      if (!sameBytes(before, this.#tipChain)) throw broken(`the page after ${this.#tip}`);
+    }
+    const entries = atOnce(verify(batch, this.#tip, this.#tipChain ?? before));
+    this.#push(entries, batch.to);
+    return { gap: false, entries };
+  }
+  /**
+   * Adds the page that ends right before the first entry. Throws if the page fails verification. `verified` is the
+   * result of `verifyOlder` for this page, if there is one.
+   */
+  prepend(batch, verified) {
+    if (!this.#started || batch.to !== this.#base || batch.from > batch.to) return [];
+    const entries = verified ?? atOnce(older(batch));
+    const last = entries.at(-1);
+    if (last?.seq === this.#base && this.#baseChain !== void 0 && !sameBytes(last.chain, this.#baseChain)) {
+      throw broken(`the page before ${this.first}`);
+    }
+    this.#entries = [...entries, ...this.#entries];
+    this.#base = batch.from - 1;
+    this.#baseChain = chainOf(batch.chainBefore);
+    return entries;
+  }
+  /** Clears the timeline. */
+  reset() {
+    this.#entries = [];
+    this.#started = false;
+    this.#base = this.#tip = 0;
+    this.#baseChain = this.#tipChain = this.#resume = void 0;
+  }
+  #push(entries, to) {
+    for (const entry of entries) this.#entries.push(entry);
+    const last = entries.at(-1);
+    if (last !== void 0) this.#resume = { seq: last.seq, chain: last.chain };
+    this.#tipChain = last?.seq === to ? last.chain : to === this.#tip ? this.#tipChain : void 0;
+    this.#tip = to;
+    if (this.#entries.length > this.#max) {
+      const cut = this.#entries.length - Math.floor(this.#max * 3 / 4);
+      const edge = this.#entries[cut - 1];
+      this.#entries = this.#entries.slice(cut);
+      this.#base = edge.seq;
+      this.#baseChain = edge.chain;
+    }
+  }
+};
+
+// src/sync.ts
+var batchOf = (slice) => ({
+  from: Number(slice.covers?.from ?? 0n),
+  to: Number(slice.covers?.to ?? 0n),
+  entries: slice.entries,
+  chainBefore: slice.chainBefore
+});
+var Sync = class {
+  timeline;
+  #group;
+  #hooks;
+  #session;
+  #target = 0;
+  #visibleFrom = 1;
+  #floor = 0;
+  #fetching = false;
+  #older;
+  #broken = 0;
+  /** Pushed entries that wait for the page before them. */
+  #ahead = [];
+  constructor(group, timeline, hooks) {
+    this.#group = group;
+    this.timeline = timeline;
+    this.#hooks = hooks;
+  }
+  /** Returns the point from which the server continues to send entries. */
+  resume() {
+    const point = this.timeline.resume;
+    return create(ResumeSchema, {
+      group: this.#group,
+      seq: BigInt(point?.seq ?? 0),
+      chain: point?.chain ?? new Uint8Array()
+    });
+  }
+  /** Whether the timeline includes the oldest entry that this user can read. */
+  get complete() {
+    return this.timeline.started && this.timeline.first <= Math.max(1, this.#visibleFrom, this.#floor + 1);
+  }
+  /** Uses a new session. `activated` is the answer for this group in its Welcome, if there is one. */
+  async attach(session, activated) {
+    this.#session = session;
+    for (let attempt2 = 0; this.#session === session; attempt2++) {
+      try {
+        activated ??= await session.request(
+          { case: "activate", value: create(ActivateSchema, { groups: [this.resume()] }) },
+          "activated"
+        );
+        if (activated.error !== void 0) throw FolkmootError.fromWire(activated.error);
+        break;
+      } catch (thrown) {
+        const error = asError(thrown);
+        activated = void 0;
+        if (error.code === LocalCode.Disconnected) return void 0;
+        this.#hooks.error(error);
+        if (!error.temporary) return void 0;
+        await this.#wait(attempt2, error);
+      }
+    }
+    if (this.#session !== session || activated === void 0) return void 0;
+    this.activated(activated);
+    return activated;
+  }
+  /** Takes the server's position in the log. The server also sends it when it has lost the position of this client. */
+  activated(activated) {
+    if (activated.error !== void 0) return this.#hooks.error(FolkmootError.fromWire(activated.error));
+    if (!activated.resumed && this.timeline.resume !== void 0) {
+      this.#target = this.#floor = 0;
+      this.#ahead = [];
+      this.#hooks.replaced();
+      this.#reset();
+    }
+    this.#visibleFrom = Number(activated.visibleFrom);
+    this.#see(activated.head);
+    this.#want(Number(activated.liveFrom));
+  }
+  /** Stops using the session, which has ended. */
+  detach() {
+    this.#session = void 0;
+  }
+  /** Takes pushed entries. */
+  deliver(push) {
+    const batch = {
+      from: Number(push.covers?.from ?? 0n),
+      to: Number(push.covers?.to ?? 0n),
+      entries: push.entries
+    };
+    if (this.#append(batch)) return;
+    if (this.#ahead.length < PUSHES_AHEAD) this.#ahead.push(batch);
+    this.#want(batch.to);
+  }
+  /** The server skipped entries, or reports a newer head: fetch the missing entries. */
+  behind(head) {
+    this.#see(head);
+    this.#want(Number(head?.seq ?? 0n));
+  }
+  /** Fetches the page before the first entry. Returns whether there may be more. */
+  loadOlder(limit = PAGE) {
+    return this.#older ??= this.#loadOlder(limit).finally(() => this.#older = void 0);
+  }
+  async #loadOlder(limit) {
+    if (!this.timeline.started || this.complete) return false;
+    const before = this.timeline.first;
+    const kept = await this.#hooks.kept(before, limit);
+    if (kept.length > 0 && this.timeline.first === before) {
+      try {
+        const batch2 = { from: before - kept.length, to: before - 1, entries: kept, proven: true };
+        this.#hooks.prepended(this.timeline.prepend(batch2, await verifyOlder(batch2, pause3)));
+        return !this.complete;
+      } catch {
+      }
+    }
+    const session = this.#session;
+    if (session === void 0) return false;
+    const slice = await this.#history(session, { before, limit, backward: true });
+    const batch = batchOf(slice);
+    const verified = await verifyOlder(batch, pause3);
+    if (!this.timeline.started || this.timeline.first !== before) return !this.complete;
+    if (slice.gone && slice.entries.length === 0) this.#floor = before - 1;
+    if (batch.to !== before - 1) return !this.complete;
+    const entries = this.timeline.prepend(batch, verified);
+    if (slice.gone || batch.from > batch.to) this.#floor = this.timeline.first - 1;
+    if (entries.length > 0) {
+      this.#hooks.keep(slice.entries);
+      this.#hooks.prepended(entries);
+    }
+    return !this.complete;
+  }
+  #see(head) {
+    if (head === void 0) return;
+    if (head.floor !== void 0) this.#floor = Math.max(this.#floor, Number(head.floor.seq));
+    this.#hooks.head(head);
+  }
+  #want(seq) {
+    this.#target = Math.max(this.#target, seq);
+    if (!this.#fetching) void this.#catchUp();
+  }
+  /** Returns false if entries are missing or the chain does not match. Fetching then finds the reason. */
+  #append(batch) {
+    try {
+      const outcome2 = this.timeline.append(batch);
+      if (outcome2.gap) return false;
+      this.#appended(batch, outcome2.entries);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+  async #catchUp() {
+    this.#fetching = true;
+    let tries = 0;
+    let refused = 0;
+    try {
+      for (; ; ) {
+        const session = this.#session;
+        if (session === void 0 || tries >= FETCH_TRIES) return;
+        if (this.timeline.started && this.timeline.tip >= this.#target) return;
+        const before = this.timeline.started ? this.timeline.tip : -1;
+        try {
+          await this.#page(session);
+          this.#broken = refused = 0;
+          const ahead = this.#ahead;
+          this.#ahead = [];
+          ahead.every((batch) => this.#append(batch));
+        } catch (thrown) {
+          const error = asError(thrown);
+          if (error.code === LocalCode.Disconnected || this.#session !== session) {
+            if (this.#session === void 0 || this.#session === session) return;
+            continue;
+          }
+          if (error.code === LocalCode.Chain || error.code === Code.Gone) {
+            this.#hooks.error(error);
+            this.#reset();
+            if (++this.#broken >= CHAIN_TRIES) return;
+            await this.#wait(tries++, error);
+          } else if (error.temporary) {
+            await this.#wait(refused++, error);
+          } else {
+            return this.#hooks.error(error);
+          }
+          continue;
+        }
+        if (this.timeline.started && this.timeline.tip > before) tries = 0;
+        else await this.#wait(tries++);
+      }
+    } finally {
+      this.#fetching = false;
+    }
+  }
+  /** Fetches the newest page for an empty timeline, otherwise the page after its last entry. */
+  async #page(session) {
+    if (this.timeline.started && this.#target - this.timeline.tip > CATCH_UP_ENTRIES) this.#reset();
+    if (!this.timeline.started) {
+      if (this.#target === 0) {
+        this.timeline.start({ from: 1, to: 0, entries: [] });
+        return;
+      }
+      const slice2 = await this.#history(session, { before: this.#target + 1, limit: PAGE, backward: true });
+      if (this.#session !== session) return;
+      const batch2 = batchOf(slice2);
+      if (batch2.from < 1 || batch2.to < batch2.from) return;
+      if (slice2.gone) this.#floor = Math.max(this.#floor, batch2.from - 1);
+      this.#appended(batch2, this.timeline.start(batch2));
+      return;
+    }
+    const after = this.timeline.tip;
+    const slice = await (after === 0 ? this.#history(session, { before: Math.min(this.#target, PAGE) + 1, limit: PAGE, backward: true }) : this.#history(session, { after, limit: PAGE }));
+    if (this.#session !== session || !this.timeline.started) return;
+    if (slice.gone) throw FolkmootError.of(Code.Gone);
+    const batch = batchOf(slice);
+    if (batch.to < batch.from) return;
+    const outcome2 = this.timeline.append(batch);
+    if (outcome2.gap) throw protocolError(`it sent a page from ${batch.from} instead of ${after + 1}`);
+    this.#appended(batch, outcome2.entries);
+  }
+  #appended(batch, entries) {
+    if (entries.length === 0) return;
+    this.#hooks.keep(batch.entries);
+    this.#hooks.appended(entries);
+  }
+  async #history(session, ask) {
+    const value = create(HistorySchema, {
+      group: this.#group,
+      after: BigInt(ask.after ?? 0),
+      before: BigInt(ask.before ?? 0),
+      limit: ask.limit,
+      backward: ask.backward ?? false
+    });
+    const slice = await session.request({ case: "history", value }, "log");
+    this.#see(slice.head);
+    return slice;
+  }
+  #reset() {
+    this.timeline.reset();
+    this.#hooks.reset();
+  }
+  #wait(attempt2, error) {
+    const ms = Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt2, this.#hooks.random));
+    return new Promise((resolve) => setTimeout(resolve, ms));
+  }
+};
+
+// src/group.ts
+var attempt = (of) => of.clientMsgId.length === 0 ? "" : `${of.sender} ${of.device} ${clientMsgIdText(of.clientMsgId)}`;
+var Group = class extends Emitter {
+  id;
+  /** Shows which members are online or typing. */
+  presence;
+  moderation;
+  /** Links and other invitations, and users who ask to join. */
+  invites;
+  /** Webhooks that post into the group, and the commands of its bots. */
+  bots;
+  /** Uploads files and reads those of messages. */
+  media;
+  #bytes;
+  #timeline;
+  #sync;
+  #outbox;
+  #reading;
+  #requestQueue;
+  #responses;
+  #settings;
+  #live;
+  #own;
+  /** The draft and the notices that the application knows. */
+  #draft = "";
+  #notices = [];
+  #roster = new Roster();
+  #tentative = /* @__PURE__ */ new Map();
+  #store;
+  #user;
+  #changed;
+  /** Resolves when the group has its messages and its draft from the store. */
+  restored;
+  #view;
+  #session;
+  /** Why this group will have no further session. */
+  #stopped;
+  #head = { seq: 0, count: 0, atAll: 0 };
+  #lost;
+  /** The server does not send the entries of this group in this session. */
+  #outside = false;
+  #knowsRead = false;
+  /** How often the server has replaced the history. */
+  #histories = 0;
+  /** Use `Folkmoot.group` instead. */
+  constructor(bytes2, options) {
+    super();
+    this.id = groupIdText(bytes2);
+    this.#bytes = bytes2;
+    this.#store = options.store;
+    this.#own = options.own;
+    this.#user = options.user;
+    this.#changed = options.changed;
+    this.presence = new PresenceWatch(bytes2, options.random, () => this.emit("presence", this.presence.people));
+    this.media = new Media(this.id, options.media);
+    this.moderation = new Moderation(bytes2, () => this.#need());
+    this.invites = new Invites(bytes2, () => this.#need(), options.changed);
+    this.bots = new Bots(bytes2, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
+    this.#timeline = new Timeline(options.maxEntries);
+    this.#sync = new Sync(bytes2, this.#timeline, {
+      appended: (entries) => this.#appended(entries),
+      prepended: (entries) => {
+        this.#prepended(entries);
+        this.emit("older", entries);
+      },
+      reset: () => {
+        this.#view?.restart();
+        this.emit("reset", void 0);
+      },
+      replaced: () => {
+        this.#forgetHistory();
+        options.replaced();
+      },
+      head: (head) => this.#sawHead(head),
+      keep: (entries) => void this.#store?.keep(this.id, entries),
+      kept: async (before, limit) => await this.#store?.page(this.id, before, limit) ?? [],
+      error: (error) => this.emit("error", error),
+      random: options.random
+    });
+    this.#reading = new Reading(bytes2, options.random);
+    this.#requestQueue = new RequestQueue(bytes2, options.random);
+    this.#responses = new ResponseRequests(bytes2, options.random, () => this.#view);
+    this.#settings = new Settings(bytes2, { session: () => this.#need(), read: () => this.info(), changed: options.set });
+    this.#live = new LiveSettings(bytes2, (settings) => this.emit("settings", settings));
+    this.#outbox = new Outbox({
+      newId: () => this.#session === void 0 ? void 0 : newClientMsgId(this.#session.stamp),
+      transmit: (item) => this.#transmit(item),
+      changed: () => {
+        this.#view?.showUnsent(this.#outbox.items);
+        this.emit("outbox", this.#outbox.items);
+      },
+      keep: async (id, { text, action, mentions, replyTo, thread, attachments, forwarded, poll, clientMsgId, error }) => {
+        const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
+        await this.#store?.keepMessage({
+          id,
+          group: this.id,
+          text,
+          action,
+          mentions,
+          replyTo,
+          thread,
+          attachments,
+          forwarded,
+          poll,
+          clientMsgId,
+          error: refused
+        });
+      },
+      forget: (id) => void this.#store?.deleteMessage(id),
+      random: options.random
+    });
+    this.on("cursors", (cursors) => {
+      const own = cursors.get(this.me ?? "");
+      if (own !== void 0) options.read(own);
+    });
+    this.restored = Promise.all([this.#restore(), this.#own.restored]).then(() => {
+    });
+  }
+  /** The loaded messages as users see them, with edits and recalls applied. */
+  get view() {
+    if (this.#view === void 0) {
+      this.#view = new View();
+      if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) this.#hide(this.#view);
+      this.#view.append(this.#timeline.entries, this.#timeline.first);
+      this.#view.showUnsent(this.#outbox.items);
+      if (this.#store !== void 0) void this.#keepResponses(this.#store, this.#view);
+      this.#askResponses();
+    }
+    return this.#view;
+  }
+  /** The loaded part of the log: without gaps, and oldest first. */
+  get entries() {
+    return this.#timeline.entries;
+  }
+  /** Seq and chain value of the newest entry in the timeline; undefined before the first page. */
+  get tip() {
+    return this.#timeline.resume;
+  }
+  /** Whether the timeline includes the oldest entry that this user can read. */
+  get complete() {
+    return this.#sync.complete || this.#timeline.started && clearedTo(this.#own.get(this.id)) >= this.#timeline.first - 1;
+  }
+  get head() {
+    return this.#head;
+  }
+  /** Messages of this client that are not in the timeline yet, oldest first. */
+  get outgoing() {
+    return this.#outbox.items;
+  }
+  /** Messages of other users in this region that are not committed yet, ordered by time. They have no seq. */
+  get tentative() {
+    return [...this.#tentative.values()].sort((a, b) => a.hlc < b.hlc ? -1 : 1);
+  }
+  /** How far users have read, by user id. */
+  get cursors() {
+    return this.#roster.cursors;
+  }
+  /** Members by user id. In groups with more than 2,000 members, these are only some of them: use `findMembers`. */
+  get members() {
+    return this.#roster.members;
+  }
+  /** Number of members; undefined until the client knows it. */
+  get memberCount() {
+    return this.#roster.count;
+  }
+  /** The reason why this user can no longer read the group. */
+  get lost() {
+    return this.#lost;
+  }
+  /** Id of this user; undefined before the first connection. */
+  get me() {
+    const user = this.#session?.welcome.user;
+    return user === void 0 || user.length === 0 ? this.#user() : userIdText(user);
+  }
+  /** Seq up to which this user has read on any device; undefined until a server has told it. */
+  get readTo() {
+    return this.#knowsRead ? this.#roster.cursors.get(this.me ?? "")?.seq ?? 0 : void 0;
+  }
+  /** Number of unread messages. */
+  get unread() {
+    const own = this.me === void 0 ? void 0 : this.#roster.cursors.get(this.me);
+    const read = own?.count ?? 0;
+    return Math.max(0, this.#head.count - read - hiddenUnread(this.#own.get(this.id), read));
+  }
+  /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
+  get draft() {
+    return this.#own.draft(this.id);
+  }
+  /** The lines that only this user sees, oldest first. */
+  get notices() {
+    return this.#own.get(this.id).notices.filter((notice) => notice.until > this.#own.now());
+  }
+  /**
+   * Queues a message. The messages are sent in the order of the calls. `mentions` are user ids, `replyTo` is the seq of
+   * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
+   * or too many messages wait, the result has the state `failed`.
+   */
+  send(text, options = {}) {
+    return this.#outbox.add(text, options.action ?? false, options.mentions ?? [], options.replyTo, options.thread);
+  }
+  /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
+  commands() {
+    return this.bots.commands();
+  }
+  /** Queues a message, which may have attachments. The messages are sent in the order of the calls. */
+  post(message) {
+    return this.#post(message, { attachments: message.attach ?? [], forwarded: 0, poll: message.poll });
+  }
+  /**
+   * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
+   * names neither this group nor the author. A poll begins again there.
+   */
+  async forward(seq, ...to) {
+    const message = await this.message(seq);
+    if (message === void 0 || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
+    if (message.packet !== void 0) throw new TypeError("a red packet cannot be forwarded");
+    const most = message.forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
+    if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
+    const files = message.attachments.flatMap(({ object, thumbnail }) => thumbnail === void 0 ? [object] : [object, thumbnail]);
+    const copies = await Promise.all(to.map(async (group) => files.length === 0 ? void 0 : this.media.copyTo(group.id, files)));
+    return to.map((group, at) => {
+      const copied = (id) => copies[at]?.get(id) ?? id;
+      const attachments = message.attachments.map((one) => ({ ...one, object: copied(one.object), thumbnail: one.thumbnail && copied(one.thumbnail) }));
+      return group.#post({ text: message.text }, { attachments, forwarded: message.forwarded + 1, poll: message.poll && pollAgain(message.poll) });
+    });
+  }
+  #post({ text = "", mentions = [], replyTo, thread }, extras = NO_EXTRAS) {
+    const { attachments, poll } = extras;
+    if (text === "" && attachments.length === 0 && poll === void 0) throw new TypeError("a message needs a text, an attachment or a poll");
+    if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
+      throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
+    }
+    if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
+    return this.#outbox.add(text, false, mentions, replyTo, thread, extras);
+  }
+  /**
+   * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
+   * Without a connection, that can take long.
+   */
+  async flush() {
+    await Promise.all([this.#reading.flush(), this.#requestQueue.flush()]);
+    while (this.outgoing.some(({ state }) => state === "sending")) {
+      await new Promise((resolve) => {
+        const stop = this.on("outbox", () => (stop(), resolve()));
+      });
+    }
+  }
+  /** Sends a failed message again. */
+  retry(outgoing) {
+    this.#outbox.retry(outgoing);
+  }
+  /** Removes a failed message. */
+  discard(outgoing) {
+    this.#outbox.discard(outgoing);
+  }
+  /**
+   * Keeps what the user is writing. The other devices get it some seconds after the last change, if it has at most 4 KiB.
+   * If the user writes on two devices at once, both texts are kept. Sending a message does not delete it: set an empty
+   * text then.
+   */
+  setDraft(text) {
+    this.#draft = text;
+    this.#own.write(this.id, text);
+  }
+  /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `react`. */
+  async hide(seqs2) {
+    for (let at = 0; at < seqs2.length; at += HIDE_AT_ONCE) {
+      this.#own.take(await this.#requestQueue.keep({ hide: seqs2.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
+    }
+  }
+  /** Deletes all current messages for this user, on all devices. Nobody else notices. */
+  async clear() {
+    if (this.#head.seq === 0) await this.info();
+    this.#own.take(await this.#requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
+  }
+  /**
+   * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
+   * user id.
+   */
+  async tell(user, text) {
+    await this.#requestQueue.tell(userIdBytes(user), text, newClientMsgId(this.#need().stamp));
+  }
+  /** @internal The user keeps something else about this group. */
+  kept(hidden) {
+    if (hidden && this.#view !== void 0) this.#hide(this.#view);
+    if (this.#draft !== this.draft) this.emit("draft", this.#draft = this.draft);
+    const { notices } = this.#own.get(this.id);
+    if (this.#notices === notices) return;
+    this.#notices = notices;
+    this.emit("notices", this.notices);
+  }
+  /** Leaves out the messages that the user has deleted. Until a new device knows them, it shows none. */
+  #hide(view) {
+    const [own, kept] = [this.#own, this.#own.get(this.id)];
+    view.hide((seq) => !own.isKnown || isHidden(kept, seq));
+    if (!own.isKnown) void own.known.then(() => this.#hide(view));
+  }
+  /**
+   * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
+   * even if the client has to reconnect first. Rejects after 30 seconds without success.
+   */
+  async react(seq, emoji, on = true) {
+    await this.#requestQueue.react(seq, emoji, on);
+  }
+  /**
+   * Votes in the poll of a message: `choices` replace the earlier vote of this user, and an empty list withdraws it.
+   * Resolves and rejects like `react`.
+   */
+  async vote(seq, choices) {
+    await this.#requestQueue.vote(seq, choices);
+  }
+  /** Closes a poll for good. Only its author and admins can do this. */
+  async closePoll(seq) {
+    await this.#requestQueue.closePoll(seq);
+  }
+  /**
+   * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
+   * `too_large` if the account contains less.
+   */
+  async sendPacket(packet) {
+    const { seq } = await this.#requestQueue.sendPacket(packet, newClientMsgId(this.#need().stamp));
+    return Number(seq);
+  }
+  /**
+   * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
+   * late. A second call returns the same share.
+   */
+  async take(seq) {
+    const { cents } = await this.#requestQueue.take(seq);
+    return cents === 0n ? void 0 : Number(cents);
+  }
+  /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
+  async reactors(seq, wanted = {}) {
+    return findReactors(this.#need(), this.#bytes, seq, wanted);
+  }
+  /**
+   * Reads replies in the thread that begins with the message `root`, without recalled ones. Only messages that are also
+   * in the view have reactions.
+   */
+  async thread(root, wanted = {}) {
+    const { messages, more } = await readThread(this.#need(), this.#bytes, root, wanted);
+    const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
+    const own = this.#own.get(this.id);
+    return { messages: latest.filter((message) => !message.recalled && !isHidden(own, message.seq)), more };
+  }
+  /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
+  async message(seq) {
+    if (isHidden(this.#own.get(this.id), seq)) return void 0;
+    return this.#view?.get(seq) ?? (await readMessages(this.#need(), this.#bytes, [seq]))[0];
+  }
+  /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
+  async settings() {
+    return this.#live.read(this.#need());
+  }
+  /** The settings as this client knows them; undefined before `settings()`. */
+  get knownSettings() {
+    return this.#live.known;
+  }
+  /** Reads the pinned messages, the latest first. */
+  async pinned() {
+    const { pins } = this.knownSettings ?? await this.settings();
+    if (pins.length === 0) return [];
+    const messages = await readMessages(this.#need(), this.#bytes, pins);
+    const own = this.#own.get(this.id);
+    return messages.filter((message) => !message.recalled && !isHidden(own, message.seq)).reverse();
+  }
+  /** Changes settings of the group. Resolves and rejects like `react`. */
+  async set(change) {
+    await this.#requestQueue.set(changeToWire(change));
+    this.#changed();
+    if (this.#live.known !== void 0 && this.#session !== void 0) await this.#live.read(this.#session).catch(() => {
+    });
+  }
+  /**
+   * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
+   * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
+   */
+  async setOwn({ mutedFor, ...wanted }) {
+    const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
+    const time = mutedFor ?? (wanted.muted !== void 0 && isMuted ? 0 : void 0);
+    if (time !== void 0) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
+    if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
+  }
+  /** Loads older entries. Returns whether there may be more. Rejects with a FolkmootError. */
+  loadOlder(limit) {
+    return this.complete ? Promise.resolve(false) : this.#sync.loadOlder(limit);
+  }
+  /**
+   * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
+   * even if the client has to reconnect first.
+   */
+  async markRead(seq = this.tip?.seq ?? 0) {
+    if (seq === 0 || (this.#roster.cursors.get(this.me ?? "")?.seq ?? 0) >= seq) return;
+    const history = this.#histories;
+    await this.#reading.upTo(seq);
+    this.#changed();
+    const [me, entry] = [this.me, this.entries.findLast((e) => e.seq <= seq)];
+    if (me === void 0 || entry === void 0 || history !== this.#histories) return;
+    if (this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) this.emit("cursors", this.cursors);
+  }
+  /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
+  async refreshCursors(users = []) {
+    const value = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
+    const answer = await this.#need().request({ case: "getCursors", value }, "cursors");
+    let moved = false;
+    for (const { user, cursor } of answer.cursors) {
+      moved = this.#roster.cursor(userIdText(user), cursor) || moved;
+    }
+    if (moved) this.emit("cursors", this.#roster.cursors);
+    return this.#roster.cursors;
+  }
+  /** Reads the member list again, up to 2,000 members. */
+  async refreshMembers() {
+    await this.info();
+    await readMembers(this.#need(), this.#bytes, this.#roster);
+    this.emit("members", this.#roster.members);
+    return this.#roster.members;
+  }
+  /** Finds members by the start of their nick or by their role, one page at a time, ordered by nick. */
+  async findMembers(wanted = {}) {
+    return findMembers(this.#need(), this.#bytes, wanted);
+  }
+  /** Counts the members who have read each of these entries, including its sender. At most 100 entries. */
+  async receipts(seqs2) {
+    return readReceipts(this.#need(), this.#bytes, seqs2);
+  }
+  /**
+   * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
+   * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
+   */
+  async readers(seq, wanted = {}) {
+    return findReaders(this.#need(), this.#bytes, seq, wanted);
+  }
+  /** Reads the name, kind, number of members and home region of the group. */
+  async info() {
+    const value = create(GetGroupSchema, { group: this.#bytes });
+    const info = await this.#need().request({ case: "getGroup", value }, "group");
+    this.#roster.group(info.value);
+    if (this.me !== void 0) this.#roster.member(this.me, info.me);
+    this.#settings.saw(info.me?.self);
+    if (info.head !== void 0) this.#sawHead(info.head);
+    this.emit("members", this.#roster.members);
+    return info;
+  }
+  /** @internal Takes over a message from an earlier visit. */
+  restore(message) {
+    this.#outbox.restore(message);
+  }
+  /** Begins the timeline with the newest entries of the store. */
+  async #restore() {
+    if (this.#store === void 0) return;
+    await this.#store.open();
+    const entries = await this.#store.page(this.id, void 0, FIRST_PAGE);
+    const [first] = entries;
+    if (first === void 0 || this.#timeline.started) return;
+    try {
+      const from = readEntry(first).seq;
+      this.#appended(this.#timeline.start({ from, to: from + entries.length - 1, entries, proven: true }));
+    } catch {
+      void this.#store.forget(this.id);
+    }
+  }
+  /** Forgets all positions in the log: the server's log may be shorter, and each of them only grows. */
+  #forgetHistory() {
+    void this.#store?.forget(this.id);
+    this.#histories++;
+    this.#head = { seq: 0, count: 0, atAll: 0 };
+    this.#knowsRead = false;
+    this.#roster.clear();
+    this.#reading.discard();
+    this.#live.forgetVersion();
+  }
+  /** The kept reactions need their messages first. */
+  async #keepResponses(store, view) {
+    await this.restored;
+    await keepResponses(store, this.id, view);
+  }
+  /** @internal Returns whether these are the bytes of the group's id. */
+  matches(id) {
+    return sameBytes(id, this.#bytes);
+  }
+  /** @internal */
+  resumePoint() {
+    return this.#sync.resume();
+  }
+  /** @internal Uses a new session. */
+  async attach(session, activated) {
+    if (this.#store !== void 0) await this.restored;
+    this.#session = session;
+    this.#outside = false;
+    this.#requestQueue.attach(session);
+    this.#tentative.clear();
+    this.#outbox.again();
+    const answer = await this.#sync.attach(session, activated);
+    if (this.#session !== session) return;
+    this.#reading.attach(session);
+    this.#outside = answer === void 0;
+    if (answer !== void 0) await this.#readState(session, answer);
+  }
+  /** Reads what the log does not contain, after the server has activated the group. */
+  async #readState(session, answer) {
+    this.#lost = void 0;
+    this.presence.attach(session);
+    this.#askResponses();
+    this.#responses.attach(session);
+    if (this.#live.known !== void 0) void this.#live.read(session).catch(() => {
+    });
+    const me = this.me;
+    if (me !== void 0) this.#roster.cursor(me, answer.cursor);
+    this.#knowsRead = true;
+    this.emit("cursors", this.#roster.cursors);
+    this.#outbox.kick();
+    await Promise.all([this.refreshMembers().catch(() => {
+    }), this.refreshCursors().catch(() => {
+    })]);
+    this.emit("cursors", this.#roster.cursors);
+  }
+  /** @internal Stops using the session, which has ended. */
+  detach() {
+    this.#session = void 0;
+    this.#reading.detach();
+    this.#requestQueue.detach();
+    this.#responses.detach();
+    this.presence.detach();
+    this.#sync.detach();
+  }
+  /** @internal Handles a message that the server sent for this group without a request. */
+  push(body) {
+    switch (body.case) {
+      case "activated": {
+        const answer = body.value;
+        this.#sync.activated(answer);
+        if (!answer.resumed && answer.error === void 0 && this.#session !== void 0) void this.#readState(this.#session, answer);
+        return;
+      }
+      case "deliver":
+        return this.#sync.deliver(body.value);
+      case "gap":
+        return this.#sync.behind(body.value.head);
+      case "bump":
+        if (this.#outside && this.#session !== void 0) return void this.attach(this.#session);
+        return this.#sync.behind(body.value.head);
+      case "rowsChanged": {
+        const { rows } = body.value;
+        const changed2 = this.#roster.rows(rows);
+        this.#settings.rows(rows, this.me);
+        this.#live.rows(rows);
+        if (changed2.cursors) this.emit("cursors", this.#roster.cursors);
+        if (changed2.members) this.emit("members", this.#roster.members);
+        return;
+      }
+      case "responsesChanged":
+        return this.#view?.respond(body.value);
+      case "profileChanged":
+        return this.#live.profile(body.value);
+      case "presenceChanged":
+        return this.presence.told(body.value);
+      case "tentative":
+        return this.#tell(body.value);
+      case "accessLost":
+        this.#outside = true;
+        this.#lost = FolkmootError.of(body.value.code);
+        this.emit("error", this.#lost);
+    }
+  }
+  /** @internal Stops this group for good. Everything that waits for a session fails with `why`. */
+  shut(why) {
+    this.#stopped = why;
+    this.detach();
+    this.#reading.close(why);
+    this.#requestQueue.close(why);
+    this.#outbox.close(why);
+  }
+  #need() {
+    if (this.#session === void 0) throw this.#stopped ?? disconnected("not connected now");
+    return this.#session;
+  }
+  async #transmit(item) {
+    const value = create(SendSchema, {
+      group: this.#bytes,
+      clientMsgId: item.clientMsgId ?? new Uint8Array(),
+      kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
+      body: toBinary(ContentSchema, contentOf(item.text, item)),
+      mentions: item.mentions.map(userIdBytes),
+      replyTo: BigInt(item.replyTo ?? 0),
+      thread: BigInt(item.thread ?? 0)
+    });
+    try {
+      const sent = await this.#need().request({ case: "send", value }, "sent");
+      queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
+      return sent;
+    } catch (thrown) {
+      const error = asError(thrown);
+      if (this.#session === void 0 || !this.#session.alive) {
+        throw new FolkmootError(LocalCode.Disconnected, "disconnected", error.message, true);
+      }
+      throw error;
+    }
+  }
+  #tell(push) {
+    for (const sealed of push.entries) {
+      const entry = readEntry(sealed);
+      const own = this.outgoing.some((item) => item.clientMsgId !== void 0 && sameBytes(item.clientMsgId, entry.clientMsgId));
+      if (!own && this.#tentative.size < TENTATIVE_MAX) this.#tentative.set(attempt(entry), entry);
+    }
+    for (const { sender, device, clientMsgId, seq, error } of push.settled) {
+      const who = userIdText(sender);
+      this.#tentative.delete(attempt({ sender: who, device, clientMsgId }));
+      if (who === this.me) this.#outbox.settled(clientMsgId, error === void 0 ? Number(seq) : FolkmootError.fromWire(error));
+    }
+    this.#outbox.covered(this.#timeline.tip);
+    this.emit("tentative", this.tentative);
+  }
+  #prepended(entries) {
+    this.#view?.prepend(entries);
+    const [first, last] = [entries[0], entries.at(-1)];
+    if (this.#view !== void 0 && first !== void 0 && last !== void 0) this.#responses.ask(first.seq, last.seq);
+  }
+  /** Asks for the reactions and replies of the newest messages, including those that are still missing. */
+  #askResponses() {
+    if (this.#view === void 0 || !this.#timeline.started) return;
+    const last = Math.max(this.#timeline.tip, this.#head.seq);
+    this.#responses.ask(Math.max(this.#timeline.first, last - RESPONSES_MAX + 1), last);
+  }
+  #appended(entries) {
+    let members = false;
+    let told = false;
+    let read = false;
+    for (const entry of entries) {
+      if (this.#tentative.size > 0) told = this.#tentative.delete(attempt(entry)) || told;
+      members = this.#roster.entry(entry) || members;
+      const own = entry.sender !== "" && entry.sender === this.me;
+      if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
+      if (entry.header.countable && (own || this.#roster.cursors.has(entry.sender))) {
+        read = this.#roster.cursor(entry.sender, entry) || read;
+      }
+    }
+    const last = entries.at(-1);
+    if (last !== void 0 && last.seq > this.#head.seq) {
+      this.#head = { seq: last.seq, count: last.count, atAll: last.atAll };
+    }
+    this.#outbox.covered(this.#timeline.tip);
+    const begins = this.#view?.messages.length === 0;
+    this.#view?.append(entries, this.#timeline.first);
+    if (begins) this.#askResponses();
+    this.#changed();
+    this.emit("entries", entries);
+    if (told) this.emit("tentative", this.tentative);
+    this.emit("head", this.#head);
+    if (members) this.emit("members", this.#roster.members);
+    if (read) this.emit("cursors", this.#roster.cursors);
+  }
+  #sawHead(head) {
+    if (Number(head.seq) <= this.#head.seq) return;
+    this.#head = { seq: Number(head.seq), count: Number(head.count), atAll: Number(head.atAll) };
+    this.emit("head", this.#head);
+  }
+};
+
+// src/group_lists.ts
+async function allPages(read) {
+  const pages = [];
+  while (pages.length < LIST_PAGES) {
+    const page = await read(pages.at(-1)?.next ?? new Uint8Array());
+    pages.push(page);
+    if (page.next.length === 0) return pages;
+  }
+  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+}
+var countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
+async function readUnread(server) {
+  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
+  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
+}
+async function readUnreadCounts(server) {
+  const { groups, unknown } = await readUnread(server);
+  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
+}
+async function readGroups(server) {
+  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
+  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
+}
+
+// src/meetings.ts
+var Meeting = class _Meeting extends Emitter {
+  /** The others, up to 100, in the order in which they came. */
+  people = [];
+  /** Number of people, with this user. */
+  count = 1;
+  /** Why the last question failed. The meeting continues if the error is temporary. */
+  error;
+  /** Whether the meeting has ended for this user: others no longer see them. */
+  over = false;
+  #host;
+  #where;
+  #end = Date.now() + MEETING_MS;
+  #timer;
+  constructor(host, digits, { latitude, longitude, accuracy }) {
+    super();
+    this.#host = host;
+    this.#where = { digits, place: { latitude, longitude, accuracy } };
+  }
+  /** @internal Use `Folkmoot.meet`. */
+  static async begin(host, digits, place) {
+    const meeting = new _Meeting(host, digits, place);
+    await meeting.#ask();
+    meeting.#wait(MEETING_ASK_MS);
+    return meeting;
+  }
+  /**
+   * Enters the group of these people, and opens it. The first one to enter creates the group and becomes its owner. The
+   * others can follow for three minutes.
+   */
+  async enter() {
+    const end2 = Date.now() + ENTER_MS;
+    for (let attempt2 = 0; ; attempt2++) {
+      try {
+        return await this.#enter();
+      } catch (thrown) {
+        const error = asError(thrown);
+        const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#host.random));
+        if (!error.temporary || Date.now() + wait >= end2) throw error;
+        await new Promise((resolve) => setTimeout(resolve, wait));
+      }
+    }
+  }
+  async #enter() {
+    const value = create(EnterMeetingSchema, this.#where);
+    const { group } = await this.#host.session().request({ case: "enterMeeting", value }, "groupCreated");
+    this.#stop();
+    return this.#host.open(groupIdText(group));
+  }
+  /** Tells the others at once that this user has gone. */
+  leave() {
+    if (this.over) return;
+    this.#stop();
+    const value = create(LeaveMeetingSchema, this.#where);
+    try {
+      this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {
+      });
+    } catch {
+    }
+  }
+  async #ask() {
+    const value = create(MeetSchema, this.#where);
+    const { people, count } = await this.#host.session().request({ case: "meet", value }, "meeting");
+    this.people = people.map(({ user, name, entered }) => ({ user: userIdText(user), name, entered }));
+    this.count = count;
+  }
+  #wait(ms, failures = 0) {
+    this.#timer = setTimeout(() => void this.#next(failures), ms);
+  }
+  async #next(failures) {
+    if (Date.now() >= this.#end) return this.leave();
+    try {
+      await this.#ask();
+      this.error = void 0;
+      if (!this.over) this.#wait(MEETING_ASK_MS);
+    } catch (thrown) {
+      this.error = asError(thrown);
+      if (!this.error.temporary) this.over = true;
+      else if (!this.over) this.#wait(Math.max(this.error.retryAfterMs, fullJitter(failures, this.#host.random)), failures + 1);
+    }
+    this.emit("change", this);
+  }
+  #stop() {
+    clearTimeout(this.#timer);
+    this.over = true;
+    this.emit("change", this);
+  }
+};
+
+// src/own.ts
+var hlc = (text) => BigInt(`0x${text}`);
+var Own = class {
+  /** Resolves when the client has what the store has. */
+  restored;
+  /** Resolves when the client knows which messages the user has deleted, or after a short time. */
+  known;
+  isKnown = false;
+  /** The clock by which mutes and notices end: that of the last session. */
+  now = () => Date.now();
+  #store;
+  /** Called with the id of a group, and whether other messages are deleted now. */
+  #changed;
+  #values = new OwnValues();
+  #writing = /* @__PURE__ */ new Set();
+  #since = hlcText(0n);
+  #session;
+  #learn;
+  #asking = false;
+  /** Changes may have been missed. */
+  #stale = false;
+  /** The server may have lost changes. */
+  #isDoubted = false;
+  #timer;
+  #saved = Promise.resolve();
+  /** `Folkmoot` makes it. */
+  constructor(store, changed2) {
+    this.#store = store;
+    this.#changed = changed2;
+    this.known = new Promise((resolve) => {
+      this.#learn = () => {
+        this.isKnown = true;
+        resolve();
+      };
+    });
+    if (store === void 0) this.#learn();
+    else setTimeout(this.#learn, OWN_WAIT_MS);
+    this.restored = this.#restore();
+  }
+  get(group) {
+    return this.#values.get(group);
+  }
+  draft(group) {
+    return this.#values.draft(group);
+  }
+  /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
+  write(group, text) {
+    if (this.draft(group) === text) return;
+    this.#values.write(group, text);
+    this.#changed(group, false);
+    void this.#keepDraft(group);
+    this.#saveAfter(text === "" ? 0 : DRAFT_PAUSE_MS);
+  }
+  /** Takes what the server has. */
+  take({ groups }) {
+    this.#take(groups.map(keptOf));
+  }
+  /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */
+  readAgain() {
+    this.#isDoubted = true;
+    void this.#ask();
+  }
+  #take(states) {
+    let isNew = false;
+    for (const [group, now] of states) {
+      const before = this.get(group);
+      if (!this.#values.take(group, now)) continue;
+      isNew = true;
+      void this.#keepDraft(group);
+      this.#changed(group, JSON.stringify(before.hidden) !== JSON.stringify(now.hidden));
+    }
+    if (isNew) this.#keep();
+  }
+  /** Takes what the server sent without a request. Returns whether it was for this. */
+  push(body) {
+    const user = this.#session?.welcome.user;
+    if (body.case === "gap" && user?.length === 16 && sameBytes(body.value.group, selfGroupBytes(user))) void this.#ask();
+    if (body.case !== "ownChanged") return false;
+    this.take(body.value);
+    return true;
+  }
+  attach(session) {
+    this.#session = session;
+    this.now = () => session.now();
+    void this.#ask();
+  }
+  detach() {
+    this.#session = void 0;
+    clearTimeout(this.#timer);
+  }
+  async #restore() {
+    const [kept, drafts] = await Promise.all([this.#store?.own(), this.#store?.drafts()]);
+    if (kept !== void 0) {
+      const { since, groups } = JSON.parse(kept);
+      this.#since = since;
+      for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0);
+      this.#learn();
+    }
+    for (const [group, text] of drafts ?? []) {
+      this.#values.restore(group, text);
+      this.#changed(group, false);
+    }
+  }
+  /** Asks for what has changed, and saves the drafts. */
+  async #ask() {
+    this.#stale = true;
+    if (this.#asking) return;
+    this.#asking = true;
+    await this.restored;
+    try {
+      while (this.#stale && this.#session !== void 0) {
+        this.#stale = false;
+        try {
+          await this.#askAll(this.#session);
+          this.#saveAfter(0);
+        } catch (thrown) {
+          const error = asError(thrown);
+          if (!error.temporary || error.code === LocalCode.Disconnected) return;
+          this.#stale = true;
+          await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
+        }
+      }
+    } finally {
+      this.#asking = false;
+      this.#learn();
+    }
+  }
+  async #askAll(session) {
+    if (this.#isDoubted) {
+      this.#isDoubted = false;
+      this.#since = hlcText(0n);
+      this.#values.doubt();
+    }
+    const since = hlc(this.#since);
+    let [page, latest] = [new Uint8Array(), since];
+    for (let pages = 0; pages < LIST_PAGES; pages++) {
+      const answer = await session.request({ case: "getOwn", value: create(GetOwnSchema, { since, page }) }, "own");
+      this.take(answer);
+      if (answer.since > latest) latest = answer.since;
+      page = answer.next;
+      if (page.length === 0) break;
+    }
+    this.#take(this.#values.unconfirmed);
+    this.#since = hlcText(latest);
+    this.#keep();
+  }
+  #saveAfter(ms) {
+    clearTimeout(this.#timer);
+    if (this.#session !== void 0) this.#timer = setTimeout(() => void this.saveNow(), ms);
+  }
+  /** Sends the drafts without a pause, if there is a session. */
+  saveNow() {
+    return this.#saved = this.#saved.then(() => this.#save());
+  }
+  async #save() {
+    const session = this.#session;
+    for (const group of this.#values.toSave) {
+      if (session === void 0 || session !== this.#session) return;
+      const after = hlc(this.get(group).drafted);
+      const value = create(UpdateOwnSchema, { group: groupIdBytes(group), draft: this.#values.sending(group), after });
+      try {
+        this.take(await session.request({ case: "updateOwn", value }, "own"));
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (error.code === Code.NotFound) {
+          this.#values.forget(group);
+          void this.#keepDraft(group);
+        } else {
+          return this.#saveAfter(Math.max(error.retryAfterMs, error.temporary ? LIST_RETRY_MS : 6 * LIST_RETRY_MS));
+        }
+      }
+      if (this.#values.toSave.includes(group)) this.#saveAfter(DRAFT_PAUSE_MS);
+    }
+  }
+  #keep() {
+    void this.#store?.keepOwn(JSON.stringify({ since: this.#since, groups: [...this.#values.groups] }));
+  }
+  /** Writes only the latest text: the user types faster than some devices write. */
+  async #keepDraft(group) {
+    if (this.#store === void 0 || this.#writing.has(group)) return;
+    this.#writing.add(group);
+    for (let written = null; written !== this.#values.unsaved(group); ) {
+      written = this.#values.unsaved(group);
+      await this.#store.keepDraft(group, written);
+    }
+    this.#writing.delete(group);
+  }
+};
+
+// src/people.ts
+var People = class {
+  /** The friends, requests and blocked users of this user. */
+  contacts;
+  #session;
+  /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
+  constructor(session, contacts) {
+    this.#session = session;
+    this.contacts = contacts;
+  }
+  /**
+   * Reads the names of users, by user id. Users without a name have an empty one. Users whose names the server cannot
+   * read now are missing.
+   */
+  async get(users) {
+    const [session, wanted] = [this.#session(), [...new Set(users)].map(userIdBytes)];
+    const names = /* @__PURE__ */ new Map();
+    for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
+      const value = create(GetPeopleSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
+      const { people } = await session.request({ case: "getPeople", value }, "people");
+      for (const { user, name } of people) names.set(userIdText(user), name);
+    }
+    return names;
+  }
+  /** Finds a user by the id that your application uses: the `sub` of its tokens. */
+  async find(subject) {
+    const value = create(FindUserSchema, { subject });
+    const { people: [found] } = await this.#session().request({ case: "findUser", value }, "people");
+    return found && { user: userIdText(found.user), name: found.name };
+  }
+  /** Sets what other users see of this user. */
+  async setCard(card) {
+    await this.#session().request({ case: "setCard", value: create(SetCardSchema, card) }, "ok");
+    this.contacts.refresh();
+  }
+  /** Asks a user to become friends, with a greeting of at most 200 characters. If both ask, they are friends at once. */
+  ask(user, greeting = "") {
+    return this.#decide(user, { friend: true, text: greeting });
+  }
+  /**
+   * Accepts the request of a user. Or, with `false`, declines it, withdraws one's own request, or ends the friendship.
+   * The other user does not learn that a request was declined.
+   */
+  answer(user, friends) {
+    return this.#decide(user, { friend: friends });
+  }
+  /** Declines the invitation of a user into a group. The other user does not learn about it. */
+  decline(user, group) {
+    return this.#decide(user, { decline: groupIdBytes(group) });
+  }
+  /** Gives a user a name that nobody else sees. An empty one removes it. */
+  remark(user, name) {
+    return this.#decide(user, { remark: name });
+  }
+  /**
+   * Blocks a user, or no longer does. A blocked user is no friend, and cannot write to this user, send requests, or add
+   * this user to groups.
+   */
+  block(user, blocked) {
+    return this.#decide(user, { blocked });
+  }
+  /** Watches which of these friends are online, and no longer the previous ones: `contacts.online` has them. */
+  watch(users) {
+    this.contacts.watch(users);
+  }
+  async #decide(user, what) {
+    const value = create(UpdateContactSchema, { ...what, user: userIdBytes(user) });
+    this.contacts.told(await this.#session().request({ case: "updateContact", value }, "contacts"));
+    return this.contacts.get(user);
+  }
+};
+
+// src/platform/browser.ts
+var browserPlatform = {
+  carriers: ["websocket", "webtransport", "http"],
+  get values() {
+    return globalThis.localStorage;
+  },
+  // Node has a WebSocket from version 22 on.
+  webSocket: async () => globalThis.WebSocket ?? packageSocket(),
+  fillRandom(bytes2) {
+    if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
+    crypto.getRandomValues(bytes2);
+  },
+  // A hidden page keeps its session.
+  watch: (listener) => onReturn(() => listener.check())
+};
+async function packageSocket() {
+  try {
+    const { WebSocket: WebSocket2 } = await Promise.resolve().then(() => (init_without_ws(), without_ws_exports));
+    return WebSocket2;
+  } catch {
+    const help = 'install the package "ws", or pass a WebSocket class as the option `WebSocket`';
+    throw new FolkmootError(LocalCode.Closed, "no_websocket", `this platform has no WebSocket: ${help}`, false);
+  }
+}
+function onReturn(check) {
+  const platform = globalThis;
+  const page = platform.document;
+  const ended = new AbortController();
+  const { signal } = ended;
+  page?.addEventListener?.("visibilitychange", () => page.visibilityState === "visible" && check(), { signal });
+  platform.addEventListener?.("online", check, { signal });
+  return () => ended.abort();
+}
+function onFreeze(freeze, resume) {
+  const page = globalThis.document;
+  const ended = new AbortController();
+  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
+  page?.addEventListener?.("resume", resume, { signal: ended.signal });
+  return () => ended.abort();
+}
+function locks() {
+  return globalThis.navigator?.locks;
+}
+function liveAs(name) {
+  let release = () => {
+  };
+  const released = new Promise((resolve) => release = resolve);
+  locks()?.request(name, () => released).catch(() => {
+  });
+  return release;
+}
+async function livingTabs() {
+  const state = await locks()?.query();
+  return (state?.held ?? []).map((lock) => lock.name ?? "");
+}
+
+// src/push.ts
+var bytes = (key) => new Uint8Array(key ?? new ArrayBuffer(0));
+var Push = class {
+  #session;
+  /** `Folkmoot` makes it. `session` throws while the client is disconnected. */
+  constructor(session) {
+    this.#session = session;
+  }
+  /**
+   * Subscribes this browser. The user must have allowed notifications. Call it at each start of your application: it
+   * renews what the browser or the server has lost. The service worker gets an event `push` with `data.json()`: `title`,
+   * `body`, `messages`, `conversations`, and `group` if all messages are in the same one.
+   */
+  async subscribe(registration, settings = {}) {
+    const { key } = await this.#patiently(() => this.#session().request({ case: "getPush", value: create(GetPushSchema) }, "pushOffer"));
+    const { pushManager } = registration;
+    let subscription = await pushManager.getSubscription();
+    if (subscription !== null && !sameBytes(bytes(subscription.options.applicationServerKey), key)) {
+      await subscription.unsubscribe();
+      subscription = null;
+    }
+    subscription ??= await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: new Uint8Array(key).buffer });
+    const value = { endpoint: subscription.endpoint, key: bytes(subscription.getKey("p256dh")), secret: bytes(subscription.getKey("auth")) };
+    await this.#set({ ...settings, service: { case: "web", value } });
+  }
+  /** Registers a device that gets notifications through APNs, FCM or the push service of your application. */
+  register(token, settings = {}) {
+    if ("apns" in token) return this.#set({ ...settings, service: { case: "apns", value: token.apns } });
+    if ("fcm" in token) return this.#set({ ...settings, service: { case: "fcm", value: token.fcm } });
+    return this.#set({ ...settings, service: { case: "other", value: token } });
+  }
+  /** Ends the notifications of this device. Pass the registration in browsers: it then works without a connection too. */
+  async remove(registration) {
+    const subscription = await registration?.pushManager.getSubscription();
+    await subscription?.unsubscribe();
+    await this.#session().request({ case: "setPush", value: create(SetPushSchema) }, "ok");
+  }
+  async #set(target) {
+    const value = create(SetPushSchema, { target });
+    await this.#patiently(() => this.#session().request({ case: "setPush", value }, "ok"));
+  }
+  /** A new cluster supports push notifications after some seconds. */
+  async #patiently(request) {
+    for (let tries = 1; ; tries++) {
+      try {
+        return await request();
+      } catch (thrown) {
+        const error = asError(thrown);
+        const mayHelp = error.code === Code.UnknownRequest || error.temporary && error.code !== LocalCode.Disconnected;
+        if (!mayHelp || tries >= PUSH_TRIES) throw error;
+        await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
+      }
+    }
+  }
+};
+
+// src/session.ts
+function closeError(close, text) {
+  if (close < 4e3 || close > 4999) return disconnected(text || `close code ${close}`);
+  const [, number, reason = ""] = /^(\d+) ?(.*)$/s.exec(text) ?? [];
+  const known = FolkmootError.of(number === void 0 ? close - 4e3 : Number(number));
+  return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
+}
+var isArrayBuffer = (data) => Object.prototype.toString.call(data) === "[object ArrayBuffer]";
+var Session = class _Session {
+  /** Resolves with the reason when the connection has ended. */
+  ended;
+  #socket;
+  #hooks;
+  #open = /* @__PURE__ */ new Map();
+  #nextId = 1n;
+  #dead;
+  #finish;
+  #welcome;
+  #stamp = 0n;
+  /** Milliseconds that the clock of this device is behind. */
+  #clockError = 0;
+  #heartbeat;
+  #closing;
+  /** The nodes to which the server sent this client when it ended the session. */
+  others = [];
+  constructor(socket, hooks) {
+    this.#socket = socket;
+    this.#hooks = hooks;
+    this.ended = new Promise((resolve) => this.#finish = resolve);
+    socket.binaryType = "arraybuffer";
+    socket.onmessage = (event) => this.#receive(event.data);
+    let reason = "";
+    socket.onerror = (event) => reason = event.message ?? "";
+    socket.onclose = (event) => this.#end(this.#closing ?? closeError(event.code, event.reason || reason));
+  }
+  /** Connects and does the handshake. Rejects with a FolkmootError. */
+  static async open(WebSocket2, url, hello, hooks, deadlineMs = CONNECT_DEADLINE_MS) {
+    let session;
+    try {
+      session = new _Session(new WebSocket2(url), hooks);
+    } catch (error) {
+      throw disconnected(asError(error).message);
+    }
+    hooks.opening?.(session);
+    const late = setTimeout(() => session.end(deadlineError()), deadlineMs);
+    try {
+      await new Promise((resolve, reject) => {
+        session.#socket.onopen = () => session.alive ? resolve() : session.#socket.close(1e3);
+        void session.ended.then(reject);
+      });
+      const welcome = await session.request({ case: "hello", value: hello() }, "welcome");
+      session.#welcome = welcome;
+      session.#takeStamp(welcome.stamp);
+      session.#beat(welcome.heartbeatMs || HEARTBEAT_MS);
+      return session;
+    } catch (error) {
+      session.end(asError(error));
+      throw asError(error);
+    } finally {
+      clearTimeout(late);
+    }
+  }
+  /** The server's greeting. */
+  get welcome() {
+    if (this.#welcome === void 0) throw new TypeError("the session has no Welcome yet");
+    return this.#welcome;
+  }
+  /** The latest stamp of the server: new client message ids begin with it. */
+  get stamp() {
+    return this.#stamp;
+  }
+  /** The time in milliseconds since 1970, also on a device with a wrong clock. */
+  now() {
+    return Date.now() + this.#clockError;
+  }
+  /** Whether the connection is still open. */
+  get alive() {
+    return this.#dead === void 0;
+  }
+  /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
+  request(request, expect, deadlineMs) {
+    return this.#request(request, expect, deadlineMs);
+  }
+  /** Sends a request for somebody else. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
+  forward(request) {
+    return this.#request(request, void 0);
+  }
+  /** Tells the server not to send the entries of these groups any more. */
+  deactivate(groups) {
+    const value = create(DeactivateSchema, { groups });
+    this.request({ case: "deactivate", value }, "ok").catch(() => {
+    });
+  }
+  #request(request, expect, deadlineMs = REQUEST_DEADLINE_MS) {
+    return new Promise((resolve, reject) => {
+      if (this.#dead !== void 0) return reject(this.#dead);
+      if (this.#open.size >= OPEN_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
+      const id = this.#nextId++;
+      const bytes2 = toBinary(ClientFrameSchema, create(ClientFrameSchema, { id, request }));
+      if (bytes2.length > (this.#welcome?.maxFrame || FRAME_MAX)) {
+        return reject(FolkmootError.of(Code.FrameTooLarge));
+      }
+      const timer = setTimeout(() => {
+        this.#open.delete(id);
+        reject(deadlineError());
+      }, deadlineMs);
+      this.#open.set(id, { expect, resolve, reject, timer });
+      this.#send(bytes2);
+    });
+  }
+  /** Tells the server that the client disconnects, and ends the connection. */
+  goodbye() {
+    if (this.#dead === void 0) {
+      const request = { case: "goodbye", value: { $typeName: "folkmoot.v1.Goodbye" } };
+      this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { id: this.#nextId++, request })));
+    }
+    this.end(disconnected("goodbye"));
+  }
+  /** Ends the connection. Open requests fail with `why`. */
+  end(why) {
+    this.#end(why);
+    try {
+      this.#socket.close(1e3);
+    } catch {
+    }
+  }
+  #send(bytes2) {
+    try {
+      this.#socket.send(bytes2);
+    } catch (error) {
+      this.end(disconnected(asError(error).message));
+    }
+  }
+  #end(why) {
+    if (this.#dead !== void 0) return;
+    this.#dead = why;
+    clearInterval(this.#heartbeat);
+    for (const open of this.#open.values()) {
+      clearTimeout(open.timer);
+      open.reject(why);
+    }
+    this.#open.clear();
+    this.#finish(why);
+  }
+  /** Checks whether the connection still works, without waiting for the next heartbeat. */
+  check() {
+    this.#ping(CHECK_DEADLINE_MS);
+  }
+  #takeStamp(stamp) {
+    if (stamp <= this.#stamp) return;
+    this.#stamp = stamp;
+    const error = hlcMillis(stamp) - Date.now();
+    this.#clockError = Math.abs(error) > CLOCK_ERROR_MS ? error : 0;
+  }
+  #beat(every) {
+    this.#heartbeat = setInterval(() => this.#ping(PONG_DEADLINE_MS), every);
+  }
+  #ping(deadlineMs) {
+    this.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong", deadlineMs).then(
+      (pong) => this.#takeStamp(pong.stamp),
+      (error) => this.end(disconnected(asError(error).message))
+    );
+  }
+  #receive(data) {
+    if (this.#dead !== void 0) return;
+    let frame;
+    try {
+      if (!isArrayBuffer(data)) throw new TypeError("it sent a message that is not binary");
+      frame = fromBinary(ServerFrameSchema, new Uint8Array(data));
+    } catch (error) {
+      return this.end(protocolError(asError(error).message));
+    }
+    const body = frame.body;
+    if (frame.id === 0n) return this.#push(body);
+    const open = this.#open.get(frame.id);
+    if (open === void 0) return;
+    this.#open.delete(frame.id);
+    clearTimeout(open.timer);
+    if (body.case === "error") open.reject(FolkmootError.fromWire(body.value));
+    else if (open.expect === void 0) open.resolve(body);
+    else if (body.case === open.expect) open.resolve(body.value);
+    else open.reject(protocolError(`it answered with ${body.case ?? "nothing"} instead of ${open.expect}`));
+  }
+  #push(body) {
+    switch (body.case) {
+      case void 0:
+        return;
+      // a newer server can send more kinds
+      case "closing":
+        this.others = body.value.edges?.edges ?? [];
+        this.#closing = new FolkmootError(
+          body.value.code,
+          FolkmootError.of(body.value.code).name,
+          body.value.reason || "the edge is closing",
+          FolkmootError.of(body.value.code).temporary,
+          Number(body.value.retryAfterMs)
+        );
+        return;
+      case "error":
+        return this.end(FolkmootError.fromWire(body.value));
+      default:
+        this.#hooks.push(body);
+    }
+  }
+};
+
+// src/lead.ts
+var Lead = class {
+  #name;
+  #changed;
+  #stopListening;
+  /** Ends this tab's request for the lock, whether it waits or holds the lock. Undefined while frozen and after `leave`. */
+  #claim;
+  #leads = false;
+  /** Calls `changed` when this tab begins or ceases to lead. */
+  constructor(name, changed2) {
+    this.#name = name;
+    this.#changed = changed2;
+    this.#stopListening = onFreeze(() => this.#giveUp(), () => void this.join());
+  }
+  get leads() {
+    return this.#leads;
+  }
+  /** Leads if no other tab does, and otherwise waits for its turn. Resolves when this is decided. */
+  join() {
+    return this.#request({ ifAvailable: true });
+  }
+  /** Takes the lead from a tab that does not answer. */
+  steal() {
+    if (this.#claim !== void 0 && !this.#leads) void this.#request({ steal: true });
+  }
+  leave() {
+    this.#stopListening();
+    this.#giveUp();
+  }
+  #giveUp() {
+    this.#set(false);
+    this.#claim?.abort();
+    this.#claim = void 0;
+  }
+  /** Without options, it waits until the lock is free. */
+  async #request(options) {
+    const manager = locks();
+    if (manager === void 0) return this.#set(true);
+    this.#claim?.abort();
+    const { signal } = this.#claim = new AbortController();
+    const released = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    return new Promise((decided) => {
+      manager.request(this.#name, options ?? { signal }, async (lock) => {
+        decided();
+        if (signal.aborted) return;
+        if (lock === null) return void this.#request();
+        this.#set(true);
+        await released;
+      }).catch((error) => {
+        decided();
+        if (signal.aborted) return;
+        const isStolen = error.name === "AbortError";
+        this.#set(!isStolen);
+        if (isStolen) void this.#request();
+      });
+    });
+  }
+  #set(leads) {
+    if (this.#leads === leads) return;
+    this.#leads = leads;
+    this.#changed(leads);
+  }
+};
+
+// src/tabs.ts
+var Tabs = class _Tabs {
+  /** Connects to the server through the leading tab. */
+  Socket;
+  #channel;
+  #hooks;
+  /** The groups of the other tabs. */
+  #others = /* @__PURE__ */ new Map();
+  #sockets = /* @__PURE__ */ new Map();
+  #lead;
+  #isClosed = false;
+  constructor(name, hooks) {
+    this.#hooks = hooks;
+    this.#channel = new BroadcastChannel(name);
+    this.#channel.onmessage = (event) => this.#hear(event.data);
+    this.#lead = new Lead(name, (leads) => leads ? this.#beginLeading() : this.#stopLeading());
+    const [channel, sockets, lead] = [this.#channel, this.#sockets, this.#lead];
+    this.Socket = class extends TabSocket {
+      constructor() {
+        super(channel, sockets, () => lead.steal());
+      }
+    };
+  }
+  /** Joins the tabs with this name. */
+  static async join(name, hooks) {
+    const tabs = new _Tabs(name, hooks);
+    await tabs.#lead.join();
+    return tabs;
+  }
+  get leads() {
+    return this.#lead.leads;
+  }
+  /** Returns whether another tab uses the group through this one. */
+  uses(group) {
+    return [...this.#others.values()].some((groups) => groups.has(group));
+  }
+  /** The session of this tab began. */
+  online() {
+    if (this.leads) this.#tell({ kind: "online" });
+  }
+  /** The session of this tab ended. */
+  offline() {
+    if (!this.leads) return;
+    this.#others.clear();
+    this.#tell({ kind: "offline" });
+  }
+  /** Passes on what the server sent without a request. */
+  push(body) {
+    for (const tab of this.#others.keys()) this.#answer(tab, 0n, body);
+  }
+  close() {
+    this.#end("this client was closed");
+    this.offline();
+    this.#lead.leave();
+    this.#isClosed = true;
+    this.#channel.close();
+  }
+  #beginLeading() {
+    this.#end("this tab leads now");
+    setTimeout(() => this.#hooks.connect());
+  }
+  #stopLeading() {
+    for (const tab of this.#others.keys()) this.#tell({ kind: "close", tab });
+    this.#others.clear();
+    this.#hooks.session()?.goodbye();
+  }
+  #tell(note) {
+    if (this.#isClosed) return;
+    this.#channel.postMessage(note);
+  }
+  #end(why) {
+    for (const socket of this.#sockets.values()) socket.ended(why);
+  }
+  #hear(note) {
+    if (note.kind === "online") {
+      this.#end("the leading tab has another session");
+      return this.#hooks.connect();
+    }
+    if (note.kind === "offline") return this.#end("the leading tab is not connected");
+    if (!this.leads) return this.#sockets.get(note.tab)?.hear(note);
+    switch (note.kind) {
+      case "open":
+        if (this.#hooks.session() === void 0) return this.#tell({ kind: "wait", tab: note.tab });
+        this.#others.set(note.tab, /* @__PURE__ */ new Set());
+        return this.#tell({ kind: "opened", tab: note.tab });
+      case "close":
+        return this.#gone(note.tab);
+      case "frame":
+        if (note.to === "leader") void this.#serve(note.tab, fromBinary(ClientFrameSchema, note.data));
+    }
+  }
+  /** Deactivates the groups that only this tab used. */
+  #gone(tab) {
+    const groups = [...this.#others.get(tab) ?? []];
+    this.#others.delete(tab);
+    this.#deactivate(groups);
+  }
+  #deactivate(groups) {
+    const unused = groups.filter((group) => !this.uses(group) && !this.#hooks.uses(group));
+    if (unused.length > 0) this.#hooks.session()?.deactivate(unused.map(groupIdBytes));
+  }
+  /** Answers a request of another tab. */
+  async #serve(tab, { id, request }) {
+    const session = this.#hooks.session();
+    const groups = this.#others.get(tab);
+    if (session === void 0 || groups === void 0) return this.#tell({ kind: "close", tab });
+    try {
+      switch (request.case) {
+        case void 0:
+          return;
+        case "hello": {
+          const welcome = create(WelcomeSchema, { ...session.welcome, stamp: session.stamp, active: [] });
+          delete welcome.changed;
+          delete welcome.edges;
+          return this.#answer(tab, id, { case: "welcome", value: welcome });
+        }
+        case "goodbye":
+          return this.#gone(tab);
+        case "deactivate": {
+          const gone = request.value.groups.map(groupIdText);
+          gone.forEach((group) => groups.delete(group));
+          this.#deactivate(gone);
+          return this.#answer(tab, id, { case: "ok", value: { $typeName: "folkmoot.v1.Ok" } });
+        }
+        case "activate":
+          for (const { group } of request.value.groups) groups.add(groupIdText(group));
+      }
+      this.#answer(tab, id, await session.forward(request));
+    } catch (thrown) {
+      const { code, name, message, temporary, retryAfterMs } = asError(thrown);
+      const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs) });
+      this.#answer(tab, id, { case: "error", value });
+    }
+  }
+  #answer(tab, id, body) {
+    const data = toBinary(ServerFrameSchema, create(ServerFrameSchema, { id, body }));
+    this.#tell({ kind: "frame", tab, to: "tab", data });
+  }
+};
+var TabSocket = class {
+  binaryType = "arraybuffer";
+  onopen = null;
+  onmessage = null;
+  onclose = null;
+  onerror = null;
+  #id = crypto.randomUUID();
+  #channel;
+  #sockets;
+  #silence;
+  /** Calls `unanswered` if the leading tab is silent: some browsers freeze pages without an event. */
+  constructor(channel, sockets, unanswered) {
+    this.#silence = setTimeout(unanswered, TAB_ANSWER_MS);
+    this.#channel = channel;
+    this.#sockets = sockets;
+    sockets.set(this.#id, this);
+    channel.postMessage({ kind: "open", tab: this.#id });
+  }
+  hear(note) {
+    clearTimeout(this.#silence);
+    if (note.kind === "opened") this.onopen?.(void 0);
+    if (note.kind === "close") this.ended("the leading tab ended the connection");
+    if (note.kind !== "frame" || note.to !== "tab") return;
+    this.onmessage?.({ data: note.data.slice().buffer });
+  }
+  ended(why) {
+    clearTimeout(this.#silence);
+    if (this.#sockets.delete(this.#id)) this.onclose?.({ code: 1006, reason: disconnected(why).message });
+  }
+  send(data) {
+    this.#channel.postMessage({ kind: "frame", tab: this.#id, to: "leader", data });
+  }
+  close() {
+    if (!this.#sockets.has(this.#id)) return;
+    this.#channel.postMessage({ kind: "close", tab: this.#id });
+    this.ended("closed");
+  }
+};
+
+// src/client.ts
+var SETTLED_MS = 5e3;
+var TOKEN_TRIES = 5;
+var Folkmoot = class _Folkmoot extends Emitter {
+  /** Resolves when the client is connected for the first time. Rejects if the server refuses this client. */
+  ready;
+  /** The best nodes for this client, the best one first, if it finds them by itself (`cluster`). */
+  edges = [];
+  /** The names of users, and the friends of this user. */
+  people;
+  /** Notifications for this device while the user has no connection. */
+  push;
+  #options;
+  #platform;
+  #background;
+  #random;
+  #edges;
+  #finder;
+  #groups = /* @__PURE__ */ new Map();
+  #kept;
+  /** Resolves when the groups have the unsent messages of earlier visits. */
+  #storeOpened;
+  #device;
+  #owner;
+  #tabs;
+  #conversations;
+  #session;
+  /** The session whose handshake began last. */
+  #opening;
+  /** The carrier of the last session. */
+  #Socket;
+  #state = "connecting";
+  #error;
+  #media;
+  /** Address of the node of the current session. */
+  #url;
+  /** The token of the last connection. */
+  #lastToken;
+  #changedSince = new Uint8Array();
+  #wake;
+  constructor(options) {
+    super();
+    this.#options = options;
+    this.#platform = options.platform ?? browserPlatform;
+    setRandomSource(this.#platform.fillRandom.bind(this.#platform));
+    this.#random = options.random ?? Math.random;
+    this.#edges = new EdgeList(options.urls ?? [], options.cluster, this.#platform);
+    this.#finder = new EdgeFinder(this.#edges, this.#random, (edges) => this.emit("edges", this.edges = edges));
+    this.#device = options.device ?? newDevice();
+    this.people = new People(() => this.#need(), new Contacts(options.store, this.#random));
+    this.push = new Push(() => this.#need());
+    this.#kept = new Own(options.store, (group, hidden) => {
+      this.#conversations?.kept(group, hidden);
+      this.#groups.get(group)?.kept(hidden);
+    });
+    this.#media = new MediaKeys({
+      base: () => this.#session === void 0 || this.#url === void 0 ? void 0 : mediaBase(this.#url),
+      token: async (renew) => (renew ? void 0 : this.#lastToken) ?? this.#token(),
+      random: this.#random
+    });
+    this.#background = new Background({
+      flush: async () => {
+        await this.#storeOpened;
+        const groups = [...this.#groups.values()].map((group) => group.flush());
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...groups]);
+      },
+      sleep: () => {
+        this.#session?.goodbye();
+        this.#opening?.end(disconnected("the app is in the background"));
+        options.store?.pause();
+      },
+      wake: () => {
+        options.store?.resume();
+        this.reconnectNow();
+        this.#session?.check();
+      }
+    });
+    this.ready = new Promise((resolve, reject) => {
+      this.on("welcome", resolve);
+      this.on("state", (state) => {
+        if (state === "refused" || state === "closed") reject(this.#error ?? closedError());
+      });
+    });
+    this.ready.catch(() => {
+    });
+    this.#storeOpened = this.#openStore();
+  }
+  /** Makes a client, which connects in the background. You can open groups and send messages at once. */
+  static connect(options) {
+    const client = new _Folkmoot(options);
+    const stop = client.#platform.watch({
+      check() {
+        if (client.#mayNotConnect()) return;
+        client.reconnectNow();
+        client.#session?.check();
+        client.#finder.look();
+      },
+      inFront: (isInFront) => client.#background.inFront(isInFront)
+    });
+    void client.#run().finally(stop);
+    return client;
+  }
+  get state() {
+    return this.#state;
+  }
+  /** Id of this device. */
+  get device() {
+    return this.#device;
+  }
+  /** The last error of the connection. */
+  get error() {
+    return this.#error;
+  }
+  /** The server's greeting: cluster, region, node and user id. Undefined while disconnected. */
+  get welcome() {
+    return this.#session?.welcome;
+  }
+  /** The conversations of this user, with their last lines and unread counts. */
+  get conversations() {
+    return this.#conversations ??= new Conversations(() => this.#session, this.#options.store, this.#kept);
+  }
+  /** Opens a group, whose timeline stays up to date until `closeGroup`. */
+  group(id) {
+    const bytes2 = groupIdBytes(id);
+    let group = this.#groups.get(id);
+    if (group === void 0) {
+      const { maxEntries, store } = this.#options;
+      group = new Group(bytes2, {
+        maxEntries,
+        random: this.#random,
+        store,
+        own: this.#kept,
+        media: this.#media,
+        user: () => this.#owner?.user,
+        changed: () => this.#conversations?.touch(id),
+        read: (cursor) => this.#conversations?.read(id, cursor),
+        set: (own) => this.#conversations?.set(id, own),
+        replaced: () => this.#replaced(id)
+      });
+      this.#groups.set(id, group);
+      if (this.#session !== void 0) void group.attach(this.#session);
+      const stopped = this.#stopped();
+      if (stopped !== void 0) group.shut(stopped);
+    }
+    return group;
+  }
+  /** The server has another history of a group. If an operator has restored a backup, the user's lists are older too. */
+  #replaced(group) {
+    this.#conversations?.replaced(group);
+    this.#kept.readAgain();
+    this.people.contacts.readAgain();
+  }
+  /** Closes a group, which then receives no more entries. */
+  closeGroup(id) {
+    const group = this.#groups.get(id);
+    if (group === void 0) return;
+    this.#groups.delete(id);
+    group.shut(closedError("this group was closed"));
+    if (this.#tabs?.uses(id) !== true) this.#session?.deactivate([groupIdBytes(id)]);
+  }
+  /** Deactivates the groups that were closed while Hello was under way. Without this, they would cause no bumps. */
+  #dropClosed(session, activated) {
+    const isUsed = (group) => this.#groups.has(group) || this.#tabs?.uses(group) === true;
+    const closed = activated.filter((a) => a.error === void 0 && !isUsed(groupIdText(a.group)));
+    if (closed.length > 0) session.deactivate(closed.map((a) => a.group));
+  }
+  /** Creates a group, with this user as its owner, and opens it. */
+  async createGroup(wanted) {
+    const session = this.#need();
+    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "createGroup", value }, "groupCreated");
+    return this.group(groupIdText(made.group));
+  }
+  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. */
+  async openDirect(user) {
+    const session = this.#need();
+    const value = create(OpenDirectSchema, { peer: userIdBytes(user), clientMsgId: newClientMsgId(session.stamp) });
+    const made = await session.request({ case: "openDirect", value }, "groupCreated");
+    return this.group(groupIdText(made.group));
+  }
+  /** Finds the people nearby who typed the same four digits, to enter one group with them. */
+  meet(digits, place) {
+    const host = { session: () => this.#need(), random: this.#random, open: (group) => this.group(group) };
+    return Meeting.begin(host, digits, place);
+  }
+  /** Joins an open group, and opens it. Existing members can call it too. */
+  async joinGroup(id, nick) {
+    const session = this.#need();
+    await act(session, groupIdBytes(id), 3 /* JOIN */, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
+    return this.#joined(session, id);
+  }
+  #joined(session, id) {
+    const known = this.#groups.get(id);
+    if (known !== void 0 && session.alive) void known.attach(session);
+    return known ?? this.group(id);
+  }
+  /**
+   * Shows a group before this user joins it. `link`: from `group.invites.link`, or an address that ends with it; or the id
+   * of a group that is open, or into which somebody has invited this user. Rejects with `not_found` if the link has ended.
+   */
+  async preview(link2) {
+    return previewGroup(this.#need(), link2, (group) => this.media(group));
+  }
+  /**
+   * Joins a group with a link, and opens it. If its admins decide who joins, this asks them with a reason of at most 200
+   * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere.
+   */
+  async joinBy(link2, nick = "", reason = "") {
+    const session = this.#need();
+    const { group, asked } = await joinBy(session, link2, nick, reason);
+    return asked ? void 0 : this.#joined(session, group);
+  }
+  /** Reads files of a group that need not be open, such as its picture. */
+  media(group) {
+    return new Media(group, this.#media);
+  }
+  /** Leaves a group and closes it. */
+  async leaveGroup(id) {
+    await act(this.#need(), groupIdBytes(id), 4 /* LEAVE */);
+    this.closeGroup(id);
+  }
+  /** Reads all groups of this user, once. `conversations` stays up to date. */
+  groups() {
+    return readGroups(this);
+  }
+  /** Counts the unread messages in all groups of this user, without fetching them. */
+  unreadCounts() {
+    return readUnreadCounts(this);
+  }
+  /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */
+  listGroups(page = new Uint8Array(), limit = 100) {
+    return this.request({ case: "listGroups", value: create(ListGroupsSchema, { page, limit }) }, "groups");
+  }
+  /** `unreadCounts` in the form of the protocol: ids are bytes, and numbers `bigint`. */
+  unread() {
+    return readUnread(this);
+  }
+  /** Reads the money of this user for red packets, in cents. Undefined if your application keeps the accounts. */
+  async balance() {
+    const { cents } = await this.request({ case: "getBalance", value: create(GetBalanceSchema) }, "balance");
+    return cents === void 0 ? void 0 : Number(cents);
+  }
+  /** Sends any request of the protocol, once. Rejects with a FolkmootError. */
+  request(request, expect) {
+    if (this.#session === void 0) return Promise.reject(this.#stopped() ?? disconnected("not connected now"));
+    return this.#session.request(request, expect);
+  }
+  #need() {
+    if (this.#session === void 0) throw this.#stopped() ?? disconnected("not connected now");
+    return this.#session;
+  }
+  /** The reason why this client will never connect again, if there is one. */
+  #stopped() {
+    if (this.#state === "closed") return closedError();
+    return this.#state === "refused" ? this.#error : void 0;
+  }
+  /** Whether this client is closed, or sleeps in the background. */
+  #mayNotConnect() {
+    this.#background.checkTime();
+    return this.#state === "closed" || this.#background.isAsleep;
+  }
+  /** Reconnects at once if the client is waiting to reconnect. In the background of a phone, it goes on waiting. */
+  reconnectNow() {
+    this.#wake?.();
+  }
+  /** Disconnects and closes all groups. The client cannot be used again. */
+  close() {
+    if (this.#state === "closed") return;
+    this.#set("closed");
+    for (const group of this.#groups.values()) group.shut(closedError());
+    this.#groups.clear();
+    this.#session?.goodbye();
+    this.#session = void 0;
+    this.#tabs?.close();
+    this.#background.cancel();
+    this.#wake?.();
+  }
+  async #token() {
+    return this.#lastToken = await this.#newToken();
+  }
+  async #newToken() {
+    const { token } = this.#options;
+    if (typeof token === "string") return token;
+    let timer;
+    const late = new Promise((_, reject) => {
+      timer = setTimeout(() => reject(deadlineError()), TOKEN_DEADLINE_MS);
+    });
+    try {
+      return await Promise.race([token(), late]);
+    } catch (thrown) {
+      throw new FolkmootError(LocalCode.Disconnected, "no_token", `cannot get a token: ${asError(thrown).message}`, true);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+  #hello(token) {
+    return create(HelloSchema, {
+      versionMin: VERSION_MIN,
+      versionMax: VERSION_MAX,
+      features: ["rows", "bumps", "tentative", "chat", ...this.#edges.follows ? ["edges"] : []],
+      token,
+      device: this.#device,
+      client: this.#options.client ?? "folkmoot-web/0.1.0",
+      changedSince: this.#changedSince,
+      active: [...this.#groups.values()].map((g) => g.resumePoint())
+    });
+  }
+  /** Starts a session over the first carrier that works. Returns undefined if this client was closed or fell asleep meanwhile. */
+  async #open(url, Sockets) {
+    const token = await this.#token();
+    await Promise.all([...this.#groups.values()].map((group) => group.restored));
+    let failure;
+    for (const Socket of Sockets) {
+      if (this.#mayNotConnect()) return void 0;
+      const deadline = Sockets.length === 1 ? CONNECT_DEADLINE_MS : CARRIER_DEADLINE_MS;
+      const hooks = { push: (body) => this.#push(body), opening: (session) => this.#opening = session };
+      try {
+        const session = await Session.open(Socket, url, () => this.#hello(token), hooks, deadline);
+        if (this.#tabs?.leads === false && Socket !== this.#tabs.Socket && this.#state !== "closed") {
+          session.goodbye();
+          failure = disconnected("another tab leads now");
+          break;
+        }
+        this.#Socket = Socket;
+        this.#url = url;
+        this.#own(session);
+        if (!this.#mayNotConnect()) return session;
+        session.goodbye();
+        return void 0;
+      } catch (error) {
+        const { code } = asError(error);
+        if (code !== LocalCode.Disconnected && code !== Code.Deadline) throw error;
+        failure ??= error;
+      }
+    }
+    throw failure;
+  }
+  /** The carriers for the next attempt. Others than the first one are tried only if no node can be reached over it. */
+  async #carriers(failures) {
+    if (this.#tabs?.leads === false) return [this.#tabs.Socket];
+    const { carriers, WebSocket: WebSocket2 } = this.#options;
+    const wanted = carriers ?? (WebSocket2 === void 0 ? this.#platform.carriers : ["websocket"]);
+    const all = await carrierSockets(wanted, async () => WebSocket2 ?? this.#platform.webSocket());
+    const isBlocked = failures >= this.#edges.count || this.#Socket !== void 0 && this.#Socket !== all[0];
+    return isBlocked ? all : all.slice(0, 1);
+  }
+  /** Uses a session until it ends, and replaces it when another node is nearer. Returns the last one and why it ended. */
+  async #serve(session) {
+    for (; ; ) {
+      this.#begin(session);
+      const next = await Promise.race([session.ended, this.#nearer(session)]);
+      this.#session = void 0;
+      this.#tabs?.offline();
+      for (const group of this.#groups.values()) group.detach();
+      this.people.contacts.detach();
+      this.#kept.detach();
+      if (next instanceof FolkmootError) return [session, next];
+      session.goodbye();
+      session = next;
+    }
+  }
+  /** Resolves with a session at a nearer node if there is one. Otherwise it stays pending. */
+  async #nearer(session) {
+    const Socket = this.#Socket;
+    while (session.alive) {
+      const url = await this.#finder.nearer(session, Socket);
+      const next = await this.#open(url, [Socket]).catch(() => void 0);
+      if (next !== void 0 && session.alive) return next;
+      next?.goodbye();
+    }
+    return new Promise(() => {
+    });
+  }
+  async #run() {
+    let attempt2 = 0;
+    let refusals = 0;
+    let failures = 0;
+    await this.#storeOpened;
+    while (this.#state !== "closed") {
+      if (this.#mayNotConnect()) {
+        await new Promise((resolve) => {
+          this.#wake = resolve;
+          this.#set("waiting");
+        });
+        attempt2 = 0;
+        continue;
+      }
+      const { sleeps } = this.#background;
+      this.#set("connecting");
+      let error;
+      let others = [];
+      try {
+        const session = await this.#open(this.#edges.first, await this.#carriers(failures++));
+        if (session === void 0) continue;
+        const since = Date.now();
+        refusals = failures = 0;
+        const [last, reason] = await this.#serve(session);
+        [error, others] = [reason, last.others];
+        if (Date.now() - since >= SETTLED_MS) attempt2 = 0;
+      } catch (thrown) {
+        error = asError(thrown);
+        const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
+        const local = error.code < 100 && error.code !== LocalCode.Closed;
+        if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
+          return this.#refused(error);
+        }
+      }
+      if (this.#state === "closed") return;
+      if (this.#background.sleeps !== sleeps) continue;
+      this.#edges.firstFailed();
+      this.#edges.recommend(others);
+      this.#fail(error);
+      this.#set("waiting");
+      const asked = Math.min(error.retryAfterMs, 6 * BACKOFF_CAP_MS);
+      await this.#sleep(asked + fullJitter(attempt2++, this.#random));
+    }
+  }
+  /** Opens the store, and takes over the messages that were not sent before. */
+  async #openStore() {
+    const { store, device } = this.#options;
+    if (store === void 0) return;
+    await store.open();
+    this.#owner = await store.owner();
+    const known = await store.device();
+    if (device === void 0 && known !== void 0) this.#device = known;
+    else await store.rememberDevice(this.#device);
+    if (store.channel !== void 0 && "BroadcastChannel" in globalThis) {
+      this.#tabs = await Tabs.join(store.channel, {
+        session: () => this.#session,
+        uses: (group) => this.#groups.has(group),
+        connect: () => this.reconnectNow()
+      });
+      if (this.#state === "closed") return this.#tabs.close();
+    }
+    await this.#adopt();
+  }
+  async #adopt() {
+    for (const message of await this.#options.store?.adopt() ?? []) this.group(message.group).restore(message);
+  }
+  /** Checks that the store belongs to the user of this session. */
+  #own(session) {
+    const { cluster, user } = session.welcome;
+    const owner = { cluster, user: user.length === 0 ? "" : userIdText(user) };
+    const known = this.#owner;
+    if (known === void 0) {
+      this.#owner = owner;
+      void this.#options.store?.rememberOwner(owner);
+    } else if (this.#options.store !== void 0 && (known.user !== owner.user || known.cluster !== owner.cluster)) {
+      session.goodbye();
+      const help = "this store belongs to another user: use another name or file for each user";
+      throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
+    }
+  }
+  #begin(session) {
+    const { welcome } = session;
+    this.#session = session;
+    this.#error = void 0;
+    if (welcome.changed !== void 0) this.#changedSince = welcome.changed.changedSince;
+    this.#set("online");
+    this.emit("welcome", welcome);
+    const active = new Map(welcome.active.map((a) => [groupIdText(a.group), a]));
+    for (const group of this.#groups.values()) void group.attach(session, active.get(group.id));
+    this.#dropClosed(session, welcome.active);
+    this.#tabs?.online();
+    this.#conversations?.refresh();
+    this.people.contacts.attach(session);
+    this.#kept.attach(session);
+    void this.#adopt();
+  }
+  #push(body) {
+    this.#background.checkTime();
+    this.#tabs?.push(body);
+    if (this.#kept.push(body) || this.people.contacts.push(body)) return;
+    const bytes2 = body.value.group;
+    if (bytes2 === void 0) return;
+    if (body.case === "accessLost") this.#conversations?.touch(groupIdText(bytes2));
+    for (const group of this.#groups.values()) {
+      if (group.matches(bytes2)) return group.push(body);
+    }
+    if (body.case === "activated" && this.#session !== void 0) {
+      this.#dropClosed(this.#session, [body.value]);
+    }
+    if (body.case !== "bump") return;
+    this.#conversations?.touch(groupIdText(bytes2));
+    const { unread, mentioned } = body.value;
+    this.emit("bump", { group: groupIdText(bytes2), unread: Number(unread), mentioned });
+  }
+  /** Stops this client. What waits for the next session would wait forever, so it fails. */
+  #refused(refusal) {
+    const { code, name, message, temporary } = refusal;
+    const isFixed = code === Code.TokenExpired && typeof this.#options.token === "string";
+    const hint = "; pass a function as `token`, so that the client can get a new one";
+    const error = isFixed ? new FolkmootError(code, name, message + hint, temporary) : refusal;
+    this.#fail(error);
+    for (const group of this.#groups.values()) group.shut(error);
+    this.#set("refused");
+  }
+  #fail(error) {
+    this.#error = error;
+    this.emit("error", error);
+  }
+  #set(state) {
+    if (this.#state === state) return;
+    this.#state = state;
+    this.emit("state", state);
+  }
+  #sleep(ms) {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, ms);
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+};
+
+// src/search.ts
+var OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
+var PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
+var SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
+function searchForm(text) {
+  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
+  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
+}
+var WRITTEN = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
+function contains({ kind, text, attachments, poll, packet }, wanted) {
+  if (!WRITTEN.has(kind)) return false;
+  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
+  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
+  return searchForm(parts.join("\n")).includes(wanted);
+}
+
+// src/store/tables.ts
+var Unusable = class extends Error {
+};
+
+// src/store/database.ts
+var Database = class {
+  #driver;
+  #check;
+  #connection;
+  #instance;
+  #isEnded = false;
+  #problem;
+  /** Writes happen one after the other. */
+  #queue = Promise.resolve();
+  /** What an empty database needs, by name. */
+  #latest = /* @__PURE__ */ new Map();
+  /** What the database lacks, by name. */
+  #missing = /* @__PURE__ */ new Map();
+  #retry;
+  /** When deleting entries last made no room. */
+  #fullAt = -Infinity;
+  /** `check` runs for each new connection, and may throw `Unusable`. */
+  constructor(driver, check) {
+    this.#driver = driver;
+    this.#check = check;
+  }
+  /** Why the last operation failed, until the database has everything again. */
+  get problem() {
+    return this.#problem;
+  }
+  /** Resolves when the writes until now have ended. */
+  get written() {
+    return this.#queue;
+  }
+  /** Returns the result of `work`, or `otherwise` if it fails. */
+  async read(work, otherwise) {
+    try {
+      return await this.#connected(work);
+    } catch (error) {
+      this.#failed(error);
+      return otherwise;
+    }
+  }
+  /** Resolves when the write has succeeded or failed. */
+  write(write) {
+    return this.#enqueue(async () => {
+      if (write.name !== void 0) {
+        this.#missing.set(write.name, write);
+        if (write.deletes === true) this.#latest.delete(write.name);
+        else this.#latest.set(write.name, write);
+      }
+      if (await this.#run(write)) await this.#catchUp();
+    });
+  }
+  /** Notes a value that this store has read, to write it again if the system deletes the database. */
+  holds(write) {
+    const { name } = write;
+    if (name !== void 0 && !this.#latest.has(name) && !this.#missing.has(name)) this.#latest.set(name, write);
+  }
+  /** Closes the connection after the writes until now. The next operation opens another one. */
+  pause() {
+    void this.#enqueue(async () => this.#disconnect(this.#connection));
+  }
+  /** Closes the database for good. */
+  end(problem) {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#problem = problem;
+    clearTimeout(this.#retry);
+    this.#latest.clear();
+    this.#missing.clear();
+    this.#disconnect(this.#connection);
+    this.#driver.release?.();
+  }
+  #enqueue(work) {
+    return this.#queue = this.#queue.then(() => this.#isEnded ? void 0 : work());
+  }
+  /** Writes what the database lacks, first what no server has. */
+  async #catchUp() {
+    const writes = [...this.#missing.values()].sort((a, b) => Number(b.isOnlyCopy ?? false) - Number(a.isOnlyCopy ?? false));
+    for (const write of writes) if (!await this.#run(write)) return;
+    if (!this.#isEnded && this.#missing.size === 0) this.#problem = void 0;
+  }
+  /** Connects and writes what the database lacks, without waiting for the next write: the app may end before it. */
+  recover() {
+    void this.#enqueue(async () => {
+      if (await this.read(async () => true, false)) await this.#catchUp();
+    });
+  }
+  /** Returns whether the write succeeded. */
+  async #run(write) {
+    try {
+      await this.#connected((db) => this.#withRoom(db, write));
+    } catch (error) {
+      this.#failed(error);
+      return false;
+    }
+    if (write.name !== void 0) this.#missing.delete(write.name);
+    return true;
+  }
+  /** Deletes more and more of the oldest entries until the write fits. */
+  async #withRoom(db, write) {
+    const isPaused = performance.now() < this.#fullAt + STORE_FULL_PAUSE_MS;
+    const shares = write.isOnlyCopy === true ? STORE_SHARES : STORE_SHARES.slice(0, isPaused ? 0 : 2);
+    for (let round = 0; ; round++) {
+      try {
+        return await write.run(db);
+      } catch (error) {
+        if (this.#driver.faultOf(error) !== "full") throw error;
+        const share = shares[round];
+        if (share === void 0 || !await db.deleteShare(share)) {
+          if (round > 0) this.#fullAt = performance.now();
+          throw error;
+        }
+        await new Promise((resolve) => setTimeout(resolve, 100));
+      }
+    }
+  }
+  /** Runs `work`, and once more with a new connection if this one is broken. */
+  async #connected(work) {
+    for (let isLast = false; ; isLast = true) {
+      if (this.#isEnded) throw new Unusable("it is closed");
+      const connection = this.#connection ??= this.#connect();
+      let db;
+      try {
+        db = await connection;
+        return await work(db);
+      } catch (error) {
+        const isBroken = this.#driver.faultOf(error) === "broken";
+        if (isBroken || db === void 0) this.#disconnect(connection);
+        if (!isBroken || isLast) throw error;
+      }
+    }
+  }
+  async #connect() {
+    const db = await this.#driver.open({
+      closed: () => {
+        this.#disconnect(connection);
+        this.recover();
+      },
+      ended: (problem) => this.end(problem)
+    });
+    const connection = this.#connection;
+    if (this.#isEnded) this.#driver.release?.();
+    try {
+      await this.#check(db);
+    } catch (error) {
+      db.close();
+      throw error;
+    }
+    const instance = await db.instance().catch(() => void 0);
+    if (instance === void 0 || instance !== this.#instance) {
+      for (const [name, write] of this.#latest) this.#missing.set(name, write);
+    }
+    this.#instance = instance;
+    if (this.#missing.size > 0) this.#recoverLater();
+    return db;
+  }
+  #disconnect(connection) {
+    if (this.#connection === connection) this.#connection = void 0;
+    connection?.then((db) => db.close(), () => {
+    });
+  }
+  #failed(error) {
+    if (this.#isEnded) return;
+    const problem = `${this.#driver.title} failed: ${asError(error).message || error.name}`;
+    if (error instanceof Unusable || this.#driver.faultOf(error) === "final") return this.end(problem);
+    this.#problem = problem;
+    if (this.#missing.size > 0 || this.#connection === void 0) this.#recoverLater();
+  }
+  #recoverLater() {
+    this.#retry ??= setTimeout(() => {
+      this.#retry = void 0;
+      this.recover();
+    }, STORE_RETRY_MS);
+  }
+};
+
+// src/store/store.ts
+var DRAFT = "draft ";
+var RESPONSES = "responses ";
+var IV = 12;
+var KEY_CHECK = new TextEncoder().encode("folkmoot");
+function erased(sealed) {
+  if (sealed.bodyHash.length > 0) return sealed;
+  const hash = bodyHash(sealed.salt, sealed.body);
+  return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
+}
+var withBytes = (_, value) => Array.isArray(value?.bytes) ? Uint8Array.from(value.bytes) : value;
+var UNSENT = "unsent ";
+var Store = class {
+  #limits;
+  #database;
+  #rawKey;
+  #tab;
+  #key;
+  /** The user of this store's client. */
+  #owner;
+  /** The last place of the unsent messages that the database had when this store opened it. */
+  #lastOldOrder;
+  #order = 0;
+  /** The places of this tab's unsent messages after `#lastOldOrder`, by id. A new state of a message keeps its place. */
+  #orders = /* @__PURE__ */ new Map();
+  #kept = 0;
+  /** @internal With a `key`, the store seals texts and names. */
+  constructor(driver, limits, key) {
+    this.#limits = limits;
+    this.#rawKey = key;
+    this.#database = new Database(driver, (db) => this.#check(db));
+  }
+  /** Identifies this tab, or this run of the app. */
+  get tab() {
+    return this.#tab ??= hex(randomBytes(8));
+  }
+  /** @internal Names the channel of the tabs that share this store and one session. */
+  get channel() {
+    return void 0;
+  }
+  /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
+  get problem() {
+    return this.#database.problem;
+  }
+  /** @internal Opens the database. */
+  open() {
+    return this.#database.read(async () => {
+    }, void 0);
+  }
+  /** @internal Closes the database while the app sleeps. */
+  pause() {
+    this.#database.pause();
+  }
+  /** @internal Opens it again. If the system has deleted it meanwhile, the store writes what it still knows. */
+  resume() {
+    this.#database.recover();
+  }
+  /** Checks that a new connection leads to a database with this key and of this user. */
+  async #check(db) {
+    const key = this.#rawKey;
+    try {
+      this.#key ??= key && await crypto.subtle.importKey("raw", key, "AES-GCM", false, ["encrypt", "decrypt"]);
+    } catch (error) {
+      throw new Unusable(`it cannot use the key: ${asError(error).message}`);
+    }
+    const check = await db.value("key");
+    if (check === void 0) await db.setValue("key", await this.#seal(KEY_CHECK));
+    const opened = check === void 0 ? KEY_CHECK : await this.#unseal(check).catch(() => void 0);
+    if (opened === void 0 || !sameBytes(opened, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
+    await this.#checkOwner(db);
+    this.#lastOldOrder ??= (await db.messages()).reduce((last, row) => Math.max(last, row.order), 0);
+  }
+  /** The client checks this too, but not if the database failed when it started. */
+  async #checkOwner(db) {
+    const [kept, owner] = [await db.value("owner"), this.#owner];
+    if (kept === void 0 || owner === void 0) return;
+    if (kept.user !== owner.user || kept.cluster !== owner.cluster) throw new Unusable("it belongs to another user");
+  }
+  /** @internal */
+  async device() {
+    const device = await this.#database.read((db) => db.value("device"), void 0);
+    if (device !== void 0) this.#database.holds(this.#deviceWrite(device));
+    return device;
+  }
+  /** @internal */
+  rememberDevice(device) {
+    return this.#database.write(this.#deviceWrite(device));
+  }
+  /** @internal */
+  async owner() {
+    const owner = await this.#database.read((db) => db.value("owner"), void 0);
+    if (owner !== void 0) this.#database.holds(this.#ownerWrite(this.#owner = owner));
+    return owner;
+  }
+  /** @internal */
+  rememberOwner(owner) {
+    return this.#database.write(this.#ownerWrite(this.#owner = owner));
+  }
+  /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. */
+  keep(group, entries) {
+    return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
+  }
+  async #keep(db, group, entries) {
+    const rows = await Promise.all(entries.map((sealed) => this.#row(group, sealed)));
+    if (rows.length === 0) return;
+    const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
+    const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
+    if (isOther) await db.deleteEntries(group);
+    const bySeq = new Map(rows.map((row) => [row.seq, row]));
+    const recalls = [...rows, ...await db.changes(group, from, to)].filter((row) => row.recalls);
+    for (const target of new Set(recalls.map((row) => row.target ?? 0))) {
+      const versions = [...await this.#versions(db, group, target), ...rows.filter((row) => (row.target ?? row.seq) === target)];
+      for (const row of versions) if (!row.recalls) bySeq.set(row.seq, await this.#withoutText(row));
+    }
+    await db.putEntries([...bySeq.values()].sort((a, b) => a.seq - b.seq));
+    this.#kept += rows.length;
+    if (this.#kept >= STORE_CHECK_EVERY) await this.#deleteOldest(db);
+  }
+  /** @internal Returns the last entries before `before`, or the newest ones: in order, and none is missing. */
+  page(group, before, limit) {
+    return this.#database.read(async (db) => {
+      const end2 = before ?? await db.lastSeq(group) + 1;
+      const rows = await db.entries(group, end2 - limit, end2 - 1);
+      const gap = rows.findLastIndex((row, at) => row.seq !== end2 - rows.length + at);
+      return Promise.all(rows.slice(gap + 1).map((row) => this.#sealedEntry(row)));
+    }, []);
+  }
+  /** @internal Deletes the entries of a group, and the reactions to them. */
+  forget(group) {
+    const run = async (db) => {
+      await db.setValue(RESPONSES + group, void 0);
+      await db.deleteEntries(group);
+    };
+    return this.#database.write({ name: `entries ${group}`, deletes: true, run });
+  }
+  /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
+  keepResponses(group, responses) {
+    return this.#database.write({ run: async (db) => db.setValue(RESPONSES + group, await this.#seal(responses)) });
+  }
+  /** @internal */
+  responses(group) {
+    return this.#database.read(async (db) => {
+      const kept = await db.value(RESPONSES + group);
+      return kept && this.#unseal(kept);
+    }, void 0);
+  }
+  /** @internal Keeps the list of the user's groups. */
+  keepGroups(groups) {
+    return this.#keepText("conversations", groups);
+  }
+  /** @internal */
+  groups() {
+    return this.#text("conversations");
+  }
+  /** @internal Keeps the user's contacts. */
+  keepContacts(contacts) {
+    return this.#keepText("contacts", contacts);
+  }
+  /** @internal */
+  contacts() {
+    return this.#text("contacts");
+  }
+  /** @internal Keeps what the user keeps about groups on all devices. */
+  keepOwn(own) {
+    return this.#keepText("own", own);
+  }
+  /** @internal */
+  own() {
+    return this.#text("own");
+  }
+  /** @internal Keeps a draft that the server does not have. Undefined: it has it now. */
+  keepDraft(group, text) {
+    return this.#keepText(DRAFT + group, text);
+  }
+  /** @internal Returns these drafts by group. */
+  drafts() {
+    return this.#database.read(async (db) => {
+      const drafts = /* @__PURE__ */ new Map();
+      for (const [key, bytes2] of await db.values(DRAFT)) drafts.set(key.slice(DRAFT.length), await this.#heldText(key, bytes2));
+      return drafts;
+    }, /* @__PURE__ */ new Map());
+  }
+  /** @internal Keeps a message, or its new state. */
+  keepMessage(message) {
+    return this.#database.write(this.#messageWrite(message));
+  }
+  /** @internal */
+  deleteMessage(id) {
+    this.#orders.delete(id);
+    return this.#database.write({ name: UNSENT + id, deletes: true, run: (db) => db.deleteMessage(id) });
+  }
+  /** @internal Takes over the messages of closed tabs and earlier runs. Returns them in order. */
+  async adopt() {
+    await this.#database.written;
+    const messages = await this.#database.read(async (db) => {
+      const orphans = await db.adopt(this.tab);
+      orphans.sort((a, b) => a.order - b.order);
+      return Promise.all(orphans.map(async ({ id, group, bytes: bytes2 }) => {
+        const kept = JSON.parse(new TextDecoder().decode(await this.#unseal(bytes2)), withBytes);
+        const clientMsgId = kept.clientMsgId && Uint8Array.from(kept.clientMsgId);
+        return { ...NO_EXTRAS, ...kept, id, group, clientMsgId };
+      }));
+    }, []);
+    for (const message of messages) this.#database.holds(this.#messageWrite(message));
+    return messages;
+  }
+  /**
+   * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
+   * ignores case and accents.
+   */
+  async search(text, { group, limit = 50 } = {}) {
+    const wanted = searchForm(text).trim();
+    const found = /* @__PURE__ */ new Map();
+    if (wanted === "") return [];
+    const kept = await this.own();
+    const own = new Map(kept === void 0 ? [] : JSON.parse(kept).groups);
+    const isDeleted = (of, seq) => isHidden(own.get(of) ?? { hidden: [] }, seq);
+    return this.#database.read(async (db) => {
+      let before;
+      for (; ; ) {
+        const rows = await db.newest(before, STORE_SCAN);
+        for (const row of rows) {
+          if (group !== void 0 && row.group !== group || isDeleted(row.group, row.target ?? row.seq)) continue;
+          if (!contains(readEntry(await this.#sealedEntry(row)), wanted)) continue;
+          const message = await this.#message(db, row.group, row.target ?? row.seq);
+          if (message !== void 0 && contains(message, wanted)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
+        }
+        before = rows.at(-1)?.time;
+        if (found.size >= limit || rows.length < STORE_SCAN) return [...found.values()].slice(0, limit);
+      }
+    }, []);
+  }
+  /** Closes the database, so that the application can delete it. */
+  close() {
+    this.#database.end("the application closed the store");
+  }
+  /** Reads a message, and its edits and recalls. */
+  async #versions(db, group, seq) {
+    return (await Promise.all([db.entries(group, seq, seq), db.changes(group, seq, seq)])).flat();
+  }
+  /** A message with its edits. */
+  async #message(db, group, seq) {
+    const entries = [];
+    for (const row of await this.#versions(db, group, seq)) entries.push(readEntry(await this.#sealedEntry(row)));
+    const view = new View();
+    view.append(entries, 0);
+    return view.get(seq);
+  }
+  /** Whether the server has replaced the history that the store has: the new entries do not fit to it. */
+  async #isOtherHistory(db, group, from, to, entries) {
+    for (const row of await db.entries(group, from - 1, to + 1)) {
+      const kept = await this.#sealedEntry(row);
+      const [before, same, next] = [-1, 0, 1].map((step) => entries.get(row.seq + step));
+      if (same !== void 0) {
+        if (!sameBytes(same.chain, kept.chain)) return true;
+        continue;
+      }
+      if (before !== void 0 && !follows(kept, before.chain)) return true;
+      if (next !== void 0 && !follows(next, kept.chain)) return true;
+    }
+    return false;
+  }
+  async #withoutText(row) {
+    return { ...row, bytes: await this.#seal(toBinary(SealedEntrySchema, erased(await this.#sealedEntry(row)))) };
+  }
+  /** Deletes what is too old, and the oldest tenth if there is too much. A wrong clock of the device deletes nothing. */
+  async #deleteOldest(db) {
+    this.#kept = 0;
+    const newest = (await db.newest(void 0, 1))[0]?.time ?? 0;
+    await db.deleteBefore(newest - (this.#limits.maxAge ?? STORE_AGE_MS));
+    if (await db.size() > (this.#limits.maxBytes ?? STORE_BYTES)) await db.deleteShare(0.1);
+  }
+  async #row(group, sealed) {
+    const { kind, seq, time, header } = readEntry(sealed);
+    const bytes2 = await this.#seal(toBinary(SealedEntrySchema, sealed));
+    const row = { group, seq, time, bytes: bytes2 };
+    if (kind !== "edit" && kind !== "recall") return row;
+    return { ...row, target: Number(header.target), recalls: kind === "recall" };
+  }
+  async #sealedEntry(row) {
+    return fromBinary(SealedEntrySchema, await this.#unseal(row.bytes));
+  }
+  async #seal(bytes2) {
+    if (this.#key === void 0) return bytes2;
+    const iv = randomBytes(IV);
+    const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, this.#key, bytes2);
+    const all = new Uint8Array(IV + sealed.byteLength);
+    all.set(iv);
+    all.set(new Uint8Array(sealed), IV);
+    return all;
+  }
+  async #unseal(bytes2) {
+    if (this.#key === void 0) return bytes2;
+    const parts = { name: "AES-GCM", iv: bytes2.slice(0, IV) };
+    return new Uint8Array(await crypto.subtle.decrypt(parts, this.#key, bytes2.slice(IV)));
+  }
+  #deviceWrite(device) {
+    return { name: "device", isOnlyCopy: true, run: (db) => db.setValue("device", device) };
+  }
+  #ownerWrite(owner) {
+    return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => db.setValue("owner", owner)) };
+  }
+  #messageWrite({ id, group, ...rest }) {
+    const order = this.#orders.get(id) ?? ++this.#order;
+    this.#orders.set(id, order);
+    const run = async (db) => {
+      const text = JSON.stringify(rest, (_, field) => field instanceof Uint8Array ? { bytes: [...field] } : field);
+      const bytes2 = await this.#seal(new TextEncoder().encode(text));
+      await db.putMessage({ id, order: (this.#lastOldOrder ?? 0) + order, tab: this.tab, group, bytes: bytes2 });
+    };
+    return { name: UNSENT + id, isOnlyCopy: true, run };
+  }
+  /** Without a text, it deletes the key. */
+  #textWrite(key, text) {
+    const run = async (db) => {
+      await db.setValue(key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
+    };
+    return { name: key, isOnlyCopy: key.startsWith(DRAFT), deletes: text === void 0, run };
+  }
+  #keepText(key, text) {
+    return this.#database.write(this.#textWrite(key, text));
+  }
+  #text(key) {
+    return this.#database.read(async (db) => {
+      const kept = await db.value(key);
+      return kept && this.#heldText(key, kept);
+    }, void 0);
+  }
+  /** Decodes a text, and remembers it in case the system deletes the database. */
+  async #heldText(key, bytes2) {
+    const text = new TextDecoder().decode(await this.#unseal(bytes2));
+    this.#database.holds(this.#textWrite(key, text));
+    return text;
+  }
+};
+
+// src/store/browser.ts
+var BrowserStore = class extends Store {
+  name;
+  constructor(options = {}) {
+    const name = options.name ?? "folkmoot";
+    super(indexedDbDriver(name, () => this.tab), options, options.key);
+    this.name = name;
+  }
+  /** @internal */
+  get channel() {
+    return `folkmoot ${this.name}`;
+  }
+};
+var VERSION = 1;
+var INSTANCE = "instance";
+var FAULTS = {
+  QuotaExceededError: "full",
+  InvalidStateError: "broken",
+  UnknownError: "broken",
+  AbortError: "broken",
+  VersionError: "final",
+  SecurityError: "final"
+};
+var result = (request) => new Promise((resolve, reject) => {
+  request.onsuccess = () => resolve(request.result);
+  request.onerror = () => reject(request.transaction?.error ?? request.error);
+});
+var done = (transaction) => new Promise((resolve, reject) => {
+  transaction.oncomplete = () => resolve();
+  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
+});
+var seqs = (group, from = 0, to = Infinity) => IDBKeyRange.bound([group, from], [group, to]);
+function indexedDbDriver(name, tab) {
+  const lockOf = (tab2) => `folkmoot ${name} tab ${tab2}`;
+  let release;
+  return {
+    title: "the browser's store",
+    async open(events) {
+      const db = await openDatabase(name, events);
+      release ??= liveAs(lockOf(tab()));
+      return tablesOf(db, lockOf);
+    },
+    faultOf: (error) => FAULTS[error?.name ?? ""],
+    release: () => release?.()
+  };
+}
+async function openDatabase(name, events) {
+  if (!("indexedDB" in globalThis)) {
+    throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
+  }
+  const request = indexedDB.open(name, VERSION);
+  request.onupgradeneeded = () => {
+    const db2 = request.result;
+    db2.createObjectStore("state");
+    db2.createObjectStore("outbox", { keyPath: "id" });
+    const entries = db2.createObjectStore("entries", { keyPath: ["group", "seq"] });
+    entries.createIndex("time", "time");
+    entries.createIndex("target", ["group", "target"]);
+  };
+  const db = await result(request);
+  db.onversionchange = () => events.ended("another tab has deleted or upgraded the store");
+  db.onclose = events.closed;
+  return db;
+}
+function tablesOf(db, lockOf) {
+  const read = (name) => db.transaction(name).objectStore(name);
+  const write = async (name, work) => {
+    const transaction = db.transaction(name, "readwrite");
+    const [outcome2] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
+    return outcome2;
+  };
+  return {
+    instance: () => write("state", async (table) => {
+      const known = await result(table.get(INSTANCE));
+      const instance = known ?? hex(randomBytes(8));
+      if (known === void 0) table.put(instance, INSTANCE);
+      return instance;
+    }),
+    value: (key) => result(read("state").get(key)),
+    setValue: (key, value) => write("state", (table) => void (value === void 0 ? table.delete(key) : table.put(value, key))),
+    async values(prefix) {
+      const [table, range] = [read("state"), IDBKeyRange.bound(prefix, `${prefix}￿`)];
+      const [keys, values] = await Promise.all([result(table.getAllKeys(range)), result(table.getAll(range))]);
+      return values.map((value, at) => [String(keys[at]), value]);
+    },
+    entries: (group, from, to) => result(read("entries").getAll(seqs(group, from, to))),
+    changes: (group, from, to) => result(read("entries").index("target").getAll(seqs(group, from, to))),
+    async lastSeq(group) {
+      const cursor = await result(read("entries").openKeyCursor(seqs(group), "prev"));
+      return cursor?.primaryKey?.[1] ?? 0;
+    },
+    newest: (before, count) => new Promise((resolve, reject) => {
+      const rows = [];
+      const request = read("entries").index("time").openCursor(IDBKeyRange.upperBound(before ?? Infinity, true), "prev");
+      request.onerror = () => reject(request.error);
+      request.onsuccess = () => {
+        const cursor = request.result;
+        const row = cursor?.value;
+        if (row === void 0 || rows.length >= count && row.time !== rows.at(-1)?.time) return resolve(rows);
+        rows.push(row);
+        cursor?.continue();
+      };
+    }),
+    async size() {
+      const index = read("entries").index("time");
+      const [count, sample] = await Promise.all([result(index.count()), result(index.getAll(null, STORE_SCAN))]);
+      return sample.reduce((sum, row) => sum + row.bytes.length + 100, 0) / Math.max(1, sample.length) * count;
+    },
+    putEntries: (rows) => write("entries", (table) => rows.forEach((row) => table.put(row))),
+    deleteEntries: (group) => write("entries", (table) => void table.delete(seqs(group))),
+    deleteBefore: (time) => write("entries", (table) => {
+      const request = table.index("time").openCursor(IDBKeyRange.upperBound(time, true));
+      request.onsuccess = () => {
+        request.result?.delete();
+        request.result?.continue();
+      };
+    }),
+    deleteShare: (share) => write("entries", async (table) => {
+      const count = await result(table.count());
+      if (count === 0) return false;
+      for (const key of await result(table.index("time").getAllKeys(null, Math.ceil(count * share)))) table.delete(key);
+      return true;
+    }),
+    messages: () => result(read("outbox").getAll()),
+    putMessage: (row) => write("outbox", async (table) => {
+      const known = await result(table.get(row.id));
+      table.put({ ...row, order: known?.order ?? row.order });
+    }),
+    deleteMessage: (id) => write("outbox", (table) => void table.delete(id)),
+    async adopt(tab) {
+      const living = new Set(await livingTabs());
+      return write("outbox", async (table) => {
+        const rows = await result(table.getAll());
+        const orphans = rows.filter((row) => row.tab !== tab && !living.has(lockOf(row.tab)));
+        for (const row of orphans) table.put({ ...row, tab });
+        return orphans;
+      });
+    },
+    close: () => db.close()
+  };
+}
+
+// src/store/sqlite.ts
+var SqliteStore = class extends Store {
+  /** Only one store may use a file at a time. */
+  constructor(open, limits = {}) {
+    super(new SqliteDriver(open), limits);
+  }
+};
+var VERSION2 = 1;
+var SCHEMA = [
+  "PRAGMA auto_vacuum = FULL",
+  "CREATE TABLE IF NOT EXISTS state (key TEXT PRIMARY KEY, value BLOB NOT NULL)",
+  "CREATE TABLE IF NOT EXISTS outbox (id TEXT PRIMARY KEY, place INTEGER NOT NULL, tab TEXT NOT NULL, group_id TEXT NOT NULL, bytes BLOB NOT NULL)",
+  `CREATE TABLE IF NOT EXISTS entries (
+    group_id TEXT NOT NULL, seq INTEGER NOT NULL, time INTEGER NOT NULL, target INTEGER, recalls INTEGER NOT NULL, bytes BLOB NOT NULL,
+    PRIMARY KEY (group_id, seq))`,
+  "CREATE INDEX IF NOT EXISTS entries_by_time ON entries (time)",
+  "CREATE INDEX IF NOT EXISTS entries_by_target ON entries (group_id, target, seq) WHERE target IS NOT NULL",
+  "INSERT OR IGNORE INTO state VALUES ('instance', json_quote(hex(randomblob(8))))",
+  `PRAGMA user_version = ${VERSION2}`
+];
+var SqliteError = class extends Error {
+};
+var SqliteDriver = class {
+  title = "the SQLite store";
+  #open;
+  #last = Promise.resolve();
+  constructor(open) {
+    this.#open = open;
+  }
+  async open() {
+    const db = adapted(await this.#inTurn(async () => this.#open()));
+    let isClosed = false;
+    const tables = new SqliteTables(
+      (sql, values) => this.#inTurn(async () => {
+        if (isClosed) throw new Error("the database is closed");
+        return (await db.execute(sql, values)).rows;
+      }),
+      () => void this.#inTurn(async () => {
+        if (isClosed) return;
+        isClosed = true;
+        await db.close();
+      }).catch(() => {
+      })
+      // the connection was already broken
+    );
+    try {
+      await tables.prepare();
+    } catch (error) {
+      tables.close();
+      throw error;
+    }
+    return tables;
+  }
+  faultOf(error) {
+    if (!(error instanceof SqliteError)) return void 0;
+    if (/disk is full/.test(error.message)) return "full";
+    return /not a database|malformed/.test(error.message) ? "final" : "broken";
+  }
+  /** Calls the library one call at a time: it must not close a database during a statement, or open one that it still closes. */
+  #inTurn(call) {
+    const outcome2 = this.#last.then(call).catch((error) => {
+      throw new SqliteError(asError(error).message);
+    });
+    this.#last = outcome2.catch(() => {
+    });
+    return outcome2;
+  }
+};
+function adapted(db) {
+  if (!("getAllAsync" in db)) return db;
+  return { execute: async (sql, values) => ({ rows: await db.getAllAsync(sql, values) }), close: () => db.closeAsync() };
+}
+var bytesOf2 = (blob) => new Uint8Array(blob);
+function encode(value) {
+  if (value instanceof Uint8Array) return value;
+  return typeof value === "bigint" ? `${value}n` : JSON.stringify(value);
+}
+function decode(value) {
+  if (typeof value !== "string") return bytesOf2(value);
+  return value.endsWith("n") ? BigInt(value.slice(0, -1)) : JSON.parse(value);
+}
+var SqliteTables = class {
+  close;
+  #execute;
+  constructor(execute, close) {
+    this.#execute = execute;
+    this.close = close;
+  }
+  /** Creates the tables in a new file. */
+  async prepare() {
+    await this.#run("PRAGMA secure_delete = ON");
+    const version = await this.#number("PRAGMA user_version");
+    if (version > VERSION2) throw new Unusable("a newer version of the app has written it");
+    if (version < VERSION2) for (const statement of SCHEMA) await this.#run(statement);
+  }
+  async instance() {
+    return await this.value("instance") ?? "";
+  }
+  async value(key) {
+    const [row] = await this.#rows("SELECT value FROM state WHERE key = ?", key);
+    return row && decode(row.value);
+  }
+  setValue(key, value) {
+    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode(value));
+    return this.#run("DELETE FROM state WHERE key = ?", key);
+  }
+  async values(prefix) {
+    const rows = await this.#rows("SELECT * FROM state WHERE key BETWEEN ? AND ?", prefix, `${prefix}~`);
+    return rows.map(({ key, value }) => [key, bytesOf2(value)]);
+  }
+  entries(group, from, to) {
+    return this.#entries("group_id = ? AND seq BETWEEN ? AND ? ORDER BY seq", group, from, to);
+  }
+  changes(group, from, to) {
+    return this.#entries("group_id = ? AND target BETWEEN ? AND ? ORDER BY target, seq", group, from, to);
+  }
+  lastSeq(group) {
+    return this.#number("SELECT max(seq) FROM entries WHERE group_id = ?", group);
+  }
+  newest(before, count) {
+    const end2 = before ?? Number.MAX_SAFE_INTEGER;
+    const start = "SELECT min(time) FROM (SELECT time FROM entries WHERE time < ? ORDER BY time DESC LIMIT ?)";
+    return this.#entries(`time < ? AND time >= (${start}) ORDER BY time DESC, group_id DESC, seq DESC`, end2, end2, count);
+  }
+  /** The size of the file, which `auto_vacuum` keeps free of empty pages. */
+  async size() {
+    return await this.#number("PRAGMA page_count") * await this.#number("PRAGMA page_size");
+  }
+  async putEntries(rows) {
+    for (let at = 0; at < rows.length; at += SQLITE_ROWS) {
+      const part = rows.slice(at, at + SQLITE_ROWS);
+      const values = part.flatMap(({ group, seq, time, target, recalls, bytes: bytes2 }) => [group, seq, time, target ?? null, recalls ? 1 : 0, bytes2]);
+      await this.#execute(`INSERT OR REPLACE INTO entries VALUES ${part.map(() => "(?, ?, ?, ?, ?, ?)").join()}`, values);
+    }
+  }
+  deleteEntries(group) {
+    return this.#run("DELETE FROM entries WHERE group_id = ?", group);
+  }
+  deleteBefore(time) {
+    return this.#run("DELETE FROM entries WHERE time < ?", time);
+  }
+  async deleteShare(share) {
+    const count = await this.#number("SELECT count(*) FROM entries");
+    if (count === 0) return false;
+    await this.#run("DELETE FROM entries WHERE rowid IN (SELECT rowid FROM entries ORDER BY time LIMIT ?)", Math.ceil(count * share));
+    return true;
+  }
+  async messages() {
+    const rows = await this.#rows("SELECT * FROM outbox");
+    return rows.map(({ id, place, tab, group_id, bytes: bytes2 }) => ({ id, order: place, tab, group: group_id, bytes: bytesOf2(bytes2) }));
+  }
+  putMessage({ id, order, tab, group, bytes: bytes2 }) {
+    const update = "ON CONFLICT (id) DO UPDATE SET tab = excluded.tab, bytes = excluded.bytes";
+    return this.#run(`INSERT INTO outbox VALUES (?, ?, ?, ?, ?) ${update}`, id, order, tab, group, bytes2);
+  }
+  deleteMessage(id) {
+    return this.#run("DELETE FROM outbox WHERE id = ?", id);
+  }
+  /** All other tabs are earlier runs of the app. */
+  async adopt(tab) {
+    const orphans = (await this.messages()).filter((row) => row.tab !== tab);
+    if (orphans.length > 0) await this.#run("UPDATE outbox SET tab = ?", tab);
+    return orphans;
+  }
+  async #entries(condition, ...values) {
+    const rows = await this.#rows(`SELECT * FROM entries WHERE ${condition}`, ...values);
+    return rows.map(({ group_id, seq, time, target, recalls, bytes: bytes2 }) => ({
+      group: group_id,
+      seq,
+      time: Number(time),
+      bytes: bytesOf2(bytes2),
+      ...target !== null && { target, recalls: recalls === 1 }
+    }));
+  }
+  /** Returns the only column of the first row, and 0 for NULL. */
+  async #number(sql, ...values) {
+    const [row = {}] = await this.#rows(sql, ...values);
+    return Number(Object.values(row)[0] ?? 0);
+  }
+  #rows(sql, ...values) {
+    return this.#execute(sql, values);
+  }
+  async #run(sql, ...values) {
+    await this.#execute(sql, values);
+  }
+};
+
+// src/platform/native.ts
+function end(subscription) {
+  if (typeof subscription === "function") subscription();
+  else subscription?.remove();
+}
+function nativePlatform({ appState, getRandomValues, onNetworkChange, values }) {
+  return {
+    carriers: ["websocket"],
+    // React Native has no WebTransport, and its `fetch` has no streams
+    values,
+    webSocket: async () => globalThis.WebSocket,
+    fillRandom: (bytes2) => void getRandomValues(bytes2),
+    watch(listener) {
+      const report = (state) => {
+        if (state === "active" || state === "background") listener.inFront(state === "active");
+      };
+      const states = appState.addEventListener("change", report);
+      report(appState.currentState);
+      let lastNetwork;
+      const networks = onNetworkChange?.(({ isConnected, type }) => {
+        const network = `${isConnected} ${type}`;
+        if (network !== lastNetwork && isConnected !== false) listener.check();
+        lastNetwork = network;
+      });
+      return () => [states, networks].forEach(end);
+    }
+  };
+}
+export {
+  BrowserStore,
+  Code,
+  Folkmoot,
+  FolkmootError,
+  Group,
+  LocalCode,
+  Role,
+  Rules,
+  SqliteStore,
+  Upload,
+  badge,
+  clientMsgIdText,
+  genesis,
+  groupIdBytes,
+  groupIdText,
+  hex,
+  hlcMillis,
+  messageIdBytes,
+  messageIdText,
+  nativePlatform,
+  newDevice,
+  userIdBytes,
+  userIdText
+};
+/*!
+@bufbuild/protobuf
+
+Copyright 2021-2026 Buf Technologies, Inc.
+
+Licensed under the Apache License, Version 2.0 (the "License");
+you may not use this file except in compliance with the License.
+You may obtain a copy of the License at
+
+     http://www.apache.org/licenses/LICENSE-2.0
+
+Unless required by applicable law or agreed to in writing, software
+distributed under the License is distributed on an "AS IS" BASIS,
+WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+See the License for the specific language governing permissions and
+limitations under the License.
+
+@bufbuild/protobuf
+
+Copyright 2008 Google Inc.  All rights reserved.
+
+Redistribution and use in source and binary forms, with or without
+modification, are permitted provided that the following conditions are
+met:
+
+* Redistributions of source code must retain the above copyright
+notice, this list of conditions and the following disclaimer.
+* Redistributions in binary form must reproduce the above
+copyright notice, this list of conditions and the following disclaimer
+in the documentation and/or other materials provided with the
+distribution.
+* Neither the name of Google Inc. nor the names of its
+contributors may be used to endorse or promote products derived from
+this software without specific prior written permission.
+
+THIS SOFTWARE IS PROVIDED BY THE COPYRIGHT HOLDERS AND CONTRIBUTORS
+"AS IS" AND ANY EXPRESS OR IMPLIED WARRANTIES, INCLUDING, BUT NOT
+LIMITED TO, THE IMPLIED WARRANTIES OF MERCHANTABILITY AND FITNESS FOR
+A PARTICULAR PURPOSE ARE DISCLAIMED. IN NO EVENT SHALL THE COPYRIGHT
+OWNER OR CONTRIBUTORS BE LIABLE FOR ANY DIRECT, INDIRECT, INCIDENTAL,
+SPECIAL, EXEMPLARY, OR CONSEQUENTIAL DAMAGES (INCLUDING, BUT NOT
+LIMITED TO, PROCUREMENT OF SUBSTITUTE GOODS OR SERVICES; LOSS OF USE,
+DATA, OR PROFITS; OR BUSINESS INTERRUPTION) HOWEVER CAUSED AND ON ANY
+THEORY OF LIABILITY, WHETHER IN CONTRACT, STRICT LIABILITY, OR TORT
+(INCLUDING NEGLIGENCE OR OTHERWISE) ARISING IN ANY WAY OUT OF THE USE
+OF THIS SOFTWARE, EVEN IF ADVISED OF THE POSSIBILITY OF SUCH DAMAGE.
+
+Code generated by the Protocol Buffer compiler is owned by the owner
+of the input file used when generating it.  This code is not
+standalone and requires a support library to be linked with it.  This
+support library is itself covered by the above license.
+
+@noble/hashes
+
+The MIT License (MIT)
+
+Copyright (c) 2022 Paul Miller (https://paulmillr.com)
+
+Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the “Software”), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in
+all copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED “AS IS”, WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
+THE SOFTWARE.
+*/

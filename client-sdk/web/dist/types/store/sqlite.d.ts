@@ -1,0 +1,21 @@
+import { Store, type StoreLimits } from "./store.js";
+export type SqliteValue = string | number | Uint8Array | null;
+/** The part of a database of `expo-sqlite` that the store uses. */
+export interface ExpoSqliteDatabase {
+    getAllAsync(sql: string, values: SqliteValue[]): Promise<unknown[]>;
+    closeAsync(): Promise<void>;
+}
+/** The same for `@op-engineering/op-sqlite`. To use another library, write these two functions. */
+export interface SqliteDatabase {
+    /** Runs one statement. Each row is an object with the names of the columns, and a blob a `Uint8Array` or an `ArrayBuffer`. */
+    execute(sql: string, values: SqliteValue[]): Promise<{
+        rows: unknown[];
+    }>;
+    close(): unknown;
+}
+/** Opens the file of one user, and creates it if necessary. The store calls it again after it has closed the database. */
+export type OpenSqlite = () => ExpoSqliteDatabase | SqliteDatabase | Promise<ExpoSqliteDatabase | SqliteDatabase>;
+export declare class SqliteStore extends Store {
+    /** Only one store may use a file at a time. */
+    constructor(open: OpenSqlite, limits?: StoreLimits);
+}

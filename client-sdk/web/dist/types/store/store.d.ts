@@ -1,0 +1,32 @@
+import { type Message } from "../view.js";
+export interface StoreLimits {
+    /** Size above which the store deletes the oldest messages. Default: 500 MB. */
+    maxBytes?: number;
+    /** Age in milliseconds above which the store deletes messages. Default: a year. */
+    maxAge?: number;
+}
+/** Whose store it is. */
+export interface Owner {
+    readonly cluster: string;
+    readonly user: string;
+}
+/** A `BrowserStore` or a `SqliteStore`. They differ only in their database. */
+export declare abstract class Store {
+    #private;
+    /** Identifies this tab, or this run of the app. */
+    get tab(): string;
+    /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
+    get problem(): string | undefined;
+    /**
+     * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
+     * ignores case and accents.
+     */
+    search(text: string, { group, limit }?: {
+        group?: string;
+        limit?: number;
+    }): Promise<(Message & {
+        readonly group: string;
+    })[]>;
+    /** Closes the database, so that the application can delete it. */
+    close(): void;
+}

@@ -1,1 +1,0 @@
-import{t as r}from"./part-D7M5KRGO.js";import{w as n}from"./part-W4U54VVT.js";function d(e){let m=r(e?.peer);return e===void 0?"":(e.peer===void 0?e.name:m||e.name)||(e.peer===void 0?n.noName:n.unknownPerson)}export{d as a};
