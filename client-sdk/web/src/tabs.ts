@@ -159,8 +159,10 @@ export class Tabs {
         case undefined:
           return;
         case "hello": {
+          // The other tab sets its clock by the stamp, and this session's latest one may be from before a sleep.
+          const { stamp } = await session.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong");
           // The other tab activates its groups itself, and stays with this session's node.
-          const welcome = create(WelcomeSchema, { ...session.welcome, stamp: session.stamp, active: [] });
+          const welcome = create(WelcomeSchema, { ...session.welcome, stamp, active: [] });
           delete welcome.changed;
           delete welcome.edges;
           return this.#answer(tab, id, { case: "welcome", value: welcome });
