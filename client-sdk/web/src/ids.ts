@@ -135,7 +135,7 @@ export function newClientMsgId(stamp: bigint, random: Uint8Array = randomBytes(8
   return id;
 }
 
-let fillRandom: (bytes: Uint8Array) => unknown = (bytes) => crypto.getRandomValues(bytes);
+let fillRandom: ((bytes: Uint8Array) => unknown) | undefined;
 
 /** @internal Sets the secure generator for the whole program, which runs on one platform. */
 export function setRandomSource(fill: (bytes: Uint8Array) => unknown): void {
@@ -145,13 +145,17 @@ export function setRandomSource(fill: (bytes: Uint8Array) => unknown): void {
 /** Returns random bytes from the platform's secure generator. */
 export function randomBytes(length: number): Uint8Array {
   const bytes = new Uint8Array(length);
-  fillRandom(bytes);
+  if (fillRandom === undefined) crypto.getRandomValues(bytes);
+  else fillRandom(bytes);
   return bytes;
 }
 
 /** Makes a random device id. Store it, and pass it to `Folkmoot.connect` each time. */
 export function newDevice(): bigint {
-  return new DataView(randomBytes(8).buffer).getBigUint64(0);
+  // React Native has no secure generator before its first client. A device id is no secret: each entry shows it.
+  const isSecure = fillRandom !== undefined || globalThis.crypto?.getRandomValues !== undefined;
+  const bytes = isSecure ? randomBytes(8) : new Uint8Array(8).map(() => Math.random() * 256);
+  return new DataView(bytes.buffer).getBigUint64(0);
 }
 
 /** Returns the time of a hybrid logical clock value: its upper 48 bits are milliseconds since 1970. */

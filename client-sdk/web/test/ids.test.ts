@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
+import { pathToFileURL } from "node:url";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { follows, genesis, readEntry } from "../src/entry.ts";
 import {
@@ -83,4 +84,11 @@ test("an encrypted entry has no text", () => {
   const header = toBinary(EntryHeaderSchema, create(EntryHeaderSchema, said));
   const body = toBinary(ContentSchema, create(ContentSchema, { text: "hidden" }));
   assert.equal(readEntry(create(SealedEntrySchema, { header, body })).text, "");
+});
+
+test("React Native gets device ids before its first client", async (t) => {
+  // No other test has given this copy a generator.
+  const { newDevice } = (await import(pathToFileURL("dist/react-native.js").href)) as { newDevice(): bigint };
+  t.mock.getter(globalThis, "crypto", () => undefined);
+  assert.notEqual(newDevice(), newDevice());
 });
