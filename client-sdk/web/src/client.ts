@@ -60,6 +60,8 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #storeOpened: Promise<void>;
   #device: bigint;
   #owner: Owner | undefined;
+  /** Whether a server has confirmed that this client's user owns the store. */
+  #ownsStore = false;
   #tabs: Tabs | undefined;
   #conversations: Conversations | undefined;
   #session: Session | undefined;
@@ -176,6 +178,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       if (this.#session !== undefined) void group.attach(this.#session);
       const stopped = this.#stopped();
       if (stopped !== undefined) group.shut(stopped);
+      this.emit("opened", id);
     }
     return group;
   }
@@ -472,7 +475,13 @@ export class Folkmoot extends Emitter<ClientEvents> {
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
-          return this.#refused(error);
+          if (error.name === "wrong_store" && !this.#ownsStore) {
+            // The owner's next client would send them in the owner's name.
+            this.#kept.undoDrafts();
+            await this.#options.store?.deleteNewMessages();
+          }
+          if (this.#state as ClientState !== "closed") this.#refused(error);
+          return;
         }
       }
       if (this.#state as ClientState === "closed") return;
@@ -491,6 +500,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   async #openStore(): Promise<void> {
     const { store, device } = this.#options;
     if (store === undefined) return;
+    store.beginClient();
     await store.open();
     this.#owner = await store.owner();
     const known = await store.device();
@@ -524,6 +534,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       const help = "this store belongs to another user: use another name or file for each user";
       throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
     }
+    this.#ownsStore = true;
   }
 
   #begin(session: Session): void {

@@ -21,11 +21,13 @@ export class Own {
   isKnown = false;
   /** The clock by which mutes and notices end: that of the last session. */
   now: () => number = () => Date.now();
-  readonly #store: Store | undefined;
+  #store: Store | undefined;
   /** Called with the id of a group, and whether other messages are deleted now. */
   readonly #changed: (group: string, hidden: boolean) => void;
   readonly #values = new OwnValues();
   readonly #writing = new Set<string>();
+  /** The drafts that the store had before this client, by group. Undefined: only this client has written one. */
+  readonly #oldDrafts = new Map<string, string | undefined>();
   #since = hlcText(0n);
   #session: Session | undefined;
   #learn!: () => void;
@@ -63,10 +65,17 @@ export class Own {
   /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
   write(group: string, text: string): void {
     if (this.draft(group) === text) return;
+    this.#oldDrafts.set(group, this.#oldDrafts.get(group));
     this.#values.write(group, text);
     this.#changed(group, false);
     void this.#keepDraft(group);
     this.#saveAfter(text === "" ? 0 : DRAFT_PAUSE_MS);
+  }
+
+  /** Gives the store of another user its drafts back, and writes no more to it. */
+  undoDrafts(): void {
+    for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
+    this.#store = undefined;
   }
 
   /** Takes what the server has. */
@@ -122,6 +131,7 @@ export class Own {
       this.#learn();
     }
     for (const [group, text] of drafts ?? []) {
+      this.#oldDrafts.set(group, text);
       this.#values.restore(group, text);
       this.#changed(group, false);
     }
@@ -217,7 +227,7 @@ export class Own {
     this.#writing.add(group);
     for (let written: string | undefined | null = null; written !== this.#values.unsaved(group); ) {
       written = this.#values.unsaved(group);
-      await this.#store.keepDraft(group, written);
+      await this.#store?.keepDraft(group, written);
     }
     this.#writing.delete(group);
   }

@@ -4,8 +4,8 @@ import { rmSync } from "node:fs";
 import test, { type TestContext } from "node:test";
 import type { ConnectOptions } from "../src/client_types.ts";
 import { BACKGROUND_MS } from "../src/limits.ts";
-import { SqliteStore } from "../src/store/sqlite.ts";
-import { BOB, GROUP, until, world } from "./support/harness.ts";
+import { SqliteStore, type OpenSqlite } from "../src/store/sqlite.ts";
+import { BOB, GROUP, groupOf, until, world } from "./support/harness.ts";
 import { Phone } from "./support/phone.ts";
 
 const HOUR = 3_600_000;
@@ -16,11 +16,20 @@ function app(t: TestContext) {
   const [phone, server] = [new Phone(), world(2)];
   t.after(() => (server.close(), phone.remove()));
   const start = (options: Partial<ConnectOptions> = {}) => {
-    const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
+    const file = () => phone.expoSqlite("ann.db");
+    const store = new SqliteStore(file);
     const client = server.connect({ platform: phone.platform, store, random: () => 0.5, ...options });
-    return { client, store, group: client.group(GROUP) };
+    return { client, store, file, group: client.group(GROUP) };
   };
   return { ...server, phone, start };
+}
+
+/** The texts of the messages and the drafts that the next run would send. */
+async function unsentIn(file: OpenSqlite): Promise<unknown> {
+  const store = new SqliteStore(file);
+  const unsent = [(await store.adopt()).map(({ text }) => text), [...(await store.drafts())]];
+  await store.close();
+  return unsent;
 }
 
 /** Lets everything happen that needs no timer. */
@@ -133,7 +142,7 @@ test("an app that starts in the background sends the messages of its last run, a
   first.group.send("from before");
   await turns();
   first.client.close();
-  first.store.close();
+  await first.store.close();
   network.down.clear();
   phone.state = "background";
   const { client } = start();
@@ -155,11 +164,68 @@ test("the store writes device, unsent messages and drafts again if the system de
   phone.state = "active";
   await turns();
   first.client.close();
-  first.store.close();
+  await first.store.close();
 
   const { client, group } = start();
   await until(() => group.outgoing.length === 1, "the message");
   assert.deepEqual([client.device, group.outgoing[0]?.text, group.draft], [first.client.device, "unsent", "perhaps"]);
+});
+
+test("what a user writes into the store of another user is not sent in the other's name", async (t) => {
+  const { network, start } = app(t);
+  const ann = start();
+  await ann.client.ready;
+  network.down.add("ws://a");
+  ann.client.close();
+  await ann.store.close();
+  const offline = start();
+  offline.group.send("of ann");
+  offline.group.setDraft("draft of ann");
+  offline.client.close();
+  await offline.store.close();
+  network.down.clear();
+
+  const bob = start({ token: "bob" });
+  bob.group.send("of bob");
+  for (const id of [GROUP, groupOf(2)]) bob.client.group(id).setDraft("draft of bob");
+  bob.client.group(groupOf(2)).send("in a closed group");
+  bob.client.closeGroup(groupOf(2));
+  await assert.rejects(bob.client.ready, { name: "wrong_store" });
+  bob.group.send("later");
+  bob.group.setDraft("later");
+  await bob.store.close();
+  assert.deepEqual(await unsentIn(ann.file), [["of ann"], [[GROUP, "draft of ann"]]]);
+});
+
+test("the owner's messages stay if a later token is that of another user", async (t) => {
+  const { phone, start } = app(t);
+  const tokens = ["ann", "bob"];
+  const { client, group, store, file } = start({ token: () => tokens.shift() ?? "" });
+  await client.ready;
+  phone.state = "background";
+  await until(() => client.state === "waiting", "the sleep");
+  group.send("of ann");
+  phone.state = "active";
+  await until(() => client.error?.name === "wrong_store", "the refusal");
+  await store.close();
+  assert.deepEqual(await unsentIn(file), [["of ann"], []]);
+});
+
+test("closing a store finishes its writes, and resolves when the file is closed", async (t) => {
+  const { phone, network, start } = app(t);
+  network.down.add("ws://a");
+  const { client, group, store, file } = start();
+  group.send("last words");
+  for (const text of ["per", "perhaps"]) group.setDraft(text);
+  client.close();
+  await store.close();
+  assert.equal(phone.connections, 0);
+  assert.deepEqual(await unsentIn(file), [["last words"], [[GROUP, "perhaps"]]]);
+
+  const opening = new SqliteStore(file);
+  void opening.open();
+  await opening.close();
+  assert.equal(phone.connections, 0);
 });
 
 test("the platform keeps the nearest nodes for the next start", async (t) => {

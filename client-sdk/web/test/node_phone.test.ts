@@ -21,12 +21,12 @@ const texts = (group: Group): string => group.view.messages.filter(({ kind }) =>
 
 function phoneOf(t: TestContext) {
   const phone = new Phone();
-  const ends: (() => void)[] = [];
-  t.after(() => (ends.forEach((end) => end()), phone.remove()));
+  const ends: (() => Promise<void>)[] = [];
+  t.after(() => Promise.all(ends.map((end) => end())).then(() => phone.remove()));
   const start = (file: string, options: Partial<ConnectOptions>) => {
     const store = new SqliteStore(() => phone.expoSqlite(file));
     const client = node.client({ platform: phone.platform, store, ...options });
-    const end = (): void => (client.close(), store.close());
+    const end = (): Promise<void> => (client.close(), store.close());
     ends.push(end);
     return { client, store, end };
   };
@@ -58,7 +58,7 @@ test("a message is sent once if the app ends before the store learns of its comm
   const first = start("cy.db", { token });
   phone.beforeStatement = (sql) => assert.ok(!/^DELETE FROM outbox|INTO entries/.test(sql), "the app has ended");
   const seq = await first.client.group(id).send("once").done;
-  first.end();
+  await first.end();
   phone.beforeStatement = () => {};
 
   const { client } = start("cy.db", { token });
@@ -75,18 +75,17 @@ test("two users of one phone have a file each, and neither sends what the other 
   const online = start("di.db", { token: di });
   await online.client.group(id).send("private").done;
   await eventually(async () => (await online.store.search("private")).length === 1, "the stored message");
-  online.end();
+  await online.end();
   const offline = start("di.db", { token: () => Promise.reject(new Error("no network")) });
   offline.client.group(id).send("of di");
-  await offline.store.adopt(); // waits for the writes
-  offline.end();
+  await offline.end();
 
   const own = start("ed.db", { token: ed });
   await own.client.ready;
   assert.deepEqual(await own.store.search("private"), []);
   const wrong = start("di.db", { token: ed });
   await assert.rejects(wrong.client.ready, { name: "wrong_store" });
-  wrong.end();
+  await wrong.end();
 
   const group = start("di.db", { token: di }).client.group(id);
   await eventually(() => texts(group) === "private,of di", "the message of the first user");
@@ -103,7 +102,7 @@ test("what the user has read stays read at the next start without a network", as
   void group.markRead();
   phone.state = "background";
   await eventually(() => first.client.state === "waiting" && phone.connections === 0, "the sleep");
-  first.end();
+  await first.end();
   const { conversations } = start("gus.db", { token: () => Promise.reject(new Error("no network")) }).client;
   await eventually(() => conversations.loaded, "the stored list");
   assert.equal(conversations.list[0]?.unread, 0);

@@ -55,7 +55,7 @@ const unsent = (id: string, more: Partial<KeptMessage> = {}): KeptMessage => ({
 
 /** Newer versions of Node have the locks of browsers, and release them a moment later. */
 async function end(store: Store): Promise<void> {
-  store.close();
+  await store.close();
   await eventually(async () => !(await livingTabs()).some((lock) => lock.endsWith(store.tab)), "the end of the tab");
 }
 
@@ -70,7 +70,7 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     await first.keepResponses(GROUP, new Uint8Array([0, 255]));
     for (const [n, text] of [[1, "a\0b 🍵"], [2, ""], [3, "sent"], [3, undefined]] as const) await first.keepDraft(groupOf(n), text);
     assert.equal(first.problem, undefined);
-    first.close();
+    await first.close();
     const store = open();
     assert.deepEqual([await store.device(), await store.owner(), await store.groups()], [2n ** 64n - 1n, { cluster: "c", user: ANN }, "[\"茶\"]"]);
     assert.deepEqual(await store.responses(GROUP), new Uint8Array([0, 255]));
@@ -162,7 +162,7 @@ for (const kind of ["IndexedDB", "expo-sqlite"]) {
     const young = open({ maxAge: 949_000 }); // the entries are a second apart, and many years old
     await young.keep(GROUP, MANY);
     assert.deepEqual(await seqs(young), range(51, 1_000));
-    young.close();
+    await young.close();
     const small = open({ maxBytes: 10_000 });
     await small.keep(GROUP, MANY);
     assert.deepEqual(await seqs(small), range(101, 1_000));
@@ -193,7 +193,7 @@ test("an app that ends before any statement leaves a file that works, with no re
     assert.equal((await next.adopt()).length, copy < copiesWithoutMessage ? 0 : 1);
     await next.keep(GROUP, log.entries);
     assert.deepEqual([next.problem, (await seqs(next)).length], [undefined, recall]);
-    next.close();
+    await next.close();
   }
 });
 
@@ -201,7 +201,7 @@ test("a full disk costs the oldest entries, not an unsent message", async (t) =>
   const phone = phoneOf(t);
   const first = new SqliteStore(() => phone.expoSqlite("ann.db"));
   await first.keep(GROUP, MANY.slice(0, 500));
-  first.close();
+  await first.close();
   phone.maxPages = statSync(phone.file("ann.db")).size / 4_096;
   const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
   await store.keepMessage(unsent("long", { text: "x".repeat(9_000) }));
@@ -221,7 +221,7 @@ test("a store opens a broken connection again, and repeats the writes that faile
   phone.beforeStatement = () => {};
   await store.keepMessage(unsent("second"));
   assert.deepEqual([store.problem, phone.connections], [undefined, 1]);
-  store.close();
+  await store.close();
   assert.deepEqual((await new SqliteStore(() => phone.opSqlite("ann.db")).adopt()).map(({ id }) => id), ["first", "second"]);
 });
 

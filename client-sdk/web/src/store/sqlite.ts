@@ -27,9 +27,21 @@ export interface SqliteDatabase {
 export type OpenSqlite = () => ExpoSqliteDatabase | SqliteDatabase | Promise<ExpoSqliteDatabase | SqliteDatabase>;
 
 export class SqliteStore extends Store {
+  readonly #driver: SqliteDriver;
+
   /** Only one store may use a file at a time. */
   constructor(open: OpenSqlite, limits: StoreLimits = {}) {
-    super(new SqliteDriver(open), limits);
+    const driver = new SqliteDriver(open);
+    super(driver, limits);
+    this.#driver = driver;
+  }
+
+  /** Finishes the writes and closes the file. Close the client first. When it resolves, you can delete or open the file. */
+  override async close(): Promise<void> {
+    await this.written;
+    await this.written; // the latest text of a draft waits for the write before it
+    super.close();
+    await this.#driver.closed;
   }
 }
 
@@ -53,6 +65,8 @@ class SqliteError extends Error {}
 
 class SqliteDriver implements Driver {
   readonly title = "the SQLite store";
+  /** Resolves when all connections until now are closed. */
+  closed: Promise<void> = Promise.resolve();
   readonly #open: OpenSqlite;
   #last: Promise<unknown> = Promise.resolve();
 
@@ -61,7 +75,12 @@ class SqliteDriver implements Driver {
   }
 
   async open(): Promise<Tables> {
-    const db = adapted(await this.#inTurn(async () => this.#open()));
+    let ended!: () => void;
+    const end = new Promise<void>((resolve) => (ended = resolve));
+    this.closed = this.closed.then(() => end);
+    const opening = this.#inTurn(async () => adapted(await this.#open()));
+    opening.catch(ended);
+    const db = await opening;
     let isClosed = false;
     const tables = new SqliteTables(
       (sql, values) => this.#inTurn(async () => {
@@ -72,7 +91,7 @@ class SqliteDriver implements Driver {
         if (isClosed) return;
         isClosed = true;
         await db.close();
-      }).catch(() => {}), // the connection was already broken
+      }).then(ended, ended), // it fails if the connection was already broken
     );
     try {
       await tables.prepare();

@@ -64,6 +64,8 @@ export abstract class Store {
   #order = 0;
   /** The places of this tab's unsent messages after `#lastOldOrder`, by id. A new state of a message keeps its place. */
   readonly #orders = new Map<string, number>();
+  /** The ids of the unsent messages that the current client has written. */
+  readonly #newMessages = new Set<string>();
   #kept = 0;
 
   /** @internal With a `key`, the store seals texts and names. */
@@ -86,6 +88,16 @@ export abstract class Store {
   /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
   get problem(): string | undefined {
     return this.#database.problem;
+  }
+
+  /** @internal Resolves when the writes until now have ended. */
+  get written(): Promise<void> {
+    return this.#database.written;
+  }
+
+  /** @internal Notes that the unsent messages until now are those of earlier clients. */
+  beginClient(): void {
+    this.#newMessages.clear();
   }
 
   /** @internal Opens the database. */
@@ -243,13 +255,23 @@ export abstract class Store {
 
   /** @internal Keeps a message, or its new state. */
   keepMessage(message: KeptMessage): Promise<void> {
+    if (!this.#orders.has(message.id)) this.#newMessages.add(message.id);
     return this.#database.write(this.#messageWrite(message));
   }
 
   /** @internal */
   deleteMessage(id: string): Promise<void> {
     this.#orders.delete(id);
+    this.#newMessages.delete(id);
     return this.#database.write({ name: UNSENT + id, deletes: true, run: (db) => db.deleteMessage(id) });
+  }
+
+  /** @internal Deletes the unsent messages of the current client, also those that it writes meanwhile. */
+  async deleteNewMessages(): Promise<void> {
+    do {
+      for (const id of this.#newMessages) void this.deleteMessage(id);
+      await this.written;
+    } while (this.#newMessages.size > 0);
   }
 
   /** @internal Takes over the messages of closed tabs and earlier runs. Returns them in order. */

@@ -31,10 +31,14 @@ export interface Chat {
   signOut(): void;
 }
 
+/** Resolves when the last user's store has finished its writes. That user may sign in again at once. */
+let storeClosed = Promise.resolve();
+
 /** Works without a network too. Each user has a file, which keeps their unsent messages until they sign in again. */
 export function signIn(name: string): Chat {
   Storage.setItemSync("user", name);
-  const store = new SqliteStore(() => openDatabaseAsync(`chat-${hex(new TextEncoder().encode(name))}.db`));
+  const fileIsFree = storeClosed;
+  const store = new SqliteStore(() => fileIsFree.then(() => openDatabaseAsync(`chat-${hex(new TextEncoder().encode(name))}.db`)));
   const client = Folkmoot.connect({ urls: [`ws://${NODE}/v1/ws`], token: () => fetchToken(name), store, platform });
   return {
     name,
@@ -42,7 +46,7 @@ export function signIn(name: string): Chat {
     signOut() {
       Storage.removeItemSync("user");
       client.close();
-      store.close();
+      storeClosed = store.close();
     },
   };
 }
