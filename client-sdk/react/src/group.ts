@@ -7,7 +7,7 @@ import { useOpenGroups } from "./provider.ts";
 /** The open group, for everything that has no hook. */
 export function useGroup(id: string): Group {
   const groups = useOpenGroups();
-  return useSyncExternalStore(useCallback(() => groups.retain(id), [groups, id]), () => groups.open(id));
+  return useSyncExternalStore(useCallback((replaced: () => void) => groups.retain(id, replaced), [groups, id]), () => groups.open(id));
 }
 
 /** The functions stay the same as long as the group does. */

@@ -9,6 +9,7 @@ import { RealNode, idOf } from "../../web/test/support/real_node.ts";
 import {
   FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useMembers, useTimeline, type Timeline,
 } from "../src/index.ts";
+import { OpenGroups } from "../src/open_groups.ts";
 
 let node: RealNode;
 before(async () => (node = await RealNode.start()));
@@ -117,6 +118,41 @@ test("a group closes after its last component, but not before it has sent everyt
   await second.current.send("still open").done;
   await eventually(() => second.current.unsent.length === 0, "the message");
   second.unmount();
+  await eventually(() => client.group(id) !== group, "the closed group");
+});
+
+test("a component gets the new group after its user has left and joined again", async (t) => {
+  const id = await node.createGroup("again", "hal");
+  const client = await node.connect("ida");
+  await client.joinGroup(id, "ida");
+  const screen = await mount(t, client, () => useTimeline(id));
+  await screen.current.send("before").done;
+  await client.leaveGroup(id);
+  const group = await client.joinGroup(id, "ida");
+  await eventually(() => screen.current.group === group, "the new group");
+  await screen.current.send("back").done;
+});
+
+test("the timer of a closed group leaves its successor open", async () => {
+  const client = await node.connect("jo");
+  const id = await node.createGroup("successor", "jo");
+  new OpenGroups(client, 1).open(id);
+  client.closeGroup(id);
+  const group = client.group(id);
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  assert.ok(client.group(id) === group);
+});
+
+test("a group with an accepted message closes when the message has its result", async (t) => {
+  const client = await node.connect("kim");
+  const id = await node.createGroup("accepted", "kim");
+  const group = new OpenGroups(client, 1).open(id);
+  // One node commits at once.
+  const outgoing = t.mock.getter(group, "outgoing", () => [{ state: "accepted" }]);
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  assert.ok(client.group(id) === group);
+  outgoing.mock.restore();
+  await group.send("committed").done;
   await eventually(() => client.group(id) !== group, "the closed group");
 });
 
