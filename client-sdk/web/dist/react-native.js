@@ -3658,17 +3658,20 @@ function newClientMsgId(stamp, random = randomBytes(8)) {
   id.set(random.subarray(0, 8), 8);
   return id;
 }
-var fillRandom = (bytes2) => crypto.getRandomValues(bytes2);
+var fillRandom;
 function setRandomSource(fill) {
   fillRandom = fill;
 }
 function randomBytes(length) {
   const bytes2 = new Uint8Array(length);
-  fillRandom(bytes2);
+  if (fillRandom === void 0) crypto.getRandomValues(bytes2);
+  else fillRandom(bytes2);
   return bytes2;
 }
 function newDevice() {
-  return new DataView(randomBytes(8).buffer).getBigUint64(0);
+  const isSecure = fillRandom !== void 0 || globalThis.crypto?.getRandomValues !== void 0;
+  const bytes2 = isSecure ? randomBytes(8) : new Uint8Array(8).map(() => Math.random() * 256);
+  return new DataView(bytes2.buffer).getBigUint64(0);
 }
 var hlcMillis = (hlc2) => Number(hlc2 >> 16n);
 var hlcText = (hlc2) => hlc2.toString(16).padStart(16, "0");
@@ -8524,6 +8527,8 @@ var Own = class {
   #changed;
   #values = new OwnValues();
   #writing = /* @__PURE__ */ new Set();
+  /** The drafts that the store had before this client, by group. Undefined: only this client has written one. */
+  #oldDrafts = /* @__PURE__ */ new Map();
   #since = hlcText(0n);
   #session;
   #learn;
@@ -8557,10 +8562,16 @@ var Own = class {
   /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
   write(group, text) {
     if (this.draft(group) === text) return;
+    this.#oldDrafts.set(group, this.#oldDrafts.get(group));
     this.#values.write(group, text);
     this.#changed(group, false);
     void this.#keepDraft(group);
     this.#saveAfter(text === "" ? 0 : DRAFT_PAUSE_MS);
+  }
+  /** Gives the store of another user its drafts back, and writes no more to it. */
+  undoDrafts() {
+    for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
+    this.#store = void 0;
   }
   /** Takes what the server has. */
   take({ groups }) {
@@ -8608,6 +8619,7 @@ var Own = class {
       this.#learn();
     }
     for (const [group, text] of drafts ?? []) {
+      this.#oldDrafts.set(group, text);
       this.#values.restore(group, text);
       this.#changed(group, false);
     }
@@ -8692,7 +8704,7 @@ var Own = class {
     this.#writing.add(group);
     for (let written = null; written !== this.#values.unsaved(group); ) {
       written = this.#values.unsaved(group);
-      await this.#store.keepDraft(group, written);
+      await this.#store?.keepDraft(group, written);
     }
     this.#writing.delete(group);
   }
@@ -9263,7 +9275,8 @@ var Tabs = class _Tabs {
         case void 0:
           return;
         case "hello": {
-          const welcome = create(WelcomeSchema, { ...session.welcome, stamp: session.stamp, active: [] });
+          const { stamp } = await session.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong");
+          const welcome = create(WelcomeSchema, { ...session.welcome, stamp, active: [] });
           delete welcome.changed;
           delete welcome.edges;
           return this.#answer(tab, id, { case: "welcome", value: welcome });
@@ -9354,6 +9367,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #storeOpened;
   #device;
   #owner;
+  /** Whether a server has confirmed that this client's user owns the store. */
+  #ownsStore = false;
   #tabs;
   #conversations;
   #session;
@@ -9473,6 +9488,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       if (this.#session !== void 0) void group.attach(this.#session);
       const stopped = this.#stopped();
       if (stopped !== void 0) group.shut(stopped);
+      this.emit("opened", id);
     }
     return group;
   }
@@ -9734,7 +9750,12 @@ var Folkmoot = class _Folkmoot extends Emitter {
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
         const local = error.code < 100 && error.code !== LocalCode.Closed;
         if (!canSucceedLater(error) && !local && !(tokenFault && ++refusals < TOKEN_TRIES)) {
-          return this.#refused(error);
+          if (error.name === "wrong_store" && !this.#ownsStore) {
+            this.#kept.undoDrafts();
+            await this.#options.store?.deleteNewMessages();
+          }
+          if (this.#state !== "closed") this.#refused(error);
+          return;
         }
       }
       if (this.#state === "closed") return;
@@ -9751,6 +9772,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   async #openStore() {
     const { store, device } = this.#options;
     if (store === void 0) return;
+    store.beginClient();
     await store.open();
     this.#owner = await store.owner();
     const known = await store.device();
@@ -9782,6 +9804,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       const help = "this store belongs to another user: use another name or file for each user";
       throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
     }
+    this.#ownsStore = true;
   }
   #begin(session) {
     const { welcome } = session;
@@ -10066,6 +10089,8 @@ var Store = class {
   #order = 0;
   /** The places of this tab's unsent messages after `#lastOldOrder`, by id. A new state of a message keeps its place. */
   #orders = /* @__PURE__ */ new Map();
+  /** The ids of the unsent messages that the current client has written. */
+  #newMessages = /* @__PURE__ */ new Set();
   #kept = 0;
   /** @internal With a `key`, the store seals texts and names. */
   constructor(driver, limits, key) {
@@ -10084,6 +10109,14 @@ var Store = class {
   /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
   get problem() {
     return this.#database.problem;
+  }
+  /** @internal Resolves when the writes until now have ended. */
+  get written() {
+    return this.#database.written;
+  }
+  /** @internal Notes that the unsent messages until now are those of earlier clients. */
+  beginClient() {
+    this.#newMessages.clear();
   }
   /** @internal Opens the database. */
   open() {
@@ -10225,12 +10258,21 @@ var Store = class {
   }
   /** @internal Keeps a message, or its new state. */
   keepMessage(message) {
+    if (!this.#orders.has(message.id)) this.#newMessages.add(message.id);
     return this.#database.write(this.#messageWrite(message));
   }
   /** @internal */
   deleteMessage(id) {
     this.#orders.delete(id);
+    this.#newMessages.delete(id);
     return this.#database.write({ name: UNSENT + id, deletes: true, run: (db) => db.deleteMessage(id) });
+  }
+  /** @internal Deletes the unsent messages of the current client, also those that it writes meanwhile. */
+  async deleteNewMessages() {
+    do {
+      for (const id of this.#newMessages) void this.deleteMessage(id);
+      await this.written;
+    } while (this.#newMessages.size > 0);
   }
   /** @internal Takes over the messages of closed tabs and earlier runs. Returns them in order. */
   async adopt() {
@@ -10521,9 +10563,19 @@ function tablesOf(db, lockOf) {
 
 // src/store/sqlite.ts
 var SqliteStore = class extends Store {
+  #driver;
   /** Only one store may use a file at a time. */
   constructor(open, limits = {}) {
-    super(new SqliteDriver(open), limits);
+    const driver = new SqliteDriver(open);
+    super(driver, limits);
+    this.#driver = driver;
+  }
+  /** Finishes the writes and closes the file. Close the client first. When it resolves, you can delete or open the file. */
+  async close() {
+    await this.written;
+    await this.written;
+    super.close();
+    await this.#driver.closed;
   }
 };
 var VERSION2 = 1;
@@ -10543,13 +10595,20 @@ var SqliteError = class extends Error {
 };
 var SqliteDriver = class {
   title = "the SQLite store";
+  /** Resolves when all connections until now are closed. */
+  closed = Promise.resolve();
   #open;
   #last = Promise.resolve();
   constructor(open) {
     this.#open = open;
   }
   async open() {
-    const db = adapted(await this.#inTurn(async () => this.#open()));
+    let ended;
+    const end2 = new Promise((resolve) => ended = resolve);
+    this.closed = this.closed.then(() => end2);
+    const opening = this.#inTurn(async () => adapted(await this.#open()));
+    opening.catch(ended);
+    const db = await opening;
     let isClosed = false;
     const tables = new SqliteTables(
       (sql, values) => this.#inTurn(async () => {
@@ -10560,9 +10619,8 @@ var SqliteDriver = class {
         if (isClosed) return;
         isClosed = true;
         await db.close();
-      }).catch(() => {
-      })
-      // the connection was already broken
+      }).then(ended, ended)
+      // it fails if the connection was already broken
     );
     try {
       await tables.prepare();

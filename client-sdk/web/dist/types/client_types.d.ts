@@ -71,5 +71,7 @@ export type ClientEvents = {
     edges: readonly EdgeInfo[];
     /** At most one event a second for a group, but a mention of this user is reported at once. */
     bump: Bumped;
+    /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */
+    opened: string;
     error: FolkmootError;
 };

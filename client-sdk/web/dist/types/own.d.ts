@@ -17,6 +17,8 @@ export declare class Own {
     draft(group: string): string;
     /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
     write(group: string, text: string): void;
+    /** Gives the store of another user its drafts back, and writes no more to it. */
+    undoDrafts(): void;
     /** Takes what the server has. */
     take({ groups }: OwnStates): void;
     /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */

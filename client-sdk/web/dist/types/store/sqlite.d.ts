@@ -16,6 +16,9 @@ export interface SqliteDatabase {
 /** Opens the file of one user, and creates it if necessary. The store calls it again after it has closed the database. */
 export type OpenSqlite = () => ExpoSqliteDatabase | SqliteDatabase | Promise<ExpoSqliteDatabase | SqliteDatabase>;
 export declare class SqliteStore extends Store {
+    #private;
     /** Only one store may use a file at a time. */
     constructor(open: OpenSqlite, limits?: StoreLimits);
+    /** Finishes the writes and closes the file. Close the client first. When it resolves, you can delete or open the file. */
+    close(): Promise<void>;
 }

@@ -1,1 +1,0 @@
-import{a as r}from"./part-FZYHFBMD.js";import{x as n}from"./part-AXQRX7YN.js";function d(e){let m=r(e?.peer);return e===void 0?"":(e.peer===void 0?e.name:m||e.name)||(e.peer===void 0?n.noName:n.unknownPerson)}export{d as a};
