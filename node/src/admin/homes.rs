@@ -5,6 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_wire::proto::HomePhase;
+use folkmoot_wire::version;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -23,10 +24,11 @@ pub(super) async fn rehome(
     Json(request): Json<Rehome>,
 ) -> Result<Json<Value>, Refusal> {
     let group = parse(&group)?;
-    let begun = admin
-        .running
-        .node
-        .cluster
+    // Gossip needs seconds to notice a dead node, and the move would wait for it. This call asks
+    // each node.
+    let cluster = &admin.running.node.cluster;
+    cluster.check_versions(version::APPLY_OLDEST).await?;
+    let begun = cluster
         .rehome_requests
         .start(group, &request.region)
         .await?;

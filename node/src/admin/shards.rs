@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, State};
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
+use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot, version};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -89,12 +89,11 @@ pub(super) async fn split_shard(
         Fault::new(Code::Invalid, detail)
     })?;
     let at = request.at.map(Slot);
-    let node = &admin.running.node;
-    let split = node
-        .cluster
-        .split_requests
-        .start(ShardId(number), at)
-        .await?;
+    // Gossip needs seconds to notice a dead node, and the split would wait for it. This call asks
+    // each node.
+    let cluster = &admin.running.node.cluster;
+    cluster.check_versions(version::APPLY_OLDEST).await?;
+    let split = cluster.split_requests.start(ShardId(number), at).await?;
     Ok(Json(json!({
         "shard": split.shard.0,
         "keeps": slots(split.keeps),
