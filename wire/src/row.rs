@@ -19,7 +19,7 @@ pub use tombstone::{is_collected, is_tombstone, may_be_tombstone, tombstone, tom
 /// Length of the id of a payment.
 pub const PAYMENT_ID_LEN: usize = 16;
 
-/// To whom the edge pushes a row when it changes. Members always get their own member row and
+/// The sessions that get a changed row. Members always get their own member row and
 /// their own cursor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Audience {

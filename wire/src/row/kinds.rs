@@ -73,7 +73,7 @@ macro_rules! row_kinds {
                 }
             }
 
-            /// Who gets a row of this kind when it changes.
+            /// The sessions that get a changed row of this kind.
             #[must_use]
             pub fn audience(self) -> Audience {
                 match self {

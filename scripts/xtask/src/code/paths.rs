@@ -59,7 +59,7 @@ pub fn paths(code: &str) -> Vec<Path> {
     paths
 }
 
-/// Reads what follows `use`, or one member of a group that stands behind `names`.
+/// Reads what follows `use`, or one member of a group with the prefix `names`.
 fn use_tree(tokens: &mut Tokens<'_>, mut names: Vec<String>, paths: &mut Vec<Path>) {
     let line = tokens.peek().map_or(0, |(line, _)| *line);
     let imported_as = loop {
