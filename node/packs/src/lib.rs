@@ -1,0 +1,1 @@
+//! Groups and people as files: export, and import from other chats.
