@@ -34,7 +34,7 @@ await buildConsole(build, options, join(out, "console"));
 
 rmSync(app, { recursive: true, force: true });
 const made = await build({
-  ...options, entryPoints: { app: "src/app/main.tsx", style: "src/app/styles/all.css" }, outdir: app,
+  ...options, entryPoints: { app: "src/app/main.tsx", style: "src/app/styles/all.css", later: "src/app/styles/later.css" }, outdir: app,
   splitting: true, chunkNames: "part-[hash]", alias: { entities: "./src/app/character_references.ts" },
 });
 const compressed = (file) => gzipSync(readFileSync(file)).length;

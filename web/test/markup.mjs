@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { parse, plain } = await appModule("markup.ts");
+const { parse, plain } = await appModule("markup_parser.ts");
 const flat = (tokens) => tokens.flatMap((token) => (token.type === "inline" ? flat(token.children) : [token]));
 /** The elements of a text, without its paragraphs. */
 const tags = (text) => flat(parse(text)).filter(({ tag, nesting }) => nesting >= 0 && !["", "p", "br"].includes(tag)).map(({ tag }) => tag).join(" ");

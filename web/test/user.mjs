@@ -139,10 +139,8 @@ export async function annAndBob(t) {
   return { server, far, ann, bob };
 }
 
-/** Starts a node with a group of Ann, Bob and these people, by their ids. `api` calls the HTTP API. */
-export async function office(t, others = {}, flags = []) {
-  const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback", ...flags] });
-  t.after(() => server.stop());
+/** Returns a function that calls the HTTP API of a node. */
+export async function apiOf(server) {
   const headers = { authorization: `Bearer ${await server.node.key("users", "groups", "messages", "moderation")}`, "content-type": "application/json" };
   const api = async (method, path, body) => {
     const answer = await fetch(`http://${server.node.local}/v1/${path}`, { method, headers, body: body && json(body) });
@@ -151,6 +149,14 @@ export async function office(t, others = {}, flags = []) {
     assert.ok(answer.ok, text);
     return text === "" ? undefined : JSON.parse(text);
   };
+  return api;
+}
+
+/** Starts a node with a group of Ann, Bob and these people, by their ids. `api` calls the HTTP API. */
+export async function office(t, others = {}, flags = []) {
+  const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback", ...flags] });
+  t.after(() => server.stop());
+  const api = await apiOf(server);
   const ids = {};
   for (const [sub, name] of Object.entries({ ann: "Ann", bob: "Bob", ...others })) ids[sub] = (await api("POST", "users", { sub, name })).id;
   const newGroup = async (name, members) => (await api("POST", "groups", { name, owner: "sub:bob", members: members.map((sub) => `sub:${sub}`) })).id;

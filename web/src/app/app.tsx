@@ -1,13 +1,15 @@
 /** The whole app of a signed-in user: the list of conversations, and one of them. */
-import { lazy, Suspense, useCallback, useEffect, useMemo, useState, type ComponentProps } from "react";
+import { Suspense, useCallback, useEffect, useMemo, useState, type ComponentProps } from "react";
 import { useChat, useConversations } from "./chat.ts";
 import { useTypingAnywhere } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { Conversation } from "./conversation.tsx";
 import { useWatchedFriends } from "./friends/contacts.ts";
+import { useParser } from "./markup.ts";
 import { useNotifications } from "./notifications.ts";
 import { Boundary } from "./parts/boundary.tsx";
 import { Icon } from "./parts/icon.tsx";
+import { lazyPart } from "./parts/lazy.ts";
 import { Notes } from "./parts/popover.tsx";
 import { t } from "./preferences.ts";
 import { useRemovals } from "./removals.ts";
@@ -17,16 +19,17 @@ import { Sidebar } from "./sidebar.tsx";
 import { useTitle } from "./title.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
-const LinkPage = lazy(async () => ({ default: (await import("./invites/entrance.tsx")).LinkPage }));
-const Friends = lazy(async () => ({ default: (await import("./friends/page.tsx")).Friends }));
-const NewConversation = lazy(async () => ({ default: (await import("./new_conversation.tsx")).NewConversation }));
-const Settings = lazy(async () => ({ default: (await import("./settings.tsx")).Settings }));
+const LinkPage = lazyPart(() => import("./invites/entrance.tsx"), "LinkPage");
+const Friends = lazyPart(() => import("./friends/page.tsx"), "Friends");
+const NewConversation = lazyPart(() => import("./new_conversation.tsx"), "NewConversation");
+const Settings = lazyPart(() => import("./settings.tsx"), "Settings");
 
 export function App() {
   const route = useRoute();
   const conversations = useConversations();
   const [dialog, setDialog] = useState<"new" | "settings">();
   const [target, setTarget] = useState<{ group: string; seq: number }>();
+  useParser();
   useNotifications();
   useRemovals();
   useTypingAnywhere();

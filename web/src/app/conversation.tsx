@@ -1,5 +1,5 @@
 /** An open conversation: its head, its messages and the place to write. */
-import { lazy, Suspense, useEffect, useRef } from "react";
+import { Suspense, useEffect, useRef } from "react";
 import { useChat, useConversation, useConversations } from "./chat.ts";
 import { Composer, type ComposerHandle } from "./composer/composer.tsx";
 import { focusComposer } from "./composer/focus.ts";
@@ -10,11 +10,13 @@ import { Above } from "./group/above.tsx";
 import { useReadSettings, useRole, useSettings } from "./group/live.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost, type Route } from "./host.ts";
+import { useParser } from "./markup.ts";
 import { useMe, useNamesIn } from "./names.ts";
 import { useOpened } from "./opened.tsx";
 import { Panel } from "./panels/panel.tsx";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
+import { lazyPart } from "./parts/lazy.ts";
 import { anchorOf, tell } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import { useWriters } from "./presence.ts";
@@ -23,7 +25,7 @@ import { ActionsProvider } from "./timeline/actions.ts";
 import { useTitle } from "./title.ts";
 import { Timeline } from "./timeline/timeline.tsx";
 
-const Entrance = lazy(async () => ({ default: (await import("./invites/entrance.tsx")).Entrance }));
+const Entrance = lazyPart(() => import("./invites/entrance.tsx"), "Entrance");
 
 export function Conversation({ group, route, target, onReached }: {
   group: Group; route: Route;
@@ -38,6 +40,7 @@ export function Conversation({ group, route, target, onReached }: {
   const hadPanel = useRef(false);
   const { actions, about, setAbout, lastOwn, timeline, shown } = useOpened(group, (thread) => go({ group: id, panel: "thread", thread }));
   useEvents(group, "error", "members");
+  useParser();
   useReadSettings(group);
   const settings = useSettings(group);
   const isChannel = useRole(group) < Role.ADMIN && settings?.rules.adminsPost === true;

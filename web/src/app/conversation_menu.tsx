@@ -1,17 +1,18 @@
 /** What the user can do with a conversation: in the list, and when it is open. */
-import { lazy, Suspense, useMemo, useState, type ReactNode } from "react";
+import { Suspense, useMemo, useState, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
 import { useRole, useSettings } from "./group/live.ts";
 import { useHost } from "./host.ts";
+import { lazyPart } from "./parts/lazy.ts";
 import { Confirm, Dialog, Menu, tell, type Anchor } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import { Role, type Conversation, type Group } from "./sdk.ts";
 import { useTitle } from "./title.ts";
 
 // Loaded when somebody opens it, so that the app starts sooner.
-const Clear = lazy(async () => ({ default: (await import("./own/dialogs.tsx")).Clear }));
+const Clear = lazyPart(() => import("./own/dialogs.tsx"), "Clear");
 
-const Notify = lazy(async () => ({ default: (await import("./own/notify.tsx")).Notify }));
+const Notify = lazyPart(() => import("./own/notify.tsx"), "Notify");
 
 const MUTE_HOURS = 8;
 

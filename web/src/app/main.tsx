@@ -1,5 +1,5 @@
 /** Starts the app: signs the user in, connects, and keeps the app for visits without a connection. */
-import { lazy, Suspense, useEffect, useState } from "react";
+import { Suspense, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import {
   chooseAccount, linkIn, namesAccount, readConfig, remember, remembered, rememberedConfig, takeFromAddress, type Account, type Config, type Ending,
@@ -11,6 +11,7 @@ import { followPreferences } from "./appearance.ts";
 import { ChatProvider } from "./chat.ts";
 import { HostProvider } from "./host.ts";
 import { Boundary } from "./parts/boundary.tsx";
+import { lazyPart, loadLaterStyles } from "./parts/lazy.ts";
 import { clearNotes, Confirm, tell } from "./parts/popover.tsx";
 import { t, usePreferences } from "./preferences.ts";
 import { go, wholePage } from "./route.ts";
@@ -18,7 +19,7 @@ import { Session, SessionProvider } from "./session.ts";
 import { SignIn } from "./sign_in.tsx";
 
 // Users who are signed in never load them.
-const AccountPages = lazy(async () => ({ default: (await import("./accounts/link_pages.tsx")).AccountPages }));
+const AccountPages = lazyPart(() => import("./accounts/link_pages.tsx"), "AccountPages");
 
 const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
 
@@ -128,5 +129,6 @@ async function install(): Promise<void> {
 await followPreferences();
 const place = document.getElementById("root");
 if (place !== null) createRoot(place).render(<HostProvider value={wholePage}><Boundary><Start /></Boundary></HostProvider>);
+loadLaterStyles("later.css");
 // Browsers refuse it where the certificate is not trusted. The app works without it.
 install().catch(() => {});

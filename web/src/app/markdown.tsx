@@ -3,7 +3,8 @@
  * only to web pages and mail addresses. Pictures are links: loading them would tell others who reads a message.
  */
 import { createElement, Fragment, memo, type ReactNode } from "react";
-import { mayHaveMarkup, parse, type Token } from "./markup.ts";
+import { mayHaveMarkup, useParser } from "./markup.ts";
+import type { Token } from "./markup_parser.ts";
 
 const TAGS = new Set([
   "p", "strong", "em", "s", "ul", "ol", "blockquote", "table", "thead", "tbody", "tr", "th", "td", "pre", "code",
@@ -94,8 +95,10 @@ export const Markdown = memo(function Markdown({ text, names, own }: {
   /** Those of this user, if the text mentions them. */
   own: string;
 }) {
+  const parser = useParser();
   const shown = (content: string): ReactNode => withMentions(content, lines(names), lines(own.toLowerCase()));
   if (ONLY_EMOJI.test(text.trim())) return <p className="only-emoji">{text.trim()}</p>;
   if (!mayHaveMarkup(text)) return <p dir="auto">{shown(text)}</p>;
-  return <>{elements(parse(text), shown)}</>;
+  if (parser === undefined) return <p dir="auto" className="as-written">{shown(text)}</p>;
+  return <>{elements(parser.parse(text), shown)}</>;
 });

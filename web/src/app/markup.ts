@@ -1,185 +1,27 @@
-/**
- * Reads the Markdown of messages. Most people do not think of Markdown when they write, so a sign is a mark only where it
- * can hardly mean anything else. All other signs stay as they were written.
- */
-import MarkdownIt from "markdown-it";
-import { UNSPACED } from "./matching.ts";
+/** The Markdown of messages. The parser is a tenth of the app, so it loads after the start; until then, texts stand as written. */
+import { useSyncExternalStore } from "react";
 
-const parser = new MarkdownIt({ html: false, linkify: true, breaks: true });
-export type Token = ReturnType<typeof parser.parse>[number];
+type Parser = typeof import("./markup_parser.ts");
 
-// These rules swallow lines of dashes, lines such as `[1]: example.org`, and backslashes.
-parser.disable(["lheading", "hr", "reference", "escape"]);
-// Any other address would lead into this app, or run something.
-parser.validateLink = (address) => /^(?:https?:\/\/|mailto:)/i.test(address);
-parser.normalizeLinkText = (text) => text;
-parser.linkify.set({ fuzzyLink: true });
-// Only names under these domains are links without `https://` or `www.`: `notes.md` and `main.rs` are files.
-parser.linkify.tlds(["com", "org", "net", "edu", "gov", "info", "io", "dev", "app", "eu", "de", "uk", "fr", "nl", "es", "it", "ch", "cn", "jp", "kr", "in", "br", "ca", "au"]);
-parser.linkify.add("www.", {
-  validate: (text, at, linkify) => {
-    const rest = text.slice(at, at + 2_000);
-    return /^[\p{L}\p{N}-]+\.\p{L}{2}/u.test(rest) ? Math.max(0, linkify.testSchemaAt(`//${rest}`, "http:", 0) - 2) : 0;
-  },
-  normalize: (match) => void (match.url = `http://${match.url}`),
-});
+let parser: Parser | undefined;
+const listeners = new Set<() => void>();
 
-const WORD = /[\p{L}\p{N}\p{Extended_Pictographic}]/u;
-/** So many characters beside a mark decide what it means. */
-const CONTEXT = 64;
-const WIDE_PUNCTUATION = "，。、；：！？（）「」『』【】《》";
-const BEFORE_WORD = new RegExp(`(?:^|[\\s(\\[{"'«“‘„¿¡—${WIDE_PUNCTUATION}])[*_~]*$`, "u");
-const AFTER_WORD = new RegExp(`^[*_~]*(?:\\]\\(|[.,;:!?)\\]}"'»”’“…]*(?:$|[\\s—${WIDE_PUNCTUATION}]))`, "u");
-const ENDS_IN_WORD = new RegExp(`(?![${UNSPACED}])[\\p{L}\\p{N})\\]]$`, "u");
-const STARTS_IN_WORD = new RegExp(`^(?![${UNSPACED}])[\\p{L}\\p{N}]`, "u");
-/** Marks around words, switched off with backslashes: `\*not bold\*`. */
-const ESCAPED_PAIR = /((?:\\[*_~`]){1,3})([^\s\\*_~`](?:[^\n]{0,200}?[^\s\\])??)((?:\\?[*_~`]){1,3})/y;
-const ESCAPED_LINK_OR_REFERENCE = /\\(?:\[[^\]\n]{1,200}\]\((?:https?|mailto):|&#?\w{2,32};)/y;
-
-const textBefore = (text: string, at: number): string => text.slice(Math.max(0, at - CONTEXT), at);
-const textAfter = (text: string, at: number): string => text.slice(at, at + CONTEXT);
-
-class InlineState extends parser.inline.State {
-  /** The positions of the backslashes that switch off a mark. */
-  readonly escapes = new Set<number>();
-
-  /** Allows marks only around whole words: not in `2*3*4` or `__init__.py`. */
-  override scanDelims(start: number, canSplitWord: boolean) {
-    const { length, can_open, can_close } = super.scanDelims(start, canSplitWord);
-    const mark = this.src.charAt(start);
-    const [before, after] = [textBefore(this.src, start), textAfter(this.src, start + length)];
-    const hasWords = WORD.test(after.split(mark)[0] ?? "") && !/^[./\\]/.test(after);
-    // Two stars are rarely anything else, so they also work beside any punctuation, and in texts without spaces.
-    if (mark === "*" && length > 1) {
-      return { length, can_open: hasWords && /^\S/.test(after) && !ENDS_IN_WORD.test(before), can_close: /\S$/.test(before) && !STARTS_IN_WORD.test(after) };
-    }
-    return { length, can_open: can_open && hasWords && BEFORE_WORD.test(before), can_close: can_close && AFTER_WORD.test(after) };
-  }
-}
-parser.inline.State = InlineState;
-
-/** The positions of the backslashes from `at` on that switch off marks which would work without them. */
-function escapesAt(text: string, at: number): number[] {
-  if (!BEFORE_WORD.test(textBefore(text, at))) return [];
-  ESCAPED_PAIR.lastIndex = ESCAPED_LINK_OR_REFERENCE.lastIndex = at;
-  if (ESCAPED_LINK_OR_REFERENCE.test(text)) return [at];
-  const [all = "", opening = "", words = "", closing = ""] = ESCAPED_PAIR.exec(text) ?? [];
-  const marks = opening.replaceAll("\\", "");
-  const isPair = marks !== "~" && [...marks].reverse().join("") === closing.replaceAll("\\", "");
-  if (!isPair || !WORD.test(words) || !AFTER_WORD.test(textAfter(text, at + all.length))) return [];
-  const backslashes = (part: string, from: number): number[] => [...part.matchAll(/\\/g)].map(({ index }) => from + index);
-  return [...backslashes(opening, at), ...backslashes(closing, at + all.length - closing.length)];
+/** Loads the parser. After a failure, the next component that needs it tries again. */
+function follow(changed: () => void): () => void {
+  if (parser !== undefined) return () => {};
+  listeners.add(changed);
+  import("./markup_parser.ts").then((loaded) => {
+    parser = loaded;
+    for (const listener of listeners) listener();
+  }, () => {});
+  return () => listeners.delete(changed);
 }
 
-parser.inline.ruler.before("backticks", "switched_off", (state, isSilent) => {
-  const { src, pos, escapes } = state as InlineState;
-  let [literal, length] = ["", 0];
-  if (src[pos] === "\\") {
-    for (const at of escapesAt(src, pos)) escapes.add(at);
-    if (escapes.has(pos)) [literal, length] = [src.charAt(pos + 1), 2];
-  } else if (src[pos] === "`" && ENDS_IN_WORD.test(textBefore(src, pos))) {
-    [literal, length] = ["`", 1]; // an apostrophe
-  }
-  if (!isSilent) state.pending += literal;
-  state.pos += length;
-  return length > 0;
-});
-
-/** Stands before a mark at the start of a line while the parser reads it, which makes it text. It is no character of Unicode. */
-const LITERAL = "\ufdd0";
-const LINE_MARK = /^(?:>|[-+*](?=\s|$)|\d{1,9}[.)](?=\s|$)|#{1,6}(?=\s|$)|`{3,}|~{3,})/;
-/** The parser drops what is nested too deeply. */
-const NESTING_MOST = 8;
-
-/** Whether the author means the mark with which a line begins. `rest` follows it. */
-function isMeant(mark: string, rest: string, isAfterQuote: boolean): boolean {
-  if (mark === ">") return rest.trim() === "" ? isAfterQuote : /^>*\s+[^\s\d=]/.test(rest) || (isAfterQuote && /^\s/.test(rest));
-  if (mark.startsWith("#")) return WORD.test(rest) && !rest.trimEnd().endsWith("#") && !(mark === "#" && /^\s*\d/.test(rest));
-  const hasWords = /[\p{L}\p{Extended_Pictographic}]/u.test(rest);
-  if (mark === "-" || mark === "*") return hasWords;
-  // Other numbers are amounts, years or dates. A list would also change `007.` and `3)`.
-  return /^[1-9]\d?\.$/.test(mark) && hasWords && !/^\s*\d+[.)](?:\s|$)/.test(rest);
-}
-
-/** The most cells that a line has, from each line to the end of its paragraph. */
-function widestRows(lines: readonly string[]): number[] {
-  const widest: number[] = [];
-  for (let at = lines.length - 1; at >= 0; at--) {
-    const line = lines[at]?.trim() ?? "";
-    widest.push(line === "" ? 0 : Math.max(cellsIn(line), widest.at(-1) ?? 0));
-  }
-  return widest.reverse();
-}
-const cellsIn = (line: string): number => line.replaceAll("\\|", "").trim().replace(/^\||\|$/g, "").split("|").length;
-
-/** Protects the marks at the start of lines that are not meant as marks. */
-function protectLines(text: string): string {
-  const lines = text.split(/\r\n?|\n/);
-  const widest = widestRows(lines);
-  const closes = (line: string, fence: string): boolean => /^[\s>]*(`+|~+)\s*$/.exec(line)?.[1]?.startsWith(fence) === true;
-  const lastClosing = { "`": lines.findLastIndex((line) => closes(line, "```")), "~": lines.findLastIndex((line) => closes(line, "~~~")) };
-  let fence: string | undefined;
-  return lines.map((line, number) => {
-    if (fence !== undefined) {
-      if (closes(line, fence)) fence = undefined;
-      return line;
-    }
-    // A table drops the cells for which it has no column.
-    if (/^[\s|:-]+$/.test(line) && (widest[number + 1] ?? 0) > cellsIn(line)) return LITERAL + line;
-    const isAfterQuote = lines[number - 1]?.trimStart().startsWith(">") === true;
-    for (let [rest, depth] = [line.trimStart(), 0]; ; depth++) {
-      const start = line.slice(0, line.length - rest.length);
-      const unescaped = rest.replace(/^(\d*)\\(?=[-*>#.])/, "$1");
-      const mark = LINE_MARK.exec(unescaped)?.[0];
-      if (mark === undefined) return line;
-      const after = unescaped.slice(mark.length);
-      if (unescaped !== rest) return isMeant(mark, after, false) ? start + LITERAL + unescaped : line;
-      if (mark[0] === "`" || mark[0] === "~") {
-        // The parser hides the rest of this line, as the name of a language.
-        if (!/^\s?[\w+#.-]*\s*$/.test(after) || lastClosing[mark[0]] <= number) return start + LITERAL + rest;
-        fence = mark;
-        return line;
-      }
-      if (depth >= NESTING_MOST || !isMeant(mark, after, isAfterQuote)) return start + LITERAL + rest;
-      if (mark.startsWith("#")) return line;
-      rest = after.trimStart();
-    }
-  }).join("\n");
-}
-
-function unprotect(tokens: readonly Token[]): void {
-  for (const token of tokens) {
-    token.content = token.content.replaceAll(LITERAL, "");
-    unprotect(token.children ?? []);
-  }
-}
+/** Renders the component again when the parser has arrived. */
+export const useParser = (): Parser | undefined => useSyncExternalStore(follow, () => parser);
 
 /** Most texts need no parser. */
 export const mayHaveMarkup = (text: string): boolean => /[*_~`\[\]<>#|\\\n&]|^\s*(?:-|\d+\.)|:\/\/|\w\.\S|@\w/.test(text);
 
-/** The tokens of a text. All their links lead to web pages or mail addresses. */
-export function parse(text: string): Token[] {
-  const tokens = parser.parse(protectLines(text), {});
-  unprotect(tokens);
-  return tokens;
-}
-
-/** Characters of a text that `plain` reads. */
-const LINE_MOST = 500;
-
 /** The text without its markup, for one line. */
-export function plain(text: string): string {
-  if (!mayHaveMarkup(text)) return text;
-  const parts: string[] = [];
-  const walk = (tokens: readonly Token[]): void => {
-    for (const token of tokens) {
-      if (token.children !== null && token.children.length > 0) walk(token.children);
-      else if (token.type === "list_item_open") parts.push(`${token.info}${token.markup} `);
-      else if (token.type.endsWith("break")) parts.push(" ");
-      else if (token.content !== "") parts.push(token.content);
-      if (token.block && token.nesting !== 1) parts.push(" ");
-    }
-  };
-  walk(parse(text.slice(0, LINE_MOST)));
-  return parts.join("").replace(/\s+/g, " ").trim();
-}
+export const plain = (text: string): string => (parser !== undefined && mayHaveMarkup(text) ? parser.plain(text) : text);

@@ -1,9 +1,10 @@
 /** Everything that the user can do with a message. */
-import { lazy, Suspense } from "react";
+import { Suspense } from "react";
 import { EmojiPopover } from "./composer/emoji.tsx";
 import { isInTime, useRole, useSettings } from "./group/live.ts";
 import { useMe } from "./names.ts";
 import { IconButton } from "./parts/button.tsx";
+import { lazyPart } from "./parts/lazy.ts";
 import { Confirm, copy, Dialog, Menu, tell, type Anchor } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import { Role, type Group, type Message } from "./sdk.ts";
@@ -11,12 +12,12 @@ import { useActions } from "./timeline/actions.ts";
 import { QUICK_REACTIONS } from "./timeline/message.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
-const OpenPacket = lazy(async () => ({ default: (await import("./packets/opened.tsx")).OpenPacket }));
-const Readers = lazy(async () => ({ default: (await import("./message_people.tsx")).Readers }));
-const Reactors = lazy(async () => ({ default: (await import("./message_people.tsx")).Reactors }));
-const Voters = lazy(async () => ({ default: (await import("./message_people.tsx")).Voters }));
-const DeleteForMe = lazy(async () => ({ default: (await import("./own/dialogs.tsx")).DeleteForMe }));
-const Forward = lazy(async () => ({ default: (await import("./media/forward.tsx")).Forward }));
+const OpenPacket = lazyPart(() => import("./packets/opened.tsx"), "OpenPacket");
+const Readers = lazyPart(() => import("./message_people.tsx"), "Readers");
+const Reactors = lazyPart(() => import("./message_people.tsx"), "Reactors");
+const Voters = lazyPart(() => import("./message_people.tsx"), "Voters");
+const DeleteForMe = lazyPart(() => import("./own/dialogs.tsx"), "DeleteForMe");
+const Forward = lazyPart(() => import("./media/forward.tsx"), "Forward");
 
 /** What is open for a message. */
 export type Opened = "menu" | "reactions" | "readers" | "reactors" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide";

@@ -1,13 +1,14 @@
 /** Begins a conversation: with one person, in a new group, or in an existing one. */
-import { lazy, Suspense, useState, type FormEvent, type ReactNode } from "react";
+import { Suspense, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
 import { openDirect } from "./friends/contacts.ts";
 import { useMe, useName } from "./names.ts";
+import { lazyPart } from "./parts/lazy.ts";
 import { Dialog } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import { go, isGroupId } from "./route.ts";
 
-const Nearby = lazy(async () => ({ default: (await import("./nearby/nearby.tsx")).Nearby }));
+const Nearby = lazyPart(() => import("./nearby/nearby.tsx"), "Nearby");
 
 const LARGE = 100_000;
 const USUAL = 500;

@@ -1,8 +1,9 @@
 /** What the messages of a conversation open: an answer, a menu, a profile or a picture. */
-import { lazy, Suspense, useCallback, useMemo, useRef, useState, type ReactNode, type RefObject } from "react";
+import { Suspense, useCallback, useMemo, useRef, useState, type ReactNode, type RefObject } from "react";
 import { useAbout, type About } from "./composer/about.ts";
 import type { Viewed } from "./media/viewer.tsx";
-import { MessageMenu, type Opened } from "./message_menu.tsx";
+import type { Opened } from "./message_menu.tsx";
+import { lazyPart } from "./parts/lazy.ts";
 import { tell, type Anchor } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import type { Group, Message } from "./sdk.ts";
@@ -10,8 +11,9 @@ import type { Actions } from "./timeline/actions.ts";
 import type { TimelineHandle } from "./timeline/timeline.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
-const ProfileCard = lazy(async () => ({ default: (await import("./panels/profile.tsx")).ProfileCard }));
-const Viewer = lazy(async () => ({ default: (await import("./media/viewer.tsx")).Viewer }));
+const MessageMenu = lazyPart(() => import("./message_menu.tsx"), "MessageMenu");
+const ProfileCard = lazyPart(() => import("./panels/profile.tsx"), "ProfileCard");
+const Viewer = lazyPart(() => import("./media/viewer.tsx"), "Viewer");
 
 type Open =
   | { readonly kind: Opened; readonly message: Message; readonly anchor: Anchor }
@@ -59,7 +61,9 @@ export function useOpened(group: Group, openThread: (root: number) => void): {
       {viewed !== undefined && <Suspense><Viewer group={group} viewed={viewed} onView={setViewed} /></Suspense>}
       {open?.kind === "profile" && <Suspense><ProfileCard group={group} user={open.user} name={open.name} anchor={open.anchor} onClose={close} /></Suspense>}
       {open !== undefined && open.kind !== "profile" && (
-        <MessageMenu group={group} message={open.message} anchor={open.anchor} shows={open.kind} onClose={close} onOpen={(kind) => setOpen({ ...open, kind })} />
+        <Suspense>
+          <MessageMenu group={group} message={open.message} anchor={open.anchor} shows={open.kind} onClose={close} onOpen={(kind) => setOpen({ ...open, kind })} />
+        </Suspense>
       )}
     </>
   );

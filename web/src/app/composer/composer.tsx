@@ -1,5 +1,5 @@
 /** Where the user writes: with Markdown, emoji, mentions, and a draft that survives a reload. */
-import { lazy, Suspense, useEffect, useImperativeHandle, useLayoutEffect, useRef, useState, type KeyboardEvent, type Ref } from "react";
+import { Suspense, useEffect, useImperativeHandle, useLayoutEffect, useRef, useState, type KeyboardEvent, type Ref } from "react";
 import { useChat } from "../chat.ts";
 import { useMute } from "../group/muted.ts";
 import { TOUCH, useEvents, useMedia } from "../hooks.ts";
@@ -11,6 +11,7 @@ import { canRecord, Recorder } from "../media/recorder.tsx";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
 import { anchorOf, Menu, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group, Message, NewPoll, UploadOptions } from "../sdk.ts";
@@ -21,8 +22,8 @@ import { afterEdit, mentionedIn } from "./mentions.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
-const NewPacketDialog = lazy(async () => ({ default: (await import("../packets/new_packet.tsx")).NewPacketDialog }));
-const NewPollDialog = lazy(async () => ({ default: (await import("../polls/new_poll.tsx")).NewPollDialog }));
+const NewPacketDialog = lazyPart(() => import("../packets/new_packet.tsx"), "NewPacketDialog");
+const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
 
 /** Others see "typing" for six seconds. */
 const TYPING_MS = 4_000;

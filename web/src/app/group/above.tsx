@@ -1,5 +1,5 @@
 /** What stands above the messages: a way to invite people, those who want to join, the announcement until the user closes it, and the latest pinned message. */
-import { lazy, Suspense, useState } from "react";
+import { Suspense, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
@@ -8,6 +8,7 @@ import { inWords } from "../media/files.ts";
 import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
 import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
@@ -15,7 +16,7 @@ import { useActions } from "../timeline/actions.ts";
 import { useRole, useSettings } from "./live.ts";
 
 // Few users see it, and it brings the encoder of QR codes.
-const TeamInvitation = lazy(async () => ({ default: (await import("../invites/team.tsx")).TeamInvitation }));
+const TeamInvitation = lazyPart(() => import("../invites/team.tsx"), "TeamInvitation");
 
 /** From this number of members on, the link that creates accounts is only in the panel. */
 const TEAM_GROWN = 10;

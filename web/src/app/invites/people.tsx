@@ -1,5 +1,5 @@
 /** Brings people into a group: those who ask, those who get a link, and friends. */
-import { lazy, Suspense, useReducer, useState, type FormEvent } from "react";
+import { Suspense, useReducer, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../friends/actions.tsx";
 import { useContacts } from "../friends/contacts.ts";
@@ -9,12 +9,13 @@ import { useHost } from "../host.ts";
 import { useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
+import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, copy, tell } from "../parts/popover.tsx";
 import { day, reason, short, t } from "../preferences.ts";
 import { Role, type Applicant, type Group, type Invitation } from "../sdk.ts";
 import { words } from "./texts.ts";
 
-const QrDialog = lazy(async () => ({ default: (await import("./qr.tsx")).QrDialog }));
+const QrDialog = lazyPart(() => import("./qr.tsx"), "QrDialog");
 
 const DAY = 24 * 60 * 60 * 1_000;
 const DAYS = [1, 7, 30, 365];

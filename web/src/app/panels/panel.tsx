@@ -1,17 +1,18 @@
 /** What stands beside a conversation: a thread, the members, a search, or the settings of the group. */
-import { lazy, Suspense, type ReactNode } from "react";
+import { Suspense, type ReactNode } from "react";
 import { useHost, type Route } from "../host.ts";
 import { IconButton } from "../parts/button.tsx";
+import { lazyPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";
 import type { Conversation, Group } from "../sdk.ts";
 import { Search } from "./search.tsx";
 import { Thread } from "./thread.tsx";
 
 // The app loads these only when somebody opens them.
-const InvitePeople = lazy(async () => ({ default: (await import("../invites/people.tsx")).InvitePeople }));
-const Members = lazy(async () => ({ default: (await import("./members.tsx")).Members }));
-const Pins = lazy(async () => ({ default: (await import("../group/pins.tsx")).Pins }));
-const GroupSettingsForm = lazy(async () => ({ default: (await import("../group/settings.tsx")).GroupSettingsForm }));
+const InvitePeople = lazyPart(() => import("../invites/people.tsx"), "InvitePeople");
+const Members = lazyPart(() => import("./members.tsx"), "Members");
+const Pins = lazyPart(() => import("../group/pins.tsx"), "Pins");
+const GroupSettingsForm = lazyPart(() => import("../group/settings.tsx"), "GroupSettingsForm");
 
 export function Panel({ group, route, conversation, title }: { group: Group; route: Route; conversation: Conversation | undefined; title: string }) {
   const { back } = useHost();

@@ -1,5 +1,5 @@
 /** The card of a person: who it is, and what this user can do with them in the group. */
-import { lazy, Suspense, useState } from "react";
+import { Suspense, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useFriendActions } from "../friends/actions.tsx";
 import { openDirect } from "../friends/contacts.ts";
@@ -8,13 +8,14 @@ import { useHost } from "../host.ts";
 import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, Popover, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
 import { roleName } from "./members.tsx";
 
 // Loaded when somebody opens it, so that the app starts sooner.
-const WriteNotice = lazy(async () => ({ default: (await import("../own/dialogs.tsx")).WriteNotice }));
+const WriteNotice = lazyPart(() => import("../own/dialogs.tsx"), "WriteNotice");
 
 export function ProfileCard({ group, user, name, anchor, onClose }: { group: Group; user: string; name: string; anchor: Anchor; onClose: () => void }) {
   const { go } = useHost();

@@ -4,7 +4,7 @@ import { useChat } from "../chat.ts";
 import { Collapsed, useIsCollapsed, whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH, useLoaded } from "../hooks.ts";
 import { Markdown } from "../markdown.tsx";
-import { plain } from "../markup.ts";
+import { plain, useParser } from "../markup.ts";
 import { Attachments } from "../media/attachments.tsx";
 import { ChosenFiles } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
@@ -164,6 +164,7 @@ function Status({ icon, label, isGood = false, count = 0 }: { icon: IconName; la
 function Quote({ group, seq, known }: { group: Group; seq: number; known: Message | undefined }) {
   const actions = useActions();
   const senderName = useSenderNames(group);
+  useParser();
   const { value } = useLoaded(async () => known ?? group.message(seq), known ?? seq);
   const message = known ?? value;
   return (

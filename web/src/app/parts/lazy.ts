@@ -1,0 +1,20 @@
+/** Parts of the app that load when somebody opens them, so that the app starts sooner. */
+import { lazy, type ComponentType } from "react";
+
+let styles: Promise<unknown> | undefined;
+
+/** Loads the styles of these parts. The demo and the components have them from their start. */
+export function loadLaterStyles(href: string): void {
+  styles = new Promise((resolve) => {
+    document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href, onload: resolve, onerror: resolve }));
+  });
+}
+
+/** The component `name` of a module. Show it inside a `Suspense`. */
+export function lazyPart<Name extends string, Module extends Record<Name, ComponentType<never>>>(load: () => Promise<Module>, name: Name): Module[Name] {
+  const part = lazy(async () => {
+    const [module] = await Promise.all([load(), styles]);
+    return { default: module[name] as unknown as ComponentType };
+  });
+  return part as unknown as Module[Name];
+}
