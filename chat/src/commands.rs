@@ -10,9 +10,9 @@ use folkmoot_wire::{Code, GroupId, version};
 use crate::answer::{Answer, done, invalid, refuse};
 use crate::deliveries;
 use crate::rules::{
-    access, applicants, application, balances, bots, contacts, create, credentials, invites, joins,
-    members, messages, packets, person, polls, private, push, reactions, records, roles,
-    row_commands, settings, slow, tombstones,
+    access, applicants, application, balances, bots, contacts, create, credentials, history,
+    invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
+    roles, row_commands, settings, slow, tombstones,
 };
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
@@ -99,6 +99,7 @@ commands! {
         ChangeSignIn:   credentials::change,        APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
         SetAccountInvite: invites::set_for_accounts, APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
         SetAccess:      access::set,                APPLY_CHAT, "not all nodes support disabled users yet: try again after the upgrade";
+        AddHistory:     history::add,               APPLY_IMPORTS, "not all nodes support imports yet: try again after the upgrade";
         AppendRecord:   records::append,            APPLY_RECORDS, "not all nodes support the audit log yet";
         ForApplication: append_for_application,     APPLY_CHAT, "not all nodes support applications yet: try again after the upgrade";
     }

@@ -14,6 +14,7 @@ pub(crate) mod contacts;
 pub(crate) mod create;
 pub(crate) mod credentials;
 pub(crate) mod group_list;
+pub(crate) mod history;
 pub(crate) mod invites;
 pub(crate) mod joins;
 pub(crate) mod members;

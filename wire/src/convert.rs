@@ -34,6 +34,17 @@ impl proto::command::Op {
     }
 }
 
+impl proto::EntryHeader {
+    /// The time that readers show, in milliseconds since 1970.
+    #[must_use]
+    pub fn time_ms(&self) -> u64 {
+        match self.said_ms {
+            0 => Hlc::from_u64(self.hlc).millis(),
+            said_ms => said_ms,
+        }
+    }
+}
+
 impl proto::Head {
     /// The last entry before this copy of the log: the group's floor, or the beginning of
     /// a copy that starts later. `None` if the copy begins with the first entry.

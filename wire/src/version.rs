@@ -39,6 +39,9 @@ pub const APPLY_ONE_SENDER_PER_ID: u32 = 15;
 pub const APPLY_APP_DATA: u32 = 15;
 /// From this apply version on, the row of a user contains the user's id in the application.
 pub const APPLY_SUBS: u32 = 15;
+/// From this apply version on, groups can be imported, and users keep a list of the groups that they
+/// have left.
+pub const APPLY_IMPORTS: u32 = 15;
 /// From this apply version on, webhooks end when their creator is no longer an admin.
 pub const APPLY_ENDS_WEBHOOKS: u32 = 15;
 /// From this apply version on, people can have accounts, and links can create them.

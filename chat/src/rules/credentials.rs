@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
     PersonValue, SetPassword, UsePasskey,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, limits};
+use folkmoot_wire::{Code, limits, version};
 use prost::Message;
 
 use super::sessions;
@@ -53,7 +53,9 @@ fn put(group: &mut Group, mut credentials: CredentialsValue) -> Answer {
 }
 
 fn create(group: &mut Group, new: CredentialsValue, held: Option<&CredentialsValue>) -> Answer {
-    let has_password = !new.name.is_empty() && !new.password.is_empty();
+    // An imported person sets the first password with a link.
+    let is_imported = !new.imported_as.is_empty() && group.supports(version::APPLY_IMPORTS);
+    let has_password = !new.name.is_empty() && (!new.password.is_empty() || is_imported);
     let has_provider = !new.issuer.is_empty() && !new.sub.is_empty();
     if has_password == has_provider {
         let detail = "an account needs either a name and a password, or a provider";
@@ -62,6 +64,7 @@ fn create(group: &mut Group, new: CredentialsValue, held: Option<&CredentialsVal
     if let Some(held) = held {
         // The hash has a random salt, so only a repeated command has the same one.
         let is_same = held.password == new.password && held.sub == new.sub;
+        let is_same = is_same && held.imported_as == new.imported_as;
         return match is_same {
             true => done(),
             false => refuse(Code::AlreadyExists, "this name is taken"),
@@ -73,6 +76,7 @@ fn create(group: &mut Group, new: CredentialsValue, held: Option<&CredentialsVal
         issuer: new.issuer,
         sub: new.sub,
         email: new.email,
+        imported_as: new.imported_as,
         created_ms: group.now()?.millis(),
         ..CredentialsValue::default()
     };

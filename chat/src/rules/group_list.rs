@@ -1,9 +1,9 @@
 //! The list of a user's groups: one row for each group, in the user's self group.
 
 use folkmoot_wire::proto::outbox_delivery::Effect;
-use folkmoot_wire::proto::{ListedBody, ListedEffect, ListedValue};
+use folkmoot_wire::proto::{DepartureValue, ListedBody, ListedEffect, ListedValue};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{GroupId, UserId};
+use folkmoot_wire::{GroupId, UserId, version};
 
 use super::contacts;
 use crate::answer::ApplyError;
@@ -32,6 +32,10 @@ fn send(
     listed: bool,
     peer: Option<UserId>,
 ) -> Result<(), ApplyError> {
+    // Otherwise strangers could fill the self group, by adding and removing its user.
+    let notes_departure = !listed
+        && group.supports(version::APPLY_IMPORTS)
+        && !group.member(user)?.authority.only_added;
     let effect = ListedEffect {
         user: user.to_bytes(),
         listed: Some(ListedBody {
@@ -41,6 +45,10 @@ fn send(
             source_quiet: age.quiet,
             name: group.value()?.unwrap_or_default().name,
             peer: peer.map(|peer| peer.to_bytes()).unwrap_or_default(),
+            left_ms: match notes_departure {
+                true => group.proposed().millis(),
+                false => 0,
+            },
         }),
     };
     group.send_effect(user.self_group(), Effect::Listed(effect));
@@ -67,6 +75,15 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         name: change.name.clone(),
     };
     group.put(RowKey::Listed(source), listed)?;
+    if change.left_ms > 0 && group.supports(version::APPLY_IMPORTS) && !group.is_full()? {
+        let key = RowKey::Departure(source);
+        let before: DepartureValue = group.row_or_default(key)?;
+        let departure = DepartureValue {
+            left_ms: change.left_ms.max(before.left_ms + 1),
+            name: change.name.clone(),
+        };
+        group.put(key, departure)?;
+    }
     if let Ok(peer) = UserId::from_slice(&change.peer) {
         contacts::repeat_block(group, peer)?;
     }

@@ -127,7 +127,7 @@ fn with_rules(poll: PollValue) -> Option<(PollValue, PollRules)> {
 }
 
 /// Adds a vote to the counts, or takes it away.
-fn count(poll: &mut PollValue, choices: &[u32], change: i64) {
+pub(super) fn count(poll: &mut PollValue, choices: &[u32], change: i64) {
     for choice in choices {
         if let Some(votes) = poll.votes.get_mut(*choice as usize) {
             *votes = votes.saturating_add_signed(change);

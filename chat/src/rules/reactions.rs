@@ -157,7 +157,7 @@ pub(super) fn put_of_member(
 
 /// Changes the number of members with a reaction. Returns false if the message has too many
 /// different reactions.
-fn count(all: &mut ReactionsValue, emoji: &str, change: i64) -> bool {
+pub(super) fn count(all: &mut ReactionsValue, emoji: &str, change: i64) -> bool {
     let known = all.counts.iter().position(|count| count.emoji == emoji);
     match known {
         Some(at) => {

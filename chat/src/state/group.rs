@@ -24,11 +24,18 @@ pub(crate) struct Group<'a> {
     pub(super) id: GroupId,
     pub(super) step: &'a Step,
     pub(super) state: &'a mut State,
+    /// During an import: when the next entry was said, in milliseconds since 1970.
+    pub(crate) said_ms: Option<u64>,
 }
 
 impl<'a> Group<'a> {
     pub(crate) fn new(id: GroupId, step: &'a Step, state: &'a mut State) -> Self {
-        Self { id, step, state }
+        Self {
+            id,
+            step,
+            state,
+            said_ms: None,
+        }
     }
 
     pub(crate) fn id(&self) -> GroupId {

@@ -71,13 +71,20 @@ impl Group<'_> {
     ) -> Result<EntryHeader, ApplyError> {
         let head = self.head()?.unwrap_or_default();
         let previous = self.state.last_chain(&self.id, &head)?;
+        let mut earliest = self.proposed();
+        if let Some(said_ms) = self.said_ms {
+            // The past is not unread, and notifies nobody.
+            (header.said_ms, header.countable) = (said_ms, false);
+            header.id = Bytes::new();
+            earliest = earliest.min(Hlc::from_parts(said_ms, 0));
+        }
         let counts = Running {
             count: head.count,
             at_all: head.at_all,
         }
         .advance(header.countable, header.mentions_all);
         header.seq = head.seq + 1;
-        let hlc = self.proposed().max(Hlc::from_u64(head.hlc).next());
+        let hlc = earliest.max(Hlc::from_u64(head.hlc).next());
         header.hlc = hlc.as_u64();
         if header.id.is_empty() {
             // No edge has assigned an id, so derive one from the HLC of the

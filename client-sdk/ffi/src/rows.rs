@@ -121,7 +121,7 @@ impl MessageRow {
             nick: header.nick.clone(),
             subject: user_id(&header.subject),
             is_own: message.sender() == Some(reader),
-            at_ms: message.entry.hlc().millis(),
+            at_ms: message.entry.header.time_ms(),
             text: text.unwrap_or_default(),
             kind: message.content_kind.clone(),
             json: message.data.as_ref().map(json),

@@ -167,7 +167,7 @@ export function readEntry(sealed: SealedEntry): Entry {
   return {
     seq: Number(header.seq),
     hlc: header.hlc,
-    time: hlcMillis(header.hlc),
+    time: Number(header.saidMs) || hlcMillis(header.hlc),
     id: header.id.length === 0 ? "" : messageIdText(header.id),
     kind,
     sender: userText(header.sender),

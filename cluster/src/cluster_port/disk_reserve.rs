@@ -37,6 +37,9 @@ impl NodePort {
 
 /// Whether a command adds content. Recalls, moderation and changes of members use the reserve.
 fn needs_space(op: &command::Op) -> bool {
+    if matches!(op, command::Op::AddHistory(_)) {
+        return true;
+    }
     op.append().is_some_and(|append| {
         matches!(append.kind, APPEND_POLL | APPEND_PACKET)
             || matches!(

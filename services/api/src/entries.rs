@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, State};
-use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::{LogRange, all_messages};
 use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::proto::{
@@ -233,7 +232,7 @@ fn entry(
         content_kind: named(&content.kind),
         data: app_data::parse(&content.data),
         files: content.attachments.into_iter().map(File::from).collect(),
-        time_ms: Hlc::from_u64(header.hlc).millis(),
+        time_ms: header.time_ms(),
         edited,
         recalled,
         reply_to: some(header.reply_to),

@@ -93,6 +93,7 @@ impl Timings {
     pub(crate) fn delivered(&self, entries: &[SealedEntry]) {
         spans::reached(spans::DELIVER, entries);
         let header = entries.first().and_then(|entry| entry.decode_header().ok());
+        let header = header.filter(|header| header.said_ms == 0);
         if let Some(id) = header.and_then(|header| MessageId::from_slice(&header.id).ok()) {
             let ms = self.cluster_port.wall_ms().saturating_sub(id.hlc.millis());
             let duration = Duration::from_millis(ms).min(DELIVERY_MAX);

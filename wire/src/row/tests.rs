@@ -44,6 +44,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::Bots,
         RowKey::Credentials,
         RowKey::Sessions,
+        RowKey::Departure(user(1).self_group()),
     ]
 }
 
@@ -123,6 +124,9 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     name,
                     source_quiet: quiet,
                 }),
+                RowKey::Departure(_) => {
+                    Value::Departure(crate::proto::DepartureValue { left_ms: seq, name })
+                }
                 RowKey::Person => Value::Person(PersonValue {
                     hlc: seq,
                     node: mask.into(),
@@ -375,10 +379,11 @@ fn the_stored_form_of_keys_stays() {
         &[&[16]],
         &[&[17]],
         &[&[18]],
+        &[&[50], &group],
     ];
     let written: Vec<Bytes> = keys().iter().map(RowKey::to_bytes).collect();
     assert_eq!(written, stored.map(|parts| parts.concat()));
-    let next = RowKey::from_slice(&[stored.len() as u8 + 1]);
+    let next = RowKey::from_slice(&[u8::MAX]);
     assert!(matches!(next, Err(IdError::Class { .. })), "{next:?}");
 }
 

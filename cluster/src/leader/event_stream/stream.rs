@@ -189,7 +189,11 @@ impl Stream {
         *next = first;
         let after = page.last().map_or(*next, |(seq, _)| seq + 1);
         let events = page.into_iter().filter_map(|(_, entry)| {
-            let header = entry.decode_header().ok()?;
+            // Imported entries are no news: nobody must be notified, and no bot must answer.
+            let header = entry
+                .decode_header()
+                .ok()
+                .filter(|header| header.said_ms == 0)?;
             let event = Event {
                 group: *group,
                 header,

@@ -1,0 +1,248 @@
+//! Imports: adds what people said and did before, elsewhere. Only a node proposes this, for an
+//! operator, so the senders need no rights, and need not be members any longer.
+
+use folkmoot_wire::id::Class;
+use folkmoot_wire::proto::{
+    AddHistory, CursorValue, GroupValue, Kind, MemberAuthority, MemberStatus, PastEntry,
+    PastMember, PastResponse, Reaction, Role,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, UserId, limits};
+
+use super::{create, group_list, joins, polls, reactions, settings, slow};
+use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
+use crate::state::group::Group;
+use crate::state::order::Age;
+use crate::state::request::{Request, Source, Writer};
+
+/// An entry with a valid form.
+struct Past {
+    request: Request,
+    said_ms: u64,
+    is_poll_closed: bool,
+}
+
+pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
+    if group.id().is_record() || group.id().class() == Class::SelfGroup {
+        return Err(Code::NotFound.into());
+    }
+    let count = history.entries.len() + history.responses.len() + history.members.len();
+    if count > limits::BATCH_COMMANDS {
+        return refuse(Code::TooLarge, "this part of an import is too large");
+    }
+    if !history.entries.is_empty() && history.after != group.last_seq()? {
+        return refuse(Code::Conflict, "the group has other entries by now");
+    }
+    let entries = history.entries.into_iter().map(|entry| check(group, entry));
+    let entries = entries.collect::<Checked<Vec<Past>>>()?;
+    if let [first] = &entries[..]
+        && !is_message(first.request.kind)
+    {
+        return change_group(group, first);
+    }
+    if !entries.iter().all(|past| is_message(past.request.kind)) {
+        return refuse(Code::Invalid, "a change of the group must come alone");
+    }
+    let mut value = require_importable(group)?;
+    for member in &history.members {
+        UserId::from_slice(&member.user).map_err(invalid)?;
+        joins::check_nick(group, &member.nick)?;
+    }
+    for past in &entries {
+        append(group, past)?;
+    }
+    for response in history.responses {
+        respond(group, response)?;
+    }
+    for member in history.members {
+        admit(group, &mut value, member)?;
+    }
+    done()
+}
+
+fn is_message(kind: Kind) -> bool {
+    matches!(
+        kind,
+        Kind::Message | Kind::Action | Kind::Notice | Kind::Edit
+    )
+}
+
+fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
+    let Some(mut append) = entry.append.filter(|_| entry.said_ms > 0) else {
+        return refuse(Code::Invalid, "an entry or its time is missing");
+    };
+    let poll = polls::take_rules(group, &mut append)?;
+    let source = Source::Application {
+        earlier: None,
+        writer: Writer::default(),
+    };
+    let mut request = Request::check(append, poll, &source)?;
+    // `AddHistory.after` makes retries harmless, so these entries need no dedup records.
+    request.client_msg_id = None;
+    Ok(Past {
+        request,
+        said_ms: entry.said_ms,
+        is_poll_closed: entry.poll_closed,
+    })
+}
+
+/// The id of an imported group is no secret. Who has created a group with this id in another way
+/// must not receive the history.
+fn require_importable(group: &mut Group) -> Checked<GroupValue> {
+    let value = group.value()?.ok_or(Code::NotFound)?;
+    if value.dissolved {
+        return Err(Code::Dissolved.into());
+    }
+    if !value.imported && group.id().class() != Class::Direct {
+        return refuse(Code::Forbidden, "no import has created this group");
+    }
+    Ok(value)
+}
+
+fn change_group(group: &mut Group, past: &Past) -> Answer {
+    group.said_ms = Some(past.said_ms);
+    let request = &past.request;
+    if request.kind == Kind::Create {
+        let outcome = create::create(group, request)?;
+        let mut value = group.value()?.unwrap_or_default();
+        value.imported = true;
+        group.put(RowKey::Group, value)?;
+        return Ok(outcome);
+    }
+    require_importable(group)?;
+    match request.kind {
+        Kind::Profile => settings::change(group, request),
+        Kind::Slow => slow::set(group, request),
+        _ => refuse(Code::Invalid, "an import cannot add entries of this kind"),
+    }
+}
+
+fn append(group: &mut Group, past: &Past) -> Result<(), ApplyError> {
+    group.said_ms = Some(past.said_ms);
+    let seq = group.commit(&past.request, "")?.seq;
+    polls::open(group, &past.request, seq)?;
+    if past.is_poll_closed {
+        let mut all = reactions::of_message(group, seq)?;
+        if let Some(poll) = &mut all.poll {
+            poll.closed = true;
+            reactions::put_of_message(group, seq, all)?;
+        }
+    }
+    Ok(())
+}
+
+/// Adds the reactions and the vote of a user. Leaves out what exceeds the limits.
+fn respond(group: &mut Group, mut response: PastResponse) -> Result<(), ApplyError> {
+    let seq = response.seq;
+    let (Ok(user), Some(message)) = (UserId::from_slice(&response.user), group.header(seq)?) else {
+        return Ok(());
+    };
+    let mut all = reactions::of_message(group, seq)?;
+    if all.closed || !matches!(message.kind(), Kind::Message | Kind::Action) {
+        return Ok(());
+    }
+    let mut own = reactions::of_member(group, seq, user)?;
+    let before = own.clone();
+    for emoji in response.emoji {
+        let present = own.reactions.iter().filter(|known| !known.removed).count();
+        if (1..=limits::EMOJI_MAX).contains(&emoji.len())
+            && present < limits::REACTIONS_OF_MEMBER
+            && own.reactions.iter().all(|known| known.emoji != emoji)
+            && reactions::count(&mut all, &emoji, 1)
+        {
+            own.reactions.push(Reaction {
+                emoji,
+                hlc: message.hlc,
+                removed: false,
+            });
+        }
+    }
+    response.choices.sort_unstable();
+    response.choices.dedup();
+    if let Some(poll) = &mut all.poll
+        && let Some(last) = response.choices.last()
+        && (*last as usize) < poll.votes.len()
+        && (response.choices.len() == 1 || poll.rules.is_some_and(|rules| rules.several))
+        && own.voted_hlc == 0
+    {
+        polls::count(poll, &response.choices, 1);
+        (own.choices, own.voted_hlc) = (response.choices, message.hlc);
+    }
+    if own == before {
+        return Ok(());
+    }
+    reactions::put_of_member(group, seq, user, own)?;
+    reactions::put_of_message(group, seq, all)
+}
+
+/// Adds a member without an entry. The log thus ends in the past, and a later import can continue it.
+fn admit(group: &mut Group, value: &mut GroupValue, member: PastMember) -> Checked<()> {
+    let user = UserId::from_slice(&member.user).map_err(invalid)?;
+    let before = group.member(user)?;
+    if before.is_member() {
+        return Ok(skip_history(group, user)?);
+    }
+    if before.status() != MemberStatus::None || group.id().class() == Class::Direct {
+        return Ok(());
+    }
+    let wanted = member.authority.unwrap_or_default();
+    let status = wanted.status();
+    let age = group.next_age(value)?;
+    if status == MemberStatus::Member {
+        value.member_count += 1;
+        value.member_cap = value.member_cap.max(value.member_count);
+    }
+    group.put_value(age, value.clone())?;
+    (value.seq, value.quiet) = (age.seq, age.quiet);
+    if matches!(status, MemberStatus::Member | MemberStatus::Banned) {
+        put_member(group, user, age, wanted, member.nick)?;
+    }
+    if status != MemberStatus::Member {
+        return Ok(group_list::remove(group, user, age)?);
+    }
+    skip_history(group, user)?;
+    Ok(group_list::add(group, user, age, None)?)
+}
+
+fn put_member(
+    group: &mut Group,
+    user: UserId,
+    age: Age,
+    wanted: MemberAuthority,
+    nick: String,
+) -> Result<(), ApplyError> {
+    let role = match (wanted.status(), wanted.role()) {
+        (MemberStatus::Banned, _) => Role::None,
+        // The creation has named the only owner.
+        (_, Role::Owner | Role::Admin) => Role::Admin,
+        (_, Role::ReadOnly) => Role::ReadOnly,
+        (_, Role::None | Role::Member) => Role::Member,
+    };
+    let authority = MemberAuthority {
+        status: wanted.status,
+        role: role as i32,
+        muted_until_ms: wanted.muted_until_ms,
+        visible_from: wanted.visible_from.clamp(1, age.seq + 1),
+        cursor_base: age.seq,
+        ..MemberAuthority::default()
+    };
+    let before = group.member(user)?.own;
+    let own = group.next_stamp()?.first_settings(&before, nick);
+    group.put_member(user, age.mark(authority), own)
+}
+
+/// Lets a member begin at the end of the log, unless unread messages wait for them.
+fn skip_history(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
+    let head = group.head()?.unwrap_or_default();
+    let held: Option<CursorValue> = group.row(RowKey::Cursor(user))?;
+    let is_new = group.member(user)?.authority.cursor_base == head.seq && held.is_none();
+    let mut cursor = held.unwrap_or_default();
+    if cursor.seq < head.seq && (is_new || cursor.count == head.count) {
+        (cursor.seq, cursor.count, cursor.at_all) = (head.seq, head.count, head.at_all);
+        group.put(RowKey::Cursor(user), cursor)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

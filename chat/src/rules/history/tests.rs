@@ -1,0 +1,107 @@
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::{
+    AddHistory, Append, Kind, MemberAuthority, MemberStatus, PastEntry, PastMember, PastResponse,
+    command, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, version};
+use prost::Message;
+
+use crate::testing::{Got, Home, START_MS, append, got, group, open_body, user};
+
+const LONG_AGO_MS: u64 = START_MS / 2;
+
+fn past(append: Append, said_ms: u64) -> PastEntry {
+    PastEntry {
+        append: Some(append),
+        said_ms,
+        poll_closed: false,
+    }
+}
+
+fn message(after: u64, said_ms: u64) -> AddHistory {
+    AddHistory {
+        after,
+        entries: vec![past(append(user(9), Kind::Message, START_MS, 1), said_ms)],
+        ..AddHistory::default()
+    }
+}
+
+fn add(home: &mut Home, history: AddHistory) -> Got {
+    got(&home.quiet(Some(group(1)), command::Op::AddHistory(history)))
+}
+
+fn imported_group() -> Home {
+    let mut home = Home::new();
+    home.raise(version::APPLY_IMPORTS);
+    let create = Append {
+        body: open_body().encode_to_vec().into(),
+        ..append(user(1), Kind::Create, START_MS, 1)
+    };
+    let history = AddHistory {
+        entries: vec![past(create, LONG_AGO_MS)],
+        ..AddHistory::default()
+    };
+    assert_eq!(add(&mut home, history), Got::Seq(1));
+    home
+}
+
+#[test]
+fn a_past_message_has_its_time_is_not_unread_and_is_added_once() {
+    let mut home = imported_group();
+    let mut history = message(1, LONG_AGO_MS + 5);
+    history.responses.push(PastResponse {
+        seq: 2,
+        user: user(8).to_bytes(),
+        emoji: vec!["a".into(), "a".into()],
+        choices: vec![0],
+    });
+    assert_eq!(add(&mut home, history.clone()), Got::Done);
+    assert_eq!(add(&mut home, history.clone()), Got::No(Code::Conflict));
+    history.entries.clear();
+    assert_eq!(add(&mut home, history), Got::Done);
+    let head = home.head(group(1));
+    let time_ms = Hlc::from_u64(head.hlc).millis();
+    assert_eq!((head.seq, head.count, time_ms), (2, 0, LONG_AGO_MS + 5));
+    let Some(row::Value::Reactions(all)) = home.row(group(1), RowKey::Reactions(2)) else {
+        panic!("the message has no reactions");
+    };
+    assert_eq!((all.counts.len(), all.counts[0].count), (1, 1));
+
+    // A time in the future would stop the clock of the group.
+    assert_eq!(add(&mut home, message(2, 2 * START_MS)), Got::Done);
+    assert_eq!(Hlc::from_u64(home.head(group(1)).hlc).millis(), home.ms);
+}
+
+#[test]
+fn an_import_does_not_bring_back_a_member_who_left() {
+    let mut home = imported_group();
+    let members = AddHistory {
+        members: vec![PastMember {
+            user: user(2).to_bytes(),
+            nick: "Bo".into(),
+            authority: Some(MemberAuthority {
+                status: MemberStatus::Member as i32,
+                ..MemberAuthority::default()
+            }),
+        }],
+        ..AddHistory::default()
+    };
+    assert_eq!(add(&mut home, members.clone()), Got::Done);
+    let leave = home.fresh(user(2), Kind::Leave);
+    assert_eq!(home.one(group(1), leave), Got::Seq(2));
+    assert_eq!(add(&mut home, members), Got::Done);
+    let post = home.fresh(user(2), Kind::Message);
+    assert_eq!(home.one(group(1), post), Got::No(Code::NotFound));
+}
+
+#[test]
+fn a_group_that_a_user_created_takes_no_history() {
+    let mut home = Home::new();
+    home.open_group(group(1), user(1), &[]);
+    let history = message(1, LONG_AGO_MS);
+    let before_upgrade = add(&mut home, history.clone());
+    assert_eq!(before_upgrade, Got::No(Code::UnknownRequest));
+    home.raise(version::APPLY_IMPORTS);
+    assert_eq!(add(&mut home, history), Got::No(Code::Forbidden));
+}
