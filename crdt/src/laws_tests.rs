@@ -19,7 +19,7 @@ fn member() -> impl Strategy<Value = Member> {
         0u64..3,
         0i32..4,
         0i32..5,
-        [0u64..3, 0u64..3, 0u64..3, 0u64..3, 0u64..3],
+        [0u64..3, 0u64..3, 0u64..3, 0u64..3, 0u64..3, 0u64..3],
         any::<bool>(),
     )
         .prop_map(|(seq, quiet, status, role, rest, only_added)| {
@@ -29,6 +29,7 @@ fn member() -> impl Strategy<Value = Member> {
                 cursor_base,
                 posted_ms,
                 changed_seq,
+                banned_until_ms,
             ] = rest;
             Authority {
                 seq,
@@ -41,6 +42,7 @@ fn member() -> impl Strategy<Value = Member> {
                 posted_ms,
                 changed_seq,
                 only_added,
+                banned_until_ms,
             }
         });
     let own = (0u64..3, 0u32..3, "[ab]{0,2}", any::<[bool; 3]>(), 0..4i32).prop_map(

@@ -96,6 +96,8 @@ pub struct Authority {
     pub changed_seq: u64,
     /// Whether another user added the member, which has posted nothing since.
     pub only_added: bool,
+    /// When the ban of a banned user ends, in milliseconds since 1970; 0 if it never does.
+    pub banned_until_ms: u64,
 }
 
 impl Authority {

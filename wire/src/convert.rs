@@ -139,6 +139,7 @@ impl TryFrom<&proto::MemberAuthority> for Authority {
             posted_ms: value.posted_ms,
             changed_seq: value.changed_seq,
             only_added: value.only_added,
+            banned_until_ms: value.banned_until_ms,
         })
     }
 }
@@ -156,6 +157,7 @@ impl From<&Authority> for proto::MemberAuthority {
             posted_ms: authority.posted_ms,
             changed_seq: authority.changed_seq,
             only_added: authority.only_added,
+            banned_until_ms: authority.banned_until_ms,
         }
     }
 }

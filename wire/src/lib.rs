@@ -5,6 +5,7 @@
 //! and never panic.
 
 pub mod app_data;
+pub mod bans;
 pub mod content;
 mod convert;
 pub mod deflate;

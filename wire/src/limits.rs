@@ -156,6 +156,10 @@ pub const HIDE_AT_ONCE: usize = 100;
 /// Maximum length of a private notice, in characters, with the name of the bot that sends it.
 /// Beyond it: `too_large`.
 pub const NOTICE_MAX: usize = 300;
+
+mod labels;
+pub use labels::{FOLDER_MAX, REASON_MAX};
+
 /// Private notices of a user in a group, and the size of their texts in bytes. A further one
 /// replaces the oldest.
 pub const NOTICES: usize = 10;

@@ -46,6 +46,10 @@ pub const APPLY_IMPORTS: u32 = 15;
 pub const APPLY_ENDS_WEBHOOKS: u32 = 15;
 /// From this apply version on, people can have accounts, and links can create them.
 pub const APPLY_ACCOUNTS: u32 = 15;
+/// From this apply version on, a ban can have an end.
+pub const APPLY_BANS_END: u32 = 15;
+/// From this apply version on, users keep groups in folders, and mark them as unread.
+pub const APPLY_FOLDERS: u32 = 15;
 /// From this apply version on, regions have records. Builds with it keep roles, and keys with
 /// limits, in the meta shard.
 pub const APPLY_RECORDS: u32 = 15;

@@ -42,6 +42,7 @@ fn body(kind: Kind, number: u64) -> Bytes {
         .encode_to_vec(),
         Kind::Mute => MuteBody {
             until_ms: START_MS + number * 50,
+            reason: String::new(),
         }
         .encode_to_vec(),
         Kind::Rename => RenameBody {

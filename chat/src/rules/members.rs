@@ -2,7 +2,8 @@
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
-    EntryHeader, GroupKind, Kind, MemberAuthority, MemberSelf, MemberStatus, RenameBody, Role,
+    BanBody, EntryHeader, GroupKind, Kind, MemberAuthority, MemberSelf, MemberStatus, RenameBody,
+    Role,
 };
 use folkmoot_wire::{Code, UserId, limits, version};
 
@@ -53,12 +54,17 @@ pub(crate) fn leave(group: &mut Group, request: &Request) -> Answer {
     committed(&header)
 }
 
-/// Bans a user, who can append nothing after this entry.
+/// Bans a user, who can append nothing after this entry. A further ban replaces the end.
 pub(crate) fn ban(group: &mut Group, request: &Request) -> Answer {
-    let (actor, subject) = group.require_rank_above_subject(request)?;
-    if subject.status() == MemberStatus::Banned {
+    let (actor, mut subject) = group.require_rank_above_subject(request)?;
+    let until_ms = match group.supports(version::APPLY_BANS_END) {
+        true => request.body::<BanBody>()?.until_ms,
+        false => 0,
+    };
+    if subject.status() == MemberStatus::Banned && subject.authority.banned_until_ms == until_ms {
         return done();
     }
+    subject.authority.banned_until_ms = until_ms;
     let header = group.commit(request, actor.nick())?;
     let age = Age::of(&header);
     depart(

@@ -1,10 +1,11 @@
-//! What users keep for themselves about a group: a draft, deleted messages, private notices, and
-//! a time without notifications. It is a row in the user's self group, so that all devices of the
-//! user have it and nobody else.
+//! What users keep for themselves about a group: a draft, deleted messages, private notices, its
+//! folder, and a time without notifications. It is a row in the user's self group, so that all
+//! devices of the user have it and nobody else.
 
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{OwnValue, PrivateNotice, SetOwn, Tell, ToldEffect};
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, GroupId, UserId, hiding, limits, version, without};
 
 use super::contacts;
@@ -60,6 +61,13 @@ fn changed(group: &Group, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
     {
         group.check_timestamp(set.hlc, "setting")?;
         (own.muted_until_ms, own.muted_hlc) = (until, set.hlc);
+    }
+    if group.supports(version::APPLY_FOLDERS) {
+        if let Some(folder) = set.folder {
+            check_length("folder", &folder, limits::FOLDER_MAX)?;
+            own.folder = folder;
+        }
+        own.marked_unread = set.marked_unread.unwrap_or(own.marked_unread);
     }
     Ok(own)
 }

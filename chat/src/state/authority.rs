@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
     MemberValue, Role,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, without};
+use folkmoot_wire::{Code, Fault, UserId, bans, without};
 
 use super::group::Group;
 use super::request::Request;
@@ -96,8 +96,12 @@ impl Group<'_> {
             let own = value.self_.unwrap_or_default();
             return Ok(MemberState { authority, own });
         });
+        let mut authority = value.authority.unwrap_or_default();
+        if authority.status() == MemberStatus::Banned {
+            authority.set_status(bans::status_at(&authority, self.proposed().millis()));
+        }
         Ok(MemberState {
-            authority: value.authority.unwrap_or_default(),
+            authority,
             own: value.self_.unwrap_or_default(),
         })
     }

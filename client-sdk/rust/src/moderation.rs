@@ -56,7 +56,10 @@ impl Group {
     /// # Errors
     /// As [`Group::ban`].
     pub async fn mute(&self, user: UserId, until_ms: u64) -> Result<Sent> {
-        let body = MuteBody { until_ms };
+        let body = MuteBody {
+            until_ms,
+            reason: String::new(),
+        };
         self.over(user, Kind::Mute, body.encode_to_vec()).await
     }
 
@@ -104,7 +107,10 @@ impl Group {
     /// When this user is not an admin, or the time is too long.
     pub async fn set_slow_mode(&self, between: Duration) -> Result<Sent> {
         let interval_ms = u64::try_from(between.as_millis()).unwrap_or(u64::MAX);
-        let body = SlowBody { interval_ms };
+        let body = SlowBody {
+            interval_ms,
+            reason: String::new(),
+        };
         let slow = SendOptions::of(Kind::Slow, body.encode_to_vec());
         self.send_with(slow).await
     }

@@ -36,6 +36,8 @@ export interface Extras {
   /** What the message is in your application, such as `shop.order`. */
   readonly contentKind?: string | undefined;
   readonly data?: AppData | undefined;
+  /** The message mentions all members. */
+  readonly mentionsAll?: boolean | undefined;
 }
 
 export const NO_EXTRAS: Extras & { readonly data: undefined } = { attachments: [], forwarded: 0, poll: undefined, contentKind: undefined, data: undefined };

@@ -28,6 +28,8 @@ export interface Conversation extends OwnSettings {
   readonly unread: number;
   /** Number of unread messages that mention this user by name. */
   readonly mentions: number;
+  /** Number of unread messages that mention all members. */
+  readonly mentionsAll?: number | undefined;
   /** Number of users who have asked to join, if this user is an admin. */
   readonly applicants: number;
   /** The newest message. */
@@ -36,6 +38,10 @@ export interface Conversation extends OwnSettings {
   readonly draft: string | undefined;
   /** If the user wants no notifications for a time: its end, in milliseconds since 1970. `muted` is true until then. */
   readonly mutedUntil: number | undefined;
+  /** The folder in which the user keeps it. */
+  readonly folder?: string | undefined;
+  /** The user has marked it as unread. `unread` does not count this. */
+  readonly markedUnread?: boolean | undefined;
 }
 
 export interface LastLine {
@@ -71,7 +77,7 @@ function knownOf(summary: GroupSummary): Known {
     shown: {
       group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
       mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
-      data: dataFromWire(summary.data),
+      data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll),
       last: last && {
         seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,
         recalled: last.recalled,
@@ -90,6 +96,7 @@ function conversationOf({ shown, count }: Known, own: Own, read: number): Conver
   return {
     ...shown, peer, picture, data, applicants, notify, unread, mentions: Math.min(unread, shown.mentions), draft: own.draft(group) || undefined,
     last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
+    mentionsAll: Math.min(unread, shown.mentionsAll ?? 0), folder: kept.folder || undefined, markedUnread: kept.markedUnread ?? false,
   };
 }
 

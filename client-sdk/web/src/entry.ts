@@ -5,8 +5,8 @@
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { blake3 } from "@noble/hashes/blake3.js";
 import {
-  Cipher, ContentSchema, EntryHeaderSchema, JoinBodySchema, Kind, MuteBodySchema, ProfileBodySchema, RenameBodySchema, SealedEntrySchema,
-  type EntryHeader, type SealedEntry,
+  BanBodySchema, Cipher, ContentSchema, EntryHeaderSchema, JoinBodySchema, Kind, MuteBodySchema, ProfileBodySchema, RenameBodySchema, SealedEntrySchema,
+  SlowBodySchema, type EntryHeader, type SealedEntry,
 } from "./gen/folkmoot/v1/entry_pb.ts";
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { NO_EXTRAS, attachmentOf, type Attachment } from "./attachments.ts";
@@ -83,7 +83,7 @@ export interface Entry {
   readonly nick: string;
   /** Id of the user that the entry acts on; empty if there is none. */
   readonly subject: string;
-  /** The text of a message, action, notice or edit; the nick in a join; the new nick in a rename. */
+  /** The text of a message, action, notice or edit; the nick in a join; the new nick in a rename; the reason of a mute, a ban or slow mode. */
   readonly text: string;
   /** The text only says in words what else the message contains, for clients that do not show it. */
   readonly fallback: boolean;
@@ -101,6 +101,10 @@ export interface Entry {
   readonly packet: Packet | undefined;
   /** In an entry of the kind "mute": the end of the mute, in milliseconds since 1970. If it has passed, the entry ended a mute. */
   readonly mutedUntil?: number | undefined;
+  /** In an entry of the kind "ban": the end of the ban, if it has one. */
+  readonly bannedUntil?: number | undefined;
+  /** In an entry of the kind "slow": the time between two messages of a member, in milliseconds; 0 ends slow mode. */
+  readonly slowMode?: number | undefined;
   /** The content was erased; only its hash remains. */
   readonly erased: boolean;
   /** Ids of the mentioned users. */
@@ -118,7 +122,7 @@ export interface Entry {
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
-type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "forwarded" | "poll" | "packet" | "settings" | "mutedUntil">;
+type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "forwarded" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode">;
 const EMPTY: Body = { text: "", fallback: false, ...NO_EXTRAS, packet: undefined };
 
 function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
@@ -142,8 +146,18 @@ function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
       return { ...EMPTY, text: fromBinary(JoinBodySchema, body).nick };
     case "rename":
       return { ...EMPTY, text: fromBinary(RenameBodySchema, body).to };
-    case "mute":
-      return { ...EMPTY, mutedUntil: Number(fromBinary(MuteBodySchema, body).untilMs) };
+    case "mute": {
+      const { untilMs, reason } = fromBinary(MuteBodySchema, body);
+      return { ...EMPTY, text: reason, mutedUntil: Number(untilMs) };
+    }
+    case "ban": {
+      const { untilMs, reason } = fromBinary(BanBodySchema, body);
+      return { ...EMPTY, text: reason, bannedUntil: Number(untilMs) || undefined };
+    }
+    case "slow": {
+      const { intervalMs, reason } = fromBinary(SlowBodySchema, body);
+      return { ...EMPTY, text: reason, slowMode: Number(intervalMs) };
+    }
     case "profile": {
       const { settings } = fromBinary(ProfileBodySchema, body);
       return { ...EMPTY, settings: settings && changeFromWire(settings) };

@@ -136,10 +136,10 @@ export class Group extends Emitter<GroupEvents> {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
       },
-      keep: async (id, { text, action, mentions, replyTo, thread, attachments, forwarded, poll, contentKind, data, clientMsgId, error }) => {
+      keep: async (id, { text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, contentKind, data, clientMsgId, error }) => {
         const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
         await this.#store?.keepMessage({
-          id, group: this.id, text, action, mentions, replyTo, thread, attachments, forwarded, poll, clientMsgId, error: refused,
+          id, group: this.id, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, clientMsgId, error: refused,
           contentKind, data: dataToWire(data),
         });
       },
@@ -236,9 +236,10 @@ export class Group extends Emitter<GroupEvents> {
    * or too many messages wait, the result has the state `failed`.
    */
   send(
-    text: string, options: { action?: boolean; mentions?: readonly string[]; replyTo?: number; thread?: number } = {},
+    text: string, options: { action?: boolean; mentions?: readonly string[]; mentionsAll?: boolean; replyTo?: number; thread?: number } = {},
   ): Outgoing {
-    return this.#outbox.add(text, options.action ?? false, options.mentions ?? [], options.replyTo, options.thread);
+    const { action = false, mentions = [], mentionsAll, replyTo, thread } = options;
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll });
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands(): Promise<readonly SlashCommand[]> {
@@ -273,14 +274,14 @@ export class Group extends Emitter<GroupEvents> {
     });
   }
 
-  #post({ text = "", mentions = [], replyTo, thread }: Post, extras: Extras = NO_EXTRAS): Outgoing {
+  #post({ text = "", mentions = [], mentionsAll, replyTo, thread }: Post, extras: Extras = NO_EXTRAS): Outgoing {
     const { attachments, poll } = extras;
     if (text === "" && attachments.length === 0 && poll === undefined) throw new TypeError("a message needs a text, an attachment or a poll");
     if (poll !== undefined && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
       throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
     }
     if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
-    return this.#outbox.add(text, false, mentions, replyTo, thread, extras);
+    return this.#outbox.add(text, false, mentions, replyTo, thread, { ...extras, mentionsAll });
   }
 
   /**
@@ -454,8 +455,12 @@ export class Group extends Emitter<GroupEvents> {
   /**
    * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
+   * `folder` has at most 32 characters; an empty one takes the group out of its folder.
    */
-  async setOwn({ mutedFor, ...wanted }: Partial<OwnSettings> & { readonly mutedFor?: number }): Promise<void> {
+  async setOwn(
+    { mutedFor, folder, markedUnread, ...wanted }: Partial<OwnSettings & { mutedFor: number; folder: string; markedUnread: boolean }>,
+  ): Promise<void> {
+    if ((folder ?? markedUnread) !== undefined) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread }));
     const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
     const time = mutedFor ?? (wanted.muted !== undefined && isMuted ? 0 : undefined);
     if (time !== undefined) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
@@ -683,6 +688,7 @@ export class Group extends Emitter<GroupEvents> {
       kind: item.action ? Kind.ACTION : Kind.MESSAGE,
       body: toBinary(ContentSchema, contentOf(item.text, item)),
       mentions: item.mentions.map(userIdBytes),
+      mentionsAll: item.mentionsAll ?? false,
       replyTo: BigInt(item.replyTo ?? 0),
       thread: BigInt(item.thread ?? 0),
     });

@@ -39,6 +39,8 @@ export interface GroupSettings {
   readonly announcement: string;
   /** Seqs of the pinned messages, ascending. */
   readonly pins: readonly number[];
+  /** The time between two messages of a member, in milliseconds; 0: no slow mode. `group.moderation` sets it. */
+  readonly slowMode: number;
   /** Whether every user can join. */
   readonly open: boolean;
   readonly memberCap: number;
@@ -145,6 +147,7 @@ export class LiveSettings {
       topic: profile.topic,
       announcement: profile.announcement,
       pins: profile.pins.map(Number),
+      slowMode: Number(value.slowMs),
       open: value.open,
       memberCap: value.memberCap,
       members: value.memberCount,

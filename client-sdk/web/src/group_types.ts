@@ -61,6 +61,8 @@ export interface Post {
   readonly poll?: NewPoll;
   /** User ids. */
   readonly mentions?: readonly string[];
+  /** Mentions all members. Only admins can do this. */
+  readonly mentionsAll?: boolean;
   /** Seq of the message that this one answers. */
   readonly replyTo?: number;
   /** Seq of the first message of its thread. */

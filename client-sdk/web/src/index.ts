@@ -28,7 +28,7 @@ export type {
 } from "./members.ts";
 export type { Attendee, Meeting, MeetingEvents, Place } from "./meetings.ts";
 export type { ThreadPage, ThreadQuery } from "./messages.ts";
-export type { Moderation } from "./moderation.ts";
+export type { BanPage, Moderation } from "./moderation.ts";
 export type { Outgoing, SendState } from "./outbox.ts";
 export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";

@@ -2,10 +2,20 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { act, type Act } from "./act.ts";
 import { dataToWire, type AppData } from "./app_data.ts";
+import { GetMembersSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import {
-  ContentSchema, JoinBodySchema, Kind, MuteBodySchema, RoleBodySchema, SlowBodySchema, type Role,
+  BanBodySchema, ContentSchema, JoinBodySchema, Kind, MemberStatus, MuteBodySchema, RoleBodySchema, SlowBodySchema, type Role,
 } from "./gen/folkmoot/v1/entry_pb.ts";
+import { userIdText } from "./ids.ts";
 import type { Session } from "./session.ts";
+
+/** A page of banned users. */
+export interface BanPage {
+  /** `until` is in milliseconds since 1970; undefined: the ban has no end. */
+  readonly bans: readonly { readonly user: string; readonly nick: string; readonly until: number | undefined }[];
+  /** The `page` of the next call; undefined on the last page. */
+  readonly next: Uint8Array | undefined;
+}
 
 /** Each command is sent once. It returns the seq of its entry. */
 export class Moderation {
@@ -35,9 +45,9 @@ export class Moderation {
     return this.#act(Kind.ROLE, { user, body });
   }
 
-  /** Stops a member from sending messages until this time. */
-  mute(user: string, until: Date): Promise<number> {
-    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()) }));
+  /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
+  mute(user: string, until: Date, reason: string = ""): Promise<number> {
+    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
     return this.#act(Kind.MUTE, { user, body });
   }
 
@@ -52,9 +62,10 @@ export class Moderation {
     return this.#act(Kind.LEAVE, { user });
   }
 
-  /** Removes a member, who cannot join again until `unban`. */
-  ban(user: string): Promise<number> {
-    return this.#act(Kind.BAN, { user });
+  /** Removes a member, who cannot join again before `until`, or before `unban`. */
+  ban(user: string, until?: Date, reason: string = ""): Promise<number> {
+    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
+    return this.#act(Kind.BAN, { user, body });
   }
 
   /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
@@ -62,9 +73,20 @@ export class Moderation {
     return this.#act(Kind.UNBAN, { user });
   }
 
+  /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
+  async bans(page: Uint8Array = new Uint8Array()): Promise<BanPage> {
+    const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
+    const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
+    // An older node answers with the members.
+    const bans = members.filter(({ value }) => value?.authority?.status === MemberStatus.BANNED).map(({ user, value }) => (
+      { user: userIdText(user), nick: value?.self?.nick ?? "", until: Number(value?.authority?.bannedUntilMs) || undefined }
+    ));
+    return { bans, next: next.length === 0 ? undefined : next };
+  }
+
   /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
-  setSlowMode(ms: number): Promise<number> {
-    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms) }));
+  setSlowMode(ms: number, reason: string = ""): Promise<number> {
+    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
     return this.#act(Kind.SLOW, { body });
   }
 

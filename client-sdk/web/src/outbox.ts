@@ -135,10 +135,10 @@ export class Outbox {
   }
 
   /** Takes over a message from an earlier visit, in their order. */
-  restore({ id, text, action, mentions, replyTo, thread, attachments, forwarded, poll, contentKind, data = "", clientMsgId, error }: KeptMessage): void {
+  restore({ id, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, contentKind, data = "", clientMsgId, error }: KeptMessage): void {
     const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
     this.#items.splice(this.#restored++, 0, {
-      key: this.#next++, text, action, mentions, replyTo, thread, attachments, forwarded, poll, id, clientMsgId,
+      key: this.#next++, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, id, clientMsgId,
       contentKind, data: dataFromWire(data),
       state: refused === undefined ? "sending" : "failed", seq: undefined, error: refused, became: undefined, ...outcome(),
     });

@@ -1,9 +1,11 @@
 //! What users may know of a group before they join it.
 
 use folkmoot_chat::invitation;
-use folkmoot_wire::proto::{ApplicantValue, GroupKind, GroupValue, InvitesValue, Row, row};
+use folkmoot_wire::proto::{
+    ApplicantValue, GroupKind, GroupValue, InvitesValue, MemberStatus, Row, row,
+};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, bans};
 
 use crate::{ClusterPort, member_of};
 
@@ -43,12 +45,19 @@ pub async fn entrance(
     let invites = invites_of(invites);
     let invite = invitation(&invites, secret, &user, cluster_port.wall_ms());
     let asked = applicant.and_then(applicant_of).is_some();
+    let is_banned = match member.as_ref().and_then(|row| row.value.as_ref()) {
+        Some(row::Value::Member(value)) => {
+            let authority = value.authority.unwrap_or_default();
+            bans::status_at(&authority, cluster_port.wall_ms()) == MemberStatus::Banned
+        }
+        _ => false,
+    };
     let member = member_of(member);
     let may_know = member.is_ok() || value.open || invite.is_some() || asked;
     if value.kind() != GroupKind::Group || !may_know {
         return Err(Code::NotFound.into());
     }
-    if member == Err(Code::Banned) {
+    if is_banned {
         return Err(Code::Banned.into());
     }
     if value.dissolved {

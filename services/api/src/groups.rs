@@ -238,6 +238,7 @@ async fn change_group(
     if let Some(seconds) = slow {
         let body = SlowBody {
             interval_ms: u64::from(seconds) * 1_000,
+            reason: String::new(),
         };
         let change = Append {
             kind: Kind::Slow as i32,

@@ -77,7 +77,10 @@ async fn mute_until(
 ) -> Result<StatusCode, Failure> {
     let group = group_id(group)?;
     let user = api.user(&attempt.application, user).await?;
-    let body = MuteBody { until_ms };
+    let body = MuteBody {
+        until_ms,
+        reason: String::new(),
+    };
     api.decide(attempt, group, Kind::Mute, user, &body).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -36,7 +36,14 @@ pub async fn moderate(person: &mut Person, made: &Made) {
         2 | 3 => (Kind::Unban, Vec::new()),
         4 => {
             let until_ms = person.clock.wall_ms() + MUTE.as_millis() as u64;
-            (Kind::Mute, MuteBody { until_ms }.encode_to_vec())
+            (
+                Kind::Mute,
+                MuteBody {
+                    until_ms,
+                    reason: String::new(),
+                }
+                .encode_to_vec(),
+            )
         }
         5 => (Kind::Leave, Vec::new()),
         _ => {
@@ -62,7 +69,11 @@ async fn slow(person: &mut Person, group: GroupId) {
         true => 0,
         false => SLOW.as_millis() as u64,
     };
-    let body = SlowBody { interval_ms }.encode_to_vec();
+    let body = SlowBody {
+        interval_ms,
+        reason: String::new(),
+    }
+    .encode_to_vec();
     person.act(group, SendOptions::of(Kind::Slow, body)).await;
 }
 

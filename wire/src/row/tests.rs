@@ -102,6 +102,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         posted_ms: other / 2,
                         changed_seq: other / 3,
                         only_added: flags[1],
+                        banned_until_ms: other / 4,
                     }),
                     self_: flags[2].then_some(MemberSelf {
                         hlc: other,

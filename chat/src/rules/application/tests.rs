@@ -73,7 +73,10 @@ fn an_application_creates_a_group_and_decides_about_its_members() {
     }
     let header = last(&home);
     assert_eq!((&*header.sender, &*header.nick), (&[][..], "shop"));
-    let mute = |until_ms| MuteBody { until_ms };
+    let mute = |until_ms| MuteBody {
+        until_ms,
+        reason: String::new(),
+    };
     let muted = by_shop(&mut home, Kind::Mute, Some(user(2)), mute(u64::MAX));
     assert_eq!(run(&mut home, muted, None), Got::Seq(4));
     assert_eq!(home.say(group(1), user(2)), Got::No(Code::Muted));

@@ -223,7 +223,10 @@ fn a_muted_admin_cannot_send_notices() {
     };
     home.act(group(1), Kind::Role, user(1), user(2), &role);
     let until_ms = home.ms + 60_000;
-    let mute = MuteBody { until_ms };
+    let mute = MuteBody {
+        until_ms,
+        reason: String::new(),
+    };
     home.act(group(1), Kind::Mute, user(1), user(2), &mute);
     let notice = home.fresh(user(2), Kind::Notice);
     assert_eq!(home.one(group(1), notice), Got::No(Code::Muted));

@@ -143,7 +143,10 @@ fn only_members_who_are_not_muted_vote_and_only_in_polls() {
     };
     home.act(group(1), Kind::Role, user(1), user(3), &read_only);
     assert_eq!(vote(&mut home, user(3), &[0]), Got::Done);
-    let forever = MuteBody { until_ms: u64::MAX };
+    let forever = MuteBody {
+        until_ms: u64::MAX,
+        reason: String::new(),
+    };
     home.act(group(1), Kind::Mute, user(1), user(4), &forever);
     assert_eq!(vote(&mut home, user(4), &[0]), Got::No(Code::Muted));
     assert_eq!(vote(&mut home, user(9), &[0]), Got::No(Code::NotFound));

@@ -131,6 +131,29 @@ fn deleted_messages_of_all_devices_add_up() {
 }
 
 #[test]
+fn a_folder_and_a_mark_stay_until_the_user_changes_them() {
+    let mut home = home();
+    let change = |folder: Option<&str>, marked_unread| SetOwn {
+        folder: folder.map(str::to_owned),
+        marked_unread,
+        ..SetOwn::default()
+    };
+    // Older replicas do not know the fields.
+    set(&mut home, change(Some("Work"), Some(true)));
+    assert_eq!(own(&home), OwnValue::default());
+    home.raise(version::APPLY_FOLDERS);
+    set(&mut home, change(Some("Work"), None));
+    set(&mut home, change(None, Some(true)));
+    let long = "é".repeat(limits::FOLDER_MAX + 1);
+    let refused = set(&mut home, change(Some(&long), Some(false)));
+    assert_eq!(refused, Got::No(Code::TooLarge));
+    assert_eq!(own(&home).folder, "Work");
+    assert!(own(&home).marked_unread);
+    set(&mut home, change(Some(""), Some(false)));
+    assert!(own(&home).folder.is_empty() && !own(&home).marked_unread);
+}
+
+#[test]
 fn a_later_setting_wins() {
     let mut home = home();
     let at = |ms: u64, until: u64| SetOwn {
@@ -188,7 +211,16 @@ fn others_cannot_send_notices() {
     home.act(group(1), Kind::Role, owner, admin, &body);
     assert_eq!(tell(&mut home, admin, ann, 1), Got::Done);
     let until_ms = home.ms + 60_000;
-    home.act(group(1), Kind::Mute, owner, admin, &MuteBody { until_ms });
+    home.act(
+        group(1),
+        Kind::Mute,
+        owner,
+        admin,
+        &MuteBody {
+            until_ms,
+            reason: String::new(),
+        },
+    );
     assert_eq!(tell(&mut home, admin, ann, 2), Got::No(Code::Muted));
     // The member does not want to hear from the owner.
     let block = SetContact {
@@ -248,6 +280,8 @@ fn a_page_of_full_rows_fits_into_a_frame() {
         notices: vec![notice; limits::NOTICES],
         muted_until_ms: 1,
         muted_hlc: 1,
+        folder: "😀".repeat(limits::FOLDER_MAX),
+        marked_unread: true,
     };
     let rows = limits::PAGE_ROWS as usize;
     assert!(full.encoded_len() * rows < limits::NODE_FRAME_MAX);

@@ -126,7 +126,10 @@ fn only_members_who_are_not_muted_react_and_only_to_messages() {
     };
     home.act(group(1), Kind::Role, user(1), user(2), &read_only);
     assert_eq!(react(&mut home, user(2), "👍"), Got::Done);
-    let forever = MuteBody { until_ms: u64::MAX };
+    let forever = MuteBody {
+        until_ms: u64::MAX,
+        reason: String::new(),
+    };
     home.act(group(1), Kind::Mute, user(1), user(3), &forever);
     assert_eq!(react(&mut home, user(3), "👍"), Got::No(Code::Muted));
     assert_eq!(react(&mut home, user(9), "👍"), Got::No(Code::NotFound));

@@ -1,8 +1,10 @@
 //! Roles, mutes, bans and nicks.
 
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::proto::{Append, CreateBody, Kind, MuteBody, RenameBody, Role, RoleBody};
-use folkmoot_wire::{Code, limits};
+use folkmoot_wire::proto::{
+    Append, BanBody, CreateBody, Kind, MuteBody, RenameBody, Role, RoleBody,
+};
+use folkmoot_wire::{Code, limits, version};
 use prost::Message;
 
 use crate::testing::{Got, Home, check_laws, group, open_body, user};
@@ -94,6 +96,7 @@ fn a_mute_ends_by_the_time_of_the_log() {
     let mut home = staffed();
     let until = MuteBody {
         until_ms: home.ms + 1_000,
+        reason: String::new(),
     };
     let by_member = home.act(group(1), Kind::Mute, user(4), user(5), &until);
     assert_eq!(by_member, Got::No(Code::Forbidden));
@@ -109,6 +112,34 @@ fn a_mute_ends_by_the_time_of_the_log() {
     assert_eq!(home.say(group(1), user(4)), Got::No(Code::Muted));
     home.ms = until.until_ms;
     assert!(matches!(home.say(group(1), user(4)), Got::Seq(_)));
+}
+
+#[test]
+fn a_ban_ends_by_the_time_of_the_log() {
+    let mut home = staffed();
+    let ban = |home: &mut Home, n, until_ms| {
+        let reason = "spam".to_owned();
+        let body = BanBody { until_ms, reason };
+        home.act(group(1), Kind::Ban, user(1), user(n), &body)
+    };
+    let end = home.ms + 60_000;
+    // Older replicas do not read the body.
+    assert!(matches!(ban(&mut home, 3, end), Got::Seq(_)));
+    home.raise(version::APPLY_BANS_END);
+    for n in [4, 5] {
+        assert!(matches!(ban(&mut home, n, end), Got::Seq(_)));
+    }
+    assert_eq!(ban(&mut home, 5, end), Got::Done);
+    assert!(matches!(ban(&mut home, 5, 0), Got::Seq(_)));
+    assert_eq!(home.join(group(1), user(4)), Got::No(Code::Banned));
+    home.ms = end;
+    assert_eq!(home.say(group(1), user(4)), Got::No(Code::NotFound));
+    assert!(matches!(home.join(group(1), user(4)), Got::Seq(_)));
+    for n in [3, 5] {
+        assert_eq!(home.join(group(1), user(n)), Got::No(Code::Banned));
+    }
+    assert_eq!(home.group_value(group(1)).member_count, 3);
+    check_laws(&*home.store);
 }
 
 #[test]

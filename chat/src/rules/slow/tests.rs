@@ -17,7 +17,12 @@ fn talkers() -> Home {
 
 fn slow(home: &mut Home, by: u8, interval_ms: u64) -> Got {
     let append = Append {
-        body: SlowBody { interval_ms }.encode_to_vec().into(),
+        body: SlowBody {
+            interval_ms,
+            reason: String::new(),
+        }
+        .encode_to_vec()
+        .into(),
         ..home.fresh(user(by), Kind::Slow)
     };
     home.one(group(1), append)

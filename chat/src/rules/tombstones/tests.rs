@@ -97,7 +97,10 @@ fn bans_and_running_mutes_are_not_deleted() {
         Kind::Mute,
         user(1),
         user(4),
-        &MuteBody { until_ms },
+        &MuteBody {
+            until_ms,
+            reason: String::new(),
+        },
     );
     leave(&mut home, user(4));
     collect(&mut home);

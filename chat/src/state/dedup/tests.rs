@@ -249,7 +249,10 @@ fn a_refusal_is_final() {
 fn a_message_refused_because_of_a_mute_is_never_committed() {
     let mut home = chatting();
     let mute = |home: &mut Home, until_ms| {
-        let body = MuteBody { until_ms };
+        let body = MuteBody {
+            until_ms,
+            reason: String::new(),
+        };
         home.act(group(1), Kind::Mute, user(1), user(2), &body)
     };
     mute(&mut home, u64::MAX / 2);

@@ -3,10 +3,11 @@
 use bytes::Bytes;
 use folkmoot_storage::Sorted;
 use folkmoot_wire::proto::{
-    GetMembers, Member, MemberOrder, MemberValue, Members, Role, RoleCount, Row, row, server_frame,
+    GetMembers, Member, MemberOrder, MemberStatus, MemberValue, Members, Role, RoleCount, Row, row,
+    server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId, limits, text};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, bans, limits, text};
 
 use super::arguments::{group_id, invalid};
 use crate::fanout::seen_by_others;
@@ -20,7 +21,10 @@ pub(super) async fn get_members(
     request: &GetMembers,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    session.member(group).await?;
+    let me = session.member(group).await?;
+    if request.banned && me.authority.unwrap_or_default().role < Role::Admin as i32 {
+        return Err(Fault::new(Code::Forbidden, "only admins can list the bans"));
+    }
     let answer = match sorted(request)? {
         None => by_user(session, group, request).await?,
         Some(sorted) => by_index(session, group, request, sorted).await?,
@@ -48,6 +52,9 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
     }
     if order != MemberOrder::Nick && !request.prefix.is_empty() {
         return Err(invalid("prefix: requires the order by nick"));
+    }
+    if order != MemberOrder::User && request.banned {
+        return Err(invalid("banned: requires the order by user"));
     }
     match order {
         MemberOrder::User => Ok(None),
@@ -85,7 +92,10 @@ async fn by_user(
     };
     Ok(Members {
         group: group.to_bytes(),
-        members: visible_members(session, rows),
+        members: match request.banned {
+            true => banned_users(session, rows),
+            false => visible_members(session, rows),
+        },
         next,
         counts: Vec::new(),
     })
@@ -134,12 +144,27 @@ fn user_of(row: &Row) -> Option<UserId> {
 
 /// The members among the rows, with the fields that the user of this session may see.
 pub(super) fn visible_members(session: &Session, rows: Vec<Row>) -> Vec<Member> {
+    users_among(session, rows, is_member)
+}
+
+fn banned_users(session: &Session, rows: Vec<Row>) -> Vec<Member> {
+    let now_ms = session.core.cluster_port.wall_ms();
+    users_among(session, rows, |value| {
+        bans::status_at(&value.authority.unwrap_or_default(), now_ms) == MemberStatus::Banned
+    })
+}
+
+fn users_among(
+    session: &Session,
+    rows: Vec<Row>,
+    is_wanted: impl Fn(&MemberValue) -> bool,
+) -> Vec<Member> {
     let member = |row: Row| {
         let user = user_of(&row)?;
         let Some(row::Value::Member(value)) = row.value else {
             return None;
         };
-        is_member(&value).then(|| Member {
+        is_wanted(&value).then(|| Member {
             user: user.to_bytes(),
             value: Some(for_viewer(&session.user, &user, value)),
         })

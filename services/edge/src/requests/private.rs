@@ -44,6 +44,8 @@ pub(super) async fn update(
         let detail = format!("hide: at most {} at once", limits::HIDE_AT_ONCE);
         return Err(Fault::new(Code::TooLarge, detail));
     }
+    let folder = request.folder.as_deref().unwrap_or_default();
+    check_length("folder", folder, limits::FOLDER_MAX)?;
     let seqs = request.hide.iter();
     let entries: Vec<_> = seqs.map(|seq| entry(session, group, *seq)).collect();
     let entries = stream::iter(entries).buffered(AT_ONCE);
@@ -66,6 +68,8 @@ pub(super) async fn update(
         hide,
         muted_until_ms: request.mute_for_ms.map(|time| now_ms.saturating_add(time)),
         hlc: cluster_port.stamp()?.as_u64(),
+        folder: request.folder,
+        marked_unread: request.marked_unread,
     });
     match cluster_port.propose(own, set).await.and_then(ok_or_refusal) {
         // The self group is created a moment after its user.

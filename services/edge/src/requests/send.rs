@@ -11,9 +11,10 @@ use bytes::Bytes;
 use folkmoot_wire::content::holds;
 use folkmoot_wire::entry::{APPEND_POLL, APPEND_SETTINGS, SALT_LEN};
 use folkmoot_wire::proto::{
-    Append, Cipher, Content, JoinBody, Kind, ProfileBody, RenameBody, Send, UpdateProfile, command,
+    Append, BanBody, Cipher, Content, JoinBody, Kind, MuteBody, ProfileBody, RenameBody, Send,
+    SlowBody, UpdateProfile, command,
 };
-use folkmoot_wire::text::clean_name;
+use folkmoot_wire::text::{check_length, clean_name};
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, app_data, limits};
 use prost::Message;
 
@@ -289,15 +290,10 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
                 "body: use SetGroupData to change the data of a group",
             ));
         }
-        Kind::Leave
-        | Kind::Role
-        | Kind::Mute
-        | Kind::Ban
-        | Kind::Unban
-        | Kind::Profile
-        | Kind::Recall
-        | Kind::Dissolve
-        | Kind::Slow => {}
+        Kind::Leave | Kind::Role | Kind::Unban | Kind::Profile | Kind::Recall | Kind::Dissolve => {}
+        Kind::Mute => check_reason(&decode::<MuteBody>(body)?.reason)?,
+        Kind::Ban => check_reason(&decode::<BanBody>(body)?.reason)?,
+        Kind::Slow => check_reason(&decode::<SlowBody>(body)?.reason)?,
         Kind::Create => {
             return Err(invalid("kind: use CreateGroup to create a group"));
         }
@@ -306,6 +302,10 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
         }
     }
     Ok(Content::default())
+}
+
+fn check_reason(reason: &str) -> Result<(), Fault> {
+    check_length("reason", reason, limits::REASON_MAX)
 }
 
 /// Whether a body has nothing but white space. Fields that this node does not know are content.

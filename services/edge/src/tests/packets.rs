@@ -120,7 +120,12 @@ async fn invalid_packets_are_refused_and_cost_nothing() {
     let mut mute = ann.entry(
         group,
         Kind::Mute,
-        MuteBody { until_ms: u64::MAX }.encode_to_vec().into(),
+        MuteBody {
+            until_ms: u64::MAX,
+            reason: String::new(),
+        }
+        .encode_to_vec()
+        .into(),
     );
     mute.subject = bob.user();
     ann.send(mute).await;

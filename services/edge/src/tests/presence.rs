@@ -229,7 +229,12 @@ async fn typing_requires_a_small_group_and_an_unmuted_user() {
     let mut mute = ann.entry(
         group,
         Kind::Mute,
-        MuteBody { until_ms: u64::MAX }.encode_to_vec().into(),
+        MuteBody {
+            until_ms: u64::MAX,
+            reason: String::new(),
+        }
+        .encode_to_vec()
+        .into(),
     );
     mute.subject = bob.user();
     ann.send(mute).await;

@@ -256,7 +256,10 @@ fn the_target_of_an_open_fetch_only_rises() {
 fn a_removed_member_is_removed_before_the_rows_arrive() {
     for kind in [Kind::Leave, Kind::Ban] {
         let mut home = home();
-        let muted = MuteBody { until_ms: 77 };
+        let muted = MuteBody {
+            until_ms: 77,
+            reason: String::new(),
+        };
         home.act(group(1), Kind::Mute, user(1), user(2), &muted);
         let mut tail = Tail::new(true);
         let drain = |tail: &mut Tail, home: &Home, rows: bool| {
