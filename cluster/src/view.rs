@@ -258,8 +258,7 @@ impl ClusterView {
     /// Whether a node was removed from the cluster.
     #[must_use]
     pub fn has_left(&self, node: NodeId) -> bool {
-        let placement = self.placement();
-        placement.node(node).is_some_and(|node| node.left)
+        self.placement().has_left(node)
     }
 
     /// Waits until a node was removed from the cluster.

@@ -12,6 +12,7 @@ mod checks;
 mod hooks;
 mod owner_link;
 mod providers;
+mod removed_nodes;
 mod roles;
 mod splits;
 #[cfg(test)]
@@ -28,13 +29,15 @@ use folkmoot_wire::{Code, Fault, ShardId, limits};
 use crate::placement::{FOUNDER, plan};
 
 pub use bots::is_long_bot;
+pub use checks::voters_know_version_15;
 
-/// Limits for the state of a cluster.
-const NODES_MAX: usize = 1_000;
+/// Most nodes of a cluster. Removed nodes do not count.
+pub const NODES_MAX: usize = 1_000;
+/// Further limits for the state of a cluster.
 const REGIONS_MAX: usize = 200;
 const TOKENS_MAX: usize = 1_000;
 const SETTINGS_MAX: usize = 200;
-/// Used and expired tokens are kept this long, so that nodes can distinguish
+/// Used and expired tokens are kept this long while there is room, so that nodes can distinguish
 /// them from unknown ones.
 const TOKEN_KEEP_MS: u64 = 24 * 3600 * 1000;
 
@@ -165,7 +168,8 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
         let detail = format!("the token is for region {:?}", token.region);
         return Err(Fault::new(Code::UnknownRegion, detail));
     }
-    if state.nodes.len() >= NODES_MAX {
+    let forgotten = removed_nodes::to_forget(state);
+    if state.nodes.len() - forgotten.len() >= NODES_MAX {
         return Err(Fault::new(
             Code::TooLarge,
             format!("a cluster can have at most {NODES_MAX} nodes"),
@@ -176,6 +180,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     for token in &mut state.tokens {
         token.used |= token.hash == hash;
     }
+    state.nodes.retain(|node| !forgotten.contains(&node.id));
     node.id = state.next_node;
     node.joined_ms = now;
     node.left = false;
@@ -348,6 +353,12 @@ fn add_token(state: &mut MetaState, now: u64, token: Option<JoinToken>) -> Resul
     state
         .tokens
         .retain(|old| old.expires_ms.saturating_add(TOKEN_KEEP_MS) > now);
+    if state.tokens.len() >= TOKENS_MAX && voters_know_version_15(state) {
+        let is_spent = |old: &JoinToken| old.used || old.expires_ms <= now;
+        if let Some(oldest) = state.tokens.iter().position(is_spent) {
+            state.tokens.remove(oldest);
+        }
+    }
     if state.tokens.len() >= TOKENS_MAX {
         return Err(Fault::new(
             Code::TooLarge,

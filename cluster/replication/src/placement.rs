@@ -249,6 +249,13 @@ impl Placement {
         self.nodes.get(&id)
     }
 
+    /// Whether a node was removed from the cluster. Its record may have gone since.
+    #[must_use]
+    pub fn has_left(&self, id: NodeId) -> bool {
+        let was_admitted = (FOUNDER.0..self.state.next_node).contains(&id.0);
+        self.node(id).map_or(was_admitted, |node| node.left)
+    }
+
     /// All nodes that have not left the cluster.
     pub fn nodes(&self) -> impl Iterator<Item = (NodeId, &NodeRecord)> {
         self.nodes

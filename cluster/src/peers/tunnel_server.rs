@@ -172,11 +172,11 @@ impl TunnelServer {
     fn check_member(&self, node: NodeId) -> Result<(), Fault> {
         let placement = self.view.placement();
         match placement.node(node) {
-            Some(record) if !record.left => Ok(()),
-            Some(_) => Err(Fault::new(
+            _ if placement.has_left(node) => Err(Fault::new(
                 Code::Forbidden,
                 format!("node {node} has left the cluster"),
             )),
+            Some(_) => Ok(()),
             None => Err(Fault::new(
                 Code::Invalid,
                 format!("node {node} is unknown to node {}", self.me),

@@ -21,7 +21,8 @@ impl ClusterView {
     #[must_use]
     pub fn accepts(&self, me: NodeId, peer: NodeId, key: Fingerprint) -> bool {
         let placement = self.placement();
-        if placement.node(peer).is_some() {
+        // The server refuses a removed node in a way that tells it of the removal.
+        if placement.node(peer).is_some() || placement.has_left(peer) {
             return !self.has_other_key(peer, key);
         }
         let others = placement.nodes().map(|(id, _)| id).filter(|id| *id != me);

@@ -21,15 +21,21 @@ type Files = Vec<(ObjectId, Arc<StoredObject>)>;
 
 /// The nodes that have left the cluster, if `me` searches their files now. The node with the lowest
 /// number always does. Because it may be down, the others also take turns.
-pub(crate) fn adopted_nodes(nodes: &[NodeRecord], me: NodeId, now_ms: u64) -> Vec<NodeId> {
-    let ids = |has_left: bool| {
-        let nodes = nodes.iter().filter(move |node| node.left == has_left);
-        nodes.map(|node| NodeId(node.id))
-    };
-    let members: BTreeSet<NodeId> = ids(false).collect();
+pub(crate) fn adopted_nodes(
+    nodes: &[NodeRecord],
+    next_node: u32,
+    me: NodeId,
+    now_ms: u64,
+) -> Vec<NodeId> {
+    let members = nodes.iter().filter(|node| !node.left);
+    let members: BTreeSet<NodeId> = members.map(|node| NodeId(node.id)).collect();
+    // The records of removed nodes do not stay for ever.
+    let removed = (1..next_node)
+        .map(NodeId)
+        .filter(|id| !members.contains(id));
     let turn = (now_ms / SEARCH_INTERVAL.as_millis() as u64) as usize % members.len().max(1);
     match members.iter().position(|member| *member == me) {
-        Some(position) if position == 0 || position == turn => ids(true).collect(),
+        Some(position) if position == 0 || position == turn => removed.collect(),
         _ => Vec::new(),
     }
 }
@@ -46,7 +52,8 @@ impl Media {
         let mut owners = vec![me];
         if self.records.objects.is_shared() {
             let placement = self.cluster_port.placement();
-            owners.extend(adopted_nodes(&placement.state().nodes, me, now_ms));
+            let state = placement.state();
+            owners.extend(adopted_nodes(&state.nodes, state.next_node, me, now_ms));
         }
         for owner in owners {
             self.search_owner(owner, before_ms).await;

@@ -272,8 +272,7 @@ impl Media {
     /// With S3, this node changes the record itself if the owner cannot.
     async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let is_shared = self.records.objects.is_shared();
-        let has_left =
-            (self.cluster_port.placement().node(file.node())).is_some_and(|node| node.left);
+        let has_left = self.cluster_port.placement().has_left(file.node());
         if !(self.is_owner(&file) || (is_shared && has_left)) {
             match self.ask_owner(&file, what.clone()).await {
                 Err(fault) if is_shared && fault.code.temporary() => {}

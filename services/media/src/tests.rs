@@ -59,8 +59,10 @@ fn the_files_of_a_removed_node_are_searched_although_the_first_node_is_down() {
         ..NodeRecord::default()
     });
     let searches = |me| {
-        let adopted = |hour: &u64| adopted_nodes(&nodes, NodeId(me), hour * 3_600_000);
-        (0..3).filter(|hour| adopted(hour) == [NodeId(2)]).count()
+        let adopted = |hour: &u64| adopted_nodes(&nodes, 6, NodeId(me), hour * 3_600_000);
+        (0..3)
+            .filter(|hour| adopted(hour) == [NodeId(2), NodeId(5)])
+            .count()
     };
     assert_eq!([1, 2, 3, 4].map(searches), [3, 0, 1, 1]);
 }

@@ -37,6 +37,7 @@ mod nearest;
 mod networks;
 mod node;
 mod node_keys;
+mod node_records;
 mod offline;
 mod one_node;
 mod own;

@@ -366,6 +366,12 @@ impl Cluster {
         cluster
     }
 
+    /// Starts one more node.
+    pub fn join(&mut self, region: &str, flags: &[&str]) -> &Node {
+        self.add(command, region, Running::anywhere(), flags);
+        &self.nodes[self.nodes.len() - 1]
+    }
+
     fn add(&mut self, command: impl Fn() -> Command, region: &str, at: Running, flags: &[&str]) {
         let number = self.nodes.len() + 1;
         let data = self.folder.path().join(format!("{region}-{number}"));

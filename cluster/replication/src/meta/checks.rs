@@ -24,3 +24,10 @@ pub(super) fn current(
     }
     Ok(record)
 }
+
+/// Whether all voters of the meta shard have the rules of apply version 15. Nodes record their
+/// token keys only after all voters have shown this. A later version needs a mark of its own.
+#[must_use]
+pub fn voters_know_version_15(state: &MetaState) -> bool {
+    state.nodes.iter().any(|node| !node.token_key.is_empty())
+}

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use folkmoot_wire::proto::{
     AddRegion, AddToken, InitCluster, JoinToken, MetaCommand, MetaOutcome, MetaState, NodeRecord,
-    RegionRecord, RegisterNode, SetGoal, SetSetting, Setting, SurvivalGoal, UpdateNode,
+    RegionRecord, RegisterNode, RemoveNode, SetGoal, SetSetting, Setting, SurvivalGoal, UpdateNode,
     meta_command::Op,
 };
-use folkmoot_wire::{Code, RegionId, ShardId, Slot};
+use folkmoot_wire::{Code, NodeId, RegionId, ShardId, Slot};
 use proptest::prelude::*;
 
 use super::apply;
@@ -71,6 +72,52 @@ fn node(region: &str) -> NodeRecord {
 
 fn code(outcome: &MetaOutcome) -> Option<Code> {
     Code::from_u32(outcome.code)
+}
+
+/// Adds and removes nodes until the cluster refuses one. Returns how many joined.
+fn come_and_go(meta: &mut Meta, times: u32) -> u32 {
+    for turn in 0..times {
+        let secret = Bytes::copy_from_slice(&turn.to_be_bytes());
+        let token = Some(JoinToken {
+            hash: secret.clone(),
+            expires_ms: 1_000,
+            ..JoinToken::default()
+        });
+        meta.run(1, Op::AddToken(AddToken { token }));
+        let register = RegisterNode {
+            node: Some(node("eu")),
+            token_hash: secret.clone(),
+            public_key: secret,
+            ..RegisterNode::default()
+        };
+        let joined = meta.run(1, Op::Register(register));
+        if joined.code != 0 {
+            return turn;
+        }
+        let node = joined.node;
+        assert_eq!(meta.run(1, Op::RemoveNode(RemoveNode { node })).code, 0);
+    }
+    times
+}
+
+#[test]
+fn nodes_come_and_go_for_ever_and_stay_removed() {
+    let mut meta = Meta::default();
+    meta.init(1, 1);
+    meta.state.nodes[0].token_key = vec![1; 32].into();
+    assert_eq!(come_and_go(&mut meta, 1_100), 1_100);
+    assert_eq!(meta.state.nodes.len(), 102);
+    let placement = Placement::new(Arc::new(meta.state));
+    assert!(placement.node(NodeId(2)).is_none());
+    let has_left = [0, 1, 2, 1_101, 1_102].map(|id| placement.has_left(NodeId(id)));
+    assert_eq!(has_left, [false, false, true, true, false]);
+}
+
+#[test]
+fn records_stay_while_a_voter_may_have_an_older_build() {
+    let mut meta = Meta::default();
+    meta.init(1, 1);
+    assert_eq!(come_and_go(&mut meta, 1_100), 999);
 }
 
 #[test]
