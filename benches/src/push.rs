@@ -190,6 +190,7 @@ async fn start(path: &std::path::Path) -> anyhow::Result<Arc<Cluster>> {
         me: NodeId(1),
         region: "bench".into(),
         cluster: CLUSTER,
+        secret: [0; 32],
         started: next_start(&*store, SystemClock.wall_ms())?,
         meta: MetaState::default(),
         found: Some(found),

@@ -201,6 +201,7 @@ impl Cluster {
         let cluster_port = NodePort::new(NodePortParts {
             region: parts.region.clone(),
             cluster: parts.cluster,
+            claim_key: blake3::derive_key("folkmoot v1 user claims", &parts.secret),
             read_router,
             router: Arc::clone(&router),
             meta: Arc::clone(&meta),

@@ -7,6 +7,7 @@ mod group_scan;
 mod messages;
 mod read_states;
 mod reads;
+mod users;
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -25,11 +26,11 @@ use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
     Command, Committed, FetchHead, FetchMessages, FetchThreads, GetMessages, Head, MediaRequest,
-    Messages, MetaCommand, MetaOutcome, Outcome, ResolveUser, Row, ScannedGroups, SealedEntry,
-    Threads, Visit, Visited, command, media_reply, meta_command, node_reply, node_request, outcome,
+    Messages, MetaCommand, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit,
+    Visited, command, media_reply, meta_command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, Slot, UserId, limits, version};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, limits, version};
 use moka::sync::Cache;
 use tokio::time::Instant;
 
@@ -47,13 +48,14 @@ use crate::write::outcome::{effect_is_awaited, judged, may_be_tentative};
 use crate::write::router::Router;
 use crate::write::store_and_forward::StoreAndForward;
 
-/// Most resolved users cached. When full, the least recently used one is dropped.
-const USERS: u64 = 100_000;
+/// Most users cached: one for each session. When full, the least recently used one is dropped.
+const USERS: u64 = limits::SESSIONS_MAX as u64;
 
 /// The cluster as the edge sees it.
 pub struct NodePort {
     region: String,
     cluster: [u8; 16],
+    claim_key: [u8; 32],
     view: Arc<ClusterView>,
     router: Arc<Router>,
     meta: Arc<MetaShard>,
@@ -71,6 +73,7 @@ pub struct NodePort {
 pub struct NodePortParts {
     pub region: String,
     pub cluster: [u8; 16],
+    pub claim_key: [u8; 32],
     pub read_router: Arc<ReadRouter>,
     pub router: Arc<Router>,
     pub meta: Arc<MetaShard>,
@@ -94,6 +97,7 @@ impl NodePort {
         Self {
             region: parts.region,
             cluster: parts.cluster,
+            claim_key: parts.claim_key,
             view: Arc::clone(&parts.read_router.view),
             read_router: parts.read_router,
             router: parts.router,
@@ -106,14 +110,6 @@ impl NodePort {
             random: parts.random,
             users: Cache::new(USERS),
         }
-    }
-
-    fn random_slot(&self) -> (Slot, [u8; 11]) {
-        let mut bytes = [0; 13];
-        self.random.fill(&mut bytes);
-        let mut unique = [0; 11];
-        unique.copy_from_slice(&bytes[2..]);
-        (Slot(u16::from_be_bytes([bytes[0], bytes[1]])), unique)
     }
 }
 
@@ -230,38 +226,15 @@ impl ClusterPort for NodePort {
     }
 
     async fn resolve_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
-        // Every session starts here, and needs stamps from then on.
-        self.stamps.begun().await;
-        if let Some(user) = self.known_user(realm, subject) {
-            return Ok(user);
-        }
-        let placement = self.view.placement();
-        let home = placement
-            .region_id(&self.region)
-            .ok_or(Code::UnknownRegion)?;
-        let shard = placement
-            .directory_shard(realm, subject)
-            .ok_or_else(|| Fault::new(Code::Unavailable, "the directory has no shard yet"))?;
-        let (slot, unique) = self.random_slot();
-        let command = Command {
-            group: Bytes::new(),
-            op: Some(command::Op::ResolveUser(ResolveUser {
-                realm: realm.to_owned(),
-                subject: subject.to_owned(),
-                candidate: UserId::new(home, slot, unique).to_bytes(),
-            })),
-        };
-        let outcome = self.router.propose(shard, vec![command]).await?.pop();
-        match outcome.map(judged).transpose()?.and_then(|o| o.result) {
-            Some(outcome::Result::Resolved(resolved)) => {
-                let user = UserId::from_slice(&resolved.user)
-                    .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
-                let who = (realm.to_owned(), subject.to_owned());
-                self.users.insert(who, user);
-                Ok(user)
-            }
-            _ => Err(Code::Internal.into()),
-        }
+        self.find_or_create_user(realm, subject).await
+    }
+
+    fn user_claim(&self, realm: &str, subject: &str, user: UserId) -> Option<String> {
+        self.claim_for(realm, subject, user)
+    }
+
+    async fn claimed_user(&self, realm: &str, subject: &str, claim: &str) -> Option<UserId> {
+        self.check_claim(realm, subject, claim).await
     }
 
     async fn find_user(&self, realm: &str, subject: &str) -> Result<Option<UserId>, Fault> {

@@ -54,6 +54,8 @@ pub struct Parts {
     pub region: String,
     /// The id of the cluster.
     pub cluster: [u8; 16],
+    /// A secret that all nodes share. The cluster derives keys from it.
+    pub secret: [u8; 32],
     /// The numbers of this start and of the previous one.
     pub started: Started,
     /// The last known state of the meta shard.

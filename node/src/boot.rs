@@ -305,6 +305,7 @@ async fn open(
             me: NodeId(identity.node),
             region: identity.region.clone(),
             cluster: identity.cluster_bytes()?,
+            secret: *identity.gossip_key()?.1,
             started,
             meta,
             found,

@@ -375,11 +375,23 @@ pub trait ClusterPort: Send + Sync + 'static {
     fn known_user(&self, realm: &str, subject: &str) -> Option<UserId>;
 
     /// Finds or creates the user of `(realm, subject)`. A new user is created in the region of
-    /// this node. Unless the user is cached, this commits a command in the directory.
+    /// this node. Unless the user is cached, this asks the directory.
     ///
     /// # Errors
     /// As [`ClusterPort::propose`].
     async fn resolve_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault>;
+
+    /// The value of the claim with which a token proves that `user` is the user of `(realm,
+    /// subject)`. Call it only with an answer of the directory. `None` without a cluster.
+    fn user_claim(&self, _realm: &str, _subject: &str, _user: UserId) -> Option<String> {
+        None
+    }
+
+    /// The user whom a [claim](ClusterPort::user_claim) names, if it is valid for `(realm,
+    /// subject)`. Never sends a request.
+    async fn claimed_user(&self, _realm: &str, _subject: &str, _claim: &str) -> Option<UserId> {
+        None
+    }
 
     /// Finds the user of `(realm, subject)`, and creates none.
     ///

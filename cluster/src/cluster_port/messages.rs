@@ -1,12 +1,11 @@
-//! Reads messages and threads, which needs a copy with all entries, and the user directory.
+//! Reads messages and threads, which needs a copy with all entries.
 
-use folkmoot_ports::ClusterPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Place;
 use folkmoot_wire::proto::{
-    FetchMessages, FetchThreads, LookUpUser, Messages, Threads, node_reply, node_request,
+    FetchMessages, FetchThreads, Messages, Threads, node_reply, node_request,
 };
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::NodePort;
 use crate::cluster_port::reads::is_unreachable;
@@ -68,34 +67,5 @@ impl NodePort {
             }
             Err(fault) => Err(fault),
         }
-    }
-
-    pub(crate) async fn look_up_user(
-        &self,
-        realm: &str,
-        subject: &str,
-    ) -> Result<Option<UserId>, Fault> {
-        if let Some(user) = self.known_user(realm, subject) {
-            return Ok(Some(user));
-        }
-        let placement = self.view.placement();
-        let shard = placement.directory_shard(realm, subject).cloned();
-        let shard = shard.ok_or(Code::Unavailable)?;
-        let look_up = LookUpUser {
-            shard: shard.id.0,
-            realm: realm.to_owned(),
-            subject: subject.to_owned(),
-        };
-        let found = match self.read_router.may_answer_for_all(shard.id) {
-            true => self.read_router.reads.user(&look_up)?,
-            false => {
-                let request = node_request::Request::LookUpUser(look_up);
-                match self.read_router.ask_shard(&shard, request).await? {
-                    node_reply::Reply::User(found) => found,
-                    _ => return Err(Code::Internal.into()),
-                }
-            }
-        };
-        Ok(UserId::from_slice(&found.user).ok())
     }
 }

@@ -49,6 +49,10 @@ pub(crate) struct User {
     /// from before an upgrade until it connects or you create it again.
     #[serde(skip_serializing_if = "Option::is_none")]
     sub: Option<String>,
+    /// Only in the answer to the creation: put it into the user's tokens as the claim of the same
+    /// name. The user can then sign in at any node while the first region is unreachable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    folkmoot_user: Option<String>,
     /// The id of the user's picture, which changes with the picture. Missing: the user has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     picture: Option<String>,
@@ -69,6 +73,7 @@ impl User {
             name: person.name,
             disabled: person.disabled,
             sub: (!person.sub.is_empty()).then_some(person.sub),
+            folkmoot_user: None,
             picture: picture.map(|picture| picture.to_string()),
             status: (!person.status.is_empty()).then_some(person.status),
             data: app_data::parse(&person.data),
@@ -120,6 +125,9 @@ async fn create_user(
     let name = new.name.as_deref().map(clean_name).transpose()?;
     let user = api.cluster_port.resolve_user(&application.realm, &new.sub);
     let user = user.await?;
+    let claim = api
+        .cluster_port
+        .user_claim(&application.realm, &new.sub, user);
     api.wait_for(user).await?;
     let person = api.person(user).await?;
     if person.sub.is_empty() {
@@ -135,7 +143,10 @@ async fn create_user(
         }
         _ => {}
     }
-    api.describe(user).await
+    Ok(Json(User {
+        folkmoot_user: claim,
+        ..User::new(user, api.person(user).await?)
+    }))
 }
 
 /// Show a user

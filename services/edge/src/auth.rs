@@ -77,6 +77,8 @@ pub struct Identity {
     /// The end of the second in which the token was issued, if the token names it, in
     /// milliseconds since 1970.
     pub issued_ms: Option<u64>,
+    /// The claim `folkmoot_user`, which spares the node a question to the directory. Unchecked.
+    pub user_claim: Option<String>,
     /// Only in the token of an account: its session.
     pub session: Option<SessionClaim>,
 }
@@ -236,6 +238,7 @@ impl Auth {
                 .ok()
                 .flatten()
                 .map(|issued| issued.saturating_add(999)),
+            user_claim: claims["folkmoot_user"].as_str().map(str::to_owned),
             session: None,
         })
     }

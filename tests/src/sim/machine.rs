@@ -285,6 +285,7 @@ impl Machine {
             me,
             region: REGIONS[self.region].into(),
             cluster: CLUSTER,
+            secret: [2; 32],
             started,
             gossip: Some(self.gossip(&meta, me, life)?),
             meta,

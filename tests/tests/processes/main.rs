@@ -10,6 +10,7 @@ mod certificates;
 mod chatting;
 mod client_tokens;
 mod console;
+mod directory;
 mod disks;
 mod dns;
 mod environment;

@@ -1,4 +1,4 @@
-//! Checks that changes of voters and splits share.
+//! Checks that several commands share.
 
 use folkmoot_wire::proto::{MetaState, ShardRecord};
 use folkmoot_wire::{Code, Fault};

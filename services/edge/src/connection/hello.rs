@@ -104,16 +104,20 @@ pub(crate) async fn authenticate(core: &Core, token: &str) -> Result<(Identity, 
     Ok((identity, user))
 }
 
-/// Asks the directory for a user whom this node does not know. This may be slow, and costs a
-/// commit for a new user. These clients therefore have their own limit, and do not delay
-/// clients with a known user.
+/// Finds a user whom this node does not know. Without a valid claim it asks the directory, which
+/// may be slow, and costs a commit for a new user. These clients therefore have their own limit,
+/// and do not delay the others.
 async fn resolve_user(core: &Core, identity: &Identity) -> Result<UserId, Fault> {
+    let (realm, subject) = (&identity.realm, &identity.subject);
+    if let Some(claim) = &identity.user_claim
+        && let Some(user) = core.cluster_port.claimed_user(realm, subject, claim).await
+    {
+        return Ok(user);
+    }
     let Some(_admitted) = core.user_lookups.enter().await else {
         return Err(core.retry_within(limits::GREETING_WAIT, Code::Busy));
     };
-    core.cluster_port
-        .resolve_user(&identity.realm, &identity.subject)
-        .await
+    core.cluster_port.resolve_user(realm, subject).await
 }
 
 impl Session {

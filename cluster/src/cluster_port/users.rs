@@ -1,0 +1,132 @@
+//! Finds the user whom an issuer and a subject name: in the cache, by a claim of the token, or in
+//! the directory. Only a new user costs a commit.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_chat::directory_place;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::{
+    Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,
+};
+use folkmoot_wire::{Code, Fault, Slot, UserId};
+use tokio::time::timeout;
+
+use crate::cluster_port::NodePort;
+use crate::write::outcome::judged;
+
+/// If the directory has not answered a look-up by then, the node proposes: a proposal finds a new
+/// leader, and gives the same answer.
+const LOOK_UP_WAIT: Duration = Duration::from_secs(1);
+/// Length of the proof in a claim, in bytes.
+const PROOF_LEN: usize = 16;
+
+impl NodePort {
+    pub(super) async fn find_or_create_user(
+        &self,
+        realm: &str,
+        subject: &str,
+    ) -> Result<UserId, Fault> {
+        // Every session starts here, and needs stamps from then on.
+        self.stamps.begun().await;
+        let user = match timeout(LOOK_UP_WAIT, self.look_up_user(realm, subject)).await {
+            Ok(Ok(Some(user))) => user,
+            _ => self.propose_user(realm, subject).await?,
+        };
+        self.users
+            .insert((realm.to_owned(), subject.to_owned()), user);
+        Ok(user)
+    }
+
+    pub(super) async fn look_up_user(
+        &self,
+        realm: &str,
+        subject: &str,
+    ) -> Result<Option<UserId>, Fault> {
+        if let Some(user) = self.known_user(realm, subject) {
+            return Ok(Some(user));
+        }
+        let placement = self.view.placement();
+        let shard = placement.directory_shard(realm, subject).cloned();
+        let shard = shard.ok_or(Code::Unavailable)?;
+        let look_up = LookUpUser {
+            shard: shard.id.0,
+            realm: realm.to_owned(),
+            subject: subject.to_owned(),
+        };
+        let found = match self.read_router.may_answer_for_all(shard.id) {
+            true => self.read_router.reads.user(&look_up)?,
+            false => {
+                let request = node_request::Request::LookUpUser(look_up);
+                match self.read_router.ask_shard(&shard, request).await? {
+                    node_reply::Reply::User(found) => found,
+                    _ => return Err(Code::Internal.into()),
+                }
+            }
+        };
+        Ok(UserId::from_slice(&found.user).ok())
+    }
+
+    async fn propose_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
+        let placement = self.view.placement();
+        let home = placement
+            .region_id(&self.region)
+            .ok_or(Code::UnknownRegion)?;
+        let shard = placement
+            .directory_shard(realm, subject)
+            .ok_or_else(|| Fault::new(Code::Unavailable, "the directory has no shard yet"))?;
+        let mut random = [0; 13];
+        self.random.fill(&mut random);
+        let [high, low, unique @ ..] = random;
+        let slot = Slot(u16::from_be_bytes([high, low]));
+        let command = Command {
+            group: Bytes::new(),
+            op: Some(command::Op::ResolveUser(ResolveUser {
+                realm: realm.to_owned(),
+                subject: subject.to_owned(),
+                candidate: UserId::new(home, slot, unique).to_bytes(),
+            })),
+        };
+        let outcome = self.router.propose(shard, vec![command]).await?.pop();
+        match outcome.map(judged).transpose()?.and_then(|o| o.result) {
+            Some(outcome::Result::Resolved(resolved)) => UserId::from_slice(&resolved.user)
+                .map_err(|error| Fault::new(Code::Internal, error.to_string())),
+            _ => Err(Code::Internal.into()),
+        }
+    }
+
+    /// The id of the user, and a proof that the directory has this id for the subject. With the id
+    /// alone, an application could sign in as the account of an owner. The proof covers the
+    /// generation of the directory's shard, because a restored directory may lack the user.
+    pub(super) fn claim_for(&self, realm: &str, subject: &str, user: UserId) -> Option<String> {
+        let generation = self
+            .view
+            .placement()
+            .directory_shard(realm, subject)?
+            .generation;
+        let mut proof = blake3::Hasher::new_keyed(&self.claim_key);
+        proof.update(&directory_place(realm, subject).1);
+        proof.update(&user.to_bytes());
+        proof.update(&generation.to_be_bytes());
+        let proof = hex::encode(&proof.finalize().as_bytes()[..PROOF_LEN]);
+        Some(format!("{user}.{proof}"))
+    }
+
+    pub(super) async fn check_claim(
+        &self,
+        realm: &str,
+        subject: &str,
+        claim: &str,
+    ) -> Option<UserId> {
+        let user = claim.split_once('.')?.0.parse().ok()?;
+        let expected = self.claim_for(realm, subject, user)?;
+        // Hashes are compared in constant time.
+        if blake3::hash(expected.as_bytes()) != blake3::hash(claim.as_bytes()) {
+            return None;
+        }
+        self.stamps.begun().await;
+        self.users
+            .insert((realm.to_owned(), subject.to_owned()), user);
+        Some(user)
+    }
+}
