@@ -31,6 +31,9 @@ pub use error::ConfigError;
 pub use keys::{KEYS, Key};
 pub use paths::expand_home;
 
+/// Maximum length of the name of a site, in bytes.
+const SITE_MAX: usize = 64;
+
 /// Largest value of `window_ms`.
 const WINDOW_MS_MAX: u32 = 1_000;
 /// Longest value of `app_title`, in characters.
@@ -226,6 +229,12 @@ impl Config {
         )?;
         self.one_of("log_format", &["text", "json"], "`text` or `json`")?;
         self.one_of("swim", &["wan", "lan"], "`wan` or `lan`")?;
+        if self
+            .optional("site")
+            .is_some_and(|site| site.len() > SITE_MAX)
+        {
+            return Err(self.invalid("site", "at most 64 bytes"));
+        }
         self.survive()?;
         self.number("shards")?;
         self.number("replace_after")?;

@@ -184,6 +184,10 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     node.id = state.next_node;
     node.joined_ms = now;
     node.left = false;
+    if !voters_know_version_15(state) {
+        // An older voter would drop it. The node announces it later.
+        node.site.clear();
+    }
     node.public_key = register.public_key;
     state.next_node += 1;
     let id = node.id;
@@ -412,6 +416,7 @@ fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, F
     held.name = node.name;
     held.left = node.left;
     held.follows_all = node.follows_all;
+    held.site = node.site;
     // The first key stays. Nodes announce one only when all replicas have this rule: see
     // `APPLY_NODE_KEYS`.
     if held.key_fingerprint.is_empty() {

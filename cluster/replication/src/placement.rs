@@ -272,6 +272,15 @@ impl Placement {
         regions.len() > 1
     }
 
+    /// Whether two nodes fail together with a building: they name the same site in one region.
+    #[must_use]
+    pub fn share_site(&self, first: NodeId, second: NodeId) -> bool {
+        let (Some(first), Some(second)) = (self.node(first), self.node(second)) else {
+            return false;
+        };
+        !first.site.is_empty() && first.site == second.site && first.region == second.region
+    }
+
     /// The region of a node.
     #[must_use]
     pub fn region_of_node(&self, id: NodeId) -> Option<&str> {

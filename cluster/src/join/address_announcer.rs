@@ -1,5 +1,5 @@
-//! Records in the meta shard where other nodes reach this node, its key, and whether it follows
-//! all groups. Clients that ask for edges, and nodes that start, read this record: gossip
+//! Records in the meta shard where other nodes reach this node, its keys and site, and whether it
+//! follows all groups. Clients that ask for edges, and nodes that start, read this record: gossip
 //! knows an address sooner, but only while another node is alive.
 
 use std::sync::Arc;
@@ -46,8 +46,8 @@ impl AddressAnnouncer {
             let held = self.view.placement().node(self.me).cloned();
             if let Some(record) = held.as_ref().and_then(|held| moved(held, &self.record)) {
                 self.record(record).await;
-            } else if held.is_some_and(|held| lacks_key(&held, &self.record)) {
-                self.announce_key().await;
+            } else if held.is_some_and(|held| lacks_keys_or_site(&held, &self.record)) {
+                self.announce_keys_and_site().await;
             } else if changed.changed().await.is_err() {
                 // The record was current, or this node's copy of the meta shard did not contain
                 // the node yet.
@@ -56,9 +56,9 @@ impl AddressAnnouncer {
         }
     }
 
-    /// Records the keys once all replicas of the meta shard keep them. An older replica would drop
+    /// Records keys and site once all replicas of the meta shard keep them. An older replica would drop
     /// them, and differ from the others.
-    async fn announce_key(&self) {
+    async fn announce_keys_and_site(&self) {
         for node in self.meta.may_vote() {
             if node == self.me {
                 continue;
@@ -73,6 +73,7 @@ impl AddressAnnouncer {
         };
         record.key_fingerprint = self.record.key_fingerprint.clone();
         record.token_key = self.record.token_key.clone();
+        record.site = self.record.site.clone();
         self.record(record).await;
     }
 
@@ -94,9 +95,10 @@ impl AddressAnnouncer {
     }
 }
 
-/// Whether the node has a key that its record lacks.
-fn lacks_key(held: &NodeRecord, now: &NodeRecord) -> bool {
-    (held.key_fingerprint.is_empty() && !now.key_fingerprint.is_empty())
+/// Whether the node has a key that its record lacks, or another site.
+fn lacks_keys_or_site(held: &NodeRecord, now: &NodeRecord) -> bool {
+    held.site != now.site
+        || (held.key_fingerprint.is_empty() && !now.key_fingerprint.is_empty())
         || (held.token_key.is_empty() && !now.token_key.is_empty())
 }
 

@@ -68,6 +68,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
                 "node": id.0,
                 "name": name(id, record),
                 "region": record.region,
+                "site": record.site,
                 "address": record.quic_addr,
                 "gossip": record.gossip_addr,
                 "admin": record.admin_addr,

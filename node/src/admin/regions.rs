@@ -1,5 +1,6 @@
 //! Lists the regions, and sets their survival goals.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::Json;
@@ -7,7 +8,7 @@ use axum::extract::{Path, State};
 use folkmoot_cluster::Cluster;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_replication::placement::outage::Outage;
-use folkmoot_replication::placement::plan::{Survives, survives, survives_with_goal};
+use folkmoot_replication::placement::plan::{Survives, fatal_site, survives, survives_with_goal};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId};
@@ -66,7 +67,19 @@ pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
             Some(_) => None,
         }
     });
-    meta.into_iter().chain(ca).chain(regions).collect()
+    let sites = placement.state().regions.iter().flat_map(|region| {
+        let shards = shards_of(placement, region).filter(|shard| shard.voters.len() > 1);
+        let sites: BTreeSet<&str> = shards.filter_map(|shard| fatal_site(placement, shard)).collect();
+        let name = &region.name;
+        sites.into_iter().map(move |site| {
+            format!("region {name}: the loss of site {site} stops shards, which need nodes at three sites")
+        })
+    });
+    meta.into_iter()
+        .chain(ca)
+        .chain(regions)
+        .chain(sites)
+        .collect()
 }
 
 fn stopped_shards(outage: &Outage, placement: &Placement, region: &RegionRecord) -> usize {

@@ -115,6 +115,7 @@ pub(super) fn record(config: &Config, identity: &Identity, at: &Addresses) -> No
         gossip_name: at.gossip.name.clone(),
         admin_addr: at.admin.to_string(),
         follows_all: follows_all(config),
+        site: config.text("site").to_owned(),
         ..NodeRecord::default()
     }
 }

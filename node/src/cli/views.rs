@@ -12,6 +12,7 @@ const NODES: &[Column] = &[
     ("node", "node"),
     ("name", "name"),
     ("region", "region"),
+    ("site", "site"),
     ("address", "address"),
     ("state", "state"),
     ("draining", "draining"),

@@ -49,6 +49,11 @@ pub const KEYS: &[Key] = &[
     key("name", "", "name of this node; default: region and number"),
     key("region", "local", "region of this node"),
     key(
+        "site",
+        "",
+        "building or zone of this node within its region; the voters of a shard take different sites",
+    ),
+    key(
         "url",
         "",
         "address at which people open the app, such as `https://chat.example.org`: turns accounts on, and \

@@ -58,6 +58,7 @@ mod s3;
 mod scripts;
 mod sdk;
 mod settings;
+mod sites;
 mod splitting;
 mod survival;
 mod tcp;

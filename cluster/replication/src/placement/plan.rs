@@ -23,7 +23,7 @@ use choose_voters::Loads;
 use goals::VoterRegions;
 
 pub use goals::initial_voters;
-pub use survival::{Survives, lost_without, survives, survives_with_goal};
+pub use survival::{Survives, fatal_site, lost_without, survives, survives_with_goal};
 
 /// The health of a node, as this node sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -198,7 +198,7 @@ fn next_of(
         false => shard.next.iter().copied().collect(),
     };
     if even && next == before {
-        next = choose_voters::even(candidates, loads, &shape, &voters)?;
+        next = choose_voters::even(view.placement, candidates, loads, &shape, &voters)?;
     }
     // The change needs both quorums: the old one to commit it, and the new one
     // to continue afterwards.

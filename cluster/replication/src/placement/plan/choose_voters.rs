@@ -1,6 +1,7 @@
-//! Chooses nodes for the voters: current voters stay, and new ones come from
-//! the nodes with the lowest load.
+//! Chooses nodes for the voters. They take as many sites as possible. Within that, current voters
+//! stay, and new ones come from the nodes with the lowest load.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_wire::NodeId;
@@ -78,7 +79,8 @@ pub(super) fn fill(
             .copied()
             .collect();
         come.sort_by_key(|node| (loads.get(*node), *node));
-        ranked.extend(stay.into_iter().chain(come).take(*count));
+        stay.extend(come);
+        ranked.extend(spread_over_sites(view.placement, stay, *count));
     }
     // Then come the voters that should leave: in other regions, draining or
     // dead.
@@ -97,9 +99,33 @@ pub(super) fn fill(
     ranked.into_iter().collect()
 }
 
+/// The number of other nodes in `voters` that share the site of `node`.
+fn neighbours<'a>(
+    placement: &Placement,
+    node: NodeId,
+    voters: impl IntoIterator<Item = &'a NodeId>,
+) -> usize {
+    let is_neighbour = |other: &&NodeId| **other != node && placement.share_site(node, **other);
+    voters.into_iter().filter(is_neighbour).count()
+}
+
+/// Takes `count` of the nodes: each time the first one at a site with the fewest nodes so far.
+fn spread_over_sites(placement: &Placement, mut nodes: Vec<NodeId>, count: usize) -> Vec<NodeId> {
+    let mut chosen: Vec<NodeId> = Vec::new();
+    while chosen.len() < count {
+        let crowding = |at: &usize| neighbours(placement, nodes[*at], &chosen);
+        let Some(best) = (0..nodes.len()).min_by_key(crowding) else {
+            break;
+        };
+        chosen.push(nodes.remove(best));
+    }
+    chosen
+}
+
 /// Moves a voter from a busy node to a node of the same region that has at
-/// least two fewer.
+/// least two fewer, unless more voters would then share a site.
 pub(super) fn even(
+    placement: &Placement,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
     loads: &Loads,
     shape: &Shape<'_>,
@@ -109,17 +135,22 @@ pub(super) fn even(
         let Some(here) = candidates.get(region) else {
             continue;
         };
-        let busy = here.intersection(voters);
-        let idle = here.difference(voters);
-        let busiest = busy.max_by_key(|node| (loads.get(**node), **node));
-        let idlest = idle.min_by_key(|node| (loads.get(**node), **node));
-        if let (Some(busiest), Some(idlest)) = (busiest, idlest)
-            && loads.get(*busiest) >= loads.get(*idlest) + 2
-        {
+        let mut busiest_first: Vec<NodeId> = here.intersection(voters).copied().collect();
+        busiest_first.sort_by_key(|node| Reverse((loads.get(*node), *node)));
+        for busy in busiest_first {
             let mut next = voters.clone();
-            next.remove(busiest);
-            next.insert(*idlest);
-            return Some(next);
+            next.remove(&busy);
+            let allowed = neighbours(placement, busy, &next);
+            let idlest = here
+                .difference(voters)
+                .filter(|node| neighbours(placement, **node, &next) <= allowed)
+                .min_by_key(|node| (loads.get(**node), **node));
+            if let Some(idlest) = idlest
+                && loads.get(busy) >= loads.get(*idlest) + 2
+            {
+                next.insert(*idlest);
+                return Some(next);
+            }
         }
     }
     None

@@ -54,6 +54,17 @@ pub fn survives(
     }
 }
 
+/// The site that has so many voters of a shard that its loss stops the shard.
+#[must_use]
+pub fn fatal_site<'a>(placement: &'a Placement, shard: &Shard) -> Option<&'a str> {
+    let is_fatal = |node: &&NodeId| {
+        let elsewhere = |other: &&NodeId| !placement.share_site(**node, **other);
+        shard.voters.iter().filter(elsewhere).count() < shard.majority()
+    };
+    let voter = shard.voters.iter().find(is_fatal)?;
+    placement.node(*voter).map(|record| record.site.as_str())
+}
+
 /// The loss that the shards of a region survive once their voters match the goal in `region`.
 #[must_use]
 pub fn survives_with_goal(placement: &Placement, region: &RegionRecord) -> Survives {

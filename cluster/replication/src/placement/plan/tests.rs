@@ -3,6 +3,7 @@
 
 mod goals;
 mod preview;
+mod sites;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
