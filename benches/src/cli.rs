@@ -7,8 +7,8 @@ use clap::{Parser, Subcommand};
 
 use crate::crowd::{FloorOptions, serve_floor};
 use crate::{
-    all, counts, cursors, download, failover, fanout, idle, local_store, members, path, process,
-    push, scale, split, storm,
+    all, costs, counts, cursors, download, failover, fanout, idle, local_store, members, path,
+    process, push, scale, split, storm,
 };
 
 /// Measures Folkmoot, and other systems on the same machine
@@ -56,6 +56,9 @@ enum What {
     /// Measure how long a user waits for conversations and a timeline from
     /// the client's local store
     LocalStore(local_store::Options),
+    /// Measure the processor time of each part of a message and of a sign-in, for
+    /// `scale --plan`
+    Costs(costs::Options),
     /// Simulate clusters of up to a thousand nodes and a group of a million members
     /// with the product's own code: costs and limits
     Scale(scale::Options),
@@ -93,6 +96,7 @@ pub(crate) fn main() -> ExitCode {
         What::Download(options) => download::run(&options),
         What::AsFloor(options) => serve_floor(&options),
         What::LocalStore(options) => local_store::run(&options),
+        What::Costs(options) => costs::run(&options),
         What::Scale(options) => scale::run(&options),
         What::AsServer {
             core,

@@ -12,6 +12,7 @@
 //! | [`push`] | notifications to a large group |
 //! | [`storm`] | a real channel at high speed, over several regions |
 //! | [`local_store`] | the local store of a client |
+//! | [`costs`] | the processor time of each part of a message, and of a sign-in |
 //! | [`scale`] | simulated clusters that are too large for one machine |
 //!
 //! [`crowd`] is the port for servers with many connections, [`peer`] the port for
@@ -21,6 +22,7 @@
 mod all;
 mod child;
 mod cli;
+mod costs;
 mod counts;
 mod crowd;
 mod cursors;

@@ -8,6 +8,7 @@ mod follow;
 mod growth;
 mod home;
 mod limits;
+mod plan;
 mod plots;
 mod report;
 mod states;
@@ -45,6 +46,12 @@ pub(crate) struct Options {
     /// Print JSON instead of tables
     #[arg(long)]
     json: bool,
+    /// Do not simulate: compute the machines for this many messages per second, and their limits
+    #[arg(long, value_name = "MESSAGES", value_parser = clap::value_parser!(u64).range(1..=10_000_000_000))]
+    plan: Option<u64>,
+    /// The output of `costs --json` on your own machines [default: benches/costs.json]
+    #[arg(long, value_name = "FILE", requires = "plan")]
+    costs: Option<PathBuf>,
     /// Up to a hundred nodes, and shorter
     #[arg(long)]
     quick: bool,
@@ -278,6 +285,9 @@ fn rooms(simulated: &Simulated, shares: Shares) -> Vec<clients::Room> {
 
 /// Simulates, prints, and draws the plots.
 pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
+    if let Some(messages) = options.plan {
+        return plan::run(messages as f64, options.costs.as_deref(), options.json);
+    }
     let report = measure(options).context("scale")?;
     match options.json {
         true => println!("{}", serde_json::to_string_pretty(&report)?),

@@ -43,6 +43,14 @@ fn the_benchmark_measures_a_real_node() {
 }
 
 #[test]
+fn the_parts_of_a_message_are_measured() {
+    let report = report(&["costs", "--quick"]);
+    for part in ["commit", "read_mark", "sign_in"] {
+        assert!(report["micros"][part].as_f64() > Some(0.0), "{report}");
+    }
+}
+
+#[test]
 fn two_builds_are_compared_in_turns() {
     let bench = Path::new(env!("CARGO_BIN_EXE_folkmoot-bench"));
     let baseline = bench.with_file_name("folkmoot").display().to_string();

@@ -26,6 +26,8 @@ pub(crate) struct Folkmoot {
     program: PathBuf,
     /// Number of shards in the region.
     shards: usize,
+    /// Voters of each shard; `None`: all nodes.
+    voters: Option<usize>,
 }
 
 impl Folkmoot {
@@ -38,12 +40,19 @@ impl Folkmoot {
         Ok(Self {
             program,
             shards: SHARDS,
+            voters: None,
         })
     }
 
     /// The same with this many shards.
     pub(crate) fn with_shards(mut self, shards: usize) -> Self {
         self.shards = shards;
+        self
+    }
+
+    /// The same with this many voters for each shard.
+    pub(crate) fn with_voters(mut self, voters: usize) -> Self {
+        self.voters = Some(voters);
         self
     }
 

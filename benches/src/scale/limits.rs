@@ -81,6 +81,13 @@ fn of_nodes(simulated: &Simulated, computed: &Computed) -> Vec<Limit> {
         unit: "nodes",
         hard: true,
     });
+    found.push(Limit {
+        what: "nodes of a cluster, without removed ones",
+        bound: "a constant of the meta shard",
+        at: folkmoot_replication::meta::NODES_MAX as f64,
+        unit: "nodes",
+        hard: true,
+    });
     let meta = computed.clusters.iter();
     let meta = line(meta.map(|c| (f64::from(c.nodes), c.meta_bytes as f64)));
     if let Some((base, slope)) = meta {

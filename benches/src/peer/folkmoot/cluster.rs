@@ -1,4 +1,4 @@
-//! A cluster of one node or three, in one region.
+//! A cluster of a few nodes in one region.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -42,6 +42,7 @@ pub(crate) struct Cluster {
     pub(crate) nodes: Vec<Node>,
     program: PathBuf,
     shards: usize,
+    voters: usize,
     setup: Setup,
     /// Additional flags of the nodes.
     flags: Vec<String>,
@@ -64,6 +65,7 @@ impl Cluster {
             nodes: Vec::new(),
             program: program.to_owned(),
             shards: product.shards,
+            voters: product.voters.unwrap_or(setup.replicas),
             setup: setup.clone(),
             flags,
         };
@@ -97,6 +99,7 @@ impl Cluster {
     fn flags(&self, node: &Node) -> Vec<String> {
         let mut flags = node.flags(&self.setup);
         flags.push(format!("--shards={}", self.shards));
+        flags.push(format!("--voters={}", self.voters));
         flags.extend(self.flags.iter().cloned());
         flags
     }
@@ -108,10 +111,10 @@ impl Cluster {
 
     /// Waits until every node sees all others, and every shard has a leader.
     async fn wait_whole(&mut self) -> anyhow::Result<()> {
-        let (nodes, shards) = (&self.nodes, self.shards);
+        let (nodes, shards, voters) = (&self.nodes, self.shards, self.voters);
         process::until(&mut self.servers, || async move {
             for node in nodes {
-                if let Some(missing) = node.missing(nodes.len(), shards).await? {
+                if let Some(missing) = node.missing(nodes.len(), shards, voters).await? {
                     return Ok(Some(format!("{}: {missing}", node.name)));
                 }
             }
@@ -281,7 +284,6 @@ impl Node {
     }
 
     fn flags(&self, setup: &Setup) -> Vec<String> {
-        let voters = setup.replicas;
         let [certificate, key] = certificate_files(&setup.folder);
         vec![
             format!("--data={}", self.folder.display()),
@@ -292,7 +294,6 @@ impl Node {
             format!("--listen={}", self.listen),
             format!("--gossip={}", self.gossip),
             format!("--admin={}", self.admin),
-            format!("--voters={voters}"),
             "--log=warn".to_owned(),
         ]
     }
@@ -322,7 +323,12 @@ impl Node {
     }
 
     /// The part of the cluster that this node does not see yet.
-    async fn missing(&self, nodes: usize, of: usize) -> anyhow::Result<Option<String>> {
+    async fn missing(
+        &self,
+        nodes: usize,
+        of: usize,
+        voters: usize,
+    ) -> anyhow::Result<Option<String>> {
         let answer = self.api.get("/v1/nodes").await?;
         let alive = list(&answer, "nodes")
             .iter()
@@ -337,7 +343,7 @@ impl Node {
             return Ok(Some(format!("sees {} of {of} shards", shards.len())));
         }
         let unfit = shards.iter().find(|shard| {
-            list(shard, "voters").len() != nodes || shard["leader"].as_u64() == Some(0)
+            list(shard, "voters").len() != voters || shard["leader"].as_u64() == Some(0)
         });
         Ok(unfit.map(|shard| format!("shard: {shard}")))
     }
