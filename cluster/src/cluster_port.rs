@@ -18,8 +18,8 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_ports::{
-    ClusterPort, Counts, FoundMembers, GroupsWanted, LogRange, MembersWanted, ReadState, Readers,
-    ReadersWanted,
+    ClusterPort, Counts, FoundMembers, GroupsWanted, LogRange, MembersWanted, Progress, ReadState,
+    Readers, ReadersWanted,
 };
 use folkmoot_replication::meta::is_long_bot;
 use folkmoot_replication::placement::{Placement, Shard};
@@ -407,8 +407,8 @@ impl ClusterPort for NodePort {
         self.read_router.unwant(group);
     }
 
-    fn move_cursor(&self, group: GroupId, user: UserId, seq: u64) -> bool {
-        self.cursors.put(group, user, seq)
+    fn move_cursor(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
+        self.cursors.put(group, user, progress)
     }
 
     async fn media(

@@ -34,6 +34,8 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_ports::bots::CommandService;
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::previews::PreviewService;
+use folkmoot_previews::Previews;
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_sign_in::SignIn;
 use folkmoot_steering::Steering;
@@ -300,6 +302,10 @@ async fn open(
     let networks = config.networks("outgoing_networks")?;
     let networks = networks.without(at.http_sockets());
     let commands = Arc::new(Commands::new(networks.clone())?);
+    let previews: Option<Arc<dyn PreviewService>> = match config.text("link_previews") == "off" {
+        true => None,
+        false => Some(Arc::new(Previews::new(networks.clone())?)),
+    };
     let node = Node::start(NodeParts {
         cluster: Parts {
             me: NodeId(identity.node),
@@ -340,6 +346,7 @@ async fn open(
             user_limits: config.user_limits()?,
             window: config.window()?,
             find_users: config.text("find_users") != "off",
+            previews,
             may_invite_accounts: accounts.may_invite_accounts,
             steering: Arc::clone(&steering),
             commands: Some(Arc::clone(&commands) as Arc<dyn CommandService>),

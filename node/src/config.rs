@@ -243,6 +243,7 @@ impl Config {
         self.above_zero("traces_one_in")?;
         self.one_of("follow_people", &["on", "off"], "`on` or `off`")?;
         self.one_of("find_users", &["on", "off"], "`on` or `off`")?;
+        self.one_of("link_previews", &["on", "off"], "`on` or `off`")?;
         self.number("opening_balance")?;
         self.one_of("s3_addressing", &["path", "host"], "`path` or `host`")?;
         for name in ["media_file_mb", "media_daily_mb", "media_cache_mb"] {

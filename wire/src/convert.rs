@@ -98,6 +98,28 @@ impl From<&Cursor> for proto::CursorValue {
             seq: cursor.seq,
             count: cursor.count,
             at_all: cursor.at_all,
+            hidden: 0,
+        }
+    }
+}
+
+impl proto::CursorValue {
+    /// The last entry of which other members may know that this member has read it.
+    #[must_use]
+    pub fn shown_seq(&self) -> u64 {
+        self.seq.saturating_sub(self.hidden)
+    }
+
+    /// The cursor as other members see it. With hidden entries it has no counts, which would tell
+    /// how far the member has read.
+    #[must_use]
+    pub fn shown(&self) -> Self {
+        match self.hidden {
+            0 => *self,
+            _ => Self {
+                seq: self.shown_seq(),
+                ..Self::default()
+            },
         }
     }
 }

@@ -21,6 +21,7 @@ pub mod hostile;
 pub mod id;
 pub mod id_text;
 pub mod limits;
+pub mod link_preview;
 mod mentions;
 pub mod page;
 pub mod push;

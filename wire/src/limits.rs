@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+pub mod previews;
+
 /// Maximum size of a frame of the client protocol, in bytes. Beyond it the session is
 /// closed with `frame_too_large` before the frame is read.
 pub const CLIENT_FRAME_MAX: usize = 256 * 1024;
@@ -589,6 +591,9 @@ pub const CURSOR_BATCH: usize = 100;
 pub const CURSORS_WAITING: usize = 200_000;
 /// ...after a random part of this time.
 pub const CURSORS_RETRY: Duration = Duration::from_secs(5);
+/// Maximum number of members of a group that notes which messages have reached each member. Larger
+/// groups would write a row for each member and message.
+pub const DELIVERY_GROUP: u32 = 20;
 /// Maximum number of members of a group in which cursors are pushed to all members.
 pub const SMALL_GROUP: u32 = 200;
 

@@ -37,6 +37,9 @@ pub const APPLY_ONE_SENDER_PER_ID: u32 = 15;
 /// From this apply version on, groups and users have data of the application, and users a picture
 /// and a status.
 pub const APPLY_APP_DATA: u32 = 15;
+/// From this apply version on, groups note which messages have reached their members, and users can
+/// hide what they read.
+pub const APPLY_RECEIPTS: u32 = 15;
 /// From this apply version on, the row of a user contains the user's id in the application.
 pub const APPLY_SUBS: u32 = 15;
 /// From this apply version on, groups can be imported, and users keep a list of the groups that they

@@ -124,6 +124,7 @@ impl Home {
         let changes = members.map(|n| CursorChange {
             user: user(n).to_bytes(),
             seq,
+            ..CursorChange::default()
         });
         let command = Command {
             group: self.group.to_bytes(),

@@ -92,6 +92,7 @@ fn any_command() -> impl Strategy<Value = Command> {
             changes: vec![CursorChange {
                 user: user.to_bytes(),
                 seq,
+                ..CursorChange::default()
             }],
         })),
     });

@@ -86,6 +86,7 @@ fn join_without_entry(
             seq: head.seq,
             count: head.count,
             at_all: head.at_all,
+            hidden: 0,
         }),
     };
     let own = group.next_stamp()?.first_settings(&before.own, nick);

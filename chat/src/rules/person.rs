@@ -38,7 +38,8 @@ pub(crate) fn set(group: &mut Group, set: SetPerson) -> Answer {
     done()
 }
 
-/// Changes picture, status or data of the user of this self group. The latest change of each wins.
+/// Changes picture, status, receipts or data of the user of this self group. The latest change of
+/// each wins.
 pub(crate) fn set_details(group: &mut Group, set: SetDetails) -> Answer {
     if let Some(picture) = set.picture.as_ref().filter(|id| !id.is_empty()) {
         ObjectId::from_slice(picture).map_err(invalid)?;
@@ -54,6 +55,9 @@ pub(crate) fn set_details(group: &mut Group, set: SetDetails) -> Answer {
     }
     if let Some(status) = set.status.filter(|_| set.hlc > before.status_hlc) {
         (person.status, person.status_hlc) = (status, set.hlc);
+    }
+    if let Some(hides) = set.hides_receipts.filter(|_| set.hlc > before.receipts_hlc) {
+        (person.hides_receipts, person.receipts_hlc) = (hides, set.hlc);
     }
     if let Some(data) = set.data.filter(|_| set.hlc > before.data_hlc) {
         (person.data, person.data_hlc) = (data, set.hlc);

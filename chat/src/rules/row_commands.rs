@@ -3,7 +3,9 @@
 //! others.
 
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::proto::{CursorBatch, CursorValue, MemberSelf, MemberValue, SelfRows};
+use folkmoot_wire::proto::{
+    CursorBatch, CursorValue, DeliveredValue, MemberSelf, MemberValue, SelfRows,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{UserId, limits, version};
 
@@ -11,27 +13,54 @@ use crate::answer::{Answer, ApplyError, Failure, done};
 use crate::state::group::Group;
 use crate::state::sequence::cursor_at;
 
-/// Moves read cursors forward, never past the head. An invalid change is
-/// skipped: the edge that sent it saw an older head.
+/// Moves read cursors and the marks of delivery forward, never past the head. An
+/// invalid change is skipped: the edge that sent it saw an older head.
 pub(crate) fn move_cursors(group: &mut Group, batch: CursorBatch) -> Answer {
     let seqs = 1..=group.last_seq()?;
+    let has_receipts = group.supports(version::APPLY_RECEIPTS);
     for change in batch.changes.iter().take(limits::BATCH_COMMANDS) {
-        if let Ok(user) = UserId::from_slice(&change.user)
-            && seqs.contains(&change.seq)
-            && group.member(user)?.is_member()
-        {
-            move_cursor(group, user, change.seq)?;
+        let Ok(user) = UserId::from_slice(&change.user) else {
+            continue;
+        };
+        if seqs.contains(&change.seq) && group.member(user)?.is_member() {
+            move_cursor(group, user, change.seq, has_receipts && change.hidden)?;
+        }
+        if has_receipts && seqs.contains(&change.delivered) && group.member(user)?.is_member() {
+            note_delivery(group, user, change.delivered)?;
         }
     }
     done()
 }
 
-fn move_cursor(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyError> {
+fn move_cursor(
+    group: &mut Group,
+    user: UserId,
+    seq: u64,
+    is_hidden: bool,
+) -> Result<(), ApplyError> {
     let before: CursorValue = group.row_or_default(RowKey::Cursor(user))?;
     if seq > before.seq
         && let Some(header) = group.header(seq)?
     {
-        group.put(RowKey::Cursor(user), cursor_at(&header))?;
+        let mut cursor = cursor_at(&header);
+        if is_hidden {
+            cursor.hidden = seq - before.shown_seq();
+        }
+        group.put(RowKey::Cursor(user), cursor)?;
+    }
+    Ok(())
+}
+
+fn note_delivery(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyError> {
+    let members = group.value()?.map_or(0, |value| value.member_count);
+    if members > limits::DELIVERY_GROUP {
+        return Ok(());
+    }
+    let cursor: CursorValue = group.row_or_default(RowKey::Cursor(user))?;
+    let before: DeliveredValue = group.row_or_default(RowKey::Delivered(user))?;
+    // What a member has read needs no second row.
+    if seq > before.seq.max(cursor.shown_seq()) {
+        group.put(RowKey::Delivered(user), DeliveredValue { seq })?;
     }
     Ok(())
 }

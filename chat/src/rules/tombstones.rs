@@ -66,6 +66,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
         if let RowKey::Member(user) = key {
             // A user who joins again starts like a new member.
             group.delete(RowKey::Cursor(user))?;
+            group.delete(RowKey::Delivered(user))?;
         }
     }
     done()

@@ -4,8 +4,8 @@ use bytes::Bytes;
 use folkmoot_wire::proto::row::Value;
 use folkmoot_wire::proto::{
     AccountValue, ApplicantValue, BotsValue, ContactValue, CredentialsValue, CursorValue,
-    DepartureValue, GroupValue, InvitesValue, ListedValue, MemberValue, OwnValue, PaymentValue,
-    PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue,
+    DeliveredValue, DepartureValue, GroupValue, InvitesValue, ListedValue, MemberValue, OwnValue,
+    PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue,
 };
 
 /// The content of one kind of row.
@@ -40,6 +40,7 @@ row_values! {
     Contact(ContactValue),
     Credentials(CredentialsValue),
     Cursor(CursorValue),
+    Delivered(DeliveredValue),
     Departure(DepartureValue),
     Group(GroupValue),
     Invites(InvitesValue),

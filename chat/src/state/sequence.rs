@@ -147,6 +147,7 @@ pub(crate) fn cursor_at(header: &EntryHeader) -> CursorValue {
         seq: header.seq,
         count: header.count,
         at_all: header.at_all,
+        hidden: 0,
     }
 }
 

@@ -64,6 +64,7 @@ mod people;
 mod polls;
 mod post;
 mod presence;
+mod previews;
 mod push;
 mod push_key;
 mod readers;

@@ -49,6 +49,9 @@ pub struct Details {
     pub status: String,
     /// The application's own data. Only the application's server can change it.
     pub data: Option<AppData>,
+    /// Whether the user has turned [receipts](People::set_receipts) off. Users learn this only of
+    /// themselves.
+    pub hides_receipts: bool,
 }
 
 /// The users of the cluster.
@@ -114,6 +117,7 @@ impl People {
                     name: person.name,
                     picture: person.picture,
                     status: person.status,
+                    hides_receipts: person.hides_receipts,
                     data: app_data::parse(&person.data),
                 };
                 Some((UserId::from_slice(&person.user).ok()?, details))
@@ -143,6 +147,7 @@ impl People {
         let update = UpdateDetails {
             picture: Some(picture),
             status: None,
+            hides_receipts: None,
         };
         self.update(Request::UpdateDetails(update)).await
     }
@@ -155,8 +160,22 @@ impl People {
         let update = UpdateDetails {
             picture: None,
             status: Some(status.into()),
+            hides_receipts: None,
         };
         text::check_length("status", update.status(), limits::STATUS_MAX)?;
+        self.update(Request::UpdateDetails(update)).await
+    }
+
+    /// Turns receipts on or off, for all devices. While they are off, others do not learn what has
+    /// reached this user and what this user has read, and this user does not learn it of them.
+    ///
+    /// # Errors
+    /// When no edge answered in time.
+    pub async fn set_receipts(&self, on: bool) -> Result<()> {
+        let update = UpdateDetails {
+            hides_receipts: Some(!on),
+            ..UpdateDetails::default()
+        };
         self.update(Request::UpdateDetails(update)).await
     }
 

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 use folkmoot_wire::content::files_in_words;
-use folkmoot_wire::proto::{Attachment, Content, Kind};
+use folkmoot_wire::proto::{Attachment, Content, Kind, LinkPreview};
 use folkmoot_wire::{Code, Fault, UserId};
 use prost::Message as _;
 
@@ -44,6 +44,13 @@ impl Post {
     /// message can have ten.
     pub fn attach(mut self, file: Attachment) -> Self {
         self.content.attachments.push(file);
+        self
+    }
+
+    /// Adds the [preview](crate::Client::preview_link) of a link in the text. An edit without it
+    /// removes it.
+    pub fn preview(mut self, preview: LinkPreview) -> Self {
+        self.content.preview = Some(preview);
         self
     }
 
@@ -142,6 +149,7 @@ impl Group {
         post.content.data = app_data::to_text(message.data);
         post.content.forwarded = message.forwarded + 1;
         post.content.attachments = message.attachments;
+        post.content.preview = message.preview;
         post.content.poll = message.poll.map(Poll::again);
         let files = &mut post.content.attachments;
         let ids = files

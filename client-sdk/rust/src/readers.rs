@@ -1,15 +1,40 @@
-//! Read receipts.
+//! Receipts: who has read a message, and whom it has reached.
+
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use folkmoot_wire::limits;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts};
+use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{UserId, limits};
 
 use crate::error::{Result, unexpected_answer};
 use crate::group::Group;
 
 impl Group {
+    /// For each member, the last entry that has reached one of their devices or that they have
+    /// read. A message reaches a device with its [conversations](crate::Client::conversations). In
+    /// groups with more than 20 members, only reading counts.
+    ///
+    /// # Errors
+    /// As [`Group::cursors`].
+    pub async fn delivered(&self) -> Result<BTreeMap<UserId, u64>> {
+        let answer = self.cursors(&[]).await?;
+        let read = answer.cursors.iter();
+        let read = read.filter_map(|of| Some((UserId::from_slice(&of.user).ok()?, of.cursor?.seq)));
+        let mut reached: BTreeMap<UserId, u64> = read.collect();
+        for mark in answer.delivered {
+            if let (Ok(RowKey::Delivered(user)), Some(row::Value::Delivered(value))) =
+                (RowKey::from_slice(&mark.key), mark.value)
+            {
+                let seq = reached.entry(user).or_default();
+                *seq = value.seq.max(*seq);
+            }
+        }
+        Ok(reached)
+    }
+
     /// How many members have read each of these entries, or a later one. This
     /// includes the sender. At most 100 entries.
     ///

@@ -11,6 +11,8 @@ pub mod media;
 pub mod meetings;
 mod messages;
 pub mod presence;
+pub mod previews;
+mod progress;
 pub mod push;
 pub mod row_digests;
 pub mod spans;
@@ -40,6 +42,7 @@ pub use entrance::{Entrance, applicant_of, entrance, invites_of};
 pub use folkmoot_storage::{ReadersOf, Sorted};
 pub use media::MediaService;
 pub use messages::all_messages;
+pub use progress::Progress;
 
 /// The error for a user with this status, who is not a member.
 #[must_use]
@@ -525,11 +528,11 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// Stops following a group in full, because no session has it active any longer.
     fn unwant(&self, group: GroupId);
 
-    /// Moves a read cursor. This node merges the changes of all its sessions, sends them to the
-    /// home, and repeats them until the home acknowledges them. Returns false when too many
-    /// changes are already waiting.
+    /// Moves a read cursor, or notes a delivery. This node merges the changes of all its sessions,
+    /// sends them to the home, and repeats them until the home acknowledges them. Returns false
+    /// when too many changes are already waiting.
     #[must_use]
-    fn move_cursor(&self, group: GroupId, user: UserId, seq: u64) -> bool;
+    fn move_cursor(&self, group: GroupId, user: UserId, progress: Progress) -> bool;
 
     /// Asks another node about a file that it keeps. Without other nodes, this always fails.
     ///

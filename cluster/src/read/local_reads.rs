@@ -429,6 +429,7 @@ impl LocalReads {
             of: ReadersOf {
                 seq: asked.seq,
                 unread: asked.unread,
+                as_shown: asked.as_shown,
             },
             after: asked.after,
             limit: asked.limit,
@@ -457,6 +458,7 @@ pub fn find_question(wanted: &ReadersWanted, group: Bytes, shard: u32) -> FindRe
         as_voter: true,
         seq: wanted.of.seq,
         unread: wanted.of.unread,
+        as_shown: wanted.of.as_shown,
         after: wanted.after.clone(),
         limit: wanted.limit,
     }

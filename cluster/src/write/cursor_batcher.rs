@@ -1,5 +1,6 @@
-//! Collects the read cursors that the clients of this node move. Merges them, sends them to the
-//! home once a second or when a hundred wait, and keeps them until the home acknowledges them.
+//! Collects the read cursors that the clients of this node move, and the messages that have reached
+//! them. Merges them, sends them to the home once a second or when a hundred wait, and keeps them
+//! until the home acknowledges them.
 
 #[cfg(test)]
 mod tests;
@@ -9,8 +10,9 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_ports::Progress;
 use folkmoot_replication::placement::Shard;
-use folkmoot_wire::proto::{Command, CursorBatch, CursorChange, command};
+use folkmoot_wire::proto::{Command, CursorBatch, command};
 use folkmoot_wire::{GroupId, ShardId, UserId, limits};
 use futures_util::future::join_all;
 use futures_util::stream::{FuturesUnordered, StreamExt};
@@ -23,13 +25,13 @@ use crate::view::ClusterView;
 use crate::write::outcome::{Unsettled, unsettled};
 use crate::write::router::Router;
 
-/// A group, a user, and the seq up to which the user has read.
-type Change = (GroupId, UserId, u64);
+/// A group, a user, and how far the user has got.
+type Change = (GroupId, UserId, Progress);
 
 /// The changes that wait.
 #[derive(Default)]
 pub struct CursorBatcher {
-    waiting: Mutex<BTreeMap<(GroupId, UserId), u64>>,
+    waiting: Mutex<BTreeMap<(GroupId, UserId), Progress>>,
     many: Notify,
 }
 
@@ -37,14 +39,17 @@ impl CursorBatcher {
     /// Moves a cursor; the furthest position wins. Returns false when too many changes are
     /// already waiting.
     #[must_use]
-    pub fn put(&self, group: GroupId, user: UserId, seq: u64) -> bool {
+    pub fn put(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
+        // Deliveries matter less: they leave room for cursors, and never hasten a report.
+        let has_read = progress.read > 0;
+        let room = limits::CURSORS_WAITING / if has_read { 1 } else { 2 };
         let mut waiting = self.waiting.lock();
-        if waiting.len() >= limits::CURSORS_WAITING && !waiting.contains_key(&(group, user)) {
+        if waiting.len() >= room && !waiting.contains_key(&(group, user)) {
             return false;
         }
         let held = waiting.entry((group, user)).or_default();
-        *held = seq.max(*held);
-        if waiting.len() >= limits::CURSOR_BATCH {
+        *held = held.merge(progress);
+        if has_read && waiting.len() >= limits::CURSOR_BATCH {
             self.many.notify_one();
         }
         true
@@ -101,7 +106,7 @@ impl CursorBatcher {
         let waiting = self.waiting.lock();
         let mut homes: BTreeMap<ShardId, (Shard, Vec<Change>)> = BTreeMap::new();
         let mut home: Option<(GroupId, Option<Shard>)> = None;
-        for ((group, user), seq) in waiting.iter() {
+        for ((group, user), progress) in waiting.iter() {
             if home.as_ref().is_none_or(|(of, _)| of != group) {
                 let free = |shard: &Shard| !busy.contains(&shard.id);
                 home = Some((*group, view.home_of(group).filter(free)));
@@ -110,7 +115,7 @@ impl CursorBatcher {
                 let (_, changes) = homes
                     .entry(shard.id)
                     .or_insert_with(|| (shard.clone(), Vec::new()));
-                changes.push((*group, *user, *seq));
+                changes.push((*group, *user, *progress));
             }
         }
         homes.into_values().collect()
@@ -146,8 +151,8 @@ impl CursorBatcher {
 
     fn acknowledge(&self, sent: &[Change]) {
         let mut waiting = self.waiting.lock();
-        for (group, user, seq) in sent {
-            if waiting.get(&(*group, *user)) == Some(seq) {
+        for (group, user, progress) in sent {
+            if waiting.get(&(*group, *user)) == Some(progress) {
                 waiting.remove(&(*group, *user));
             }
         }
@@ -156,10 +161,7 @@ impl CursorBatcher {
 
 /// Combines the changes of one group.
 fn command_of(changes: &[Change]) -> Command {
-    let change = |(_, user, seq): &Change| CursorChange {
-        user: user.to_bytes(),
-        seq: *seq,
-    };
+    let change = |(_, user, progress): &Change| progress.change_of(*user);
     Command {
         group: changes
             .first()

@@ -216,6 +216,8 @@ fn flags(plan: &Plan, site: &Site) -> Vec<String> {
         format!("--admin={}", place.admin),
         format!("--local-http={}", site.local_http),
         "--sign-in-by-name=loopback".to_owned(),
+        // The demo calls nothing outside this machine.
+        "--link-previews=off".to_owned(),
         format!("--advertise={}", site.quic.addr()),
         format!("--advertise-gossip={}", site.gossip.addr()),
         format!("--shards={}", plan.shards),

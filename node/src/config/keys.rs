@@ -334,6 +334,11 @@ pub const KEYS: &[Key] = &[
         "on",
         "`off`: users cannot look up others by their ids in your application, such as phone numbers",
     ),
+    key(
+        "link_previews",
+        "on",
+        "`off`: this node reads no pages for the previews of links that its users send",
+    ),
     path(
         "media",
         "",
@@ -375,7 +380,7 @@ pub const KEYS: &[Key] = &[
     key(
         "outgoing_networks",
         "",
-        "networks that hooks and bots may reach although their addresses are not public, such as `10.1.0.0/16,10.2.0.7`",
+        "networks that hooks, bots and link previews may reach although their addresses are not public, such as `10.1.0.0/16,10.2.0.7`",
     ),
     key(
         "opening_balance",

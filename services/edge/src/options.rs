@@ -6,6 +6,7 @@ use std::time::Duration;
 use folkmoot_ports::MediaService;
 use folkmoot_ports::bots::CommandService;
 use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::previews::PreviewService;
 use folkmoot_ports::push::PushService;
 use folkmoot_steering::Steering;
 use folkmoot_wire::proto::MetaState;
@@ -45,6 +46,8 @@ pub struct EdgeOptions {
     pub steering: Arc<Steering>,
     /// Keeps uploaded files. Without it, messages cannot have attachments.
     pub media: Option<Arc<dyn MediaService>>,
+    /// Makes previews of links. Without it, the edge refuses to.
+    pub previews: Option<Arc<dyn PreviewService>>,
     /// Has the money for red packets. By default, the built-in one.
     pub ledger: Option<Arc<dyn Ledger>>,
     /// Sends push notifications. Without it, clients cannot ask for them.
@@ -69,6 +72,7 @@ impl Default for EdgeOptions {
             may_invite_accounts: |_, _| false,
             steering: Arc::default(),
             media: None,
+            previews: None,
             ledger: None,
             push: None,
             commands: None,

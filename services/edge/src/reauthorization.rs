@@ -26,6 +26,14 @@ const ACCESS_WAIT: Duration = Duration::from_secs(1);
 /// Pause before the sessions of an account are read again after a failure.
 const SESSIONS_PAUSE: Duration = Duration::from_secs(2);
 
+/// What a session must know of its user from the first request on.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Access {
+    /// As [`Recipient::signed_out_ms`].
+    pub(crate) signed_out_ms: u64,
+    pub(crate) hides_receipts: bool,
+}
+
 /// What a user allows another one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Consent {
@@ -43,19 +51,19 @@ impl Core {
         &self,
         user: UserId,
         identity: &Identity,
-    ) -> Result<u64, Fault> {
+    ) -> Result<Access, Fault> {
         let access = self.check_access(user, identity.issued_ms);
         let Some(session) = identity.session else {
             return access.await;
         };
         let sessions = timeout(ACCESS_WAIT, self.account_sessions(user));
         let (access, sessions) = tokio::join!(biased; access, sessions);
-        let signed_out_ms = access?;
+        let access = access?;
         match sessions {
             Ok(Ok(row)) if session.has_ended(&row) => {
                 Err(Fault::new(Code::TokenExpired, "the session has ended"))
             }
-            _ => Ok(signed_out_ms),
+            _ => Ok(access),
         }
     }
 
@@ -79,8 +87,7 @@ impl Core {
     }
 
     /// Checks that the application has not disabled the user, and has not ended the user's
-    /// sessions since the token was issued. Returns when it last ended them, in milliseconds
-    /// since 1970.
+    /// sessions since the token was issued.
     ///
     /// # Errors
     /// `user_disabled` or `token_expired`.
@@ -88,14 +95,14 @@ impl Core {
         &self,
         user: UserId,
         issued_ms: Option<u64>,
-    ) -> Result<u64, Fault> {
+    ) -> Result<Access, Fault> {
         let row = self.cluster_port.row(user.self_group(), RowKey::Person);
         // New users have no such row yet. While the home of the user is unreachable, the user can
         // connect: the session ends when this node learns more.
         let row = timeout(ACCESS_WAIT, row).await.ok();
         let row = row.and_then(Result::ok).flatten();
         let Some(row::Value::Person(person)) = row.and_then(|row| row.value) else {
-            return Ok(0);
+            return Ok(Access::default());
         };
         if person.disabled {
             return Err(Code::UserDisabled.into());
@@ -106,7 +113,10 @@ impl Core {
                           a token needs a later `iat`";
             return Err(Fault::new(Code::TokenExpired, detail));
         }
-        Ok(person.signed_out_ms)
+        Ok(Access {
+            signed_out_ms: person.signed_out_ms,
+            hides_receipts: person.hides_receipts,
+        })
     }
 
     /// The member row of a user.

@@ -25,6 +25,7 @@ mod packets;
 pub(crate) mod people;
 mod polls;
 mod presence;
+mod previews;
 mod private;
 mod profile;
 mod push;

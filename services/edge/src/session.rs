@@ -27,6 +27,7 @@ use crate::outbound::recipient::{Recipient, SessionGroups};
 use crate::overload::admission::Admitted;
 use crate::overload::history_budget::SessionPages;
 use crate::overload::user_quota::SessionQuota;
+use crate::reauthorization::Access;
 use crate::state::Core;
 use crate::stats::Counters;
 use activation_queue::ActivationQueue;
@@ -60,8 +61,7 @@ pub(crate) struct Greeting {
     pub(crate) stamp: Hlc,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
-    /// As [`Recipient::signed_out_ms`].
-    pub(crate) signed_out_ms: u64,
+    pub(crate) access: Access,
     /// As [`Recipient::account_session`].
     pub(crate) account_session: Option<SessionClaim>,
     pub(crate) quota: Arc<SessionQuota>,
@@ -129,7 +129,8 @@ impl Session {
             own_version: 0.into(),
             groups: parking_lot::Mutex::new(SessionGroups::default()),
             name: parking_lot::Mutex::new(greeting.nick.clone()),
-            signed_out_ms: greeting.signed_out_ms,
+            hides_receipts: greeting.access.hides_receipts.into(),
+            signed_out_ms: greeting.access.signed_out_ms,
             account_session: greeting.account_session,
         });
         recipient.outbound.cork();

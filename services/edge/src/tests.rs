@@ -26,6 +26,7 @@ mod people;
 mod pipe;
 mod polls;
 mod presence;
+mod previews;
 mod receipts;
 mod request_cost;
 mod responses;

@@ -76,12 +76,17 @@ impl Answer {
     }
 
     /// Reads the body: at most [`ANSWER_MAX`] bytes, and only what arrives in time.
-    pub async fn body(mut self) -> Bytes {
+    pub async fn body(self) -> Bytes {
+        self.beginning(ANSWER_MAX).await
+    }
+
+    /// Reads at most `max` bytes of the body, and only what arrives in time.
+    pub async fn beginning(mut self, max: usize) -> Bytes {
         let mut body = Vec::new();
         while let Ok(Some(part)) = self.0.chunk().await {
-            let room = ANSWER_MAX - body.len();
+            let room = max - body.len();
             body.extend_from_slice(&part[..part.len().min(room)]);
-            if body.len() >= ANSWER_MAX {
+            if body.len() >= max {
                 break;
             }
         }

@@ -112,6 +112,7 @@ impl Push {
             of: ReadersOf {
                 seq: newest,
                 unread: true,
+                as_shown: false,
             },
             after: Bytes::new(),
             limit: limits::PAGE_ROWS,

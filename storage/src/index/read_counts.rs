@@ -31,7 +31,7 @@ impl ReadCounts {
     /// Adds (`times` = 1) or subtracts (-1) the cursor of a row.
     pub(super) fn row(&mut self, row: &Row, times: i64) {
         let (seq, cursors) = match &row.value {
-            Some(row::Value::Cursor(cursor)) => (cursor.seq, times),
+            Some(row::Value::Cursor(cursor)) => (cursor.shown_seq(), times),
             Some(row::Value::Member(member)) => {
                 let authority = member.authority.as_ref();
                 (authority.map_or(0, |a| a.cursor_base), -times)

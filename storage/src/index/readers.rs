@@ -14,6 +14,8 @@ pub struct ReadersOf {
     pub seq: u64,
     /// Members who have not read the entry and may see it.
     pub unread: bool,
+    /// What members read with receipts turned off counts as unread.
+    pub as_shown: bool,
 }
 
 impl ReadersOf {
@@ -26,7 +28,8 @@ impl ReadersOf {
 }
 
 /// The number of users who have read each of the entries: their cursor is at the entry or
-/// after it, and was not put there by their join.
+/// after it, and was not put there by their join. What they read with receipts turned off does
+/// not count.
 ///
 /// # Errors
 /// If the store fails.
@@ -70,6 +73,7 @@ pub fn find_readers(
             None => None,
         };
         let cursor = match cursor {
+            Some(row::Value::Cursor(cursor)) if wanted.as_shown => cursor.shown_seq(),
             Some(row::Value::Cursor(cursor)) => cursor.seq,
             _ => 0,
         };

@@ -1,13 +1,14 @@
 //! Data beside the log: read cursors, members and the profile, on the nodes of three
 //! regions.
 
-use folkmoot_client::Carrier;
+use axum::response::Html;
+use folkmoot_client::{Carrier, Code, Post};
 use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::limits;
 use serde_json::Value;
 
 use super::node::{Cluster, until};
-use super::people::{connect, cursor_of, make_group, runtime};
+use super::people::{self, connect, cursor_of, make_group, runtime};
 
 /// A summary of a node's own copy of the group.
 fn copy(cluster: &Cluster, at: usize, group: &str) -> Option<Value> {
@@ -99,4 +100,54 @@ fn cursors_members_and_profile_are_the_same_in_all_regions() {
         let profile = Profile::load(&held, limits::PROFILE_MAX).expect("a profile");
         assert_eq!(profile.topic(), "tea");
     });
+}
+
+#[test]
+fn receipts_and_link_previews_reach_another_region() {
+    let flags = ["--shards", "1", "--outgoing-networks", "127.0.0.1"];
+    let cluster = Cluster::start(&["eu", "us"], &flags);
+    let (id, group) = make_group(&cluster.nodes[0], "lounge", "eu");
+    let runtime = runtime();
+    let _open = runtime.block_on(async {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0")
+            .await
+            .expect("a port");
+        let url = format!("http://{}/tea", listener.local_addr().expect("an address"));
+        let site = axum::Router::new().fallback(async || Html("<title>Tea</title>"));
+        tokio::spawn(async move { axum::serve(listener, site).await });
+        let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+        let bob = connect(&cluster.nodes[1], "bob", Carrier::Quic).await;
+        let cid = connect(&cluster.nodes[1], "cid", Carrier::WebSocket).await;
+        let (anns, bobs, cids) = (ann.group(id), bob.group(id), cid.group(id));
+        bobs.join("Bob").await.expect("the group is open");
+        cids.join("Cid").await.expect("the group is open");
+        cids.activate().await.expect("a member");
+        // A new shard supports this a moment after its start.
+        people::until("the setting", || async {
+            cid.people().set_receipts(false).await.ok()
+        })
+        .await;
+
+        let preview = ann.preview_link(&url).await.expect("an answer");
+        let post = Post::text(format!("see {url}")).preview(preview.expect("a preview"));
+        let seq = anns.post(post).await.expect("sent").seq;
+        let message =
+            people::until("the message", || async { cids.message(seq).await.ok()? }).await;
+        assert_eq!(message.preview.expect("a preview").title, "Tea");
+        cids.mark_read(seq).await.expect("it is there");
+        cursor_of(&cids, cid.user(), seq).await;
+        let before = anns.delivered().await.expect("a member");
+        assert_eq!(before.keys().collect::<Vec<_>>(), [&ann.user()]);
+
+        let _list = bob.conversations().await.expect("a list");
+        people::until("the delivery", || async {
+            (anns.delivered().await.ok()?.get(&bob.user()) == Some(&seq)).then_some(())
+        })
+        .await;
+        assert_eq!(anns.receipts(&[seq]).await.expect("a member").readers, [1]);
+        let refusal = cids.receipts(&[seq]).await.expect_err("his own are off");
+        assert_eq!(refusal.code(), Some(Code::Forbidden));
+        [ann, bob, cid]
+    });
+    agreed(&cluster, &group);
 }

@@ -35,6 +35,7 @@ fn samples() -> Vec<Vec<u8>> {
             seq: 7,
             count: 6,
             at_all: 1,
+            hidden: 0,
         }),
     );
     let member = row(

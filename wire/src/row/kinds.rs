@@ -8,9 +8,9 @@ use super::{Audience, PAYMENT_ID_LEN, RowError};
 use crate::id::IdError;
 use crate::proto::row::Value;
 use crate::proto::{
-    AccountValue, ApplicantValue, BotsValue, ContactValue, CredentialsValue, DepartureValue,
-    GroupValue, InvitesValue, ListedValue, OwnValue, PaymentValue, PersonValue, PushValue,
-    ReactionValue, ReactionsValue, SessionsValue,
+    AccountValue, ApplicantValue, BotsValue, ContactValue, CredentialsValue, DeliveredValue,
+    DepartureValue, GroupValue, InvitesValue, ListedValue, OwnValue, PaymentValue, PersonValue,
+    PushValue, ReactionValue, ReactionsValue, SessionsValue,
 };
 use crate::{GroupId, UserId};
 
@@ -54,6 +54,8 @@ row_kinds! {
     17 Credentials, OnRequest, Later(|v: &CredentialsValue| (v.change, 0));
     /// Only in self groups: the browsers in which an account is signed in.
     18 Sessions, OnRequest, Later(|v: &SessionsValue| (v.change, 0));
+    /// The last message that has reached a device of a member.
+    30 Delivered(user: UserId), MembersOfSmallGroups, Later(|v: &DeliveredValue| (v.seq, 0));
     /// Only in self groups: a group that the user has left.
     50 Departure(group: GroupId), OnRequest, Later(|v: &DepartureValue| (v.left_ms, 0));
 }

@@ -48,12 +48,13 @@ impl Merge<MemberValue> for Members {
     }
 }
 
-/// As in [`Cursor::merge`].
+/// As in [`Cursor::merge`]. Between equal positions, the one that shows less wins.
 pub(super) struct Cursors;
 
 impl Merge<CursorValue> for Cursors {
     fn merge(&self, a: &CursorValue, b: &CursorValue) -> Result<CursorValue, RowError> {
-        Ok((&Cursor::from(a).merge(&Cursor::from(b))).into())
+        let order = |value: &CursorValue| (Cursor::from(value), value.hidden);
+        Ok(if order(a) >= order(b) { *a } else { *b })
     }
 
     fn canonical(&self, value: &CursorValue) -> Result<Vec<u8>, RowError> {

@@ -44,6 +44,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::Bots,
         RowKey::Credentials,
         RowKey::Sessions,
+        RowKey::Delivered(user(1)),
         RowKey::Departure(user(1).self_group()),
     ]
 }
@@ -118,7 +119,9 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     seq,
                     count: other,
                     at_all: mask.into(),
+                    hidden: quiet,
                 }),
+                RowKey::Delivered(_) => Value::Delivered(crate::proto::DeliveredValue { seq }),
                 RowKey::Listed(_) => Value::Listed(ListedValue {
                     source_seq: seq,
                     listed: flags[0],
@@ -142,6 +145,8 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     picture_hlc: other,
                     status: seq.to_string(),
                     status_hlc: seq,
+                    hides_receipts: flags[3],
+                    receipts_hlc: other,
                     data: mask.to_string(),
                     data_hlc: other,
                 }),

@@ -24,6 +24,7 @@ fn age(row: &Row) -> (u64, u64) {
             (authority.seq, authority.quiet)
         }
         Some(Value::Cursor(cursor)) => (cursor.seq, 0),
+        Some(Value::Delivered(delivered)) => (delivered.seq, 0),
         Some(Value::Listed(listed)) => (listed.source_seq, listed.source_quiet),
         Some(Value::Applicant(applicant)) => (applicant.seq, applicant.quiet),
         _ => (0, 0),

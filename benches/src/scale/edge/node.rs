@@ -10,7 +10,7 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_ports::{
-    ClusterPort, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
+    ClusterPort, FoundMembers, LogRange, MembersWanted, Progress, ReadState, Readers, ReadersWanted,
 };
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
@@ -210,7 +210,7 @@ impl ClusterPort for OneGroup {
 
     fn unwant(&self, _: GroupId) {}
 
-    fn move_cursor(&self, _: GroupId, _: UserId, _: u64) -> bool {
+    fn move_cursor(&self, _: GroupId, _: UserId, _: Progress) -> bool {
         true
     }
 

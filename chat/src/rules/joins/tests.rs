@@ -57,6 +57,7 @@ fn a_join_into_a_large_group_makes_no_entry() {
         seq: 2,
         count: 1,
         at_all: 0,
+        hidden: 0,
     }));
     assert_eq!(home.row(group(1), RowKey::Cursor(user(2))), cursor);
     assert_eq!(home.say(group(1), user(2)), Got::Seq(3));

@@ -353,6 +353,7 @@ fn hidden_entries_are_not_unread() {
         seq: 3,
         count: 1,
         at_all: 0,
+        hidden: 0,
     });
     assert_eq!(home.row(group(1), RowKey::Cursor(user(2))), Some(cursor));
     check_laws(&*home.store);

@@ -58,6 +58,7 @@ fn details(home: &mut Home, ms: u64, status: Option<&str>, data: Option<&str>) -
         picture: None,
         status: status.map(Into::into),
         data: data.map(Into::into),
+        hides_receipts: None,
     };
     got(&home.quiet(Some(user(1).self_group()), command::Op::SetDetails(set)))
 }

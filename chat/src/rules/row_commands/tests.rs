@@ -1,12 +1,12 @@
 //! Commands without an entry: read cursors and members' own settings.
 
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::UserId;
 use folkmoot_wire::proto::{
     CursorBatch, CursorChange, CursorValue, Kind, MemberSelf, RenameBody, SelfRowChange, SelfRows,
     command, row,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{UserId, limits, version};
 
 use crate::testing::{Got, Home, check_laws, got, group, user};
 
@@ -23,6 +23,7 @@ fn read(home: &mut Home, who: UserId, seq: u64) {
     let changes = vec![CursorChange {
         user: who.to_bytes(),
         seq,
+        ..CursorChange::default()
     }];
     let outcome = home.quiet(
         Some(group(1)),
@@ -38,6 +39,77 @@ fn cursor(home: &Home, who: UserId) -> Option<CursorValue> {
     }
 }
 
+fn report(home: &mut Home, who: UserId, seq: u64, hidden: bool, delivered: u64) {
+    let changes = vec![CursorChange {
+        user: who.to_bytes(),
+        seq,
+        hidden,
+        delivered,
+    }];
+    home.quiet(
+        Some(group(1)),
+        command::Op::Cursors(CursorBatch { changes }),
+    );
+    check_laws(&*home.store);
+}
+
+fn delivered(home: &Home, who: UserId) -> Option<u64> {
+    match home.row(group(1), RowKey::Delivered(who))? {
+        row::Value::Delivered(value) => Some(value.seq),
+        other => panic!("no mark of delivery: {other:?}"),
+    }
+}
+
+#[test]
+fn beside_older_nodes_a_shard_applies_cursors_as_they_do() {
+    let (mut new, mut old) = (chatting(), chatting());
+    for (home, hidden, delivered) in [(&mut new, true, 6), (&mut old, false, 0)] {
+        home.raise(version::APPLY_RECEIPTS - 1);
+        report(home, user(2), 4, hidden, delivered);
+    }
+    assert_eq!(new.head(group(1)), old.head(group(1)));
+}
+
+#[test]
+fn small_groups_note_what_has_reached_their_members() {
+    let mut home = chatting();
+    home.raise(version::APPLY_RECEIPTS);
+    report(&mut home, user(2), 4, false, 4);
+    assert_eq!(delivered(&home, user(2)), None, "the cursor says it");
+    for seq in [5, 3, 7, u64::MAX] {
+        report(&mut home, user(2), 0, false, seq);
+        assert_eq!(delivered(&home, user(2)), Some(5), "after {seq}");
+    }
+    report(&mut home, user(99), 0, false, 5);
+    assert_eq!(delivered(&home, user(99)), None, "no member");
+    let most = limits::DELIVERY_GROUP as u8;
+    for number in 3..=most {
+        home.join(group(1), user(number));
+    }
+    report(&mut home, user(2), 0, false, 7);
+    home.join(group(1), user(most + 1));
+    report(&mut home, user(2), 0, false, 8);
+    assert_eq!(delivered(&home, user(2)), Some(7), "up to 20 members");
+
+    let leave = home.fresh(user(2), Kind::Leave);
+    home.one(group(1), leave);
+    let collect = home.collectable(group(1));
+    home.run(vec![collect]);
+    assert_eq!(delivered(&home, user(2)), None, "it goes with the member");
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_hidden_cursor_shows_where_it_was_before() {
+    let mut home = chatting();
+    home.raise(version::APPLY_RECEIPTS);
+    for (seq, hidden, shown) in [(3, false, 3), (4, true, 3), (5, true, 3), (6, false, 6)] {
+        report(&mut home, user(2), seq, hidden, 0);
+        let now = cursor(&home, user(2)).unwrap();
+        assert_eq!((now.seq, now.shown_seq()), (seq, shown));
+    }
+}
+
 #[test]
 fn cursors_only_move_forward_and_not_past_the_head() {
     let mut home = chatting();
@@ -47,6 +119,7 @@ fn cursors_only_move_forward_and_not_past_the_head() {
         seq: 4,
         count: 2,
         at_all: 0,
+        hidden: 0,
     };
     assert_eq!(cursor(&home, user(2)), Some(at_four));
     for seq in [0, 1, 3, 4, 7, u64::MAX] {
@@ -67,6 +140,7 @@ fn only_members_have_cursors_and_invalid_ones_are_skipped() {
     let change = |user: UserId, seq| CursorChange {
         user: user.to_bytes(),
         seq,
+        ..CursorChange::default()
     };
     let mut changes = vec![change(user(9), 3), change(user(2), 99), change(user(2), 5)];
     changes.insert(
@@ -74,6 +148,7 @@ fn only_members_have_cursors_and_invalid_ones_are_skipped() {
         CursorChange {
             user: vec![1].into(),
             seq: 1,
+            ..CursorChange::default()
         },
     );
     home.quiet(

@@ -75,6 +75,7 @@ fn a_deleted_member_is_an_outsider_and_joins_like_a_new_one() {
     let changes = vec![CursorChange {
         user: user(3).to_bytes(),
         seq: 5,
+        ..CursorChange::default()
     }];
     let cursors = command::Op::Cursors(CursorBatch { changes });
     home.quiet(Some(group(1)), cursors);

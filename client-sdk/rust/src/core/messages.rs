@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, VecDeque};
 use bytes::Bytes;
 use folkmoot_wire::entry::{Chain, chain_from};
 use folkmoot_wire::hiding::{cleared_to, is_hidden};
-use folkmoot_wire::proto::{Attachment, HiddenRange, Kind, LogSlice};
+use folkmoot_wire::proto::{Attachment, HiddenRange, Kind, LinkPreview, LogSlice};
 use folkmoot_wire::{GroupId, UserId, without};
 
 use crate::app_data::{self, AppData};
@@ -37,6 +37,9 @@ pub struct Message {
     pub data: Option<AppData>,
     /// The files. [`Group::download`](crate::Group::download) reads them.
     pub attachments: Vec<Attachment>,
+    /// The preview of a link in the text. The sender can write anything into it: show the host of
+    /// its address too.
+    pub preview: Option<LinkPreview>,
     /// The poll.
     pub poll: Option<Poll>,
     /// The red packet. [`Group::take`](crate::Group::take) takes a share.
@@ -72,6 +75,7 @@ impl Message {
             poll: content.poll.as_ref().map(Poll::of),
             packet: content.packet.as_ref().map(RedPacket::of),
             attachments: content.attachments,
+            preview: content.preview,
             forwarded: content.forwarded,
             edited: None,
             recalled: entry.erased,
@@ -124,6 +128,7 @@ impl Message {
             self.content_kind = None;
             self.data = None;
             self.attachments.clear();
+            self.preview = None;
             self.poll = None;
             self.packet = None;
             self.forwarded = 0;
@@ -134,6 +139,7 @@ impl Message {
         let content = by.content().unwrap_or_default();
         self.content_kind = Some(content.kind).filter(|kind| !kind.is_empty());
         self.data = app_data::parse(&content.data);
+        self.preview = content.preview;
         // An edit without files of its own keeps those of the message.
         if !content.attachments.is_empty() {
             self.attachments = content.attachments;

@@ -36,7 +36,8 @@ export class RealNode {
     const free = "127.0.0.1:0";
     this.#process = spawn(
       program, ["start", "--data", this.#folder, "--listen", free, "--gossip", free, "--admin", free, "--local-http", free, ...flags],
-      { stdio: ["ignore", "pipe", "pipe"] },
+      // Tests write links. Only a test with a server of its own turns previews on, with a flag.
+      { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, FOLKMOOT_LINK_PREVIEWS: "off" } },
     );
     for (const stream of [this.#process.stdout, this.#process.stderr]) stream?.on("data", (data) => (this.#log += data));
   }

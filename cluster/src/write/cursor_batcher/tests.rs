@@ -1,3 +1,4 @@
+use folkmoot_ports::Progress;
 use folkmoot_wire::{GroupId, NodeId, RegionId, Slot, UserId, limits};
 use tokio::time::Instant;
 
@@ -14,23 +15,43 @@ fn group(n: u8) -> GroupId {
     GroupId::new(RegionId(1), Slot(1), [n; 11])
 }
 
+fn read(seq: u64) -> Progress {
+    Progress {
+        read: seq,
+        ..Progress::default()
+    }
+}
+
+#[test]
+fn a_delivery_travels_with_the_cursor_and_outlives_an_older_report() {
+    let cursors = CursorBatcher::default();
+    let delivery = Progress {
+        delivered: 9,
+        ..Progress::default()
+    };
+    assert!(cursors.put(group(1), user(1), read(5)) && cursors.put(group(1), user(1), delivery));
+    cursors.acknowledge(&[(group(1), user(1), read(5))]);
+    let waiting = cursors.waiting.lock()[&(group(1), user(1))];
+    assert_eq!((waiting.read, waiting.delivered), (5, 9));
+}
+
 #[test]
 fn what_finds_no_room_is_refused_and_what_is_known_moves_on() {
     let cursors = CursorBatcher::default();
     let most = u32::try_from(limits::CURSORS_WAITING).unwrap();
-    assert!((0..most).all(|n| cursors.put(group(1), user(n), 1)));
-    assert!(!cursors.put(group(1), user(most), 1));
-    assert!(!cursors.put(group(2), user(0), 1));
-    assert!(cursors.put(group(1), user(0), 2));
-    cursors.acknowledge(&[(group(1), user(1), 1)]);
-    assert!(cursors.put(group(2), user(0), 1));
+    assert!((0..most).all(|n| cursors.put(group(1), user(n), read(1))));
+    assert!(!cursors.put(group(1), user(most), read(1)));
+    assert!(!cursors.put(group(2), user(0), read(1)));
+    assert!(cursors.put(group(1), user(0), read(2)));
+    cursors.acknowledge(&[(group(1), user(1), read(1))]);
+    assert!(cursors.put(group(2), user(0), read(1)));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_node_that_ends_sends_what_waits_and_waits_for_nobody_silent() {
     let (router, view) = router();
     let cursors = CursorBatcher::default();
-    assert!(cursors.put(group(1), user(1), 5));
+    assert!(cursors.put(group(1), user(1), read(5)));
     let start = Instant::now();
     cursors.finish(&router, &view).await;
     assert!(start.elapsed() <= limits::CURSOR_FLUSH);

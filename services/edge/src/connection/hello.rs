@@ -49,7 +49,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     }
     let (identity, user) = authenticate(core, &hello.token).await.map_err(fault)?;
     let access = core.check_identity(user, &identity).await;
-    let signed_out_ms = access.map_err(fault)?;
+    let access = access.map_err(fault)?;
     let Some(quota) = core.quotas.open_session(user, Instant::now()) else {
         let fault = core.retry_within(limits::GREETING_WAIT, Code::Busy);
         let max = core.options.user_limits.sessions;
@@ -76,7 +76,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
         version,
         features,
         token_ends_ms: identity.ends_ms,
-        signed_out_ms,
+        access,
         account_session: identity.session,
         quota: Arc::new(quota),
         _admitted: admitted,

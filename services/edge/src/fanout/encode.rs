@@ -82,6 +82,9 @@ pub(super) fn public_rows(gathered: &Gathered, small: bool) -> Vec<Row> {
             {
                 *own = seen_by_others(own);
             }
+            if let Some(row::Value::Cursor(cursor)) = &mut row.value {
+                *cursor = cursor.shown();
+            }
             row
         })
         .collect()
@@ -108,6 +111,15 @@ pub(super) fn rows_for(public: &[Row], gathered: &Gathered, user: &UserId) -> Op
         .collect();
     rows.extend(own.into_iter().cloned());
     Some(rows)
+}
+
+/// The rows for a user who has turned receipts off: without the receipts of others.
+pub(super) fn without_receipts(rows: &[Row], user: &UserId) -> Vec<Row> {
+    let is_shown = |row: &&Row| match RowKey::from_slice(&row.key) {
+        Ok(RowKey::Cursor(member) | RowKey::Delivered(member)) => member == *user,
+        _ => true,
+    };
+    rows.iter().filter(is_shown).cloned().collect()
 }
 
 /// The part of a member's own values that other members may see: the nick, but no settings.

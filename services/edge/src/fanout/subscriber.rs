@@ -16,6 +16,7 @@ use folkmoot_wire::{Code, GroupId, without};
 
 use super::encode::{
     ChangedReactions, deliveries, profile_changed, public_rows, rows_changed, rows_for,
+    without_receipts,
 };
 use super::revocations::{MemberVersion, Revocation, Revocations};
 use super::window::Gathered;
@@ -322,7 +323,11 @@ impl Subscriber {
             let frames = rows_changed(group, &public);
             (public, frames)
         });
-        let own = rows_for(public, gathered, &self.recipient.user);
+        let user = &self.recipient.user;
+        let mut own = rows_for(public, gathered, user);
+        if !self.recipient.has_receipts() {
+            own = Some(without_receipts(own.as_ref().unwrap_or(public), user));
+        }
         let own = own.map(|rows| rows_changed(group, &rows));
         for frame in own.as_ref().unwrap_or(frames) {
             let outbound = &self.recipient.outbound;

@@ -87,9 +87,14 @@ pub(super) fn is_public(row: &Row, from: u64, small: bool) -> bool {
     match RowKind::of(value).audience() {
         Audience::AllMembers => true,
         Audience::AllMembersUnlessQuiet => !is_quiet_member(value, from),
-        Audience::MembersOfSmallGroups => small,
+        Audience::MembersOfSmallGroups => small && !is_hidden_cursor(value),
         Audience::ChatSessions | Audience::OnRequest => false,
     }
+}
+
+/// Whether a member has read with receipts turned off. Even the time of a push would tell others.
+fn is_hidden_cursor(value: &row::Value) -> bool {
+    matches!(value, row::Value::Cursor(cursor) if cursor.hidden > 0)
 }
 
 /// Whether this is a member who joined without an entry, or has only sent a message since `from`.

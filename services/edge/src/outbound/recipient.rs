@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use folkmoot_wire::proto::{PersonValue, SessionsValue};
 use folkmoot_wire::{Code, GroupId, UserId};
@@ -32,6 +32,8 @@ pub(crate) struct Recipient {
     pub(crate) own_version: AtomicU64,
     /// The name of the user, for groups in which the user has no nick.
     pub(crate) name: Mutex<String>,
+    /// The user has turned receipts off.
+    pub(crate) hides_receipts: AtomicBool,
     /// When the application had last ended the sessions of the user before this one began, in
     /// milliseconds since 1970.
     pub(crate) signed_out_ms: u64,
@@ -40,9 +42,16 @@ pub(crate) struct Recipient {
 }
 
 impl Recipient {
-    /// Takes a new name, and ends the session if the application has disabled the user or ended
-    /// the user's sessions.
+    /// Whether the user shows receipts, and therefore sees those of others.
+    pub(crate) fn has_receipts(&self) -> bool {
+        !self.hides_receipts.load(Ordering::Relaxed)
+    }
+
+    /// Takes a new name and the setting for receipts, and ends the session if the application has
+    /// disabled the user or ended the user's sessions.
     pub(crate) fn update(&self, person: &PersonValue) {
+        self.hides_receipts
+            .store(person.hides_receipts, Ordering::Relaxed);
         if person.chosen {
             self.name.lock().clone_from(&person.name);
         }

@@ -29,6 +29,8 @@ const WORK_SAVED: f64 = 5.0;
 const LOOKUPS_SAVED: f64 = 60.0;
 /// The time that one try to meet people takes of a minute.
 const MEETING: Duration = Duration::from_millis(60_000 / limits::MEETINGS_PER_MINUTE as u64);
+/// The time that one preview of a link takes of a minute.
+const PREVIEW: Duration = Duration::from_millis(60_000 / limits::previews::PER_MINUTE as u64);
 /// Time between two private notices of a user.
 const TELL_TAKES: Duration = Duration::from_secs(1);
 
@@ -41,9 +43,12 @@ pub(crate) struct UserQuota {
     daily_groups: Mutex<TokenBucket>,
     daily_adds: Mutex<TokenBucket>,
     daily_lookups: Mutex<TokenBucket>,
+    daily_previews: Mutex<TokenBucket>,
     work: Mutex<WorkTime>,
     /// Look-ups of other users. Each takes a part of a minute.
     lookups: Mutex<WorkTime>,
+    /// Previews of links. Each takes a part of a minute.
+    previews: Mutex<WorkTime>,
     /// Tries to meet people. Each takes a part of a minute.
     meetings: Mutex<WorkTime>,
     /// Private notices to members. Each takes a second.
@@ -63,6 +68,12 @@ impl UserQuota {
             daily_groups: daily(limits.daily.groups.into()),
             daily_adds: daily(limits.daily.adds.into()),
             daily_lookups: daily(limits.daily.lookups.into()),
+            daily_previews: daily(limits::previews::DAILY),
+            previews: Mutex::new(WorkTime::new(
+                Duration::from_secs(1),
+                60.0 - PREVIEW.as_secs_f64(),
+                now,
+            )),
             sends: Mutex::new(TokenBucket::new(limits.sends, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
             lookups: Mutex::new(WorkTime::new(Duration::from_secs(1), LOOKUPS_SAVED, now)),
@@ -118,6 +129,17 @@ impl UserQuota {
             lookups.charge(Duration::from_secs(60) / limits::LOOKUPS_PER_MINUTE);
         }
         wait
+    }
+
+    /// Charges the preview of a link, or returns how long to wait.
+    pub(crate) fn may_preview(&self, now: Instant) -> Result<(), Duration> {
+        let mut previews = self.previews.lock();
+        if let Some(wait) = previews.debt(now) {
+            return Err(wait);
+        }
+        self.daily_previews.lock().take(1, now)?;
+        previews.charge(PREVIEW);
+        Ok(())
     }
 
     /// Charges a try to meet people, or returns how long to wait.
@@ -191,10 +213,12 @@ impl UserQuota {
             &self.daily_groups,
             &self.daily_adds,
             &self.daily_lookups,
+            &self.daily_previews,
         ];
         buckets.iter().all(|bucket| bucket.lock().is_full(now))
             && self.work.lock().is_full(now)
             && self.lookups.lock().is_full(now)
+            && self.previews.lock().is_full(now)
             && self.meetings.lock().is_full(now)
             && self.tells.lock().is_full(now)
     }

@@ -1,16 +1,16 @@
-//! How far members have read.
+//! How far members have read, and what has reached them.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
     Cursors, GetCursors, MarkRead, Ok as Done, Row, UserCursor, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
 use crate::session::Session;
-use folkmoot_ports::LogRange;
+use folkmoot_ports::{LogRange, Progress};
 
 /// Number of cursors that are read at the same time.
 const AT_ONCE: usize = 16;
@@ -40,10 +40,12 @@ pub(super) async fn mark_read(
         return Err(Fault::new(Code::CursorAhead, detail));
     }
     let core = &session.core;
-    if !core
-        .cluster_port
-        .move_cursor(group, session.user, request.seq)
-    {
+    let progress = Progress {
+        read: request.seq,
+        is_hidden: !session.recipient.has_receipts(),
+        delivered: 0,
+    };
+    if !core.cluster_port.move_cursor(group, session.user, progress) {
         return Err(core.retry_within(limits::CURSORS_RETRY, Code::Busy));
     }
     if core.fanout.is_passive(&session.user, &group) || core.presence.has_other_edges(&session.user)
@@ -59,6 +61,22 @@ pub(super) async fn mark_read(
         }
     }
     Ok(server_frame::Body::Ok(Done {}))
+}
+
+/// Notes that the message `seq` is in the answer to a request of this session. A request shows that
+/// the device is there, while a push may wait in the queue of a dead connection.
+pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, seq: u64) {
+    if members <= limits::DELIVERY_GROUP && session.recipient.has_receipts() {
+        let progress = Progress {
+            delivered: seq,
+            ..Progress::default()
+        };
+        // Without room, the message counts as sent until the user reads it.
+        let _ = session
+            .core
+            .cluster_port
+            .move_cursor(group, session.user, progress);
+    }
 }
 
 /// The running count of unread entries at a seq.
@@ -81,25 +99,40 @@ pub(super) async fn get_cursors(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     session.member(group).await?;
-    let rows = if request.users.is_empty() {
+    let (rows, mut delivered) = if request.users.is_empty() {
         all(session, group).await?
     } else {
-        named(session, group, &request.users).await?
+        (named(session, group, &request.users).await?, Vec::new())
     };
+    let has_receipts = session.recipient.has_receipts();
+    if !has_receipts {
+        delivered.clear();
+    }
+    let cursor = |row| cursor_for(session.user, has_receipts, row);
     Ok(server_frame::Body::Cursors(Cursors {
         group: group.to_bytes(),
         cursors: rows.into_iter().filter_map(cursor).collect(),
+        delivered,
     }))
 }
 
-fn cursor(row: Row) -> Option<UserCursor> {
-    match (RowKey::from_slice(&row.key), row.value) {
-        (Ok(RowKey::Cursor(user)), Some(row::Value::Cursor(cursor))) => Some(UserCursor {
-            user: user.to_bytes(),
-            cursor: Some(cursor),
-        }),
-        _ => None,
-    }
+/// The cursor in a row, as far as `viewer` may see it.
+fn cursor_for(viewer: UserId, has_receipts: bool, row: Row) -> Option<UserCursor> {
+    let (Ok(RowKey::Cursor(user)), Some(row::Value::Cursor(cursor))) =
+        (RowKey::from_slice(&row.key), row.value)
+    else {
+        return None;
+    };
+    let cursor = match user == viewer {
+        true => cursor,
+        // A cursor at 0 would tell that its member has read something.
+        false if has_receipts && cursor.shown_seq() > 0 => cursor.shown(),
+        false => return None,
+    };
+    Some(UserCursor {
+        user: user.to_bytes(),
+        cursor: Some(cursor),
+    })
 }
 
 async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec<Row>, Fault> {
@@ -121,7 +154,8 @@ async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec
     Ok(rows.into_iter().flatten().collect())
 }
 
-async fn all(session: &Session, group: GroupId) -> Result<Vec<Row>, Fault> {
+/// The cursors of all members, and the marks of delivery.
+async fn all(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), Fault> {
     let members = session.group_value(group).await?.member_count;
     if members > limits::SMALL_GROUP {
         let detail = format!(
@@ -132,7 +166,14 @@ async fn all(session: &Session, group: GroupId) -> Result<Vec<Row>, Fault> {
     }
     // One page is enough, although users who have left keep their cursors.
     let cluster_port = &session.core.cluster_port;
-    let kind = Some(RowKind::Cursor);
-    let page = cluster_port.rows(group, kind, Bytes::new(), limits::PAGE_ROWS);
-    Ok(page.await?.0)
+    let page = |kind| cluster_port.rows(group, Some(kind), Bytes::new(), limits::PAGE_ROWS);
+    let delivered = async {
+        match members <= limits::DELIVERY_GROUP {
+            // An older home refuses this kind of row.
+            true => page(RowKind::Delivered).await.unwrap_or_default().0,
+            false => Vec::new(),
+        }
+    };
+    let (cursors, delivered) = tokio::join!(biased; page(RowKind::Cursor), delivered);
+    Ok((cursors?.0, delivered))
 }

@@ -16,6 +16,7 @@ use folkmoot_wire::{GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
 use prost::Message;
 
+use super::cursors::note_delivery;
 use super::history::history;
 use super::people::names;
 use super::private::hidden_in;
@@ -41,6 +42,11 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
     let peers = found.iter().filter_map(|details| details.peer).collect();
     let names = names(session, peers).await;
     for (summary, details) in groups.iter_mut().zip(found) {
+        if let (Some(last), Ok(group)) = (&details.last, GroupId::from_slice(&summary.group))
+            && summary.unread > 0
+        {
+            note_delivery(session, group, details.members, last.seq);
+        }
         summary.last = details.last;
         summary.applicants = details.applicants;
         let own = details.own;
@@ -67,6 +73,7 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
 struct Details {
     last: Option<LastMessage>,
     own: MemberSelf,
+    members: u32,
     /// The current name of an ordinary group, its picture and its data.
     name: Option<String>,
     picture: Bytes,
@@ -117,6 +124,7 @@ async fn read(session: &Session, group: Bytes) -> Details {
     Details {
         last: last_message(entries.into_iter().rev(), &hidden),
         own: member.self_.unwrap_or_default(),
+        members: value.member_count,
         name,
         picture: value.picture,
         data: value.data,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -83,6 +84,7 @@ pub(super) async fn get_details(
             picture: value.picture,
             status: value.status,
             data: value.data,
+            hides_receipts: value.hides_receipts && user == session.user,
         })
     };
     let reads = stream::iter(user_ids(&request.users)?.into_iter().map(read));
@@ -201,9 +203,18 @@ pub(super) async fn update_details(
         picture,
         status: request.status.as_deref().map(text::clean_name),
         data: None,
+        hides_receipts: request.hides_receipts,
     });
     let outcome = cluster_port.propose(self_group, op).await;
-    unavailable_for_new_user(outcome.and_then(ok_or_refusal))
+    let answer = unavailable_for_new_user(outcome.and_then(ok_or_refusal))?;
+    if let Some(hides) = request.hides_receipts {
+        // The row can reach this node after the next request of the session.
+        session
+            .recipient
+            .hides_receipts
+            .store(hides, Ordering::Relaxed);
+    }
+    Ok(answer)
 }
 
 fn unavailable_for_new_user<T>(answer: Result<T, Fault>) -> Result<T, Fault> {

@@ -2,7 +2,7 @@
 
 use folkmoot_storage::ReadersOf;
 use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts, server_frame};
-use folkmoot_wire::{Fault, limits};
+use folkmoot_wire::{Code, Fault, limits};
 
 use super::arguments::{group_id, invalid};
 use super::members::visible_members;
@@ -19,12 +19,21 @@ fn check_visible(from: u64, seq: u64) -> Result<(), Fault> {
     }
 }
 
+fn check_has_receipts(session: &Session) -> Result<(), Fault> {
+    let detail = "you have turned your receipts off, so you cannot see those of others";
+    match session.recipient.has_receipts() {
+        true => Ok(()),
+        false => Err(Fault::new(Code::Forbidden, detail)),
+    }
+}
+
 pub(super) async fn get_receipts(
     session: &Session,
     request: &GetReceipts,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?;
+    check_has_receipts(session)?;
     if request.seqs.len() > limits::RECEIPTS {
         return Err(invalid(format!("seqs: at most {}", limits::RECEIPTS)));
     }
@@ -57,6 +66,7 @@ pub(super) async fn get_readers(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?;
+    check_has_receipts(session)?;
     check_visible(from, request.seq)?;
     let max = match request.unread {
         true => limits::NOT_READ_BY,
@@ -71,6 +81,7 @@ pub(super) async fn get_readers(
         of: ReadersOf {
             seq: request.seq,
             unread: request.unread,
+            as_shown: true,
         },
         after: request.page.clone(),
         limit: match request.limit {

@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{
     SlowBody, UpdateProfile, command,
 };
 use folkmoot_wire::text::{check_length, clean_name};
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, app_data, limits};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, app_data, limits, link_preview};
 use prost::Message;
 
 use super::arguments::{check_json, group_id, invalid, user_id};
@@ -263,6 +263,7 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
                     return Err(invalid("text: must not be empty"));
                 }
                 check_form(&content)?;
+                link_preview::check_content(&content)?;
                 app_data::check_content(&content)?;
                 check_json(&content.data)?;
                 if let Some(poll) = &content.poll {

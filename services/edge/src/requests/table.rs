@@ -12,8 +12,8 @@ use super::arguments::invalid;
 use super::cost::{Cost, FREE, adds, draft_sends, list, message_sends, replaces};
 use super::{
     activation, bots, contacts, create, cursors, digest, edges, groups, heartbeat, history,
-    invites, meetings, members, messages, packets, people, polls, presence, private, profile, push,
-    receipts, responses, send, settings,
+    invites, meetings, members, messages, packets, people, polls, presence, previews, private,
+    profile, push, receipts, responses, send, settings,
 };
 use crate::session::{PendingRequest, Session};
 
@@ -47,6 +47,7 @@ requests! {
 
         // Messages, reactions and polls
         GetMessages(r): FREE, list(&r.seqs), Large, messages::get_messages(session, r);
+        PreviewLink(r): FREE, 0, Small, previews::preview_link(session, &r);
         ReactTo(r): adds(1, r), 0, Small, responses::react(session, r);
         GetResponses(r): FREE, 0, Large, responses::get_responses(session, &r);
         GetReactors(r): FREE, 0, Large, responses::get_reactors(session, &r);

@@ -120,6 +120,7 @@ async fn others_see_the_status_of_a_user() {
         Request::UpdateDetails(UpdateDetails {
             picture: None,
             status: Some(status),
+            hides_receipts: None,
         })
     };
     let long = "x".repeat(limits::STATUS_MAX + 1);

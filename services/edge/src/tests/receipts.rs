@@ -6,7 +6,8 @@ use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    CreateGroup, GetReaders, GetReceipts, MarkRead, Receipts, SetApplyVersion, command,
+    CreateGroup, Cursors, GetCursors, GetReaders, GetReceipts, ListGroups, MarkRead, Receipts,
+    SetApplyVersion, UpdateDetails, command, row,
 };
 use folkmoot_wire::{Code, GroupId, limits, version};
 
@@ -196,4 +197,98 @@ async fn receipts_of_hidden_entries_are_refused() {
     // Later members do not count.
     assert_eq!(who(&mut ann, group, before, true).await, [""; 0]);
     assert_eq!(read_by(&mut ann, group, &[u64::MAX]).await, [0]);
+}
+
+async fn cursors(client: &mut Client, group: GroupId) -> Cursors {
+    let (group, users) = (group.to_bytes(), Vec::new());
+    match client
+        .call(Request::GetCursors(GetCursors { group, users }))
+        .await
+    {
+        Body::Cursors(cursors) => cursors,
+        other => panic!("no cursors: {other:?}"),
+    }
+}
+
+async fn list(client: &mut Client) {
+    let request = Request::ListGroups(ListGroups {
+        last_messages: true,
+        ..ListGroups::default()
+    });
+    assert!(matches!(client.call(request).await, Body::Groups(_)));
+}
+
+/// The receipts that were pushed since the last call.
+async fn pushed_receipts(client: &mut Client, group: GroupId) -> Vec<(&'static str, u64)> {
+    tokio::time::sleep(limits::CURSOR_FLUSH).await;
+    cursors(client, group).await;
+    let rows = client.pushes.drain(..).flat_map(|push| match push {
+        Body::RowsChanged(changed) => changed.rows,
+        _ => Vec::new(),
+    });
+    rows.filter_map(|changed| match changed.value? {
+        row::Value::Cursor(cursor) => Some(("read", cursor.seq)),
+        row::Value::Delivered(delivered) => Some(("delivered", delivered.seq)),
+        _ => None,
+    })
+    .collect()
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_hides_their_receipts_sees_none() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    raise_apply_version(&world, &ann).await;
+    let group = ann.create("tea", |create| create.open = true).await;
+    let mut bob = Client::connect(&world, "bob").await;
+    bob.join(group, "bob").await;
+    ann.activate(group, 0, Bytes::new()).await;
+    let first = ann.say(group, "hello").await;
+    pushed_receipts(&mut ann, group).await;
+    list(&mut bob).await;
+    assert_eq!(
+        pushed_receipts(&mut ann, group).await,
+        [("delivered", first)]
+    );
+    assert_eq!(cursors(&mut ann, group).await.delivered.len(), 1);
+    mark(&mut bob, group, first).await;
+    assert_eq!(pushed_receipts(&mut ann, group).await, [("read", first)]);
+
+    let hide = Request::UpdateDetails(UpdateDetails {
+        hides_receipts: Some(true),
+        ..UpdateDetails::default()
+    });
+    assert!(matches!(bob.call(hide).await, Body::Ok(_)));
+    // The setting holds for other sessions from their first request on.
+    let mut phone = Client::connect(&world, "bob").await;
+    let second = ann.say(group, "are you there?").await;
+    pushed_receipts(&mut ann, group).await;
+    list(&mut phone).await;
+    mark(&mut phone, group, second).await;
+    assert_eq!(pushed_receipts(&mut ann, group).await, []);
+    let bobs = |all: Cursors| {
+        let found = all.cursors.into_iter().find(|of| of.user == phone.user());
+        found.and_then(|of| of.cursor).map(|cursor| cursor.seq)
+    };
+    assert_eq!(bobs(cursors(&mut ann, group).await), Some(first));
+    assert_eq!(read_by(&mut ann, group, &[first, second]).await, [2, 1]);
+    assert_eq!(who(&mut ann, group, second, true).await, ["bob"]);
+
+    let own = cursors(&mut bob, group).await;
+    assert_eq!((own.cursors.len(), own.delivered.len()), (1, 0));
+    assert_eq!(bobs(own), Some(second), "his unread count needs it");
+    assert_eq!(
+        error(ask(&mut bob, group, &[first]).await).0,
+        Code::Forbidden
+    );
+    assert_eq!(
+        error(ask_who(&mut bob, group, first, false).await).0,
+        Code::Forbidden
+    );
+    bob.activate(group, 0, Bytes::new()).await;
+    let answer = bob.say(group, "yes").await;
+    pushed_receipts(&mut bob, group).await;
+    list(&mut ann).await;
+    mark(&mut ann, group, answer).await;
+    assert_eq!(pushed_receipts(&mut bob, group).await, []);
 }

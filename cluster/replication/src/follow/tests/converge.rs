@@ -148,6 +148,7 @@ fn take(net: &mut Net, step: Step, number: &mut u64) {
             let changes = vec![CursorChange {
                 user: user(who).to_bytes(),
                 seq,
+                ..CursorChange::default()
             }];
             net.run(vec![Command {
                 group: group(g).to_bytes(),

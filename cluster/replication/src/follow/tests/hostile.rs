@@ -99,6 +99,7 @@ fn any_row() -> impl Strategy<Value = Row> {
             seq,
             count: seq,
             at_all: seq,
+            hidden: 0,
         })),
         2 => Some(row::Value::Group(GroupValue {
             seq,

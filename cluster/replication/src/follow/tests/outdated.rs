@@ -32,6 +32,7 @@ fn read(home: &mut Home, member: u8, seq: u64) -> Event {
     let changes = vec![CursorChange {
         user: user(member).to_bytes(),
         seq,
+        ..CursorChange::default()
     }];
     home.run(vec![Command {
         group: group(1).to_bytes(),

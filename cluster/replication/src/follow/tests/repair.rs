@@ -139,6 +139,7 @@ fn rows_that_differ_from_the_homes() {
             seq: u64::MAX,
             count: 1,
             at_all: 0,
+            hidden: 0,
         })),
     };
     let mut net = settled();

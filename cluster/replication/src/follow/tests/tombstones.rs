@@ -120,6 +120,7 @@ fn rows_are_deleted_from_copies_of_a_busy_group() {
     let changes = vec![CursorChange {
         user: user(5).to_bytes(),
         seq: 60,
+        ..CursorChange::default()
     }];
     let read = command::Op::Cursors(CursorBatch { changes });
     net.home.quiet(Some(group(1)), read);

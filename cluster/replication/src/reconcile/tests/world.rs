@@ -36,6 +36,7 @@ pub(super) fn cursor(n: u32, seq: u64) -> Row {
             seq,
             count: seq,
             at_all: 0,
+            hidden: 0,
         })),
     }
 }

@@ -141,6 +141,7 @@ impl World {
         let change = CursorChange {
             user: user(1).to_bytes(),
             seq,
+            ..CursorChange::default()
         };
         let cursors = CursorBatch {
             changes: vec![change],

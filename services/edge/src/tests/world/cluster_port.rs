@@ -14,8 +14,8 @@ use folkmoot_storage::{
 };
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    Command, Covers, CursorBatch, CursorChange, GetMessages, Head, LogSlice, Messages, Outcome,
-    ResolveUser, Row, SealedEntry, Threads, Visit, Visited, command, outcome, row,
+    Command, Covers, CursorBatch, GetMessages, Head, LogSlice, Messages, Outcome, ResolveUser, Row,
+    SealedEntry, Threads, Visit, Visited, command, outcome, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserId, entry};
@@ -23,7 +23,8 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserI
 use super::super::fixtures::EPOCH_MS;
 use super::{CLUSTER, World};
 use folkmoot_ports::{
-    ClusterPort, EdgePort, FoundMembers, LogRange, MembersWanted, ReadState, Readers, ReadersWanted,
+    ClusterPort, EdgePort, FoundMembers, LogRange, MembersWanted, Progress, ReadState, Readers,
+    ReadersWanted,
 };
 
 #[async_trait]
@@ -319,15 +320,12 @@ impl ClusterPort for World {
         *self.wanted.lock().entry(group).or_default() -= 1;
     }
 
-    fn move_cursor(&self, group: GroupId, user: UserId, seq: u64) -> bool {
+    fn move_cursor(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
         if self.fail.lock().take().is_some() {
             return false;
         }
         let op = command::Op::Cursors(CursorBatch {
-            changes: vec![CursorChange {
-                user: user.to_bytes(),
-                seq,
-            }],
+            changes: vec![progress.change_of(user)],
         });
         self.apply(vec![Command {
             group: group.to_bytes(),
