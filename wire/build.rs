@@ -4,7 +4,7 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::{env, fs};
 
-const FILES: [&str; 14] = [
+const FILES: &[&str] = &[
     "folkmoot/v1/accounts.proto",
     "folkmoot/v1/bots.proto",
     "folkmoot/v1/entry.proto",
@@ -18,6 +18,7 @@ const FILES: [&str; 14] = [
     "folkmoot/v1/meta.proto",
     "folkmoot/v1/presence.proto",
     "folkmoot/v1/push.proto",
+    "folkmoot/v1/search.proto",
     "folkmoot/v1/stored.proto",
 ];
 

@@ -8,7 +8,7 @@ use clap::{Parser, Subcommand};
 use crate::crowd::{FloorOptions, serve_floor};
 use crate::{
     all, costs, counts, cursors, download, failover, fanout, idle, local_store, members, path,
-    process, push, scale, split, storm,
+    process, push, scale, search_index, split, storm,
 };
 
 /// Measures Folkmoot, and other systems on the same machine
@@ -59,6 +59,8 @@ enum What {
     /// Measure the processor time of each part of a message and of a sign-in, for
     /// `scale --plan`
     Costs(costs::Options),
+    /// Measure how large the search index of IRC logs is, and how fast one core builds it
+    SearchIndex(search_index::Options),
     /// Simulate clusters of up to a thousand nodes and a group of a million members
     /// with the product's own code: costs and limits
     Scale(scale::Options),
@@ -97,6 +99,7 @@ pub(crate) fn main() -> ExitCode {
         What::AsFloor(options) => serve_floor(&options),
         What::LocalStore(options) => local_store::run(&options),
         What::Costs(options) => costs::run(&options),
+        What::SearchIndex(options) => search_index::run(&options),
         What::Scale(options) => scale::run(&options),
         What::AsServer {
             core,

@@ -13,6 +13,7 @@
 //! | [`storm`] | a real channel at high speed, over several regions |
 //! | [`local_store`] | the local store of a client |
 //! | [`costs`] | the processor time of each part of a message, and of a sign-in |
+//! | [`search_index`] | the size and the speed of the search index |
 //! | [`scale`] | simulated clusters that are too large for one machine |
 //!
 //! [`crowd`] is the port for servers with many connections, [`peer`] the port for
@@ -43,6 +44,7 @@ mod progress;
 mod push;
 mod run;
 mod scale;
+mod search_index;
 mod split;
 mod stats;
 mod storm;

@@ -168,6 +168,8 @@ pub enum StartError {
     Meta(String),
     #[error("cannot use the folder for uploaded files: {0}")]
     Media(std::io::Error),
+    #[error("cannot start the thread of the search index: {0}")]
+    Search(std::io::Error),
     #[error("push notifications: {0}")]
     Push(String),
     #[error("the cluster could not be created: {0}")]

@@ -25,6 +25,7 @@ mod regions;
 mod remote_metrics;
 mod roles;
 mod route;
+mod search_index;
 mod session;
 mod shards;
 mod state;

@@ -13,6 +13,7 @@ mod media;
 mod new_cluster;
 mod push;
 mod running_file;
+mod search;
 mod sign_in;
 mod sockets;
 
@@ -225,6 +226,7 @@ async fn open(
     let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
     let store = Indexed::over(write_back.clone()).context("cannot update the index of members")?;
     let (store, sums) = RowSums::over(store, rows_key);
+    let (search, store) = search::options(config, folder, store)?;
     let commit = Arc::new(ThreadCommit::start(
         Arc::clone(&store),
         CommitOptions::default(),
@@ -339,6 +341,7 @@ async fn open(
         },
         joining: joining_of(folder, &identity)?,
         media: Some(media),
+        search: Some(search),
         push: Some(push::options(config, &at)?),
         listeners: vec![quic],
         auth,

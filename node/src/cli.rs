@@ -17,6 +17,7 @@ mod owner;
 mod providers;
 mod regions;
 mod roles;
+mod search;
 mod shards;
 mod signals;
 mod start;
@@ -151,6 +152,7 @@ fn command() -> Command {
             "The shards of the cluster",
         )))
         .subcommand(groups::command())
+        .subcommand(search::command())
         .subcommand(hooks::commands(listing(
             "hook",
             "Other systems that receive the events of groups",
@@ -297,6 +299,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         },
         Some(("region", args)) => regions::run(&api, args).await,
         Some(("shard", args)) => shards::run(&api, args).await,
+        Some(("search", args)) => search::run(&api, args).await,
         Some(("group", args)) => groups::run(&api, args).await,
         Some(("hook", args)) => hooks::run(&api, args).await,
         Some(("token", args)) => views::token(&api, args).await,

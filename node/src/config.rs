@@ -240,6 +240,7 @@ impl Config {
         self.number("replace_after")?;
         self.number("authority_lease")?;
         self.number("purge_every")?;
+        self.one_of("search", &["on", "off"], "`on` or `off`")?;
         self.above_zero("traces_one_in")?;
         self.one_of("follow_people", &["on", "off"], "`on` or `off`")?;
         self.one_of("find_users", &["on", "off"], "`on` or `off`")?;

@@ -28,6 +28,7 @@ pub mod processor;
 mod questions;
 mod report;
 pub mod roles;
+pub mod search;
 mod shared_round_trips;
 pub mod survival;
 mod traces;

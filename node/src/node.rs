@@ -19,6 +19,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
 use crate::address_secrets::AddressSecrets;
+use crate::search::{NodeSearch, SearchOptions};
 
 /// The parts from which a node is built.
 pub struct NodeParts {
@@ -32,6 +33,8 @@ pub struct NodeParts {
     pub edge: EdgeOptions,
     /// Keeps uploaded files: its settings, and the secrets of the keys in their addresses.
     pub media: Option<(MediaOptions, AddressSecrets)>,
+    /// Finds messages.
+    pub search: Option<SearchOptions>,
     /// Sends push notifications.
     pub push: Option<PushOptions>,
 }
@@ -51,6 +54,8 @@ pub struct Node {
     pub edge: Arc<Edge>,
     /// Keeps uploaded files, and the secrets of the keys in their addresses.
     pub media: Option<(Arc<Media>, AddressSecrets)>,
+    /// Finds messages.
+    pub search: Option<NodeSearch>,
     /// Sends push notifications.
     pub push: Option<Arc<Push>>,
     _clean_media: Option<AbortOnDropHandle<()>>,
@@ -76,6 +81,8 @@ impl Node {
             Ok::<_, StartError>((media, secret))
         });
         let media = media.transpose()?;
+        let search = (parts.search).map(|options| NodeSearch::start(&cluster, options));
+        let search = search.transpose().map_err(StartError::Search)?;
         let push = parts.push.map(|options| {
             let absent = Arc::clone(&cluster.absent) as Arc<dyn PushPort>;
             Push::open(Arc::clone(&cluster_port), absent, options)
@@ -90,6 +97,7 @@ impl Node {
         let service = |(media, _): &(Arc<Media>, _)| Arc::clone(media) as Arc<dyn MediaService>;
         let options = EdgeOptions {
             media: media.as_ref().map(service),
+            search: search.as_ref().map(|search| Arc::clone(&search.service)),
             ledger: Some(Arc::clone(&cluster.ledger)),
             push: push.clone().map(|push| push as Arc<dyn PushService>),
             ..parts.edge
@@ -104,6 +112,7 @@ impl Node {
             edge,
             _clean_media: media.as_ref().map(|(media, _)| media.keep_clean()),
             media,
+            search,
             listeners: parts.listeners,
             removed: CancellationToken::new(),
             stop: CancellationToken::new(),
@@ -152,6 +161,9 @@ impl Node {
     /// When the store does not close.
     pub async fn shutdown(&self, goodbye: bool) -> Result<(), StoreError> {
         self.edge.drain().await;
+        if let Some(search) = &self.search {
+            search.stop();
+        }
         self.cluster.leave(goodbye).await;
         self.stop.cancel();
         for listener in &self.listeners {

@@ -52,12 +52,23 @@ pub(crate) async fn ask<A: DeserializeOwned>(
     question: &(impl Serialize + Sync),
     wait: Duration,
 ) -> Result<A, Fault> {
+    decode(&ask_encoded(cluster, node, topic, encode(question)?, wait).await?)
+}
+
+/// The same for a topic with an encoding of its own.
+pub(crate) async fn ask_encoded(
+    cluster: &Cluster,
+    node: NodeId,
+    topic: &str,
+    question: Bytes,
+    wait: Duration,
+) -> Result<Bytes, Fault> {
     let question = Question {
         topic: topic.to_owned(),
-        json: encode(question)?,
+        json: question,
     };
     if node == cluster.peers.me() {
-        return decode(&cluster.questions.answer(question).await?);
+        return cluster.questions.answer(question).await;
     }
     if !cluster.view.alive(node) {
         let detail = format!("node {node} is unreachable");
@@ -66,7 +77,7 @@ pub(crate) async fn ask<A: DeserializeOwned>(
     let request = node_request::Request::Question(question);
     let call = cluster.peers.call_living(node, Class::Bulk, request, wait);
     match call.await? {
-        node_reply::Reply::Answer(json) => decode(&json),
+        node_reply::Reply::Answer(answer) => Ok(answer),
         _ => Err(Code::Internal.into()),
     }
 }

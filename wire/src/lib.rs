@@ -29,6 +29,7 @@ pub mod retry;
 pub mod row;
 pub mod text;
 pub mod version;
+pub mod words;
 
 /// The Protobuf schema, version 1 (`proto/folkmoot/v1`).
 pub mod proto {

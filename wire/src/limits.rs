@@ -1,6 +1,8 @@
 //! All limits of the system, in bytes, milliseconds and counts. The comment of each limit
 //! says what happens beyond it. Names and short texts are limited in [characters](crate::text).
 
+pub mod search;
+
 use std::time::Duration;
 
 pub mod previews;

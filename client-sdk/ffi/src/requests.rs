@@ -17,7 +17,7 @@ pub enum Request {
         draft: Draft,
         waits_for_commit: bool,
     },
-    /// Searches the local store. Answers with `Found`.
+    /// Searches the local store and, with a connection, the server. Answers with `Found`.
     Search {
         text: String,
         limit: u32,

@@ -11,7 +11,6 @@ use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
 use tokio::sync::{broadcast, mpsc, oneshot};
 
 use crate::commands::Command;
-use crate::core::messages::Message;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::feed::Wakers;
@@ -140,25 +139,6 @@ impl Client {
         Err(ClientError::Protocol(
             "the list of groups does not end".into(),
         ))
-    }
-
-    /// The newest messages with this text that the user has seen. It also
-    /// looks into file names and polls, and ignores case and accents. This
-    /// searches the local store, also without a connection.
-    pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
-        self.search_in(text, None, limit).await
-    }
-
-    pub(crate) async fn search_in(
-        &self,
-        text: &str,
-        group: Option<GroupId>,
-        limit: usize,
-    ) -> Vec<Message> {
-        match self.archive() {
-            Some(archive) => archive.search(text, group, limit).await,
-            None => Vec::new(),
-        }
     }
 
     /// Why the local store works without its file, or lost a part of it. `None`

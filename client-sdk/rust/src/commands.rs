@@ -50,6 +50,10 @@ pub(crate) enum Command {
     Store {
         reply: oneshot::Sender<()>,
     },
+    /// Answers at once whether the client is connected.
+    HasSession {
+        reply: oneshot::Sender<bool>,
+    },
     SetInFront(bool),
     Pause {
         reply: oneshot::Sender<()>,

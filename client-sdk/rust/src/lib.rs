@@ -70,6 +70,7 @@ mod push_key;
 mod readers;
 mod receipt;
 mod responses;
+mod search;
 mod settings;
 mod store;
 #[cfg(test)]
@@ -109,6 +110,7 @@ pub use push::PushDevice;
 pub use push_key::{OpenedPush, PushClearing, PushKey, PushNotification};
 pub use receipt::{Receipt, Sent};
 pub use responses::Replies;
+pub use search::{Hit, Search, SearchPage};
 pub use settings::{GroupSettings, Rules, Settings};
 #[cfg(feature = "sqlite")]
 pub use store::SqliteStore;

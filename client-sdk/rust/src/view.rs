@@ -127,12 +127,6 @@ impl Group {
         })
     }
 
-    /// The newest messages of this group with this text that the user has seen.
-    /// See [`Client::search`](crate::Client::search).
-    pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
-        self.client.search_in(text, Some(self.id), limit).await
-    }
-
     /// Entries from the local store.
     async fn stored(&self, before: Option<u64>, limit: u32) -> Vec<Entry> {
         match self.client.archive() {

@@ -33,6 +33,7 @@ const run = spawnSync(
     "--path", join(proto, "folkmoot/v1/invites.proto"),
     "--path", join(proto, "folkmoot/v1/own.proto"),
     "--path", join(proto, "folkmoot/v1/push.proto"),
+    "--path", join(proto, "folkmoot/v1/search.proto"),
   ],
   { cwd: root, stdio: "inherit" },
 );

@@ -15,6 +15,7 @@ pub mod previews;
 mod progress;
 pub mod push;
 pub mod row_digests;
+pub mod search;
 pub mod spans;
 
 use std::sync::Arc;

@@ -4,7 +4,7 @@ use super::console::{self, connections, map, now, people, previews, storage};
 use super::route::Route;
 use super::{
     audit, doctor, groups, holders, homes, hooks, keys, laptops, nodes, owner_link, providers,
-    regions, roles, session, shards, views,
+    regions, roles, search_index, session, shards, views,
 };
 use crate::access::Right;
 
@@ -26,6 +26,8 @@ fn cluster() -> Vec<Route> {
         Route::read("/shards", Right::SeeCluster, "Lists the shards", shards::list).open_on_machine(),
         Route::read("/shards/{shard}", Right::SeeCluster, "Shows the nodes that have a shard", holders::show).open_on_machine(),
         Route::change("/shards/{shard}/split", Right::OperateCluster, "shard.split", "Splits a shard", previews::split).query(&["previewed"]).body(&["at"]),
+        Route::read("/indexes", Right::SeeCluster, "Shows the search index of each node", search_index::list),
+        Route::change("/indexes/rebuild", Right::OperateCluster, "search.rebuild", "Lets all nodes build a new search index", search_index::rebuild),
         Route::read("/hooks", Right::SeeCluster, "Lists the hooks", hooks::list),
         Route::change("/hooks", Right::OperateCluster, "hook.add", "Adds a hook", hooks::add).body(&["url", "kinds", "groups"]),
         Route::change("/hooks/{hook}/remove", Right::OperateCluster, "hook.remove", "Removes a hook", hooks::remove),

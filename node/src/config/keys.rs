@@ -180,6 +180,11 @@ pub const KEYS: &[Key] = &[
          would store; default: 5% of the disk, 1 to 20 GB, at most a quarter",
     ),
     key(
+        "search",
+        "on",
+        "`off`: this node keeps no search index, and asks other nodes for its clients",
+    ),
+    key(
         "purge_every",
         "86400",
         "seconds between two removals of recalled texts from this node's files",

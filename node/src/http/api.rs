@@ -32,7 +32,9 @@ pub(super) fn routes(running: &Running) -> Router {
         proxies: running.proxies.clone(),
     });
     let watch = |routes: Router| routes.route_layer(from_fn_with_state(watcher, api_audit::watch));
-    let routes = folkmoot_api::routes(cluster_port, media, Arc::clone(&running.commands), watch);
+    let search = (node.search.as_ref()).map(|search| Arc::clone(&search.service));
+    let commands = Arc::clone(&running.commands);
+    let routes = folkmoot_api::routes(cluster_port, media, search, commands, watch);
     let noted = (Arc::clone(&node), Arc::clone(&running.key_calls));
     let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
     let operations = routes.operations;

@@ -84,6 +84,8 @@ pub(super) async fn watch(
             && response.status().is_success()
         {
             watcher.audit.count_read(&application.name, group);
+        } else if path == "search" && response.status().is_success() {
+            watcher.audit.count_read(&application.name, "search");
         }
         return Ok(response);
     }

@@ -189,7 +189,7 @@ fn content_of(header: &EntryHeader, sealed: &SealedEntry) -> Content {
 }
 
 /// `change`: the latest edit of the message, or its recall.
-fn entry(
+pub(crate) fn entry(
     header: &EntryHeader,
     sealed: &SealedEntry,
     change: Option<&SealedEntry>,

@@ -19,6 +19,7 @@ mod members;
 mod messages;
 mod moderation;
 mod rate_limit;
+mod search;
 mod slack;
 mod subs;
 mod tool_error;
@@ -31,6 +32,7 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Request, State};
 use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
+use folkmoot_ports::search::SearchService;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::{Outcome, command};
 use folkmoot_wire::{Code, Fault, GroupId};
@@ -136,6 +138,7 @@ impl Application {
 pub(crate) struct Api {
     cluster_port: Arc<dyn ClusterPort>,
     media: Option<Arc<dyn MediaService>>,
+    search: Option<Arc<dyn SearchService>>,
     commands: Arc<Commands>,
     limits: RateLimits<String>,
     /// Limits the log lines about a key that reads a group.
@@ -159,6 +162,7 @@ pub struct Routes {
 pub fn routes(
     cluster_port: Arc<dyn ClusterPort>,
     media: Option<Arc<dyn MediaService>>,
+    search: Option<Arc<dyn SearchService>>,
     commands: Arc<Commands>,
     watch: impl FnOnce(Router) -> Router,
 ) -> Routes {
@@ -166,6 +170,7 @@ pub fn routes(
     let api = Arc::new(Api {
         cluster_port,
         media,
+        search,
         commands,
         limits: RateLimits::of_applications(),
         logged_reads: RateLimits::new(LOG_READS_EVERY, 1),
@@ -204,6 +209,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
             Scope::Post,
             messages::routes().merge(files::post_routes()),
         ))
+        .merge(scoped(Scope::Read, search::routes()))
         .merge(scoped(Scope::Moderation, moderation::routes()))
 }
 

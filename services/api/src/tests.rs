@@ -41,6 +41,7 @@ fn types_in_the_document_have_different_names() {
         include_str!("members.rs"),
         include_str!("messages.rs"),
         include_str!("moderation.rs"),
+        include_str!("search.rs"),
         include_str!("users.rs"),
     ];
     for line in sources.iter().flat_map(|source| source.lines()) {

@@ -8,6 +8,7 @@ use folkmoot_ports::bots::CommandService;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_ports::previews::PreviewService;
 use folkmoot_ports::push::PushService;
+use folkmoot_ports::search::SearchService;
 use folkmoot_steering::Steering;
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{UserId, limits};
@@ -48,6 +49,8 @@ pub struct EdgeOptions {
     pub media: Option<Arc<dyn MediaService>>,
     /// Makes previews of links. Without it, the edge refuses to.
     pub previews: Option<Arc<dyn PreviewService>>,
+    /// Finds messages. Without it, clients search only what they have.
+    pub search: Option<Arc<dyn SearchService>>,
     /// Has the money for red packets. By default, the built-in one.
     pub ledger: Option<Arc<dyn Ledger>>,
     /// Sends push notifications. Without it, clients cannot ask for them.
@@ -73,6 +76,7 @@ impl Default for EdgeOptions {
             steering: Arc::default(),
             media: None,
             previews: None,
+            search: None,
             ledger: None,
             push: None,
             commands: None,

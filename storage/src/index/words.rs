@@ -1,5 +1,7 @@
 //! Compares the words of a search with the words of a nick.
 
+use folkmoot_wire::words::is_written_without_spaces;
+
 /// The words that a user searches for.
 pub(super) struct Words(Vec<String>);
 
@@ -36,19 +38,6 @@ fn word_starts(text: &str) -> impl Iterator<Item = usize> {
         is_in_word = continues;
         starts.then_some(at)
     })
-}
-
-/// In these scripts, a word can begin at any character: Thai, Lao, Burmese, Khmer, Chinese,
-/// Japanese and Korean.
-fn is_written_without_spaces(c: char) -> bool {
-    matches!(c,
-        '\u{e00}'..='\u{eff}'
-        | '\u{1000}'..='\u{109f}'
-        | '\u{1780}'..='\u{17ff}'
-        | '\u{2e80}'..='\u{9fff}'
-        | '\u{ac00}'..='\u{d7af}'
-        | '\u{f900}'..='\u{faff}'
-        | '\u{20000}'..='\u{3ffff}')
 }
 
 #[cfg(test)]

@@ -316,6 +316,7 @@ impl Machine {
         };
         let parts = NodeParts {
             media: None,
+            search: None,
             push: None,
             cluster,
             joining,

@@ -57,6 +57,7 @@ mod rows;
 mod s3;
 mod scripts;
 mod sdk;
+mod search;
 mod settings;
 mod sites;
 mod splitting;

@@ -268,7 +268,7 @@ impl Archive for Shelf {
     }
 
     async fn search(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {
-        let text = search::search_form(text).trim().to_owned();
+        let text = folkmoot_wire::words::search_form(text).trim().to_owned();
         self.read(move |database| database.search(&text, group, limit))
             .await
     }

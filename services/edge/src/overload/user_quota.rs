@@ -38,6 +38,7 @@ const TELL_TAKES: Duration = Duration::from_secs(1);
 pub(crate) struct UserQuota {
     sessions: AtomicUsize,
     sends: Mutex<TokenBucket>,
+    searches: Mutex<TokenBucket>,
     /// The daily amounts, as in [`DailyLimits`](crate::options::DailyLimits).
     daily_bytes: Mutex<TokenBucket>,
     daily_groups: Mutex<TokenBucket>,
@@ -75,6 +76,7 @@ impl UserQuota {
                 now,
             )),
             sends: Mutex::new(TokenBucket::new(limits.sends, now)),
+            searches: Mutex::new(TokenBucket::new(limits::search::USER_SEARCHES, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
             lookups: Mutex::new(WorkTime::new(Duration::from_secs(1), LOOKUPS_SAVED, now)),
             // The last try of a minute overdraws.
@@ -103,6 +105,12 @@ impl UserQuota {
     pub(crate) fn may_store(&self, bytes: usize, now: Instant) -> Result<(), Duration> {
         let bytes = u32::try_from(bytes).unwrap_or(u32::MAX);
         self.daily_bytes.lock().take(bytes, now)
+    }
+
+    /// Charges a search for messages, or returns how long to wait. Other nodes do most of its work,
+    /// so the CPU time on this one does not limit it.
+    pub(crate) fn may_search(&self, now: Instant) -> Result<(), Duration> {
+        self.searches.lock().take(1, now)
     }
 
     /// Charges a new group, or returns how long to wait.
@@ -219,6 +227,7 @@ impl UserQuota {
             && self.work.lock().is_full(now)
             && self.lookups.lock().is_full(now)
             && self.previews.lock().is_full(now)
+            && self.searches.lock().is_full(now)
             && self.meetings.lock().is_full(now)
             && self.tells.lock().is_full(now)
     }

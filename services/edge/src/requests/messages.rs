@@ -1,7 +1,9 @@
-//! Returns single messages, such as quoted ones, and threads.
+//! Returns single messages, such as quoted ones, threads, and the hits of a search.
 
-use folkmoot_wire::proto::{GetMessages, server_frame};
-use folkmoot_wire::{Fault, limits};
+use folkmoot_ports::search::Reader;
+use folkmoot_wire::proto::{GetMessages, Search, server_frame};
+use folkmoot_wire::{Code, Fault, limits};
+use tokio::time::Instant;
 
 use super::arguments::{group_id, invalid};
 use crate::session::Session;
@@ -20,4 +22,21 @@ pub(super) async fn get_messages(
         .cluster_port
         .messages(group, request, visible_from);
     Ok(server_frame::Body::Messages(found.await?))
+}
+
+pub(super) async fn search(
+    session: &Session,
+    request: Search,
+) -> Result<server_frame::Body, Fault> {
+    let service = session.core.options.search.as_ref();
+    let service = service.ok_or(Code::UnknownRequest)?;
+    if let Err(wait) = session.quota.may_search(Instant::now()) {
+        let after = wait.as_millis() as u64 + 1;
+        return Err(Fault::new(Code::TooManyRequests, "searches").retry_after(after));
+    }
+    if !request.group.is_empty() {
+        session.member(group_id(&request.group)?).await?;
+    }
+    let results = service.search(Reader::User(session.user), request).await?;
+    Ok(server_frame::Body::SearchResults(results))
 }

@@ -48,6 +48,7 @@ requests! {
         // Messages, reactions and polls
         GetMessages(r): FREE, list(&r.seqs), Large, messages::get_messages(session, r);
         PreviewLink(r): FREE, 0, Small, previews::preview_link(session, &r);
+        Search(r): FREE, 0, Large, messages::search(session, r);
         ReactTo(r): adds(1, r), 0, Small, responses::react(session, r);
         GetResponses(r): FREE, 0, Large, responses::get_responses(session, &r);
         GetReactors(r): FREE, 0, Large, responses::get_reactors(session, &r);

@@ -1,0 +1,174 @@
+//! Finds messages, in the local store and on the server.
+
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{self, SearchHit};
+use folkmoot_wire::{GroupId, UserId, limits, text};
+use tokio::sync::oneshot;
+
+use crate::client::Client;
+use crate::commands::Command;
+use crate::core::messages::Message;
+use crate::entry::Entry;
+use crate::error::{ClientError, Result, unexpected_answer};
+use crate::group::Group;
+
+/// How long [`Client::search`] waits for the server. The connection may be lost without a notice.
+const SERVER_WAIT: Duration = Duration::from_secs(5);
+
+/// What to find on the server. All conditions must hold.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Search {
+    /// At most 1,000 characters: words, and the filters `from:NAME`, `in:NAME`, `has:media`,
+    /// `has:file`, `has:link`, `has:poll`, `before:2026-01-31`, `after:2026-01-31` and
+    /// `mentions:me`. Dates are in UTC. Without words, the filters list messages.
+    pub query: String,
+    /// `None`: all groups of this user.
+    pub group: Option<GroupId>,
+    /// `None`: anybody.
+    pub sender: Option<UserId>,
+    /// The number of hits in a page, at most 100. 0: 50.
+    pub limit: u32,
+    /// [`SearchPage::next`] of the previous page.
+    pub page: Option<Bytes>,
+}
+
+impl Search {
+    /// The first page of this query, in all groups.
+    #[must_use]
+    pub fn new(query: impl Into<String>) -> Self {
+        Self {
+            query: query.into(),
+            ..Self::default()
+        }
+    }
+}
+
+/// A message that the server has found.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct Hit {
+    /// The message, without reactions. `entry.group` is its group.
+    pub message: Message,
+    /// Whether the message has a word that differs by a letter or two. Such hits follow the others,
+    /// if there are fewer than 10 of those.
+    pub similar: bool,
+    /// What matched, in lower case and without accents.
+    pub words: Vec<String>,
+}
+
+/// Some hits, the newest one first.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct SearchPage {
+    /// May be fewer than the limit although more follow.
+    pub hits: Vec<Hit>,
+    /// Selects the next page. `None`: this is the last one.
+    pub next: Option<Bytes>,
+    /// Messages of groups with a home in these regions may be missing.
+    pub incomplete_regions: Vec<String>,
+}
+
+impl Client {
+    /// The newest messages with this text. It also looks into file names and polls, and ignores
+    /// case and accents. It joins the hits of the local store with up to 100 of the server, so
+    /// without a connection it finds only what the user has seen.
+    pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
+        self.search_in(text, None, limit).await
+    }
+
+    /// The same in the local store alone, which answers at once.
+    pub async fn search_store(&self, text: &str, limit: usize) -> Vec<Message> {
+        self.search_store_in(text, None, limit).await
+    }
+
+    /// Finds a page of messages on the server, also those that this device never had. The server
+    /// finds a new message after a few seconds.
+    ///
+    /// # Errors
+    /// When the query is too long, or no edge answered in time.
+    pub async fn search_server(&self, search: Search) -> Result<SearchPage> {
+        text::check_length("query", &search.query, limits::search::QUERY_MAX)?;
+        let request = Request::Search(proto::Search {
+            query: search.query,
+            group: search.group.map(|id| id.to_bytes()).unwrap_or_default(),
+            sender: search.sender.map(|id| id.to_bytes()).unwrap_or_default(),
+            page: search.page.unwrap_or_default(),
+            limit: search.limit,
+            ..proto::Search::default()
+        });
+        let found = match self.call(request).await? {
+            Body::SearchResults(found) => found,
+            other => return Err(unexpected_answer(&other)),
+        };
+        let hits: Option<Vec<Hit>> = found.hits.into_iter().map(hit_of).collect();
+        Ok(SearchPage {
+            hits: hits.ok_or_else(|| ClientError::Protocol("an unreadable hit".into()))?,
+            next: Some(found.next).filter(|next| !next.is_empty()),
+            incomplete_regions: found.incomplete_regions,
+        })
+    }
+
+    async fn search_store_in(
+        &self,
+        text: &str,
+        group: Option<GroupId>,
+        limit: usize,
+    ) -> Vec<Message> {
+        match self.archive() {
+            Some(archive) => archive.search(text, group, limit).await,
+            None => Vec::new(),
+        }
+    }
+
+    async fn search_in(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {
+        let mut found = self.search_store_in(text, group, limit).await;
+        if text.trim().is_empty() || limit == 0 || !self.has_session().await {
+            return found;
+        }
+        let search = Search {
+            group,
+            limit: limit.min(limits::search::HITS_MAX) as u32,
+            ..Search::new(text)
+        };
+        if let Ok(Ok(page)) = tokio::time::timeout(SERVER_WAIT, self.search_server(search)).await {
+            let exact = page.hits.into_iter().filter(|hit| !hit.similar);
+            // The server's version comes first, and so remains: it has the latest edit.
+            found.splice(..0, exact.map(|hit| hit.message));
+        }
+        found
+            .sort_by_key(|found| Reverse((found.entry.header.hlc, found.entry.group, found.seq())));
+        found.dedup_by_key(|found| (found.entry.group, found.seq()));
+        found.truncate(limit);
+        found
+    }
+
+    async fn has_session(&self) -> bool {
+        let (reply, answer) = oneshot::channel();
+        self.command(Command::HasSession { reply }).await.is_ok() && answer.await == Ok(true)
+    }
+}
+
+impl Group {
+    /// The newest messages of this group with this text. See [`Client::search`].
+    pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
+        self.client.search_in(text, Some(self.id), limit).await
+    }
+}
+
+fn hit_of(hit: SearchHit) -> Option<Hit> {
+    let group = GroupId::from_slice(&hit.group).ok()?;
+    let mut message = Message::new(Entry::unproven(group, &hit.entry?).ok()?);
+    if let Some(change) = &hit.change {
+        message.change(&Entry::unproven(group, change).ok()?);
+    }
+    Some(Hit {
+        message,
+        similar: hit.similar,
+        words: hit.words,
+    })
+}

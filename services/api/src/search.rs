@@ -1,0 +1,133 @@
+//! Finds messages by their words.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, State};
+use folkmoot_ports::member;
+use folkmoot_ports::search::Reader;
+use folkmoot_wire::proto::{EntryHeader, Search, SearchHit};
+use folkmoot_wire::{Code, GroupId, limits};
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::arguments::{Params, next_page, page_limit, page_start};
+use crate::entries::{Entry, entry};
+use crate::{Api, Application, Failure, Scope};
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(search_messages))
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct SearchQuery {
+    /// At most 1,000 characters: words that must all occur, and the filters `from:NAME`, `in:NAME`,
+    /// `has:media`, `has:file`, `has:link`, `has:poll`, `before:2026-01-31`, `after:2026-01-31` (in
+    /// UTC) and, with `as`, `from:me` and `mentions:me`.
+    q: String,
+    /// The id of the group in which to search. Missing: all groups of the user in `as`.
+    group: Option<String>,
+    /// Finds only what this user can read. Needs the scope `as`, and `direct` to include direct chats.
+    /// Write `+` as `%2B`.
+    #[serde(rename = "as")]
+    user: Option<String>,
+    /// `next` of the previous answer to the same request.
+    page: Option<String>,
+    /// Number of hits, at most 100. Missing: 50.
+    #[param(minimum = 1, maximum = 100)]
+    limit: Option<u32>,
+}
+
+/// A message that a search has found.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Hit {
+    /// The id of its group.
+    group: String,
+    message: Entry,
+    /// The message has a word that differs by a letter or two. Such hits follow the others, if there
+    /// are fewer than 10 of those.
+    similar: bool,
+}
+
+/// A page of hits, the newest one first.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct HitList {
+    /// May be fewer than `limit` although more follow.
+    hits: Vec<Hit>,
+    /// `page` for the next request. `null`: there is no more.
+    next: Option<String>,
+    /// Messages of groups with a home in these regions may be missing: no node with a complete index
+    /// has answered.
+    incomplete_regions: Vec<String>,
+}
+
+/// Search messages
+///
+/// In one group, or in all groups of a user. A new message is found after a few seconds.
+#[utoipa::path(
+    get, path = "/v1/search",
+    params(SearchQuery),
+    responses((status = 200, body = HitList, description = "A page of hits")),
+)]
+async fn search_messages(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Params(query): Params<SearchQuery>,
+) -> Result<Json<HitList>, Failure> {
+    let service = api.search.as_ref().ok_or(Code::Unavailable)?;
+    let limit = query.limit.unwrap_or(limits::search::HITS as u32);
+    let mut request = Search {
+        limit: page_limit(limit, limits::search::HITS_MAX as u32)?,
+        page: page_start(query.page.as_deref())?,
+        query: query.q,
+        ..Search::default()
+    };
+    let mut group = None;
+    if let Some(text) = &query.group {
+        let id = api.chat(&application, text).await?;
+        api.group_value(id).await?;
+        request.group = id.to_bytes();
+        group = Some(id);
+    }
+    let reader = match (&query.user, group) {
+        (None, None) => return Err(Failure::invalid("name a `group`, or a user in `as`")),
+        (None, Some(_)) => Reader::Application,
+        (Some(text), _) => {
+            application.require(Scope::As)?;
+            let user = api.user(&application, text).await?;
+            if let Some(group) = group {
+                member(&*api.cluster_port, group, user).await?;
+            }
+            match application.has(Scope::Direct) {
+                true => Reader::User(user),
+                false => Reader::UserInGroups(user),
+            }
+        }
+    };
+    let found = service.search(reader, request).await?;
+    let headers = found.hits.iter().filter_map(header_of);
+    let users = headers.flat_map(|header| [header.sender].into_iter().chain(header.mentions));
+    let users = users.collect();
+    let subs = api.subs(users).await;
+    let hit = |hit: &SearchHit| {
+        let (header, sealed) = (header_of(hit)?, hit.entry.as_ref()?);
+        Some(Hit {
+            group: GroupId::from_slice(&hit.group).ok()?.to_string(),
+            message: entry(&header, sealed, hit.change.as_ref(), &subs),
+            similar: hit.similar,
+        })
+    };
+    Ok(Json(HitList {
+        hits: found.hits.iter().filter_map(hit).collect(),
+        next: next_page(&found.next),
+        incomplete_regions: found.incomplete_regions,
+    }))
+}
+
+fn header_of(hit: &SearchHit) -> Option<EntryHeader> {
+    hit.entry.as_ref()?.decode_header().ok()
+}

@@ -1,0 +1,258 @@
+//! Searches the index of this node, for an edge on this node or on another one.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use folkmoot_ports::{ClusterPort, all_messages, member_of};
+use folkmoot_storage::{Place, Store, StoreError, log};
+use folkmoot_wire::proto::{
+    IndexHits, Messages, Search, SearchHit, SearchIndex, SearchedGroup, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits};
+use prost::Message;
+use tokio::sync::Semaphore;
+
+use crate::document::{Document, find_in};
+use crate::feed::Coverage;
+use crate::index::{Visible, VisibleGroups};
+use crate::indexer::Indexer;
+use crate::nodes::Nodes;
+use crate::position::Position;
+use crate::query::Query;
+
+/// The node takes this many times as many candidates as a page has hits. Some may be no hits in the
+/// log, such as those that have just expired.
+const CANDIDATES_PER_HIT: usize = 4;
+
+/// The number of hits that a request wants in a page.
+pub(crate) fn page_size(search: &Search) -> usize {
+    match search.limit as usize {
+        0 => limits::search::HITS,
+        limit => limit.min(limits::search::HITS_MAX),
+    }
+}
+
+/// Answers questions from the index of this node.
+pub struct LocalSearch {
+    indexer: Arc<Indexer>,
+    cluster_port: Arc<dyn ClusterPort>,
+    nodes: Arc<dyn Nodes>,
+    store: Arc<dyn Store>,
+    turns: Arc<Semaphore>,
+}
+
+/// A question without its groups.
+struct Wanted {
+    query: Query,
+    user: Option<UserId>,
+    is_similar: bool,
+    below: Option<Position>,
+    limit: usize,
+}
+
+impl LocalSearch {
+    /// Combines the parts.
+    #[must_use]
+    pub fn new(
+        indexer: Arc<Indexer>,
+        cluster_port: Arc<dyn ClusterPort>,
+        nodes: Arc<dyn Nodes>,
+        store: Arc<dyn Store>,
+    ) -> Self {
+        Self {
+            indexer,
+            cluster_port,
+            nodes,
+            store,
+            turns: Arc::new(Semaphore::new(limits::search::AT_ONCE)),
+        }
+    }
+
+    /// Answers an encoded `SearchIndex` with encoded `IndexHits`.
+    ///
+    /// # Errors
+    /// `invalid` for a wrong question. A temporary code when the index cannot answer now.
+    pub async fn answer(self: Arc<Self>, question: Bytes) -> Result<Bytes, Fault> {
+        let question = SearchIndex::decode(question).map_err(|_| Code::Invalid)?;
+        let search = question.search.unwrap_or_default();
+        let user = match question.user.is_empty() {
+            true => None,
+            false => Some(UserId::from_slice(&question.user).map_err(|_| Code::Invalid)?),
+        };
+        let wanted = Arc::new(Wanted {
+            query: Query::parse(&search, user)?,
+            user,
+            is_similar: question.similar,
+            below: Position::decode(&search.page)?,
+            limit: page_size(&search),
+        });
+        let turn = Arc::clone(&self.turns).acquire_owned();
+        let turn = tokio::time::timeout(limits::search::NODE_WAIT, turn).await;
+        let turn = turn.map_err(|_| Code::Busy)?;
+        let (this, shared) = (Arc::clone(&self), Arc::clone(&wanted));
+        let found = tokio::task::spawn_blocking(move || {
+            let _turn = turn;
+            this.candidates(&shared, question.groups)
+        });
+        let (candidates, mut answer) = found.await.map_err(|error| self.damaged(&error))??;
+        self.read_hits(&wanted, &candidates, &mut answer).await;
+        Ok(answer.encode_to_vec().into())
+    }
+
+    fn damaged(&self, error: &dyn std::fmt::Display) -> Fault {
+        tracing::warn!(%error, "a search cannot read the index: checking its files");
+        self.indexer.suspect_damage();
+        Fault::new(Code::Unavailable, "the search index is unreadable")
+    }
+
+    /// The positions that the index finds, and an answer that names the groups that it lacks.
+    fn candidates(
+        &self,
+        wanted: &Wanted,
+        groups: Vec<SearchedGroup>,
+    ) -> Result<(Vec<Position>, IndexHits), Fault> {
+        let coverage = self.indexer.coverage().ok_or(Code::Unavailable)?;
+        let mut answer = IndexHits::default();
+        let visible = self.visible_groups(wanted, groups, &coverage, &mut answer)?;
+        if visible.is_empty() {
+            return Ok((Vec::new(), answer));
+        }
+        let (query, count) = (&wanted.query, wanted.limit * CANDIDATES_PER_HIT);
+        let index = &coverage.index;
+        let found = index.find(query, wanted.is_similar, &visible, wanted.below, count);
+        Ok((found.map_err(|error| self.damaged(&error))?, answer))
+    }
+
+    fn visible_groups(
+        &self,
+        wanted: &Wanted,
+        groups: Vec<SearchedGroup>,
+        coverage: &Coverage,
+        answer: &mut IndexHits,
+    ) -> Result<VisibleGroups, Fault> {
+        let placement = self.cluster_port.placement();
+        let mut visible = VisibleGroups::new();
+        for searched in groups.into_iter().take(limits::search::GROUPS_MAX) {
+            let group = GroupId::from_slice(&searched.group).map_err(|_| Code::Invalid)?;
+            let shard = placement.shard(ShardId(searched.shard));
+            let Some(shard) = shard.filter(|shard| self.nodes.may_answer(shard)) else {
+                answer.incomplete.push(searched.group);
+                continue;
+            };
+            if self.nodes.has_moved(shard, &group)? {
+                answer.moved.push(searched.group);
+                continue;
+            }
+            let place = shard.place(group);
+            let is_voter = shard.voters.contains(&self.cluster_port.node());
+            let failed = |error: StoreError| Fault::new(Code::Unavailable, error.to_string());
+            if !(is_voter || self.has_whole_copy(&place).map_err(failed)?) {
+                answer.incomplete.push(searched.group);
+                continue;
+            }
+            if let Some(from) = self.visible_from(wanted, &place).map_err(failed)? {
+                if !coverage.has_all_of(&place) {
+                    answer.incomplete.push(searched.group);
+                }
+                let hidden = searched.hidden;
+                visible.insert(group, Visible { from, hidden });
+            }
+        }
+        Ok(visible)
+    }
+
+    /// Whether a follower has all entries of a group, and its rows.
+    fn has_whole_copy(&self, place: &Place) -> Result<bool, StoreError> {
+        let head = log::read_head(&place.keyspace(&*self.store), &place.group)?;
+        Ok(head.is_some_and(|head| head.version > 0 && head.start.is_none()))
+    }
+
+    /// The first seq that the reader can read. `None`: the user is no member, or the query names
+    /// other groups.
+    fn visible_from(&self, wanted: &Wanted, place: &Place) -> Result<Option<u64>, StoreError> {
+        let mut from = 0;
+        if let Some(user) = wanted.user {
+            let keyspace = place.keyspace(&*self.store);
+            let row = log::read_row(&keyspace, &place.group, &RowKey::Member(user))?;
+            let Ok(member) = member_of(row) else {
+                return Ok(None);
+            };
+            from = member.authority.map_or(0, |member| member.visible_from);
+        }
+        let is_allowed = wanted.query.groups.is_empty()
+            || (wanted.query).allows_group(place.group, &self.name_of(place)?);
+        Ok(is_allowed.then_some(from))
+    }
+
+    fn name_of(&self, place: &Place) -> Result<String, StoreError> {
+        let row = log::read_row(&place.keyspace(&*self.store), &place.group, &RowKey::Group)?;
+        Ok(match row.and_then(|row| row.value) {
+            Some(row::Value::Group(group)) => group.name,
+            _ => String::new(),
+        })
+    }
+
+    /// Reads candidates as history reads them, until the page is full. So an index that is behind
+    /// shows nothing that was recalled or edited, or that has expired.
+    async fn read_hits(&self, wanted: &Wanted, candidates: &[Position], answer: &mut IndexHits) {
+        let (mut bytes, mut checked) = (0, 0);
+        'page: for chunk in candidates.chunks(wanted.limit) {
+            let messages = self.read_messages(chunk, answer).await;
+            for position in chunk {
+                if answer.hits.len() == wanted.limit || bytes > limits::PAGE_BYTES {
+                    break 'page;
+                }
+                checked += 1;
+                let found = messages.get(&position.group);
+                if let Some(hit) = found.and_then(|found| hit_of(wanted, position, found)) {
+                    bytes += hit.encoded_len();
+                    answer.hits.push(hit);
+                }
+            }
+            if answer.hits.len() == wanted.limit {
+                break;
+            }
+        }
+        if checked < candidates.len() || checked == wanted.limit * CANDIDATES_PER_HIT {
+            answer.until = Position::encode(candidates[..checked].last().copied());
+        }
+    }
+
+    async fn read_messages(
+        &self,
+        positions: &[Position],
+        answer: &mut IndexHits,
+    ) -> BTreeMap<GroupId, Messages> {
+        let mut seqs: BTreeMap<GroupId, Vec<u64>> = BTreeMap::new();
+        for position in positions {
+            seqs.entry(position.group).or_default().push(position.seq);
+        }
+        let mut messages = BTreeMap::new();
+        for (group, seqs) in seqs {
+            match all_messages(&*self.cluster_port, group, seqs).await {
+                Ok(found) => drop(messages.insert(group, found)),
+                Err(fault) if fault.code == Code::NotFound => {}
+                Err(_) => answer.incomplete.push(group.to_bytes()),
+            }
+        }
+        messages
+    }
+}
+
+fn hit_of(wanted: &Wanted, position: &Position, found: &Messages) -> Option<SearchHit> {
+    let (entry, change) = find_in(found, position.seq)?;
+    let document = Document::of(entry, change)?;
+    // After a repair of the cluster, the log may have another message at this seq.
+    if document.time_ms() != position.time_ms {
+        return None;
+    }
+    Some(SearchHit {
+        words: wanted.query.words_in(&document, wanted.is_similar)?,
+        group: position.group.to_bytes(),
+        entry: Some(entry.clone()),
+        change: change.cloned(),
+        similar: wanted.is_similar,
+    })
+}

@@ -1,0 +1,337 @@
+//! Brings an index up to date with the store. It compares the head of a group with the progress in
+//! the index, so it does not matter how the log has changed: by messages, a cut, a move, an import
+//! or a snapshot.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Instant;
+
+use bytes::Bytes;
+use folkmoot_storage::keys::slots::{self, Slots, has_slot};
+use folkmoot_storage::{Keyspace, Place, Store, StoreError, keys, log, messages};
+use folkmoot_wire::proto::{GetMessages, Head, Kind, SealedEntry};
+use folkmoot_wire::{GroupId, RegionId};
+
+use crate::document::{Document, find_in};
+use crate::index::{Index, Progress, Writer};
+
+/// Entries of a group that one step reads, and their size in bytes.
+const STEP: (usize, usize) = (500, 1_000_000);
+/// Heads that one step of a sweep reads.
+const HEADS: usize = 256;
+/// A shorter log without messages needs no progress: it is cheaper to read it again than to commit.
+const SHORT_LOG: u64 = 64;
+
+/// The groups of one shard. A split gives a shard another id, but its groups keep their keys.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Area {
+    /// The region of the shard.
+    pub region: RegionId,
+    /// Its slots.
+    pub slots: Slots,
+}
+
+impl Area {
+    fn contains(&self, other: &Self) -> bool {
+        self.region == other.region
+            && self.slots.0 <= other.slots.0
+            && other.slots.1 <= self.slots.1
+    }
+
+    fn has(&self, place: &Place) -> bool {
+        self.region == place.region && has_slot(self.slots, &place.group)
+    }
+
+    fn keys(&self) -> (Bytes, Bytes) {
+        slots::range(self.region, self.slots.0, self.slots.1)
+    }
+}
+
+/// An index, and which groups it has completely.
+pub(crate) struct Coverage {
+    pub(crate) index: Arc<Index>,
+    complete: Vec<Area>,
+    behind: BTreeSet<GroupId>,
+}
+
+impl Coverage {
+    pub(crate) fn has_all_of(&self, place: &Place) -> bool {
+        !self.behind.contains(&place.group) && self.complete.iter().any(|area| area.has(place))
+    }
+}
+
+#[derive(Debug, thiserror::Error)]
+enum StepError {
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error("the log lacks entry {0}")]
+    Missing(u64),
+    #[error(transparent)]
+    Index(#[from] tantivy::TantivyError),
+}
+
+/// Whether people write in this group, unlike in a self group or a record.
+pub(crate) fn is_conversation(group: &GroupId) -> bool {
+    group.self_user().is_none() && !group.is_record()
+}
+
+/// Feeds one index.
+pub(crate) struct Feed {
+    pub(crate) writer: Writer,
+    store: Arc<dyn Store>,
+    /// The areas that the index should have.
+    areas: Vec<Area>,
+    /// Areas whose heads the feed has not all compared yet, each with the next key.
+    sweeps: BTreeMap<Area, Bytes>,
+    /// Groups that need further steps.
+    behind: BTreeSet<GroupId>,
+    /// Groups whose log was unreadable. Their next change tries again, and so does a purge.
+    stalled: BTreeSet<GroupId>,
+}
+
+impl Feed {
+    pub(crate) fn new(index: Index, store: Arc<dyn Store>) -> Self {
+        Self {
+            writer: Writer::new(Arc::new(index)),
+            store,
+            areas: Vec::new(),
+            sweeps: BTreeMap::new(),
+            behind: BTreeSet::new(),
+            stalled: BTreeSet::new(),
+        }
+    }
+
+    pub(crate) fn set_areas(&mut self, areas: &[Area]) {
+        let complete = self.complete_areas();
+        self.sweeps.retain(|area, _| areas.contains(area));
+        for area in areas {
+            if !complete.iter().any(|known| known.contains(area)) {
+                self.sweeps.entry(*area).or_insert_with(|| area.keys().0);
+            }
+        }
+        self.areas = areas.to_vec();
+    }
+
+    /// Compares all heads again, because nobody knows which ones have changed.
+    pub(crate) fn sweep_again(&mut self) {
+        let starts = self.areas.iter().map(|area| (*area, area.keys().0));
+        self.sweeps = starts.collect();
+    }
+
+    fn complete_areas(&self) -> Vec<Area> {
+        let areas = self.areas.iter().copied();
+        areas
+            .filter(|area| !self.sweeps.contains_key(area))
+            .collect()
+    }
+
+    pub(crate) fn has_work(&self) -> bool {
+        !self.behind.is_empty() || !self.sweeps.is_empty()
+    }
+
+    /// What the last pass has reached.
+    pub(crate) fn coverage(&self) -> Coverage {
+        Coverage {
+            index: Arc::clone(&self.writer.index),
+            complete: self.complete_areas(),
+            behind: &self.behind | &self.stalled,
+        }
+    }
+
+    /// Indexes the groups that have changed, then older work until `end`, and commits.
+    pub(crate) fn pass(
+        &mut self,
+        changed: &BTreeSet<GroupId>,
+        end: Instant,
+    ) -> tantivy::Result<()> {
+        for group in changed {
+            if self.writer.is_full() {
+                self.writer.commit()?;
+            }
+            self.step(*group)?;
+        }
+        while self.has_work() && !self.writer.is_full() && Instant::now() < end {
+            match self.behind.first().copied() {
+                Some(group) => self.step(group)?,
+                None if self.sweep() => {}
+                None => break,
+            }
+        }
+        self.writer.commit()
+    }
+
+    /// Deletes the groups that this node no longer indexes, and queues the stalled ones again.
+    pub(crate) fn delete_other_groups(&mut self) -> tantivy::Result<()> {
+        self.behind.append(&mut self.stalled);
+        for group in self.writer.index.groups()? {
+            if matches!(self.copy_of(group), Ok(None)) && self.writer.progress(group)?.is_some() {
+                self.writer.delete_group(group)?;
+            }
+        }
+        self.writer.commit()
+    }
+
+    /// Queues the next groups of an area. Returns false if the store has failed.
+    fn sweep(&mut self) -> bool {
+        let Some((area, from)) = self.sweeps.pop_first() else {
+            return true;
+        };
+        let keyspace = Keyspace::new(&*self.store, area.region);
+        let heads = match log::heads_in(&keyspace, &from, &area.keys().1, HEADS) {
+            Ok(heads) => heads,
+            Err(error) => {
+                tracing::warn!(%error, "cannot read the heads of groups for the search index: trying again");
+                self.sweeps.insert(area, from);
+                return false;
+            }
+        };
+        if let Some((last, _)) = heads.last() {
+            let place = Place {
+                region: area.region,
+                group: *last,
+            };
+            self.sweeps.insert(area, keys::successor(&place.key()));
+        }
+        let groups = heads.into_iter().map(|(group, _)| group);
+        self.behind.extend(groups.filter(is_conversation));
+        true
+    }
+
+    fn step(&mut self, group: GroupId) -> tantivy::Result<()> {
+        self.behind.remove(&group);
+        let was_stalled = self.stalled.remove(&group);
+        match self.catch_up(group) {
+            Ok(true) => {}
+            Ok(false) => {
+                self.behind.insert(group);
+            }
+            Err(StepError::Index(error)) => return Err(error),
+            Err(error) => {
+                if !was_stalled {
+                    tracing::warn!(%group, %error, "cannot index a group: searches in it are incomplete until its log is readable");
+                }
+                self.stalled.insert(group);
+            }
+        }
+        Ok(())
+    }
+
+    /// The copy of a group in the areas. During a move there may be two, and the longer one counts.
+    fn copy_of(&self, group: GroupId) -> Result<Option<(Place, Head)>, StoreError> {
+        let mut copies = Vec::new();
+        for area in (self.areas.iter()).filter(|area| has_slot(area.slots, &group)) {
+            let region = area.region;
+            let head = log::read_head(&Keyspace::new(&*self.store, region), &group)?;
+            copies.extend(head.map(|head| (Place { region, group }, head)));
+        }
+        Ok(copies.into_iter().max_by_key(|(_, head)| head.seq))
+    }
+
+    /// Takes one step towards the head of a group. Returns whether it has arrived.
+    fn catch_up(&mut self, group: GroupId) -> Result<bool, StepError> {
+        let known = self.writer.progress(group)?;
+        let Some((place, head)) = self.copy_of(group)? else {
+            // A copy outside the areas may return to them in a moment. A purge deletes it otherwise.
+            if known.is_some() && log::copies_of(&*self.store, &group)?.is_empty() {
+                self.writer.delete_group(group)?;
+            }
+            return Ok(true);
+        };
+        let mut progress = self.drop_lost_entries(&place, &head, known)?;
+        let keyspace = Keyspace::new(&*self.store, place.region);
+        let (after, before) = (progress.seq, head.seq + 1);
+        let entries = log::read_entries(&keyspace, &group, after, before, STEP.0, STEP.1);
+        let mut has_messages = false;
+        // The progress must also cover the entries before a failure.
+        let indexed = entries.map_err(StepError::from).and_then(|entries| {
+            for (seq, entry) in entries {
+                if seq != progress.seq + 1 {
+                    break;
+                }
+                has_messages |= self.index_entry(&place, &entry)?;
+                (progress.seq, progress.chain) = (seq, chain_start(&entry.chain));
+            }
+            Ok(())
+        });
+        let is_needed = known.is_some() || has_messages || head.seq >= SHORT_LOG;
+        if is_needed && known != Some(progress) {
+            self.writer.set_progress(group, progress);
+        }
+        indexed?;
+        if progress.seq == after && after < head.seq {
+            return Err(StepError::Missing(after + 1));
+        }
+        Ok(progress.seq >= head.seq)
+    }
+
+    /// Deletes the messages that the log no longer has. Returns the progress that is left.
+    fn drop_lost_entries(
+        &mut self,
+        place: &Place,
+        head: &Head,
+        known: Option<Progress>,
+    ) -> Result<Progress, StepError> {
+        let group = place.group;
+        let floors = [&head.floor, &head.start].into_iter().flatten();
+        let floor = floors.map(|floor| floor.seq).max().unwrap_or(0);
+        let nothing = Progress {
+            floor,
+            seq: floor,
+            chain: 0,
+        };
+        let Some(mut progress) = known else {
+            return Ok(nothing);
+        };
+        if progress.seq > head.seq {
+            // After a crash, the store is behind the index until it has applied its journal again.
+            self.writer.delete_range(group, head.seq + 1..=u64::MAX)?;
+            (progress.seq, progress.chain) = (head.seq, chain_start(&head.chain));
+        }
+        let last = log::read_entry(&place.keyspace(&*self.store), &group, progress.seq)?;
+        let is_other_history = progress.seq > progress.floor
+            && (last.as_ref()).is_some_and(|last| chain_start(&last.chain) != progress.chain);
+        if is_other_history || floor < progress.floor || floor > progress.seq {
+            self.writer.delete_group(group)?;
+            return Ok(nothing);
+        }
+        if floor > progress.floor {
+            self.writer.delete_range(group, 1..=floor)?;
+            progress.floor = floor;
+        }
+        // A cut leaves the newest entry, and only erases its text.
+        if last.is_some_and(|last| last.is_erased())
+            && self.writer.index.contains(group, progress.seq)?
+        {
+            self.writer.delete(group, progress.seq)?;
+        }
+        Ok(progress)
+    }
+
+    /// Returns whether the index has a new document.
+    fn index_entry(&mut self, place: &Place, entry: &SealedEntry) -> Result<bool, StepError> {
+        let header = entry.decode_header().unwrap_or_default();
+        let document = match header.kind() {
+            Kind::Edit | Kind::Recall => {
+                let wanted = GetMessages {
+                    seqs: vec![header.target],
+                    ..GetMessages::default()
+                };
+                let found = messages(&*self.store, place, &wanted, 0)?;
+                self.writer.delete(place.group, header.target)?;
+                let message = find_in(&found, header.target);
+                message.and_then(|(entry, change)| Document::of(entry, change))
+            }
+            _ => Document::of(entry, None),
+        };
+        if let Some(document) = &document {
+            self.writer.add(place.group, document)?;
+        }
+        Ok(document.is_some())
+    }
+}
+
+fn chain_start(chain: &[u8]) -> u64 {
+    chain
+        .first_chunk()
+        .map_or(0, |start| u64::from_be_bytes(*start))
+}

@@ -1,0 +1,234 @@
+//! The files of an index. It has one document for each message, and one for each group that says
+//! how far the index has the group's log. A commit writes both together, so a crash loses nothing
+//! and repeats nothing.
+
+mod find;
+mod writer;
+
+use std::collections::BTreeSet;
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use folkmoot_wire::{GroupId, UserId};
+use tantivy::collector::Count;
+use tantivy::query::TermQuery;
+use tantivy::schema::{
+    BytesOptions, FAST, Field, IndexRecordOption, STORED, Schema, TextFieldIndexing, TextOptions,
+    Value,
+};
+use tantivy::{
+    DocAddress, DocSet, IndexReader, IndexSettings, ReloadPolicy, Searcher, TERMINATED,
+    TantivyDocument, TantivyError, Term,
+};
+
+pub(crate) use find::{Visible, VisibleGroups};
+pub(crate) use writer::Writer;
+
+const GROUP: &str = "group";
+const SEQ: &str = "seq";
+const TIME: &str = "time";
+/// The tag of the documents that have the progress of a group.
+const PROGRESS_TAG: &str = "progress";
+/// No entry has this seq, so its key belongs to the progress of the group.
+const PROGRESS_SEQ: u64 = 0;
+
+/// How far an index has the log of a group.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Progress {
+    /// The index has nothing up to this entry...
+    pub(crate) floor: u64,
+    /// ...and everything from there up to this one.
+    pub(crate) seq: u64,
+    /// The beginning of the chain at `seq`. It shows whether the log still has the same history.
+    pub(crate) chain: u64,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Fields {
+    /// Group and seq.
+    key: Field,
+    group: Field,
+    seq: Field,
+    time: Field,
+    words: Field,
+    /// The words of the name under which the sender wrote.
+    name: Field,
+    /// The sender, the mentioned users, and what the message holds.
+    tags: Field,
+    /// The three numbers of a [`Progress`].
+    progress: Field,
+}
+
+impl Fields {
+    fn with_schema() -> (Self, Schema) {
+        // Without positions and frequencies, nobody can put a text together again.
+        let terms = TextFieldIndexing::default()
+            .set_tokenizer("whitespace")
+            .set_index_option(IndexRecordOption::Basic)
+            .set_fieldnorms(false);
+        let terms = TextOptions::default().set_indexing_options(terms);
+        let id = BytesOptions::default().set_indexed();
+        let mut schema = Schema::builder();
+        let fields = Self {
+            key: schema.add_bytes_field("key", id.clone()),
+            group: schema.add_bytes_field(GROUP, id.set_fast()),
+            seq: schema.add_u64_field(SEQ, FAST),
+            time: schema.add_u64_field(TIME, FAST),
+            words: schema.add_text_field("words", terms.clone()),
+            name: schema.add_text_field("name", terms.clone()),
+            tags: schema.add_text_field("tags", terms),
+            progress: schema.add_u64_field("progress", STORED),
+        };
+        (fields, schema.build())
+    }
+
+    fn key_term(&self, group: GroupId, seq: u64) -> Term {
+        Term::from_field_bytes(self.key, &key(group, seq))
+    }
+
+    fn group_term(&self, group: GroupId) -> Term {
+        Term::from_field_bytes(self.group, group.as_bytes())
+    }
+}
+
+fn key(group: GroupId, seq: u64) -> Vec<u8> {
+    [&group.as_bytes()[..], &seq.to_be_bytes()[..]].concat()
+}
+
+fn holds_tags(holds: u32) -> impl Iterator<Item = String> {
+    let bits = (0..u32::BITS).filter(move |bit| holds & (1 << bit) != 0);
+    bits.map(|bit| format!("holds:{bit}"))
+}
+
+fn sender_tag(user: UserId) -> String {
+    format!("from:{user}")
+}
+
+fn mention_tag(user: UserId) -> String {
+    format!("mentions:{user}")
+}
+
+fn term_query(term: Term) -> TermQuery {
+    TermQuery::new(term, IndexRecordOption::Basic)
+}
+
+/// An index in a folder. Readers see what the last commit has.
+pub(crate) struct Index {
+    folder: PathBuf,
+    files: tantivy::Index,
+    reader: IndexReader,
+    fields: Fields,
+}
+
+impl Index {
+    /// Opens the index in a folder, or creates both.
+    pub(crate) fn open(folder: &Path) -> tantivy::Result<Self> {
+        let (fields, schema) = Fields::with_schema();
+        let files = if folder.exists() {
+            tantivy::Index::open_in_dir(folder)?
+        } else {
+            DirBuilder::new()
+                .recursive(true)
+                .mode(0o700)
+                .create(folder)?;
+            let settings = IndexSettings {
+                docstore_compress_dedicated_thread: false,
+                ..IndexSettings::default()
+            };
+            let builder = tantivy::Index::builder().schema(schema.clone());
+            builder.settings(settings).create_in_dir(folder)?
+        };
+        if files.schema() != schema {
+            let why = "another version has written the index".to_owned();
+            return Err(TantivyError::SchemaError(why));
+        }
+        let reader = files.reader_builder().reload_policy(ReloadPolicy::Manual);
+        Ok(Self {
+            folder: folder.to_owned(),
+            reader: reader.try_into()?,
+            files,
+            fields,
+        })
+    }
+
+    /// Whether the checksum of a file is wrong. Reads all files.
+    pub(crate) fn has_damaged_files(&self) -> tantivy::Result<bool> {
+        Ok(!self.files.validate_checksum()?.is_empty())
+    }
+
+    /// Lets readers see the last commit, and frees the files that merges have replaced.
+    pub(crate) fn reload(&self) -> tantivy::Result<()> {
+        self.reader.reload()
+    }
+
+    /// The size of the files, in bytes.
+    pub(crate) fn bytes(&self) -> u64 {
+        let files = fs::read_dir(&self.folder).into_iter().flatten().flatten();
+        let sizes = files.filter_map(|file| file.metadata().ok());
+        sizes.map(|metadata| metadata.len()).sum()
+    }
+
+    pub(crate) fn messages(&self) -> tantivy::Result<u64> {
+        let searcher = self.reader.searcher();
+        let groups = term_query(Term::from_field_text(self.fields.tags, PROGRESS_TAG));
+        let groups = searcher.search(&groups, &Count)? as u64;
+        Ok(searcher.num_docs().saturating_sub(groups))
+    }
+
+    /// All groups that the index has, and some that it has had.
+    pub(crate) fn groups(&self) -> tantivy::Result<BTreeSet<GroupId>> {
+        let mut groups = BTreeSet::new();
+        for segment in self.reader.searcher().segment_readers() {
+            let inverted = segment.inverted_index(self.fields.group)?;
+            let mut terms = inverted.terms().stream()?;
+            while terms.advance() {
+                groups.extend(GroupId::from_slice(terms.key()).ok());
+            }
+        }
+        Ok(groups)
+    }
+
+    pub(crate) fn contains(&self, group: GroupId, seq: u64) -> tantivy::Result<bool> {
+        Ok(self.address(&self.reader.searcher(), group, seq)?.is_some())
+    }
+
+    fn progress(&self, group: GroupId) -> tantivy::Result<Option<Progress>> {
+        let searcher = self.reader.searcher();
+        let Some(address) = self.address(&searcher, group, PROGRESS_SEQ)? else {
+            return Ok(None);
+        };
+        let document: TantivyDocument = searcher.doc(address)?;
+        let numbers = document.get_all(self.fields.progress);
+        let numbers: Vec<u64> = numbers.filter_map(|value| value.as_u64()).collect();
+        match numbers[..] {
+            [floor, seq, chain] => Ok(Some(Progress { floor, seq, chain })),
+            _ => Err(TantivyError::InternalError(format!(
+                "the progress of the group {group} is unreadable"
+            ))),
+        }
+    }
+
+    fn address(
+        &self,
+        searcher: &Searcher,
+        group: GroupId,
+        seq: u64,
+    ) -> tantivy::Result<Option<DocAddress>> {
+        let term = self.fields.key_term(group, seq);
+        for (number, segment) in (0..).zip(searcher.segment_readers()) {
+            let inverted = segment.inverted_index(self.fields.key)?;
+            let Some(mut documents) = inverted.read_postings(&term, IndexRecordOption::Basic)?
+            else {
+                continue;
+            };
+            while documents.doc() != TERMINATED {
+                if !segment.is_deleted(documents.doc()) {
+                    return Ok(Some(DocAddress::new(number, documents.doc())));
+                }
+                documents.advance();
+            }
+        }
+        Ok(None)
+    }
+}

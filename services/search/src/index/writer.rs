@@ -1,0 +1,185 @@
+//! Changes an index.
+
+use std::collections::BTreeMap;
+use std::ops::{Bound, RangeInclusive};
+use std::sync::Arc;
+
+use folkmoot_wire::words::search_form;
+use folkmoot_wire::{GroupId, UserId};
+use tantivy::index::SegmentMeta;
+use tantivy::indexer::IndexWriterOptions;
+use tantivy::query::RangeQuery;
+use tantivy::{FutureResult, IndexWriter, TantivyDocument};
+
+use super::{
+    Index, PROGRESS_SEQ, PROGRESS_TAG, Progress, SEQ, holds_tags, key, mention_tag, sender_tag,
+};
+use crate::document::Document;
+use crate::words::terms;
+
+/// Memory for the segment that is being written, in bytes.
+const SEGMENT_MEMORY: usize = 32_000_000;
+/// Bytes of terms that may wait for a commit. Tantivy's queue counts only documents.
+const PENDING_BYTES: usize = 16_000_000;
+
+/// A rewrite of a segment that runs in the background.
+pub(crate) type Rewrite = FutureResult<Option<SegmentMeta>>;
+
+/// The only writer of an index. Its threads start with the first change.
+pub(crate) struct Writer {
+    pub(crate) index: Arc<Index>,
+    writer: Option<IndexWriter>,
+    /// The progress of groups since the last commit. `None`: the group was deleted.
+    progress: BTreeMap<GroupId, Option<Progress>>,
+    pending_bytes: usize,
+    has_changes: bool,
+}
+
+impl Writer {
+    pub(crate) fn new(index: Arc<Index>) -> Self {
+        Self {
+            index,
+            writer: None,
+            progress: BTreeMap::new(),
+            pending_bytes: 0,
+            has_changes: false,
+        }
+    }
+
+    fn open(&mut self) -> tantivy::Result<&mut IndexWriter> {
+        let writer = match self.writer.take() {
+            Some(writer) => writer,
+            None => {
+                let options = IndexWriterOptions::builder()
+                    .memory_budget_per_thread(SEGMENT_MEMORY)
+                    // The second one merges small segments while the first one has a large merge.
+                    .num_merge_threads(2);
+                self.index.files.writer_with_options(options.build())?
+            }
+        };
+        Ok(self.writer.insert(writer))
+    }
+
+    fn change(&mut self) -> tantivy::Result<&mut IndexWriter> {
+        self.has_changes = true;
+        self.open()
+    }
+
+    pub(crate) fn progress(&self, group: GroupId) -> tantivy::Result<Option<Progress>> {
+        match self.progress.get(&group) {
+            Some(progress) => Ok(*progress),
+            None => self.index.progress(group),
+        }
+    }
+
+    pub(crate) fn set_progress(&mut self, group: GroupId, progress: Progress) {
+        self.progress.insert(group, Some(progress));
+    }
+
+    pub(crate) fn add(&mut self, group: GroupId, message: &Document) -> tantivy::Result<()> {
+        let (fields, header) = (self.index.fields, &message.header);
+        let user = |id: &[u8]| UserId::from_slice(id).ok();
+        let mentioned = header.mentions.iter().filter_map(|id| user(id));
+        let tags: Vec<String> = holds_tags(message.holds)
+            .chain(user(&header.sender).map(sender_tag))
+            .chain(mentioned.map(mention_tag))
+            .collect();
+        let words = terms(&message.text);
+        self.pending_bytes += words.len();
+        let mut document = TantivyDocument::default();
+        document.add_bytes(fields.key, &key(group, header.seq));
+        document.add_bytes(fields.group, group.as_bytes());
+        document.add_u64(fields.seq, header.seq);
+        document.add_u64(fields.time, message.time_ms());
+        document.add_text(fields.words, words);
+        document.add_text(fields.name, terms(&search_form(&header.nick)));
+        document.add_text(fields.tags, tags.join(" "));
+        self.change()?.add_document(document)?;
+        Ok(())
+    }
+
+    pub(crate) fn delete(&mut self, group: GroupId, seq: u64) -> tantivy::Result<()> {
+        if seq != PROGRESS_SEQ {
+            let term = self.index.fields.key_term(group, seq);
+            self.change()?.delete_term(term);
+        }
+        Ok(())
+    }
+
+    /// Deletes the messages with these seqs, which begin at 1.
+    pub(crate) fn delete_range(
+        &mut self,
+        group: GroupId,
+        seqs: RangeInclusive<u64>,
+    ) -> tantivy::Result<()> {
+        let bound = |seq: &u64| Bound::Included(self.index.fields.key_term(group, *seq));
+        let range = RangeQuery::new(bound(seqs.start()), bound(seqs.end()));
+        self.change()?.delete_query(Box::new(range))?;
+        Ok(())
+    }
+
+    pub(crate) fn delete_group(&mut self, group: GroupId) -> tantivy::Result<()> {
+        let term = self.index.fields.group_term(group);
+        self.change()?.delete_term(term);
+        self.progress.insert(group, None);
+        Ok(())
+    }
+
+    /// Whether so much waits that a commit must come first.
+    pub(crate) fn is_full(&self) -> bool {
+        self.pending_bytes > PENDING_BYTES
+    }
+
+    /// Makes the changes durable and visible. Costs nothing without changes.
+    pub(crate) fn commit(&mut self) -> tantivy::Result<()> {
+        let fields = self.index.fields;
+        for (group, progress) in std::mem::take(&mut self.progress) {
+            let Some(Progress { floor, seq, chain }) = progress else {
+                continue;
+            };
+            let mut document = TantivyDocument::default();
+            document.add_bytes(fields.key, &key(group, PROGRESS_SEQ));
+            document.add_bytes(fields.group, group.as_bytes());
+            document.add_text(fields.tags, PROGRESS_TAG);
+            for number in [floor, seq, chain] {
+                document.add_u64(fields.progress, number);
+            }
+            let writer = self.change()?;
+            writer.delete_term(fields.key_term(group, PROGRESS_SEQ));
+            writer.add_document(document)?;
+        }
+        if std::mem::take(&mut self.has_changes) {
+            self.pending_bytes = 0;
+            self.open()?.commit()?;
+            self.index.reload()?;
+        }
+        Ok(())
+    }
+
+    /// Deletes the files that no segment and no reader needs any more.
+    pub(crate) fn free_files(&mut self) -> tantivy::Result<()> {
+        self.open()?.garbage_collect_files().wait().map(drop)
+    }
+
+    /// Begins to rewrite the segments that still have the words of deleted messages. Tantivy's own
+    /// merges may never reach an old segment.
+    pub(crate) fn rewrite_deleted(&mut self) -> tantivy::Result<Vec<Rewrite>> {
+        self.index.reload()?;
+        let searcher = self.index.reader.searcher();
+        let mut rewrites = Vec::new();
+        for segment in searcher.segment_readers() {
+            if !segment.has_deletes() {
+                continue;
+            }
+            let Some(seqs) = segment.fast_fields().column_opt::<u64>(SEQ)? else {
+                continue;
+            };
+            // Replaced progress has no words, and nearly every segment has some.
+            let is_deleted_message = |doc| segment.is_deleted(doc) && seqs.first(doc).is_some();
+            if (0..segment.max_doc()).any(is_deleted_message) {
+                rewrites.push(self.open()?.merge(&[segment.segment_id()]));
+            }
+        }
+        Ok(rewrites)
+    }
+}

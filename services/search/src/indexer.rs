@@ -1,0 +1,142 @@
+//! Keeps the index of this node, on a thread of its own. The thread sleeps while nothing changes.
+
+mod changes;
+#[cfg(test)]
+mod tests;
+mod worker;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_storage::Store;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+use crate::feed::{Area, Coverage};
+pub use changes::Changes;
+use worker::Worker;
+
+/// The settings of the index of a node.
+pub struct IndexOptions {
+    /// Only the index uses this folder.
+    pub folder: PathBuf,
+    /// Time between two removals of deleted words from the files.
+    pub purge_every: Duration,
+    /// Shortest time between two commits.
+    pub commit_every: Duration,
+    /// Watches the store.
+    pub changes: Arc<Changes>,
+}
+
+/// What the index of a node is doing.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum IndexState {
+    /// The node indexes nothing.
+    #[default]
+    Off,
+    /// The index lacks older messages.
+    Building,
+    /// The index has all messages but those of the last seconds.
+    Ready,
+    /// The index answers while the node builds a new one.
+    Rebuilding,
+    /// The node is short of disk space, and indexes nothing new.
+    Paused,
+    /// The node cannot write the index, and tries again soon.
+    Failed,
+}
+
+/// What operators see of the index of a node.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct IndexStatus {
+    pub state: IndexState,
+    /// Number of shards that the node indexes.
+    pub shards: usize,
+    pub messages: u64,
+    /// Size of the files.
+    pub bytes: u64,
+}
+
+/// What the thread shows to searches and to operators.
+#[derive(Clone)]
+struct Published {
+    state: IndexState,
+    shards: usize,
+    /// `None`: no index can answer.
+    coverage: Option<Arc<Coverage>>,
+}
+
+/// The handle of the thread. Dropping it stops the thread.
+pub struct Indexer {
+    changes: Arc<Changes>,
+    published: Arc<Mutex<Published>>,
+}
+
+impl Indexer {
+    /// Starts the thread, which waits for [`Indexer::set_areas`].
+    ///
+    /// # Errors
+    /// When the system has no further thread.
+    pub fn start(options: IndexOptions, store: Arc<dyn Store>) -> std::io::Result<Self> {
+        let published = Arc::new(Mutex::new(Published {
+            state: IndexState::Building,
+            shards: 0,
+            coverage: None,
+        }));
+        let changes = Arc::clone(&options.changes);
+        let worker = Worker::new(options, store, Arc::clone(&published));
+        let thread = std::thread::Builder::new().name("search-index".to_owned());
+        thread.spawn(move || worker.run())?;
+        Ok(Self { changes, published })
+    }
+
+    /// Sets what this node indexes. While `is_paused`, the index only shrinks.
+    pub fn set_areas(&self, areas: Vec<Area>, is_paused: bool) {
+        self.changes.set_areas(areas, is_paused);
+    }
+
+    /// Builds a new index in the background. The old one answers until the new one is complete.
+    pub fn rebuild(&self) {
+        let mut published = self.published.lock();
+        if published.state == IndexState::Ready {
+            published.state = IndexState::Rebuilding;
+        }
+        self.changes.request(|work| work.rebuilds = true);
+    }
+
+    /// Ends the thread after its current pass. Call it before the store closes.
+    pub fn stop(&self) {
+        self.changes.request(|work| work.stops = true);
+    }
+
+    /// Reads the disk.
+    #[must_use]
+    pub fn status(&self) -> IndexStatus {
+        let published = self.published.lock().clone();
+        let index = published.coverage.as_ref().map(|coverage| &coverage.index);
+        IndexStatus {
+            state: published.state,
+            shards: published.shards,
+            messages: index.and_then(|index| index.messages().ok()).unwrap_or(0),
+            bytes: index.map_or(0, |index| index.bytes()),
+        }
+    }
+
+    pub(crate) fn coverage(&self) -> Option<Arc<Coverage>> {
+        self.published.lock().coverage.clone()
+    }
+
+    /// A search could not read the index: the thread checks its files.
+    pub(crate) fn suspect_damage(&self) {
+        self.changes.request(|work| work.suspects_damage = true);
+    }
+}
+
+impl Drop for Indexer {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}

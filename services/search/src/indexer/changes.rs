@@ -1,0 +1,98 @@
+//! The work that waits for the thread of the index.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Instant;
+
+use folkmoot_storage::{Change, Place, Store, Table, WriteHook, keys};
+use folkmoot_wire::GroupId;
+use parking_lot::{Condvar, Mutex};
+
+use crate::feed::{Area, is_conversation};
+
+/// Most changed groups that wait. Beyond it, the thread compares all heads instead.
+const GROUPS_MAX: usize = 100_000;
+
+#[derive(Default)]
+pub(super) struct Work {
+    pub(super) groups: BTreeSet<GroupId>,
+    /// Further groups have changed.
+    pub(super) sweeps: bool,
+    pub(super) rebuilds: bool,
+    pub(super) suspects_damage: bool,
+    /// A purge has replaced segments, whose files can go now.
+    pub(super) frees_files: bool,
+    pub(super) stops: bool,
+    /// This and the next field stay when the thread takes the work.
+    pub(super) areas: Option<Vec<Area>>,
+    pub(super) is_paused: bool,
+    is_waiting: bool,
+}
+
+/// Notes the groups whose head has changed, and what else the thread of the index has to do.
+#[derive(Default)]
+pub struct Changes {
+    work: Mutex<Work>,
+    arrived: Condvar,
+}
+
+impl Changes {
+    /// Wraps a store. All writers must use the result.
+    #[must_use]
+    pub fn watch(self: &Arc<Self>, store: Arc<dyn Store>) -> Arc<dyn Store> {
+        let changes = Arc::clone(self);
+        let on_write = move |written: &[Change]| changes.note(written);
+        Arc::new(WriteHook::new(store, Table::Heads, Box::new(on_write)))
+    }
+
+    /// Runs on the path of every message, so it does little.
+    fn note(&self, written: &[Change]) {
+        let mut work = self.work.lock();
+        for change in written {
+            let key = match change {
+                Change::Key(key) => Some(key),
+                Change::Range(from, to) => Some(from).filter(|_| keys::prefix_range(from).1 == *to),
+            };
+            match key.and_then(|key| Place::split(key).ok()) {
+                Some((place, _)) if !is_conversation(&place.group) => continue,
+                Some((place, _)) if work.groups.len() < GROUPS_MAX => {
+                    work.groups.insert(place.group);
+                }
+                _ => work.sweeps = true,
+            }
+            self.wake(&mut work);
+        }
+    }
+
+    fn wake(&self, work: &mut Work) {
+        if !std::mem::replace(&mut work.is_waiting, true) {
+            self.arrived.notify_one();
+        }
+    }
+
+    pub(super) fn request(&self, change: impl FnOnce(&mut Work)) {
+        let mut work = self.work.lock();
+        change(&mut work);
+        self.wake(&mut work);
+    }
+
+    pub(super) fn set_areas(&self, areas: Vec<Area>, is_paused: bool) {
+        let mut work = self.work.lock();
+        if work.areas.as_ref() != Some(&areas) || work.is_paused != is_paused {
+            (work.areas, work.is_paused) = (Some(areas), is_paused);
+            self.wake(&mut work);
+        }
+    }
+
+    /// Waits for work, at most until `end`, and takes it.
+    pub(super) fn take(&self, end: Instant) -> Work {
+        let mut work = self.work.lock();
+        while !work.is_waiting && !self.arrived.wait_until(&mut work, end).timed_out() {}
+        let lasting = Work {
+            areas: work.areas.clone(),
+            is_paused: work.is_paused,
+            ..Work::default()
+        };
+        std::mem::replace(&mut *work, lasting)
+    }
+}

@@ -1,0 +1,302 @@
+use std::fs;
+use std::time::Instant;
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::value::encode_value;
+use folkmoot_storage::{Batch, Indexed, MemStore, Place, Table, keys, log};
+use folkmoot_wire::entry::{chain_from, seal};
+use folkmoot_wire::proto::{Content, EntryHeader, Floor, Head, Kind, Search};
+use folkmoot_wire::{GroupId, RegionId, Slot};
+use prost::Message;
+use tantivy::Term;
+use tempfile::TempDir;
+
+use super::*;
+use crate::index::{Visible, VisibleGroups};
+use crate::query::Query;
+
+const PATIENCE: Duration = Duration::from_secs(60);
+const NEVER: Duration = Duration::from_secs(1_000_000);
+
+fn area(first: u16, last: u16) -> Area {
+    Area {
+        region: RegionId(1),
+        slots: (Slot(first), Slot(last)),
+    }
+}
+
+fn group(slot: u16) -> GroupId {
+    GroupId::new(RegionId(1), Slot(slot), [7; 11])
+}
+
+fn until(what: &str, mut is_done: impl FnMut() -> bool) {
+    let end = Instant::now() + PATIENCE;
+    while !is_done() {
+        assert!(Instant::now() < end, "{what}");
+        std::thread::sleep(Duration::from_millis(10));
+    }
+}
+
+/// A store with logs, and a folder for their index.
+struct Node {
+    folder: TempDir,
+    store: Arc<dyn Store>,
+    changes: Arc<Changes>,
+}
+
+impl Node {
+    fn new() -> Self {
+        let changes = Arc::<Changes>::default();
+        Self {
+            folder: tempfile::tempdir().unwrap(),
+            store: changes.watch(Indexed::over(Arc::new(MemStore::new())).unwrap()),
+            changes,
+        }
+    }
+
+    fn start(&self, purge_every: Duration) -> Indexer {
+        let options = IndexOptions {
+            folder: self.folder.path().to_owned(),
+            purge_every,
+            commit_every: Duration::from_millis(20),
+            changes: Arc::clone(&self.changes),
+        };
+        let indexer = Indexer::start(options, Arc::clone(&self.store)).unwrap();
+        indexer.set_areas(vec![area(0, 99)], false);
+        indexer
+    }
+
+    /// Waits until the thread has ended. Changes go unnoticed until the next start.
+    fn stop(&mut self, indexer: Indexer) {
+        let published = Arc::clone(&indexer.published);
+        drop(indexer);
+        until("the end of the thread", || {
+            Arc::strong_count(&published) == 1
+        });
+        self.changes = Arc::default();
+        self.store = self.changes.watch(Arc::clone(&self.store));
+    }
+
+    fn head(&self, group: GroupId) -> Head {
+        let head = log::read_head(&*self.store, &group).unwrap();
+        head.unwrap_or_default()
+    }
+
+    fn append(&self, group: GroupId, kind: Kind, target: u64, text: &str) {
+        let mut head = self.head(group);
+        head.seq += 1;
+        let header = EntryHeader {
+            seq: head.seq,
+            hlc: Hlc::from_parts(1_000 + head.seq, 0).as_u64(),
+            kind: kind.into(),
+            target,
+            ..EntryHeader::default()
+        };
+        let content = Content {
+            text: text.to_owned(),
+            ..Content::default()
+        };
+        let before = chain_from(&head.chain).unwrap_or_default();
+        let salt = Bytes::from_static(&[1; 16]);
+        let entry = seal(&before, &header, salt, content.encode_to_vec().into());
+        head.chain = entry.chain.clone();
+        let mut batch = Batch::new();
+        let key = keys::log::key(&group, head.seq);
+        batch.put(Table::Log, key, encode_value(&entry));
+        batch.put(Table::Heads, keys::heads::key(&group), encode_value(&head));
+        self.store.write(batch).unwrap();
+    }
+
+    fn say(&self, group: GroupId, texts: &[&str]) {
+        for text in texts {
+            self.append(group, Kind::Message, 0, text);
+        }
+    }
+
+    fn cut(&self, group: GroupId, seq: u64) {
+        let floor = Floor {
+            seq,
+            ..Floor::default()
+        };
+        let head = Head {
+            floor: Some(floor),
+            ..self.head(group)
+        };
+        let (from, to) = keys::log::range(&group, 0, seq + 1);
+        let mut batch = Batch::new();
+        batch.delete_range(Table::Log, from, to);
+        batch.put(Table::Heads, keys::heads::key(&group), encode_value(&head));
+        self.store.write(batch).unwrap();
+    }
+
+    fn remove(&self, group: GroupId) {
+        let (from, to) = keys::prefix_range(group.as_bytes());
+        let mut batch = Batch::new();
+        batch.delete_range(Table::Log, from.clone(), to.clone());
+        batch.delete_range(Table::Heads, from, to);
+        self.store.write(batch).unwrap();
+    }
+
+    fn files(&self, number: u64, extension: &str) -> Vec<PathBuf> {
+        let files = fs::read_dir(self.folder.path().join(number.to_string()));
+        let paths = files.into_iter().flatten().flatten().map(|f| f.path());
+        paths
+            .filter(|path| path.extension().is_some_and(|end| end == extension))
+            .collect()
+    }
+
+    /// Whether a file of the first index may still have this word, also of a deleted message.
+    fn may_have(&self, word: &str) -> bool {
+        let look = || -> tantivy::Result<bool> {
+            let index = tantivy::Index::open_in_dir(self.folder.path().join("1"))?;
+            let term = Term::from_field_text(index.schema().get_field("words")?, word);
+            let searcher = index.reader()?.searcher();
+            let has_old_files = self.files(1, "term").len() != searcher.segment_readers().len();
+            Ok(has_old_files || searcher.doc_freq(&term)? > 0)
+        };
+        look().unwrap_or(true)
+    }
+}
+
+/// The slots and seqs that the index alone finds; `None` while it lacks a part of the first group.
+fn found(indexer: &Indexer, query: &str, is_similar: bool) -> Option<Vec<(u16, u64)>> {
+    let coverage = indexer.coverage()?;
+    let search = Search {
+        query: query.to_owned(),
+        ..Search::default()
+    };
+    let query = Query::parse(&search, None).unwrap();
+    let groups = VisibleGroups::from([1, 60].map(|slot| (group(slot), Visible::default())));
+    let found = coverage.index.find(&query, is_similar, &groups, None, 100);
+    let found = found.unwrap().into_iter();
+    let is_complete = coverage.has_all_of(&Place::of_origin(group(1)));
+    is_complete.then(|| found.map(|at| (at.group.slot().0, at.seq)).collect())
+}
+
+#[track_caller]
+fn finds(indexer: &Indexer, query: &str, expected: &[(u16, u64)]) {
+    let end = Instant::now() + PATIENCE;
+    while found(indexer, query, false).as_deref() != Some(expected) {
+        let now = found(indexer, query, false);
+        assert!(Instant::now() < end, "{query}: {now:?}, not {expected:?}");
+        std::thread::sleep(Duration::from_millis(10));
+    }
+}
+
+#[test]
+fn the_index_follows_edits_recalls_cuts_and_removals_and_forgets_their_words() {
+    let node = Node::new();
+    node.say(group(1), &["oolong tea", "sencha tea", "mate tea", "tea"]);
+    node.say(group(60), &["rooibos tea"]);
+    let indexer = node.start(Duration::from_millis(100));
+    finds(&indexer, "tea", &[(1, 4), (1, 3), (1, 2), (60, 1), (1, 1)]);
+    assert!(node.may_have("oolong"));
+
+    node.append(group(1), Kind::Edit, 2, "black coffee");
+    node.append(group(1), Kind::Recall, 3, "");
+    finds(&indexer, "tea", &[(1, 4), (60, 1), (1, 1)]);
+    finds(&indexer, "coffee", &[(1, 2)]);
+    node.cut(group(1), 1);
+    node.remove(group(60));
+    finds(&indexer, "tea", &[(1, 4)]);
+    for word in ["oolong", "sencha", "mate", "rooibos"] {
+        until(word, || !node.may_have(word));
+    }
+    assert_eq!(indexer.status().messages, 2);
+}
+
+#[test]
+fn the_index_finds_parts_of_chinese_unfinished_words_and_similar_ones() {
+    let node = Node::new();
+    let texts = ["我家在上海东边", "海上", "Kubernetes 🎉", "kuberntes"];
+    node.say(group(1), &texts);
+    let indexer = node.start(NEVER);
+    finds(&indexer, "上海", &[(1, 1)]);
+    finds(&indexer, "在上海东", &[(1, 1)]);
+    finds(&indexer, "上", &[(1, 2), (1, 1)]);
+    finds(&indexer, "kuber", &[(1, 4), (1, 3)]);
+    finds(&indexer, "kuber ", &[]);
+    finds(&indexer, "k", &[]);
+    finds(&indexer, "🎉", &[(1, 3)]);
+    assert_eq!(found(&indexer, "kuberntes", true), Some(vec![(1, 3)]));
+}
+
+#[test]
+fn a_start_continues_the_index_and_notices_another_history() {
+    let mut node = Node::new();
+    node.say(group(1), &["one tea", "two teas"]);
+    node.say(group(60), &["green tea"]);
+    let indexer = node.start(NEVER);
+    finds(&indexer, "tea", &[(1, 2), (60, 1), (1, 1)]);
+    node.stop(indexer);
+
+    node.say(group(1), &["three teas"]);
+    node.remove(group(60));
+    node.say(group(60), &["milk", "black tea"]);
+    let indexer = node.start(NEVER);
+    finds(&indexer, "tea", &[(1, 3), (60, 2), (1, 2), (1, 1)]);
+    assert_eq!(indexer.status().messages, 5);
+}
+
+#[test]
+fn a_split_keeps_the_index_and_a_purge_drops_what_another_node_has_taken() {
+    let node = Node::new();
+    node.say(group(1), &["tea"]);
+    node.say(group(60), &["tea"]);
+    let indexer = node.start(Duration::from_millis(100));
+    finds(&indexer, "tea", &[(60, 1), (1, 1)]);
+    indexer.set_areas(vec![area(0, 49), area(50, 99)], false);
+    until("two shards", || indexer.status().shards == 2);
+    assert_eq!(found(&indexer, "tea", false), Some(vec![(60, 1), (1, 1)]));
+    indexer.set_areas(vec![area(0, 49)], false);
+    finds(&indexer, "tea", &[(1, 1)]);
+
+    // A node that is short of disk space says that it lacks messages, and indexes them later.
+    indexer.set_areas(vec![area(0, 49)], true);
+    until("a pause", || indexer.status().state == IndexState::Paused);
+    node.say(group(1), &["more tea"]);
+    assert_eq!(found(&indexer, "tea", false), None);
+    indexer.set_areas(vec![area(0, 49)], false);
+    finds(&indexer, "tea", &[(1, 2), (1, 1)]);
+}
+
+#[test]
+fn a_damaged_index_is_replaced_and_the_old_one_answers_during_a_rebuild() {
+    let mut node = Node::new();
+    node.say(group(1), &["tea"]);
+    for (number, extension) in [(1, "term"), (2, "json"), (3, "fast")] {
+        let indexer = node.start(NEVER);
+        finds(&indexer, "tea", &[(1, 1)]);
+        node.stop(indexer);
+        let files = node.files(number, extension);
+        assert!(!files.is_empty(), "index {number}");
+        for file in files {
+            let mut bytes = fs::read(&file).unwrap();
+            bytes[0] ^= 0xff;
+            fs::write(file, bytes).unwrap();
+        }
+    }
+    let indexer = node.start(NEVER);
+    finds(&indexer, "tea", &[(1, 1)]);
+    indexer.rebuild();
+    until("the new index", || {
+        assert_eq!(found(&indexer, "tea", false), Some(vec![(1, 1)]));
+        node.files(4, "json").is_empty()
+    });
+    node.say(group(1), &["tea"]);
+    finds(&indexer, "tea", &[(1, 2), (1, 1)]);
+    assert_eq!(fs::read_dir(node.folder.path()).unwrap().count(), 1);
+}
+
+#[test]
+fn an_index_without_messages_starts_no_writer() {
+    let node = Node::new();
+    node.append(group(1), Kind::Create, 0, "");
+    let indexer = node.start(NEVER);
+    finds(&indexer, "tea", &[]);
+    assert!(!node.folder.path().join("1/.tantivy-writer.lock").exists());
+    node.say(group(1), &["tea"]);
+    finds(&indexer, "tea", &[(1, 2)]);
+    assert!(node.folder.path().join("1/.tantivy-writer.lock").exists());
+}

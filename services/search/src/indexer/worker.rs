@@ -1,0 +1,238 @@
+//! The thread of the index. Each index has a numbered folder, so that a rebuild can write the next
+//! one while the current one answers.
+
+use std::fs;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+use folkmoot_storage::Store;
+use parking_lot::Mutex;
+use tantivy::TantivyError;
+
+use super::changes::Work;
+use super::{IndexOptions, IndexState, Published};
+use crate::feed::{Area, Feed};
+use crate::index::Index;
+
+/// A start verifies the checksums of an index of up to this size, in bytes. A larger one waits for
+/// the first purge.
+const CHECKED_AT_START: u64 = 1_000_000_000;
+/// Pause after the second failure in a row, such as on a full disk.
+const RETRY: Duration = Duration::from_secs(30);
+/// A node that restarts often must purge too, so the first purge comes after this part of the interval.
+const FIRST_PURGE: u32 = 24;
+
+pub(super) struct Worker {
+    options: IndexOptions,
+    store: Arc<dyn Store>,
+    published: Arc<Mutex<Published>>,
+    /// The number of the current folder.
+    number: u64,
+    current: Option<Feed>,
+    /// The index that a rebuild writes.
+    next: Option<Feed>,
+    /// Failed passes in a row.
+    failures: u32,
+    purge_at: Instant,
+    /// Waits for the rewrites of a purge, and verifies the checksums.
+    purging: Option<JoinHandle<()>>,
+}
+
+impl Worker {
+    pub(super) fn new(
+        options: IndexOptions,
+        store: Arc<dyn Store>,
+        published: Arc<Mutex<Published>>,
+    ) -> Self {
+        Self {
+            purge_at: Instant::now() + options.purge_every / FIRST_PURGE,
+            options,
+            store,
+            published,
+            number: 0,
+            current: None,
+            next: None,
+            failures: 0,
+            purging: None,
+        }
+    }
+
+    pub(super) fn run(mut self) {
+        let mut has_work = false;
+        loop {
+            let until = match has_work {
+                true => Instant::now(),
+                false => self.purge_at,
+            };
+            let work = self.options.changes.take(until);
+            if work.stops {
+                return;
+            }
+            let end = Instant::now() + self.options.commit_every;
+            let Some(areas) = &work.areas else {
+                // The first pass compares all heads, so it needs none of this work.
+                has_work = true;
+                thread::sleep(Duration::from_millis(100));
+                continue;
+            };
+            match without_panic(|| self.pass(&work, areas, end)) {
+                Ok(()) => self.failures = 0,
+                Err(error) => {
+                    tracing::error!(%error, "cannot update the search index: checking its files, and trying again");
+                    (self.current, self.next) = (None, None);
+                    self.failures += 1;
+                }
+            }
+            self.publish(areas.len(), work.is_paused);
+            let is_behind = self.current.as_ref().is_none_or(Feed::has_work);
+            has_work = !work.is_paused && (is_behind || self.next.is_some());
+            if self.failures > 1 {
+                thread::sleep(RETRY);
+            } else if has_work || !work.groups.is_empty() || work.sweeps {
+                thread::sleep(end.saturating_duration_since(Instant::now()));
+            }
+        }
+    }
+
+    fn pass(&mut self, work: &Work, areas: &[Area], end: Instant) -> tantivy::Result<()> {
+        let purges = Instant::now() >= self.purge_at;
+        if purges {
+            self.purge_at = Instant::now() + self.options.purge_every;
+        }
+        if work.suspects_damage {
+            (self.current, self.next) = (None, None);
+        }
+        if self.current.is_none() {
+            let index = self.open(work.suspects_damage || self.failures > 0)?;
+            self.current = Some(Feed::new(index, Arc::clone(&self.store)));
+        }
+        if work.rebuilds && self.next.is_none() {
+            let folder = self.folder(self.number + 1);
+            remove(&folder);
+            self.next = Some(Feed::new(Index::open(&folder)?, Arc::clone(&self.store)));
+        }
+        for feed in [&mut self.current, &mut self.next].into_iter().flatten() {
+            feed.set_areas(areas);
+            if work.sweeps || work.is_paused {
+                feed.sweep_again();
+            }
+            if !work.is_paused {
+                feed.pass(&work.groups, end)?;
+            }
+            if purges {
+                feed.delete_other_groups()?;
+            }
+            if work.frees_files {
+                feed.writer.free_files()?;
+            }
+        }
+        if let Some(rebuilt) = self.next.take_if(|next| !next.has_work()) {
+            self.current = Some(rebuilt);
+            remove(&self.folder(self.number));
+            self.number += 1;
+            tracing::info!("the new search index is complete, and has replaced the old one");
+        }
+        if purges {
+            self.purge()?;
+        }
+        Ok(())
+    }
+
+    /// Opens the oldest index, or replaces it with an empty one if it is damaged. Deletes newer ones:
+    /// their rebuild did not end.
+    fn open(&mut self, is_suspected: bool) -> tantivy::Result<Index> {
+        let folders = fs::read_dir(&self.options.folder).into_iter().flatten();
+        let number_of = |folder: fs::DirEntry| folder.file_name().to_str()?.parse::<u64>().ok();
+        let mut numbers: Vec<u64> = folders.flatten().filter_map(number_of).collect();
+        numbers.sort_unstable();
+        for unfinished in numbers.iter().skip(1) {
+            remove(&self.folder(*unfinished));
+        }
+        self.number = numbers.first().copied().unwrap_or(1);
+        let folder = self.folder(self.number);
+        let opened = without_panic(|| {
+            let index = Index::open(&folder)?;
+            if (is_suspected || index.bytes() <= CHECKED_AT_START) && index.has_damaged_files()? {
+                let why = "the checksum of a file is wrong".to_owned();
+                return Err(TantivyError::InternalError(why));
+            }
+            Ok(index)
+        });
+        match opened {
+            Err(error) if !numbers.is_empty() => {
+                tracing::warn!(%error, "the search index is damaged: this node builds a new one from its logs");
+                self.published.lock().coverage = None;
+                remove(&folder);
+                self.number = self.number.saturating_add(1);
+                Index::open(&self.folder(self.number))
+            }
+            opened => opened,
+        }
+    }
+
+    /// Removes the words of deleted messages from the files, and verifies the checksums. Both can
+    /// take long, so another thread waits for them.
+    fn purge(&mut self) -> tantivy::Result<()> {
+        let is_busy = (self.purging.as_ref()).is_some_and(|thread| !thread.is_finished());
+        let Some(feed) = self.current.as_mut().filter(|_| !is_busy) else {
+            return Ok(());
+        };
+        let rewrites = feed.writer.rewrite_deleted()?;
+        let index = Arc::clone(&feed.writer.index);
+        let changes = Arc::clone(&self.options.changes);
+        let finish = move || {
+            for rewrite in rewrites {
+                // It fails if a merge has taken the segment, which removes the words too.
+                if let Err(error) = rewrite.wait() {
+                    tracing::debug!(%error, "a segment of the search index was not rewritten");
+                }
+            }
+            // An error may only mean that a merge has just replaced a file.
+            let is_damaged = index.reload().and_then(|()| index.has_damaged_files());
+            changes.request(|work| {
+                work.suspects_damage |= is_damaged.unwrap_or(false);
+                work.frees_files = true;
+            });
+        };
+        let thread = thread::Builder::new().name("search-purge".to_owned());
+        self.purging = Some(thread.spawn(finish)?);
+        Ok(())
+    }
+
+    fn publish(&self, shards: usize, is_paused: bool) {
+        let state = match &self.current {
+            None => IndexState::Failed,
+            Some(_) if is_paused => IndexState::Paused,
+            Some(_) if self.next.is_some() => IndexState::Rebuilding,
+            Some(feed) if feed.has_work() => IndexState::Building,
+            Some(_) => IndexState::Ready,
+        };
+        let coverage = self.current.as_ref().map(|feed| Arc::new(feed.coverage()));
+        *self.published.lock() = Published {
+            state,
+            shards,
+            coverage,
+        };
+    }
+
+    fn folder(&self, number: u64) -> PathBuf {
+        self.options.folder.join(number.to_string())
+    }
+}
+
+/// Tantivy may panic on a damaged file.
+fn without_panic<T>(work: impl FnOnce() -> tantivy::Result<T>) -> tantivy::Result<T> {
+    let panicked = |_| Err(TantivyError::InternalError("a file is unreadable".into()));
+    catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(panicked)
+}
+
+fn remove(folder: &Path) {
+    if let Err(error) = fs::remove_dir_all(folder)
+        && folder.exists()
+    {
+        tracing::warn!(folder = %folder.display(), %error, "cannot delete an old search index");
+    }
+}

@@ -1,0 +1,51 @@
+//! The order of hits.
+
+use bytes::{Buf, Bytes};
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::SearchHit;
+use folkmoot_wire::{Code, Fault, GroupId};
+
+/// The place of a message among those of all groups. Hits begin with the highest position.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Position {
+    pub(crate) time_ms: u64,
+    pub(crate) group: GroupId,
+    pub(crate) seq: u64,
+}
+
+impl Position {
+    pub(crate) fn of(hit: &SearchHit) -> Option<Self> {
+        let header = hit.entry.as_ref()?.decode_header().ok()?;
+        Some(Self {
+            time_ms: Hlc::from_u64(header.hlc).millis(),
+            group: GroupId::from_slice(&hit.group).ok()?,
+            seq: header.seq,
+        })
+    }
+
+    /// Empty for `None`.
+    pub(crate) fn encode(position: Option<Self>) -> Bytes {
+        let Some(position) = position else {
+            return Bytes::new();
+        };
+        let (time, seq) = (position.time_ms.to_be_bytes(), position.seq.to_be_bytes());
+        [&time[..], &seq[..], &position.group.as_bytes()[..]]
+            .concat()
+            .into()
+    }
+
+    pub(crate) fn decode(mut bytes: &[u8]) -> Result<Option<Self>, Fault> {
+        if bytes.is_empty() {
+            return Ok(None);
+        }
+        Ok(Some(Self {
+            time_ms: bytes.try_get_u64().map_err(|_| invalid_page())?,
+            seq: bytes.try_get_u64().map_err(|_| invalid_page())?,
+            group: GroupId::from_slice(bytes).map_err(|_| invalid_page())?,
+        }))
+    }
+}
+
+pub(crate) fn invalid_page() -> Fault {
+    Fault::new(Code::Invalid, "page: use `next` of the previous answer")
+}
