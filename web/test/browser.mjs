@@ -160,6 +160,14 @@ export class Browser extends Driver {
     await this.call("Input.dispatchKeyEvent", { type: "keyUp", ...about });
   }
 
+  /** Puts a finger on the first of these points, moves it over the others, and lifts it. */
+  async touch(points, times = 1) {
+    const events = points.map((point, at) => ({ type: at === 0 ? "touchStart" : "touchMove", touchPoints: [point] }));
+    const all = Array.from({ length: times }, () => [...events, { type: "touchEnd", touchPoints: [] }]).flat();
+    // Without waiting for each, so that two taps are a double tap on a busy machine too.
+    await Promise.all(all.map((event) => this.call("Input.dispatchTouchEvent", event)));
+  }
+
   async type(selector, text) {
     await this.value(`document.querySelector(${JSON.stringify(selector)}).focus()`);
     await this.insert(text);

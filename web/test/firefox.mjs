@@ -131,6 +131,13 @@ export class Firefox extends Driver {
     await this.call("input.performActions", { context: this.#context, actions: [{ type: "key", id: "keyboard", actions }] });
   }
 
+  async touch([first, ...others], times = 1) {
+    const move = (point) => ({ type: "pointerMove", ...point });
+    const once = [move(first), { type: "pointerDown", button: 0 }, ...others.map(move), { type: "pointerUp", button: 0 }];
+    const actions = Array.from({ length: times }, () => once).flat();
+    await this.call("input.performActions", { context: this.#context, actions: [{ type: "pointer", id: "finger", parameters: { pointerType: "touch" }, actions }] });
+  }
+
   async choose(selector, path) {
     const { nodes } = await this.call("browsingContext.locateNodes", { context: this.#context, locator: { type: "css", value: selector } });
     await this.call("input.setFiles", { context: this.#context, element: { sharedId: nodes[0].sharedId }, files: [path] });

@@ -89,6 +89,23 @@ export class User {
     await this.browser.value(`void ${found}.dispatchEvent(new MouseEvent("contextmenu", { bubbles: true, cancelable: true, clientX: 200, clientY: 200 }))`);
   }
 
+  /** The middle of the last element with this text. */
+  async #pointOf(selector, text) {
+    const found = `[...document.querySelectorAll(${json(selector)})].findLast((one) => one.innerText.includes(${json(text)}))`;
+    await this.sees(found, `${selector} with ${text}`);
+    return this.browser.value(`(({ x, y, width, height }) => ({ x: Math.round(x + width / 2), y: Math.round(y + height / 2) }))(${found}.getBoundingClientRect())`);
+  }
+
+  async tap(selector, text = "", times = 1) {
+    await this.browser.touch([await this.#pointOf(selector, text)], times);
+  }
+
+  /** Moves a finger by `across` pixels to the right. */
+  async swipe(selector, text, across) {
+    const { x, y } = await this.#pointOf(selector, text);
+    await this.browser.touch([0, 0.25, 0.5, 0.75, 1].map((part) => ({ x: Math.round(x + part * across), y })));
+  }
+
   /** Looks for what people with a screen reader, a keyboard or weak eyes cannot use. */
   async audit(what) {
     await this.browser.value(`${axe}; void 0`);

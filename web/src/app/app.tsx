@@ -1,19 +1,21 @@
 /** The whole app of a signed-in user: the list of conversations, and one of them. */
-import { Suspense, useCallback, useEffect, useMemo, useState, type ComponentProps } from "react";
+import { Suspense, useCallback, useEffect, useMemo, useState, type ComponentProps, type PointerEvent } from "react";
 import { useChat, useConversations } from "./chat.ts";
 import { useTypingAnywhere } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { Conversation } from "./conversation.tsx";
 import { useWatchedFriends } from "./friends/contacts.ts";
+import { PHONE } from "./hooks.ts";
 import { useParser } from "./markup.ts";
 import { useNotifications } from "./notifications.ts";
 import { Boundary } from "./parts/boundary.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Notes } from "./parts/popover.tsx";
+import { followSwipe } from "./parts/swipe.ts";
 import { t } from "./preferences.ts";
 import { useRemovals } from "./removals.ts";
-import { go, useRoute } from "./route.ts";
+import { back, go, useRoute } from "./route.ts";
 import { useSession } from "./session.ts";
 import { Sidebar } from "./sidebar.tsx";
 import { useTitle } from "./title.ts";
@@ -42,6 +44,9 @@ export function App() {
     document.title = `${unread > 0 ? `(${unread}) ` : ""}${title || config.title}`;
   }, [unread, title, config.title]);
 
+  // The icon of the installed app.
+  useEffect(() => void navigator.setAppBadge?.(unread).catch(() => {}), [unread]);
+
   useEffect(() => {
     const keys = (event: KeyboardEvent): void => {
       const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
@@ -61,10 +66,15 @@ export function App() {
     setTarget({ group, seq });
   }, []);
   const shows = (route.page ?? route.link) !== undefined ? "conversation" : route.group === undefined ? "list" : route.panel === undefined ? "conversation" : "panel";
+  const swipeBack = (event: PointerEvent): void => {
+    if (!matchMedia(PHONE).matches) return;
+    const element = (event.target as Element).closest<HTMLElement>(".panel, main");
+    followSwipe(event, { element, right: () => back(route.panel === undefined ? {} : { group: route.group }) });
+  };
   return (
     <div className={`app shows-${shows}`}>
       <Sidebar current={route.group} onNew={() => setDialog("new")} onSettings={() => setDialog("settings")} onFound={find} />
-      <div className="stage">
+      <div className="stage" onPointerDown={swipeBack}>
         <Connection />
         {route.page === "friends" ? <Boundary><Suspense><Friends /></Suspense></Boundary>
           : route.link !== undefined ? <Boundary key={route.link}><Suspense><LinkPage link={route.link} /></Suspense></Boundary> : route.group === undefined

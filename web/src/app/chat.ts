@@ -38,6 +38,8 @@ export class Chat {
   readonly drafts: LocalValues<Draft>;
   /** By the id of the group. */
   readonly threadMarks: LocalValues<ThreadMarks>;
+  /** Where the user was reading, and when they left, by the id of the group. */
+  readonly places: LocalValues<{ seq?: number | undefined; time?: number | undefined }>;
   /** The values of `useTyped`. */
   readonly typed = new Map<string, unknown>();
   /** The groups that the user has left on this page, until they have left the list too. */
@@ -60,6 +62,7 @@ export class Chat {
     this.names = new NameCache(client, keptAs);
     this.drafts = new LocalValues(keptAs && `drafts in ${keptAs}`);
     this.threadMarks = new LocalValues(keptAs && `threads in ${keptAs}`);
+    this.places = new LocalValues(keptAs && `places in ${keptAs}`);
     this.previews = new Previews(keptAs);
     this.uploads = new Uploads(keptAs, (id) => this.open(id));
     void this.uploads.restore();
@@ -145,6 +148,7 @@ export class Chat {
     this.names.forget();
     this.drafts.forget();
     this.threadMarks.forget();
+    this.places.forget();
     await Promise.all([uploads, this.previews.forget()]);
   }
 }

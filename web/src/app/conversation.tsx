@@ -1,5 +1,5 @@
 /** An open conversation: its head, its messages and the place to write. */
-import { Suspense, useEffect, useRef } from "react";
+import { Suspense, useEffect, useMemo, useRef, useState } from "react";
 import { useChat, useConversation, useConversations } from "./chat.ts";
 import { Composer, type ComposerHandle } from "./composer/composer.tsx";
 import { focusComposer } from "./composer/focus.ts";
@@ -7,7 +7,7 @@ import { useConversationMenu } from "./conversation_menu.tsx";
 import { BlockedPeer } from "./friends/blocked.tsx";
 import { useContact, useContacts } from "./friends/contacts.ts";
 import { Above } from "./group/above.tsx";
-import { useReadSettings, useRole, useSettings } from "./group/live.ts";
+import { isOnlyForOwner, useReadSettings, useRole, useSettings } from "./group/live.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost, type Route } from "./host.ts";
 import { useParser } from "./markup.ts";
@@ -20,12 +20,29 @@ import { lazyPart } from "./parts/lazy.ts";
 import { anchorOf, tell } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import { useWriters } from "./presence.ts";
-import { Role, type Conversation as Summary, type Group } from "./sdk.ts";
-import { ActionsProvider } from "./timeline/actions.ts";
+import { Role, type Conversation as Summary, type Group, type Message } from "./sdk.ts";
+import { ActionsProvider, SelectionProvider, type Actions, type Selection } from "./timeline/actions.ts";
 import { useTitle } from "./title.ts";
 import { Timeline } from "./timeline/timeline.tsx";
 
 const Entrance = lazyPart(() => import("./invites/entrance.tsx"), "Entrance");
+const SelectionBar = lazyPart(() => import("./timeline/selection.tsx"), "SelectionBar");
+
+const SELECTED_MOST = 100;
+
+/** The selection ends with its last message. */
+function toggled(selection: Selection, message: Message): Selection {
+  const changed = new Map(selection);
+  if (!changed.delete(message.seq) && changed.size < SELECTED_MOST) changed.set(message.seq, message);
+  return changed.size === 0 ? undefined : changed;
+}
+
+/** Opening a conversation ends its mark as unread. A mark that the user sets while it is open stays. */
+function useOpenedMark(group: Group, conversation: Summary | undefined): void {
+  useEffect(() => {
+    if (conversation?.markedUnread === true) group.setOwn({ markedUnread: false }).catch(() => {});
+  }, [group, conversation === undefined]);
+}
 
 export function Conversation({ group, route, target, onReached }: {
   group: Group; route: Route;
@@ -38,7 +55,10 @@ export function Conversation({ group, route, target, onReached }: {
   const me = useMe();
   const composer = useRef<ComposerHandle>(null);
   const hadPanel = useRef(false);
-  const { actions, about, setAbout, lastOwn, timeline, shown } = useOpened(group, (thread) => go({ group: id, panel: "thread", thread }));
+  const { actions: opening, about, setAbout, lastOwn, timeline, shown } = useOpened(group, (thread) => go({ group: id, panel: "thread", thread }));
+  const [selection, setSelection] = useState<Selection>();
+  const actions = useMemo<Actions>(() => ({ ...opening, select: (message) => setSelection((now) => toggled(now, message)) }), [opening]);
+  useOpenedMark(group, conversation);
   useEvents(group, "error", "members");
   useParser();
   useReadSettings(group);
@@ -68,6 +88,15 @@ export function Conversation({ group, route, target, onReached }: {
     }));
   }, [group, target]);
 
+  // A link to a message leaves the address when it has led there, so that it works again.
+  const hasEntries = group.entries.length > 0;
+  useEvents(route.message === undefined ? undefined : group, "entries");
+  useEffect(() => {
+    if (route.message === undefined || !hasEntries || timeline.current === undefined) return;
+    void timeline.current.jump(route.message);
+    go({ group: id }, true);
+  }, [route.message, hasEntries]);
+
   const Frame = ownsPage ? "main" : "div";
   return (
     <ActionsProvider value={actions}>
@@ -76,9 +105,12 @@ export function Conversation({ group, route, target, onReached }: {
         {isOutside ? <Outside group={group} /> : (
           <>
             <Above key={`above ${id}`} group={group} panel={route.panel} />
-            <Timeline key={id} group={group} handle={timeline} onWrite={() => composer.current?.focus()} />
+            <SelectionProvider value={selection}>
+              <Timeline key={id} group={group} handle={timeline} onWrite={() => composer.current?.focus()} />
+            </SelectionProvider>
             <Typing group={group} />
-            {blockedPeer !== undefined ? <BlockedPeer user={blockedPeer} name={title} />
+            {selection !== undefined ? <Suspense><SelectionBar group={group} selected={selection} onEnd={() => setSelection(undefined)} /></Suspense>
+              : blockedPeer !== undefined ? <BlockedPeer user={blockedPeer} name={title} />
               : group.lost !== undefined ? <p className="composer-gone">{t.lost}</p>
               : settings?.dissolved === true ? <Dissolved group={group} />
               : isChannel ? <p className="composer-gone">{t.group.channel}</p> : (
@@ -105,16 +137,18 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
   const peer = conversation?.peer;
   const { online } = useContacts();
   const isOnline = peer !== undefined && (group.presence.people.has(peer) || online.has(peer));
-  const below = peer !== undefined ? (isOnline ? t.online : "") : group.memberCount === undefined ? "" : t.memberCount(group.memberCount);
+  const settings = useSettings(group);
+  const below = peer !== undefined ? (isOnline ? t.online : "") : isOnlyForOwner(settings) ? t.onlyForYou : group.memberCount === undefined ? "" : t.memberCount(group.memberCount);
   const toggle = (panel: string): void => (route.panel === panel ? back({ group: group.id }) : go({ group: group.id, panel }, route.panel !== undefined));
   return (
     <header className="conversation-head">
       <IconButton icon="back" label={t.back} className="only-phone" onClick={() => back({})} />
       <button className="conversation-title" onClick={() => toggle("members")} title={t.members}>
-        <Avatar id={peer ?? group.id} name={title} size={38} group={peer === undefined} online={isOnline} picture={useSettings(group)?.picture ?? conversation?.picture} />
+        <Avatar id={peer ?? group.id} name={title} size={38} group={peer === undefined} online={isOnline} picture={settings?.picture ?? conversation?.picture} />
         <span className="two-lines"><h1 dir="auto">{title}</h1>{below !== "" && <small>{below}</small>}</span>
       </button>
       {client.store !== undefined && <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />}
+      <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />
       <IconButton icon="people" className="no-phone" label={t.members} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />
       {conversation !== undefined && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}
       {menu.shown}

@@ -13,6 +13,7 @@ import { useTitle } from "./title.ts";
 const Clear = lazyPart(() => import("./own/dialogs.tsx"), "Clear");
 
 const Notify = lazyPart(() => import("./own/notify.tsx"), "Notify");
+const ChooseFolder = lazyPart(() => import("./own/folders.tsx"), "ChooseFolder");
 
 const MUTE_HOURS = 8;
 
@@ -22,16 +23,18 @@ export function useConversationMenu(): { open: (conversation: Conversation, anch
   const [leaving, setLeaving] = useState<{ conversation: Conversation; title: string }>();
   const [clearing, setClearing] = useState<{ group: string; title: string }>();
   const [choosing, setChoosing] = useState<Conversation>();
+  const [filing, setFiling] = useState<Conversation>();
   const shown = (
     <>
       {menu !== undefined && (
         <ConversationMenu
-          {...menu} onClose={() => setMenu(undefined)} onLeave={(title) => setLeaving({ conversation: menu.conversation, title })}
+          {...menu} onFolder={() => setFiling(menu.conversation)} onClose={() => setMenu(undefined)} onLeave={(title) => setLeaving({ conversation: menu.conversation, title })}
           onClear={(title) => setClearing({ group: menu.conversation.group, title })} onNotify={() => setChoosing(menu.conversation)}
         />
       )}
       {clearing !== undefined && <Suspense><Clear {...clearing} onClose={() => setClearing(undefined)} /></Suspense>}
       {choosing !== undefined && <Suspense><Notify conversation={choosing} onClose={() => setChoosing(undefined)} /></Suspense>}
+      {filing !== undefined && <Suspense><ChooseFolder conversation={filing} onClose={() => setFiling(undefined)} /></Suspense>}
       {leaving !== undefined && <Leave {...leaving} onClose={() => setLeaving(undefined)} />}
     </>
   );
@@ -61,13 +64,14 @@ function Leave({ conversation: { group: id }, title, onClose }: { conversation: 
   return <Confirm title={t.leaveSure(title)} help={t.leaveHelp} action={t.leave} onClose={onClose} onConfirm={leave} />;
 }
 
-function ConversationMenu({ conversation, anchor, onClose, onLeave, onClear, onNotify }: {
+function ConversationMenu({ conversation, anchor, onClose, onLeave, onClear, onNotify, onFolder }: {
+  onFolder: () => void;
   conversation: Conversation; anchor: Anchor; onClose: () => void; onLeave: (title: string) => void; onClear: (title: string) => void; onNotify: () => void;
 }) {
   const chat = useChat();
   const { go } = useHost();
   const title = useTitle(conversation);
-  const { group: id, muted, pinned, hidden, peer, unread } = conversation;
+  const { group: id, muted, pinned, hidden, peer, unread, markedUnread } = conversation;
   const attempt = (work: () => Promise<unknown>) => (): void => {
     work().catch((error: unknown) => tell(t.somethingFailed(reason(error))));
   };
@@ -76,11 +80,14 @@ function ConversationMenu({ conversation, anchor, onClose, onLeave, onClear, onN
     <Menu
       anchor={anchor} label={title} onClose={onClose}
       items={[
-        unread > 0 && { icon: "check", text: t.markRead, run: attempt(async () => {
+        unread > 0 || markedUnread ? { icon: "check", text: t.markRead, run: attempt(async () => {
           const group = await chat.ready(id);
+          if (markedUnread) await group.setOwn({ markedUnread: false });
           await group.markRead(Math.max(conversation.last?.seq ?? 0, group.head.seq));
-        }) },
+        }) } : { icon: "unread", text: t.markUnread, run: set({ markedUnread: true }) },
+        { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
         { icon: "pin", text: pinned ? t.unpin : t.pin, run: set({ pinned: !pinned }) },
+        { icon: "folder", text: t.moveToFolder, run: onFolder },
         { icon: muted ? "bell" : "bellOff", text: muted ? t.unmute : t.mute, run: set({ muted: !muted }) },
         !muted && { icon: "clock", text: t.muteHours(MUTE_HOURS), run: set({ mutedFor: MUTE_HOURS * 3_600_000 }) },
         peer === undefined && { icon: "bell", text: t.notifications, run: onNotify },

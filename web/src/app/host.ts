@@ -12,6 +12,8 @@ export interface Route {
   /** What is shown beside the group: `members`, `search`, or `thread` with its first message. */
   readonly panel?: string | undefined;
   readonly thread?: number | undefined;
+  /** The message to which a link leads. */
+  readonly message?: number | undefined;
 }
 
 export interface Host {
@@ -29,6 +31,8 @@ export interface Host {
   readonly closeOnBack?: (close: () => void) => () => void;
   /** What users pass on to invite somebody with this link. */
   readonly linkAddress: (link: string) => string;
+  /** The link to a message, if the page has addresses. */
+  readonly messageAddress?: (group: string, seq: number) => string;
 }
 
 const Context = createContext<Host | undefined>(undefined);

@@ -6,7 +6,7 @@ const KEPT_MOST = 200;
 
 /** Small values of one user that survive a reload, by a key. A value without fields takes no room. */
 export class LocalValues<T extends object> extends Emitter<{ change: undefined }> {
-  readonly #name: string | undefined;
+  #name: string | undefined;
   #values = new Map<string, T>();
   /** The browser has everything that this page has, and maybe more from other tabs. */
   #isSaved = true;
@@ -47,6 +47,7 @@ export class LocalValues<T extends object> extends Emitter<{ change: undefined }
     } catch {
       // Then there is nothing to forget.
     }
+    this.#name = undefined; // components still save something when they close
   }
 
   #read(): void {

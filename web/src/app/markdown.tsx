@@ -21,6 +21,9 @@ function safeAddress(address: string): string | undefined {
   }
 }
 
+/** Links to messages and invitations need no further tab. */
+const isInApp = (href: string): boolean => href.startsWith(`${location.origin}${location.pathname}#/`);
+
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
 /** Emphasises the names of mentioned people in a text. */
@@ -49,7 +52,7 @@ function elements(tokens: readonly Token[], text: (content: string) => ReactNode
     if (token.nesting === 1) {
       if (token.type === "link_open") {
         const href = safeAddress(String(token.attrGet("href") ?? ""));
-        open((children) => (href === undefined ? children : <a href={href} target="_blank" rel="noopener noreferrer nofollow">{children}</a>));
+        open((children) => (href === undefined ? children : <a href={href} target={isInApp(href) ? undefined : "_blank"} rel="noopener noreferrer nofollow">{children}</a>));
       } else if (token.type === "heading_open") open((children) => <p className="heading"><strong>{children}</strong></p>);
       else if (token.type === "list_item_open") open((children) => <li dir="auto" value={token.info || undefined}>{children}</li>);
       else if (token.hidden || !TAGS.has(token.tag)) open((children) => children);

@@ -2,6 +2,7 @@
 import { Suspense } from "react";
 import { EmojiPopover } from "./composer/emoji.tsx";
 import { isInTime, useRole, useSettings } from "./group/live.ts";
+import { useHost } from "./host.ts";
 import { useMe } from "./names.ts";
 import { IconButton } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
@@ -27,6 +28,7 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
 }) {
   const me = useMe();
   const actions = useActions();
+  const { messageAddress } = useHost();
   const settings = useSettings(group);
   const role = useRole(group);
   const { seq, sender, text, recalled, thread, entry, reactions, poll, packet } = message;
@@ -55,7 +57,7 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
     case "voters": return <Dialog title={t.whoVoted} onClose={onClose}><Suspense><Voters group={group} message={message} /></Suspense></Dialog>;
     case "closePoll": return <Confirm title={t.closePollSure} action={t.closePoll} onClose={onClose} onConfirm={closePoll} />;
     case "packet": return <Suspense><OpenPacket group={group} message={message} onClose={onClose} /></Suspense>;
-    case "forward": return <Suspense><Forward group={group} message={message} onClose={onClose} /></Suspense>;
+    case "forward": return <Suspense><Forward group={group} messages={[message]} onClose={onClose} /></Suspense>;
     case "hide": return <Suspense><DeleteForMe group={group} seq={seq} onClose={onClose} /></Suspense>;
     case "recall": return <Confirm title={t.recallSure} action={t.recall} onClose={onClose} onConfirm={recall} />;
   }
@@ -77,6 +79,8 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
         { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) },
         packet === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
         text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
+        messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
+        actions.select !== undefined && thread === undefined && { icon: "select", text: t.select, run: () => actions.select?.(message) },
         mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
         isOwn && entry.kind === "message" && poll === undefined && packet === undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
         { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },

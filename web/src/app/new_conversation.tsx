@@ -3,6 +3,7 @@ import { Suspense, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
 import { openDirect } from "./friends/contacts.ts";
 import { useMe, useName } from "./names.ts";
+import { NotesToSelf } from "./own/to_self.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Dialog } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
@@ -29,6 +30,7 @@ export function NewConversation({ onClose }: { onClose: () => void }) {
       </div>
       {kind === "direct" ? <Direct onDone={done} /> : kind === "group" ? <NewGroup onDone={done} /> : kind === "join" ? <JoinGroup onDone={done} onClose={onClose} />
         : <Suspense><Nearby onDone={done} /></Suspense>}
+      {kind === "direct" && <NotesToSelf onDone={done} />}
     </Dialog>
   );
 }

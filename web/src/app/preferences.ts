@@ -94,6 +94,7 @@ const daysSince = (time: number): number => Math.round((startOfDay(Date.now()) -
 export const isSameDay = (a: number, b: number): boolean => startOfDay(a) === startOfDay(b);
 export const clock = (time: number): string => format("clock", { hour: "numeric", minute: "2-digit" }).format(time);
 export const moment = (time: number): string => format("moment", { dateStyle: "full", timeStyle: "short" }).format(time);
+export const dayAndTime = (time: number): string => format("day and time", { dateStyle: "medium", timeStyle: "short" }).format(time);
 
 /** The day, for a divider. */
 export function day(time: number): string {

@@ -20,9 +20,10 @@ function parse(hash: string): Route {
   if (group === "friends") return { page: "friends" };
   if (group.includes(".") && !group.includes("=")) return { link: group };
   if (!isGroupId(group)) return NONE;
-  const thread = Number(seq);
-  if (panel !== "thread") return { group, panel: panel || undefined };
-  return Number.isSafeInteger(thread) && thread > 0 ? { group, panel, thread } : { group };
+  if (panel !== "thread" && panel !== "message") return { group, panel: panel || undefined };
+  const number = Number(seq);
+  if (!Number.isSafeInteger(number) || number <= 0) return { group };
+  return panel === "thread" ? { group, panel, thread: number } : { group, message: number };
 }
 
 function current(): Route {
@@ -44,8 +45,8 @@ function listen(changed: () => void): () => void {
 
 export const useRoute = (): Route => useSyncExternalStore(listen, current);
 
-function addressOf({ page, group, link, panel, thread }: Route): string {
-  const parts = [page, link, group, panel, thread].filter((part) => part !== undefined);
+function addressOf({ page, group, link, panel, thread, message }: Route): string {
+  const parts = [page, link, group, panel, thread, message && `message/${message}`].filter((part) => part !== undefined);
   return `#/${parts.join("/")}`;
 }
 
@@ -107,8 +108,10 @@ export function back(otherwise: Route): void {
   history.go(-1 - replaced - Number(isSpare));
 }
 
+const fullAddress = (to: Route): string => new URL(addressOf(to), location.origin + location.pathname).href;
+
 /** The host of a page that owns its document and its address. */
 export const wholePage: Host = {
   root: document, overlays: document.body, ownsPage: true, go, back, closeOnBack,
-  linkAddress: (link) => new URL(addressOf({ link }), location.origin + location.pathname).href,
+  linkAddress: (link) => fullAddress({ link }), messageAddress: (group, message) => fullAddress({ group, message }),
 };

@@ -10,6 +10,7 @@ import { useContact, useContacts } from "./friends/contacts.ts";
 import { FriendsButton } from "./friends/button.tsx";
 import { PHONE, useEvents, useMedia } from "./hooks.ts";
 import { isComposing, moveFocus } from "./keys.ts";
+import { isUnread, useListFilter } from "./list_filter.tsx";
 import { plain } from "./markup.ts";
 import { contains } from "./matching.ts";
 import { lineOf } from "./media/files.ts";
@@ -73,8 +74,9 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
     focusComposer(document); // the conversation may have been open before
   };
   const isKnown = client.state === "online" && client.conversations.loaded;
-  const shown = conversations.filter((one) => !one.hidden || one.unread > 0);
-  const hidden = conversations.filter((one) => one.hidden && one.unread === 0);
+  const filter = useListFilter(conversations, current);
+  const shown = filter.passed.filter((one) => !one.hidden || isUnread(one));
+  const hidden = filter.passed.filter((one) => one.hidden && !isUnread(one));
   const box = useRef<HTMLDivElement>(null);
   const virtualizer = useVirtualizer({ count: shown.length, getScrollElement: () => box.current, estimateSize: () => ENTRY_PX, overscan: 6 });
   const entry = (one: Conversation) => (
@@ -98,6 +100,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
         <FriendsButton />
         <IconButton icon="plus" label={t.newConversation} className="is-accent" onClick={onNew} />
       </div>
+      {text.trim() === "" && filter.buttons}
       {text.trim() !== "" ? <Results text={text} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
         <div ref={box} className="conversation-list" onKeyDown={searchKeys}>
           <ul className="entries" style={{ height: virtualizer.getTotalSize() }}>
@@ -106,6 +109,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
               return one && <li key={one.group} style={{ transform: `translateY(${start}px)` }}>{entry(one)}</li>;
             })}
           </ul>
+          {filter.passed.length === 0 && !filter.isAll && <p className="empty">{t.allRead}</p>}
           {conversations.length === 0 && (
             <div className="empty">
               <strong>{isKnown ? t.noConversations : t.connecting}</strong>
@@ -125,7 +129,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
 function Entry({ conversation, isCurrent, me, onMenu }: {
   conversation: Conversation; isCurrent: boolean; me: string | undefined; onMenu: (anchor: Anchor) => void;
 }) {
-  const { group, peer, last, unread, mentions, applicants, muted, pinned, draft } = conversation;
+  const { group, peer, last, unread, mentions, mentionsAll = 0, markedUnread, applicants, muted, pinned, draft } = conversation;
   const title = useTitle(conversation);
   const isOnline = useContacts().online.has(peer ?? "");
   const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
@@ -137,7 +141,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
   };
   return (
     <a
-      className={`entry${isCurrent ? " is-current" : ""}${unread > 0 && !muted ? " is-unread" : ""}`} href={`#/${group}`} aria-current={isCurrent ? "page" : undefined}
+      className={`entry${isCurrent ? " is-current" : ""}${isUnread(conversation) && !muted ? " is-unread" : ""}`} href={`#/${group}`} aria-current={isCurrent ? "page" : undefined}
       onClick={(event) => { event.preventDefault(); go({ group }); }} onContextMenu={menu}
       onKeyDown={(event) => event.key === "F10" && event.shiftKey && onMenu(anchorOf(event.currentTarget))}
     >
@@ -149,15 +153,16 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
           {last !== undefined && <time>{short(last.time)}</time>}
         </span>
         <span className="line">
-          <span className="last" dir="auto">
-            {draft !== undefined && !isCurrent ? <><span className="draft">{t.draft}: </span>{plain(draft)}</>
+          <span className="last">
+            {draft !== undefined && !isCurrent ? <><span className="draft">{t.draft}: </span><bdi>{plain(draft)}</bdi></>
               : last === undefined ? "" : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
-                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && `${last.sender === me ? t.you : sender}: `}{lineOf(last.text)}</>}
+                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && <><bdi>{last.sender === me ? t.you : sender}</bdi>: </>}<bdi>{lineOf(last.text)}</bdi></>}
           </span>
           {applicants > 0 && <span className="badge is-mention" title={t.group.applicants(applicants)}>+{applicants}</span>}
-          {mentions > 0 && <span className="badge is-mention" title={t.mentionCount(mentions)}>@</span>}
+          {mentions + mentionsAll > 0 && <span className="badge is-mention" title={t.mentionCount(mentions + mentionsAll)}>@</span>}
           {unread > 0 && <span className={muted ? "badge is-muted" : "badge"} aria-label={t.unreadCount(badge(unread))}>{badge(unread)}</span>}
-          {unread === 0 && pinned && <span title={t.pinned}><Icon name="pin" size={14} /></span>}
+          {unread === 0 && markedUnread && <span className="badge is-dot" role="img" aria-label={t.markedUnread} />}
+          {!isUnread(conversation) && pinned && <span title={t.pinned}><Icon name="pin" size={14} /></span>}
         </span>
       </span>
     </a>

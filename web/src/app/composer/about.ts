@@ -6,7 +6,7 @@ import type { Group, Message } from "../sdk.ts";
 import { draftKey } from "./drafts.ts";
 
 /** What the user writes about: an answer to a message, or the new text of one. */
-export type About = { readonly kind: "reply" | "edit"; readonly message: Message };
+export type About = { readonly kind: "reply" | "edit"; readonly message: Message; readonly isRestored?: boolean };
 
 /** What the user writes about in a group or thread. It is the same when the user comes back. */
 export function useAbout(group: Group, thread?: number): [About | undefined, (about: About | undefined) => void] {
@@ -23,7 +23,7 @@ export function useAbout(group: Group, thread?: number): [About | undefined, (ab
       const message = group.view.get(kept.seq) ?? (await group.message(kept.seq));
       if (drafts.get(key)?.about?.seq !== kept.seq) return;
       if (message === undefined || message.recalled) drafts.update(key, { about: undefined, edited: undefined });
-      else show((now) => now ?? { kind: kept.kind, message });
+      else show((now) => now ?? { kind: kept.kind, message, isRestored: true });
     };
     restore().catch(() => {}); // the next connection repeats it
   }, [drafts, group, key, isOnline]);

@@ -1,8 +1,10 @@
 /** Where the user writes: with Markdown, emoji, mentions, and a draft that survives a reload. */
 import { Suspense, useEffect, useImperativeHandle, useLayoutEffect, useRef, useState, type KeyboardEvent, type Ref } from "react";
 import { useChat } from "../chat.ts";
+import { useMayMentionAll } from "../group/live.ts";
 import { useMute } from "../group/muted.ts";
-import { TOUCH, useEvents, useMedia } from "../hooks.ts";
+import { useSlowMode } from "../group/slow.ts";
+import { hasScreenKeyboard, TOUCH, useEvents, useMedia } from "../hooks.ts";
 import { hasFocus, isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
 import { ChosenFiles, useAddFiles, useDrop } from "../media/chosen.tsx";
@@ -18,7 +20,7 @@ import type { Group, Message, NewPoll, UploadOptions } from "../sdk.ts";
 import type { About } from "./about.ts";
 import { draftKey } from "./drafts.ts";
 import { EmojiPopover } from "./emoji.tsx";
-import { afterEdit, mentionedIn } from "./mentions.ts";
+import { afterEdit, mentionedIn, mentionsEverybody } from "./mentions.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
@@ -52,6 +54,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const chat = useChat();
   const { client, drafts, hasFiles, names, uploads } = chat;
   const mute = useMute(group);
+  const slow = useSlowMode(group);
+  const mayMentionAll = useMayMentionAll(group);
   useEvents(uploads, "change", "progress");
   const hasTouch = useMedia(TOUCH);
   const area = useRef<HTMLTextAreaElement>(null);
@@ -90,7 +94,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   useEffect(() => (hasDraft ? group.on("draft", setWritten) : undefined), [group, hasDraft]);
   useEffect(() => {
     if (isEdit) setEdited(drafts.get(key)?.edited ?? about.message.text);
-    if (about !== undefined) area.current?.focus();
+    // An answer that the user began at an earlier visit must not open the keyboard of a phone.
+    if (about !== undefined && !(about.isRestored && hasScreenKeyboard())) area.current?.focus();
   }, [about, isEdit]);
   // Browsers put the caret before the text with which a field begins.
   useLayoutEffect(() => {
@@ -179,10 +184,12 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       }
       return;
     }
+    if (slow?.mustWait === true) return tell(slow.words);
     const members = [...group.members.values()].flatMap(({ user, nick }) => [{ user, nick }, { user, nick: names.known(user) ?? "" }]);
     const isAction = wanted.startsWith("/me ");
     const more = {
       mentions: mentionedIn(text, members, drafts.get(key)?.picked ?? []).slice(0, MENTIONS_MOST),
+      mentionsAll: mayMentionAll && mentionsEverybody(text, members, drafts.get(key)?.picked ?? []),
       ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }),
     };
     try {
@@ -194,7 +201,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     drafts.update(key, { picked: undefined });
     reportStopped();
     write("", 0);
-    area.current?.focus();
+    if (wanted !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
 
@@ -247,6 +254,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   return (
     <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); void send(); }}>
       {mute !== undefined && <p className="composer-muted" role="status"><Icon name="clock" size={16} />{mute}</p>}
+      {mute === undefined && slow !== undefined && <p className="composer-muted"><Icon name="clock" size={16} />{slow.words}</p>}
       {about !== undefined && (
         <div className="about">
           <Icon name={isEdit ? "edit" : "reply"} size={18} />
@@ -268,7 +276,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           onChange={({ target }) => {
             addFiles([...(target.files ?? [])]);
             target.value = ""; // the same file can be chosen again
-            area.current?.focus();
+            if (!hasScreenKeyboard()) area.current?.focus();
           }}
         />
         {hasFiles && <IconButton icon="smile" label={t.emoji} onClick={(event) => setEmoji(anchorOf(event.currentTarget))} />}

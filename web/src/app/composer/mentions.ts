@@ -57,3 +57,10 @@ export function mentionedIn(text: string, members: readonly Named[], picked: rea
   });
   return [...new Set(users)];
 }
+
+/** The names with which an admin mentions all members, in each language of the app. */
+export const ALL_NAMES = ["all", "所有人"];
+
+/** Whether a text mentions all members. A member with a longer name, such as `@All Stars`, comes first. */
+export const mentionsEverybody = (text: string, members: readonly Named[], picked: readonly Picked[]): boolean =>
+  mentionedIn(text, [...members, ...ALL_NAMES.map((nick) => ({ user: "", nick }))], picked).includes("");

@@ -1,11 +1,13 @@
 /** Completes what the user is writing: names after an @, emoji after a colon, and commands after a slash. */
 import { useEffect, useState, type ReactNode } from "react";
+import { useMayMentionAll } from "../group/live.ts";
 import { wordStartIn } from "../matching.ts";
 import { useAllNames, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Member, SlashCommand } from "../sdk.ts";
-import { mentionAt } from "./mentions.ts";
+import { ALL_NAMES, mentionAt } from "./mentions.ts";
 
 export interface Suggestion {
   readonly key: string;
@@ -86,16 +88,20 @@ export function useSuggestions(group: Group, text: string, caret: number, me: st
   const emoji = emojiWord(text, caret);
   const found = useEmoji(emoji?.word);
   const commands = useCommands(group, text, caret);
+  const offersAll = useMayMentionAll(group) && mention !== undefined && ALL_NAMES.some((name) => name.startsWith(mention.prefix.toLowerCase()));
   if (commands.length > 0) {
     return commands.map(({ name, hint, bot }) => (
       { key: `${bot}/${name}`, picture: <Avatar id={bot} name={bot} size={28} />, text: `/${name}`, hint, insert: `/${name} `, start: 0 }
     ));
   }
-  if (mention !== undefined && members.length > 0) {
-    return members.map((member) => ({
+  if (mention !== undefined && (members.length > 0 || offersAll)) {
+    const picture = <span className="emoji-picture"><Icon name="announcement" /></span>;
+    const all = offersAll ? [{ key: "all", picture, text: `@${t.all}`, hint: t.allHelp, insert: `@${t.all} `, start: mention.start }] : [];
+    // It comes last, so that Enter after a bare @ never notifies everybody.
+    return members.map((member): Suggestion => ({
       key: member.user, picture: <Avatar id={member.user} name={member.nick} size={28} />, text: member.nick,
       insert: `@${member.nick} `, start: mention.start, member,
-    }));
+    })).concat(all);
   }
   if (emoji === undefined) return [];
   return found.map(({ unicode, name }) => (

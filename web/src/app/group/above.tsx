@@ -13,7 +13,7 @@ import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
-import { useRole, useSettings } from "./live.ts";
+import { isOnlyForOwner, useRole, useSettings } from "./live.ts";
 
 // Few users see it, and it brings the encoder of QR codes.
 const TeamInvitation = lazyPart(() => import("../invites/team.tsx"), "TeamInvitation");
@@ -45,7 +45,7 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   const { mayInviteAccounts } = useChat();
   const { go } = useHost();
   const settings = useSettings(group);
-  const isAdmin = useRole(group) >= Role.ADMIN && settings?.dissolved === false;
+  const isAdmin = useRole(group) >= Role.ADMIN && settings?.dissolved === false && !isOnlyForOwner(settings);
   const [closed, close] = useClosed(`closed announcement of ${group.id}`);
   const [closedTeam, closeTeam] = useClosed(`closed invitation of ${group.id}`);
   const [isRead, setRead] = useState(false);

@@ -4,6 +4,7 @@ import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
 import { useMe } from "../names.ts";
 import { Role, type Group, type GroupSettings, type Message } from "../sdk.ts";
+import { isDirect } from "./muted.ts";
 
 /** The settings, as soon as somebody has read them. */
 export function useSettings(group: Group): GroupSettings | undefined {
@@ -27,6 +28,12 @@ export function useRole(group: Group): number {
   useEvents(group, "members");
   return group.members.get(useMe() ?? "")?.role ?? 0;
 }
+
+/** Only admins may mention all members. */
+export const useMayMentionAll = (group: Group): boolean => useRole(group) >= Role.ADMIN && !isDirect(group);
+
+/** Whether nobody else is in the group, or can join it. */
+export const isOnlyForOwner = (settings: GroupSettings | undefined): boolean => settings?.memberCap === 1 && settings.members === 1;
 
 /** Whether this user may still edit or delete an own message: `within` is the time that the rules allow. */
 export const isInTime = (message: Message, role: number, within: number | undefined): boolean =>

@@ -6,7 +6,7 @@ import type { Group } from "../sdk.ts";
 
 const DAY_MS = 86_400_000;
 /** A longer mute is meant to have no end. */
-const ENDLESS_MS = 10 * 365 * DAY_MS;
+export const ENDLESS_MS = 10 * 365 * DAY_MS;
 
 /** In a direct chat, only the other person can mute the user: by blocking them. */
 export const isDirect = (group: Group): boolean => group.id.startsWith("d");

@@ -2,12 +2,13 @@
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { Avatar } from "../parts/avatar.tsx";
-import { Confirm, tell } from "../parts/popover.tsx";
+import { Confirm, copy, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { FolkmootError, Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { WebhooksAndBots } from "./bots.tsx";
 import { useRole, useSettings } from "./live.ts";
+import { Moderation } from "./moderation.tsx";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -41,9 +42,11 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
       {settings.dissolved ? <p className="quiet">{t.group.dissolved}</p> : !isAdmin && <p className="quiet">{t.group.onlyAdmins}</p>}
       <GroupPicture group={group} title={title} settings={settings} isAdmin={isAdmin} set={set} />
       <About group={group} settings={settings} isAdmin={isAdmin} set={set} />
+      {isAdmin && <Moderation group={group} slowMode={settings.slowMode} />}
       {isAdmin && <WebhooksAndBots group={group} />}
       {isAdmin && !isOwner && <p className="quiet">{t.group.onlyOwner}</p>}
       <WhoMay settings={settings} isOwner={isOwner} set={set} />
+      <button className="group-id" onClick={() => void copy(group.id)} title={t.copyId}><span>{t.groupIdLabel}</span><code>{group.id}</code></button>
       {isOwner && <button className="button is-quiet is-bad" onClick={() => setAsks(true)}>{t.group.dissolve}</button>}
       {asks && <Confirm title={t.group.dissolveSure(title)} help={t.group.dissolveHelp} action={t.group.dissolve} onClose={() => setAsks(false)} onConfirm={dissolve} />}
     </div>

@@ -1,4 +1,4 @@
-/** Sends a message on to other conversations. */
+/** Sends messages on to other conversations. */
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { hasScreenKeyboard } from "../hooks.ts";
@@ -12,22 +12,27 @@ import { useTitle } from "../title.ts";
 /** Rows of the list. The search finds the others. */
 const SHOWN_MOST = 50;
 
-export function Forward({ group, message, onClose }: { group: Group; message: Message; onClose: () => void }) {
+export function Forward({ group, messages, onClose, onSent = onClose }: { group: Group; messages: readonly Message[]; onClose: () => void; onSent?: () => void }) {
   const chat = useChat();
   const conversations = useConversations();
   const [text, setText] = useState("");
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string>();
-  const most = message.forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
+  /** A second attempt continues where the first one failed. */
+  const [forwarded] = useState(() => new Set<number>());
+  const most = messages.some(({ forwarded }) => forwarded >= FORWARDED_OFTEN) ? 1 : FORWARDS;
   const found = conversations.filter(({ name, peer }) => contains(peer === undefined ? name : chat.names.known(peer) ?? name, text));
   const send = async (): Promise<void> => {
     setBusy(true);
     try {
       const groups = await Promise.all(chosen.map((id) => chat.ready(id)));
-      await group.forward(message.seq, ...groups);
+      for (const { seq } of messages.filter(({ seq }) => !forwarded.has(seq))) {
+        await group.forward(seq, ...groups);
+        forwarded.add(seq);
+      }
       tell(t.forwardedTo(groups.length));
-      onClose();
+      onSent();
     } catch (error) {
       setProblem(reason(error));
       setBusy(false);

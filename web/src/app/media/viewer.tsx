@@ -7,6 +7,7 @@ import { useHost } from "../host.ts";
 import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { useModal } from "../parts/popover.tsx";
+import { followSwipe } from "../parts/swipe.ts";
 import { moment, reason, t } from "../preferences.ts";
 import type { Attachment, Group, Message } from "../sdk.ts";
 import { Preview } from "./attachments.tsx";
@@ -53,7 +54,10 @@ export function Viewer({ group, viewed, onView }: { group: Group; viewed: Viewed
             <IconButton icon="download" label={t.download} onClick={() => void download(group, shown.file)} />
             <IconButton icon="close" label={t.close} onClick={() => onView(undefined)} />
           </header>
-          <div className="viewer-place" onClick={(event) => event.target === event.currentTarget && onView(undefined)}>
+          <div
+            className="viewer-place" onClick={(event) => event.target === event.currentTarget && onView(undefined)}
+            onPointerDown={(event) => followSwipe(event, { element: event.currentTarget, left: () => step(1), right: () => step(-1) })}
+          >
             <Original key={shown.object} group={group} file={shown.file} />
           </div>
           <IconButton icon="back" className="viewer-step" label={t.previous} disabled={at === 0} onClick={() => step(-1)} />
@@ -87,7 +91,7 @@ function Original({ group, file }: { group: Group; file: Attachment }) {
   const { width = 1, height = 1 } = file;
   return (
     <figure style={{ width: `min(${width}px, 100%, (100dvh - 88px) * ${width / height})`, aspectRatio: `${width} / ${height}` }}>
-      {address === undefined ? <Preview group={group} file={file} /> : <img src={address} alt={file.name} />}
+      {address === undefined ? <Preview group={group} file={file} /> : <img src={address} alt={file.name} draggable={false} />}
       {problem !== undefined && <figcaption role="status">{t.onlyPreview(problem)}</figcaption>}
     </figure>
   );

@@ -3,6 +3,7 @@ import { useVirtualizer } from "@tanstack/react-virtual";
 import { useCallback, useEffect, useRef, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { useRole, useSettings } from "../group/live.ts";
+import { moderationWords } from "../group/moderation_texts.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { contains } from "../matching.ts";
@@ -10,7 +11,7 @@ import { useAllNames, useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { anchorOf, copy, tell } from "../parts/popover.tsx";
+import { anchorOf, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { useWatched } from "../presence.ts";
 import { Code, FolkmootError, Role, type Conversation, type Group, type Member } from "../sdk.ts";
@@ -116,9 +117,6 @@ export function Members({ group, conversation, title }: { group: Group; conversa
             <Icon name="addPerson" />{t.group.invite}{role >= Role.ADMIN && !!settings?.applicants && <span className="badge">{settings.applicants}</span>}
           </button>
         )}
-        {!isDirect && (
-          <button className="group-id" onClick={() => void copy(group.id)} title={t.copyId}><span>{t.groupIdLabel}</span><code>{group.id}</code></button>
-        )}
       </section>
       {!isDirect && mayAdd && <AddMember group={group} />}
       {!isDirect && <input className="field" type="search" value={prefix} placeholder={t.findMember} aria-label={t.findMember} onChange={(event) => { setPrefix(event.target.value); box.current?.scrollTo({ top: 0 }); }} />}
@@ -135,7 +133,7 @@ export function Members({ group, conversation, title }: { group: Group; conversa
                 <button className="person" onClick={(event) => actions.openProfile(member.user, name, anchorOf(event.currentTarget))}>
                   <Avatar id={member.user} name={name} size={36} online={isOnline} />
                   <span className="grow" dir="auto">{name}{member.user === me && <span className="quiet"> · {t.you}</span>}</span>
-                  <span className="role">{roleName(member.role)}</span>
+                  <span className="role">{!isDirect && (member.mutedUntil ?? 0) > Date.now() ? moderationWords().muted : roleName(member.role)}</span>
                 </button>
               </li>
             );

@@ -12,6 +12,7 @@ import { Thread } from "./thread.tsx";
 const InvitePeople = lazyPart(() => import("../invites/people.tsx"), "InvitePeople");
 const Members = lazyPart(() => import("./members.tsx"), "Members");
 const Pins = lazyPart(() => import("../group/pins.tsx"), "Pins");
+const Threads = lazyPart(() => import("./threads.tsx"), "Threads");
 const GroupSettingsForm = lazyPart(() => import("../group/settings.tsx"), "GroupSettingsForm");
 
 export function Panel({ group, route, conversation, title }: { group: Group; route: Route; conversation: Conversation | undefined; title: string }) {
@@ -30,6 +31,7 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
   if (route.panel === "members") return frame(conversation?.peer === undefined ? t.members : t.profile, <Members group={group} conversation={conversation} title={title} />);
   if (route.panel === "search") return frame(t.searchHere, <Search group={group} />);
   if (route.panel === "pins") return frame(t.group.pinned, <Pins group={group} />);
+  if (route.panel === "threads") return frame(t.threads, <Threads group={group} />);
   if (route.panel === "invite") return frame(t.group.invite, <InvitePeople group={group} />);
   if (route.panel === "settings") return frame(t.group.settings, <GroupSettingsForm group={group} title={title} />);
   return null;

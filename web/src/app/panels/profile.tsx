@@ -3,6 +3,8 @@ import { Suspense, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useFriendActions } from "../friends/actions.tsx";
 import { openDirect } from "../friends/contacts.ts";
+import { MuteOrBan } from "../group/moderation.tsx";
+import { moderationWords } from "../group/moderation_texts.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useMe, useNamesIn } from "../names.ts";
@@ -23,11 +25,15 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const me = useMe();
   const shown = useNamesIn(group)(user, name);
   useEvents(group, "members", "presence");
-  const [asks, setAsks] = useState<"remove" | "owner" | "notice">();
+  const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban">();
   const member = group.members.get(user);
   const own = group.members.get(me ?? "")?.role ?? 0;
   const role = member?.role ?? 0;
-  const mayRule = member !== undefined && user !== me && own >= Role.ADMIN && own > role;
+  // Admins also ban those who have left. Of a very large group, the app knows only some members.
+  const mayBan = user !== me && own >= Role.ADMIN && own > role;
+  const mayRule = mayBan && (member !== undefined || (group.memberCount ?? 0) > group.members.size);
+  const isMuted = (member?.mutedUntil ?? 0) > Date.now();
+  const moderation = moderationWords();
   const attempt = (work: () => Promise<unknown>) => async (): Promise<void> => {
     onClose();
     try {
@@ -39,11 +45,13 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const write = attempt(async () => go({ group: await openDirect(client, user) }));
   const friends = useFriendActions(user, shown);
   if (asks === "notice") return <Suspense><WriteNotice group={group} user={user} name={shown} onClose={onClose} /></Suspense>;
+  if (asks === "mute" || asks === "ban") return <MuteOrBan group={group} user={user} name={shown} kind={asks} onClose={onClose} />;
   if (asks === "owner") {
     const pass = (): void => void attempt(() => group.moderation.setRole(user, Role.OWNER))();
     return <Confirm title={t.group.makeOwnerSure(shown)} help={t.group.makeOwnerHelp} action={t.group.makeOwner} onClose={onClose} onConfirm={pass} />;
   }
   if (asks === "remove") return <Confirm title={t.removeSure(shown)} help={group.knownSettings?.open === true ? t.removeFromOpen : undefined} action={t.removeMember} onClose={onClose} onConfirm={() => void attempt(() => group.moderation.remove(user))()} />;
+  const ban = <button className="menu-item is-danger" onClick={() => setAsks("ban")}><Icon name="block" />{moderation.ban}</button>;
   return (
     <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}>
       <Avatar id={user} name={shown} size={72} online={user === me || group.presence.people.has(user)} />
@@ -59,6 +67,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
         </div>
       )}
       {friends.shown}
+      {mayBan && !mayRule && <div className="menu">{ban}</div>}
       {mayRule && (
         <div className="menu">
           <button className="menu-item" onClick={() => setAsks("notice")}><Icon name="eyeOff" />{t.privateNotice}</button>
@@ -68,7 +77,11 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
             </button>
           )}
           {own === Role.OWNER && <button className="menu-item" onClick={() => setAsks("owner")}><Icon name="people" />{t.group.makeOwner}</button>}
+          <button className="menu-item" onClick={() => (isMuted ? void attempt(() => group.moderation.mute(user, new Date(0)))() : setAsks("mute"))}>
+            <Icon name="clock" />{isMuted ? moderation.unmute : moderation.mute}
+          </button>
           <button className="menu-item is-danger" onClick={() => setAsks("remove")}><Icon name="leave" />{t.removeMember}</button>
+          {ban}
         </div>
       )}
     </Popover>

@@ -8,6 +8,7 @@ import { useMe } from "../names.ts";
 import { t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
 import { ActionsProvider, useActions } from "../timeline/actions.ts";
+import { useBubbles } from "../timeline/bubbles.ts";
 import { MessageRow, OutgoingRow, WaitingRow } from "../timeline/message.tsx";
 import { useReaders } from "../timeline/readers.ts";
 import { continues, Rows } from "../timeline/rows.ts";
@@ -20,6 +21,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const { uploads } = chat;
   useEvents(uploads, "change");
   const me = useMe();
+  const bubbles = useBubbles(group);
   const outer = useActions();
   const [about, setAbout] = useAbout(group, root);
   const composer = useRef<ComposerHandle>(null);
@@ -60,7 +62,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const quotedBy = ({ replyTo }: { replyTo: number | undefined }) => (replyTo === undefined ? undefined : bySeq.get(replyTo) ?? group.view.get(replyTo));
   return (
     <ActionsProvider value={actions}>
-      <div className="thread">
+      <div className={`thread${bubbles}`}>
         {start !== undefined && <MessageRow group={group} message={start} isContinued={false} quoted={undefined} readers={readersOf(start)} inThread />}
         <div className="thread-count">{replies.length === 0 ? t.threadEmpty : t.replies(Math.max(replies.length, start?.replies ?? 0))}</div>
         {older.more && <button className="link-button" onClick={() => void load(replies[0]?.seq)}>{t.more}</button>}

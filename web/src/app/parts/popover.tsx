@@ -22,7 +22,7 @@ export const pointOf = (event: { clientX: number; clientY: number }): Anchor =>
 const EDGE = 8;
 
 /** While the component is shown, the back button calls `onClose` and changes nothing else. */
-function useBackCloses(onClose: () => void): void {
+export function useBackCloses(onClose: () => void): void {
   const { closeOnBack } = useHost();
   const close = useRef(onClose);
   close.current = onClose;

@@ -15,6 +15,8 @@ export interface Actions {
   openPicture(message: Message, object: string): void;
   react(message: Message, emoji: string): void;
   jump(seq: number): void;
+  /** Adds a message to the selection, or takes it out. Missing where the page has no place for the selection's buttons. */
+  select?(message: Message): void;
 }
 
 const Context = createContext<Actions | undefined>(undefined);
@@ -25,3 +27,9 @@ export function useActions(): Actions {
   if (actions === undefined) throw new Error("this component belongs into a conversation");
   return actions;
 }
+
+/** The selected messages by their seq; undefined unless the user is selecting. */
+export type Selection = ReadonlyMap<number, Message> | undefined;
+const SelectionContext = createContext<Selection>(undefined);
+export const SelectionProvider = SelectionContext.Provider;
+export const useSelection = (): Selection => useContext(SelectionContext);

@@ -1,11 +1,12 @@
 /** What happened in a group, in one line: joins, departures, new roles. */
 import { memo } from "react";
 import { changeInWords } from "../group/events.ts";
-import { isDirect } from "../group/muted.ts";
+import { ENDLESS_MS, isDirect } from "../group/muted.ts";
+import { lengthInWords } from "../group/slow.ts";
 import { useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
-import { t } from "../preferences.ts";
-import type { Group, Message, Notice } from "../sdk.ts";
+import { clock, dayAndTime, isSameDay, t } from "../preferences.ts";
+import type { Entry, Group, Message, Notice } from "../sdk.ts";
 
 const SHOWN = 3;
 
@@ -30,11 +31,20 @@ export function NoticeRow({ group, notice: { text, sender, bot = "" } }: { group
   );
 }
 
+/** Keeps text that runs from right to left from taking the words and numbers beside it along. */
+const isolated = (text: string): string => (/[\u0590-\u08ff\u200f\u202a-\u202e\ufb1d-\ufefc]/.test(text) ? `\u2068${text}\u2069` : text);
+
+/** What a moderator has done, with its end and its reason. */
+function ruling(event: string, { time, text }: Entry, until = Infinity): string {
+  const withEnd = until > time + ENDLESS_MS ? event : t.events.until(event, isSameDay(until, time) ? clock(until) : dayAndTime(until));
+  return text === "" ? withEnd : t.events.because(withEnd, isolated(text));
+}
+
 function EventText({ group, message: { entry, nick } }: { group: Group; message: Message }) {
   const subject = entry.subject === "" || entry.subject === entry.sender ? undefined : entry.subject;
   const nameOf = useNamesIn(group);
-  const by = nameOf(entry.sender, nick || (entry.kind === "join" ? entry.text : ""));
-  const who = subject === undefined ? by : nameOf(subject, entry.kind === "join" ? entry.text : "");
+  const by = isolated(nameOf(entry.sender, nick || (entry.kind === "join" ? entry.text : "")));
+  const who = subject === undefined ? by : isolated(nameOf(subject, entry.kind === "join" ? entry.text : ""));
   const { events } = t;
   switch (entry.kind) {
     case "join": return subject === undefined || entry.sender === "" ? events.join(who) : events.added(who, by);
@@ -42,12 +52,12 @@ function EventText({ group, message: { entry, nick } }: { group: Group; message:
     case "rename": return events.rename(who, entry.text);
     case "create": return isDirect(group) ? events.createDirect(by) : events.create(by);
     case "role": return events.role(who, by);
-    case "mute": return (entry.mutedUntil ?? Infinity) > entry.time ? events.mute(who, by) : events.unmute(who, by);
-    case "ban": return events.ban(who, by);
+    case "mute": return (entry.mutedUntil ?? Infinity) > entry.time ? ruling(events.mute(who, by), entry, entry.mutedUntil) : events.unmute(who, by);
+    case "ban": return ruling(events.ban(who, by), entry, entry.bannedUntil);
     case "unban": return events.unban(who, by);
     case "profile": return changeInWords(by, entry.settings);
     case "dissolve": return events.dissolve(by);
-    case "slow": return events.slow(by);
+    case "slow": return ruling(entry.slowMode ? events.slow(by, lengthInWords(entry.slowMode)) : events.slowEnded(by), entry);
     default: return entry.text;
   }
 }

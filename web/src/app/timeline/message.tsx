@@ -1,8 +1,9 @@
 /** One message, as it stands in a timeline or a thread. */
-import { memo, useState, type MouseEvent, type ReactNode } from "react";
+import { memo, useState, type CSSProperties, type ReactNode } from "react";
+import { ALL_NAMES } from "../composer/mentions.ts";
 import { useChat } from "../chat.ts";
 import { Collapsed, useIsCollapsed, whyNotSent } from "../friends/blocked.tsx";
-import { TOUCH, useLoaded } from "../hooks.ts";
+import { useLoaded } from "../hooks.ts";
 import { Markdown } from "../markdown.tsx";
 import { plain, useParser } from "../markup.ts";
 import { Attachments } from "../media/attachments.tsx";
@@ -14,16 +15,20 @@ import { PacketCard } from "../packets/packet.tsx";
 import { Avatar, colorOf } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
-import { anchorOf, pointOf } from "../parts/popover.tsx";
+import { anchorOf } from "../parts/popover.tsx";
 import { PollCard } from "../polls/poll.tsx";
 import { clock, moment, short, t } from "../preferences.ts";
 import { pollOf, type Entry, type Group, type Message, type Outgoing } from "../sdk.ts";
-import { useActions } from "./actions.ts";
+import { useActions, useSelection } from "./actions.ts";
+import { useTouches } from "./touch.ts";
 
 export const QUICK_REACTIONS = ["👍", "❤️", "😂"];
 
 /** The number of readers is shown if there are more than these. */
 const MANY = 20;
+
+/** Bubbles show the time in their corner, and leave room for it in the last line. */
+const withTime = (time: number): CSSProperties => ({ "--time": `"${clock(time)}"` }) as CSSProperties;
 
 interface MessageProps {
   group: Group;
@@ -38,6 +43,8 @@ interface MessageProps {
   isOnline?: boolean;
   /** In a thread, messages have no way into the thread. */
   inThread?: boolean;
+  /** The unread replies in its thread. */
+  newReplies?: number | undefined;
 }
 
 export const MessageRow = memo(function MessageRow(props: MessageProps) {
@@ -54,15 +61,11 @@ function ShownMessage(props: MessageProps) {
   const [isPointed, setPointed] = useState(false);
   const nick = useNamesIn(group)(sender, message.nick);
   const isOwn = sender === me;
-  const isForMe = !recalled && me !== undefined && (entry.mentionsAll || entry.mentions.includes(me));
-  const classes = ["message", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me"];
-
-  const openMenu = (event: MouseEvent): void => {
-    if ((event.target as Element).closest("a, button, pre") !== null || String(getSelection()) !== "") return;
-    if (event.type === "click" && !matchMedia(TOUCH).matches) return;
-    event.preventDefault();
-    actions.openMenu(message, pointOf(event));
-  };
+  const isForMe = !recalled && me !== undefined && ((entry.mentionsAll && !isOwn) || entry.mentions.includes(me));
+  const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me"];
+  const touches = useTouches(message);
+  const selection = useSelection();
+  const isSelected = inThread ? undefined : selection?.has(seq);
   return (
     <article
       className={classes.filter(Boolean).join(" ")} tabIndex={-1} data-seq={seq} aria-label={`${withBotLabel(sender, nick)}, ${clock(time)}`}
@@ -70,13 +73,17 @@ function ShownMessage(props: MessageProps) {
       // A tap gives the focus too, but phones have the menu instead of the toolbar.
       onFocus={(event) => event.target.matches(":focus-visible") && setPointed(true)}
       onBlur={(event) => !event.currentTarget.contains(event.relatedTarget) && setPointed(false)}
-      onClick={openMenu} onContextMenu={openMenu}
+      style={withTime(time)} {...(isSelected === undefined && touches)}
       onKeyDown={(event) => {
         if (event.key !== "Enter" || event.target !== event.currentTarget) return;
         event.preventDefault();
-        actions.openMenu(message, anchorOf(event.currentTarget));
+        if (isSelected === undefined) actions.openMenu(message, anchorOf(event.currentTarget));
+        else actions.select?.(message);
       }}
     >
+      {isSelected !== undefined && (
+        <label className="select-message"><input type="checkbox" checked={isSelected} aria-label={t.select} onChange={() => actions.select?.(message)} /></label>
+      )}
       <Side isContinued={isContinued} time={time}>
         <button
           className="avatar-button" tabIndex={-1} aria-label={`${t.profile}: ${nick}`}
@@ -95,7 +102,7 @@ function ShownMessage(props: MessageProps) {
         {recalled ? <p className="is-recalled">{t.recalled}</p> : (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
           <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
             {entry.kind === "action" && <span className="actor">{nick} </span>}
-            <Text group={group} text={text} mentions={entry.mentions} />
+            <Text group={group} text={text} mentions={entry.mentions} mentionsAll={entry.mentionsAll} />
             {edited !== undefined && <span className="edited">{t.edited}</span>}
           </div>
         )}
@@ -112,12 +119,13 @@ function ShownMessage(props: MessageProps) {
         {!inThread && replies > 0 && (
           <button className="thread-link" onClick={() => actions.openThread(seq)}>
             <Icon name="thread" size={16} />{t.replies(replies)}
+            {props.newReplies !== undefined && <span className="badge" role="img" aria-label={t.newReplies(props.newReplies)}>{props.newReplies}</span>}
             <LastReply group={group} seq={lastReply} />
           </button>
         )}
       </div>
       {isOwn && !recalled && <Status icon={readers ? "checks" : "check"} label={readers ? t.readBy(readers) : t.sent} isGood={Boolean(readers)} count={readers ?? 0} />}
-      {isPointed && !recalled && (
+      {isPointed && !recalled && isSelected === undefined && (
         <div className="message-tools" role="toolbar" aria-label={t.actions}>
           {QUICK_REACTIONS.slice(0, 2).map((emoji) => (
             <button key={emoji} className="icon-button" tabIndex={-1} aria-label={`${t.react} ${emoji}`} onClick={() => actions.react(message, emoji)}>{emoji}</button>
@@ -146,13 +154,14 @@ function Head({ id, name, time, isBot = false }: { id: string; name: string; tim
   );
 }
 
-function Text({ group, text, mentions }: { group: Group; text: string; mentions: readonly string[] }) {
+function Text({ group, text, mentions, mentionsAll = false }: { group: Group; text: string; mentions: readonly string[]; mentionsAll?: boolean }) {
   const me = useMe();
   const known = useNames();
   const nameOf = useNamesIn(group);
   // People may have had another name when the message was written.
   const names = mentions.flatMap((user) => [known.known(user) ?? nameOf(user), group.members.get(user)?.nick ?? ""]).filter((name) => name !== "");
   const own = me !== undefined && mentions.includes(me) ? [nameOf(me), group.members.get(me)?.nick ?? ""] : [];
+  if (mentionsAll) for (const list of [names, own]) list.push(...ALL_NAMES);
   return <Markdown text={text} names={names.join("\n")} own={own.join("\n")} />;
 }
 
@@ -193,7 +202,7 @@ export function OutgoingRow({ group, outgoing, time, isContinued, quoted }: {
   const { state, text, mentions, replyTo, attachments, forwarded, poll, error } = outgoing;
   const isFailed = state === "failed";
   return (
-    <article className={`message is-pending${isContinued ? " is-continued" : ""}${isFailed ? " is-failed" : ""}`} tabIndex={-1} aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}>
+    <article style={withTime(time)} className={`message is-mine is-pending${isContinued ? " is-continued" : ""}${isFailed ? " is-failed" : ""}`} tabIndex={-1} aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}>
       <Side isContinued={isContinued} time={time}><Avatar id={me} name={nick} /></Side>
       <div className="message-main">
         {!isContinued && <Head id={me} name={nick} time={time} />}
@@ -221,7 +230,7 @@ export function TentativeRow({ group, entry, isContinued }: { group: Group; entr
   const { sender, text, time, mentions } = entry;
   const nick = useNamesIn(group)(sender, entry.nick);
   return (
-    <article className={`message is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${t.tentative}`}>
+    <article style={withTime(time)} className={`message is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${t.tentative}`}>
       <Side isContinued={isContinued} time={time}><Avatar id={sender} name={nick} /></Side>
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
@@ -241,7 +250,7 @@ export function WaitingRow({ group, waiting, isContinued, quoted }: {
   const nick = useNamesIn(group)(me, t.you);
   const { post: { text = "", mentions = [], replyTo }, files, time, isFailed, isKept } = waiting;
   return (
-    <article className={`message is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}>
+    <article style={withTime(time)} className={`message is-mine is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}>
       <Side isContinued={isContinued} time={time}><Avatar id={me} name={nick} /></Side>
       <div className="message-main">
         {!isContinued && <Head id={me} name={nick} time={time} />}

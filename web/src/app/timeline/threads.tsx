@@ -2,6 +2,7 @@
 import { useEffect, useMemo, useRef } from "react";
 import { useChat, type Chat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
+import { useHost } from "../host.ts";
 import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
@@ -10,10 +11,7 @@ import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
 import { useActions } from "./actions.ts";
-import { unreadReplies } from "./unread.ts";
-
-/** Threads that have a line. The next ones move up when the user has read these. */
-const SHOWN_MOST = 3;
+import { unreadReplies, type Threads } from "./unread.ts";
 
 /** Notes that the user has seen these replies, and all earlier ones of their threads. */
 export function markRepliesSeen({ threadMarks }: Chat, group: Group, replies: readonly Message[]): void {
@@ -46,19 +44,26 @@ export function useUnreadReplies(group: Group, read: number | undefined): readon
   return replies;
 }
 
-export function UnreadThreads({ group, replies }: { group: Group; replies: readonly Message[] }) {
+export function UnreadThreads({ group, threads }: { group: Group; threads: Threads }) {
   const chat = useChat();
+  const { go } = useHost();
   const { openThread } = useActions();
   const senderName = useSenderNames(group);
-  const threads = new Map<number, { count: number; latest: Message }>();
-  for (const latest of replies) threads.set(latest.thread ?? 0, { count: (threads.get(latest.thread ?? 0)?.count ?? 0) + 1, latest });
-  return [...threads].slice(-SHOWN_MOST).map(([root, { count, latest }], at) => (
-    <div key={root} className="above unread-thread">
-      <button className="above-text" onClick={() => openThread(root)}>
+  const all = [...threads.values()];
+  const [only] = all;
+  if (only === undefined) return null;
+  const count = all.reduce((sum, thread) => sum + thread.count, 0);
+  const { latest } = only;
+  return (
+    <div className="above unread-thread">
+      <button className="above-text" onClick={() => (all.length > 1 ? go({ group: group.id, panel: "threads" }) : openThread(latest.thread ?? 0))}>
         <Icon name="thread" size={18} />
-        <span className="above-line" dir="auto"><strong>{t.newReplies(count)}</strong> · {senderName(latest)}: {plain(inWords(latest))}</span>
+        <span className="above-line">
+          {all.length > 1 ? <strong>{t.newRepliesIn(count, all.length)}</strong>
+            : <><strong>{t.newReplies(count)}</strong> · <bdi>{senderName(latest)}</bdi>: <bdi>{plain(inWords(latest))}</bdi></>}
+        </span>
       </button>
-      {at === 0 && <IconButton icon="check" label={t.markThreadsRead} onClick={() => markRepliesSeen(chat, group, replies)} />}
+      <IconButton icon="check" label={t.markThreadsRead} onClick={() => markRepliesSeen(chat, group, all.map((thread) => thread.latest))} />
     </div>
-  ));
+  );
 }

@@ -12,13 +12,15 @@ import { Icon } from "../parts/icon.tsx";
 import { day, isSameDay, t } from "../preferences.ts";
 import { badge, type Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
+import { useBubbles } from "./bubbles.ts";
 import { END_PX, useEnd } from "./end.ts";
 import { EventsRow, NoticeRow } from "./events.tsx";
 import { MessageRow, OutgoingRow, TentativeRow, WaitingRow } from "./message.tsx";
+import { usePlace } from "./place.ts";
 import { useReaders } from "./readers.ts";
 import { continues, firstUnread, Rows, sizeOf } from "./rows.ts";
 import { UnreadThreads, useUnreadReplies } from "./threads.tsx";
-import { readOrJoined } from "./unread.ts";
+import { byThread, readOrJoined } from "./unread.ts";
 
 /** Older messages are loaded when fewer rows than this are above the screen. */
 const AHEAD = 40;
@@ -83,6 +85,11 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   }));
   const { follows, toEnd } = useEnd(box, all);
   const isAtEnd = follows.current || virtualizer.isAtEnd(END_PX);
+  const { isReturning, isPlaced } = usePlace(group, all, isAtEnd ? undefined : all[virtualizer.range?.startIndex ?? -1], (at) => {
+    follows.current = false;
+    virtualizer.scrollToIndex(at, { align: "start" });
+  }, !isReplay);
+  const bubbles = useBubbles(group);
 
   // Up to where the user had read before. The position arrives with the first answer of the server.
   const read = group.readTo;
@@ -114,19 +121,20 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const isFarBehind = !isReplay && !isReached && !isSkipped && before !== undefined && (read ?? 0) <= before && group.unread > 0;
   const looksSince = useRef(Infinity);
   useEffect(() => {
-    if (search !== "loaded") return;
+    if (search !== "loaded" || isReturning) return;
     setSearch(undefined);
     looksSince.current = Date.now();
     const at = all.findIndex((row) => row.key === unread);
     // With few unread messages, the end shows all of them.
-    if (at < 0 || all.length - at <= FEW) return;
+    if (at < 0 || all.length - at <= FEW || isPlaced.current) return;
     follows.current = false;
     virtualizer.scrollToIndex(Math.max(0, at - 1), { align: "start" });
-  }, [all, search, unread, virtualizer, follows]);
+  }, [all, search, unread, virtualizer, follows, isReturning, isPlaced]);
 
   // What the user sees is read. The read position stays before a reply until its thread was open.
   const isLooking = useLooking(client);
   const replies = useUnreadReplies(group, isReplay || before === undefined ? undefined : Math.max(before, read ?? 0));
+  const threads = useMemo(() => byThread(replies), [replies]);
   const firstReply = replies.find(({ seq }) => seq > (read ?? 0))?.seq ?? Infinity;
   const last = all[virtualizer.range?.endIndex ?? -1];
   const onScreen = isAtEnd ? group.tip?.seq ?? 0 : last?.kind === "message" ? last.message.seq : 0;
@@ -182,7 +190,13 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     setMarked(seq);
     setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), 2_000);
   }, [group, virtualizer, openThread, follows]);
-  handle.current = { jump, toEnd };
+  handle.current = {
+    toEnd,
+    jump: (seq) => {
+      isPlaced.current = true;
+      return jump(seq);
+    },
+  };
 
   const keys = (event: KeyboardEvent): void => {
     const row = (event.target as HTMLElement).closest<HTMLElement>("[data-index]");
@@ -206,7 +220,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const quotedBy = ({ replyTo }: { replyTo: number | undefined }) => (replyTo === undefined ? undefined : group.view.get(replyTo));
   const unreadBelow = isAtEnd ? 0 : group.unread;
   const frame = (
-    <div className="timeline-frame">
+    <div className={`timeline-frame${bubbles}`}>
       <div ref={box} className="timeline" role="region" aria-label={t.messages} tabIndex={0} onKeyDown={keys}>
         {isLoading && hasOlder && first < 5 && <div className="timeline-loading">{t.loading}</div>}
         <div className="timeline-rows" ref={virtualizer.containerRef}>
@@ -231,7 +245,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
                   ) : (
                     <MessageRow
                       group={group} message={row.message} isContinued={isContinued} isMarked={marked === row.message.seq}
-                      quoted={quotedBy(row.message)} isOnline={group.presence.people.has(row.message.sender)}
+                      quoted={quotedBy(row.message)} isOnline={group.presence.people.has(row.message.sender)} newReplies={threads.get(row.message.seq)?.count}
                       readers={row.message.sender === me ? readersOf(row.message.seq) : undefined}
                     />
                   )}
@@ -253,14 +267,14 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     <>
       {isFarBehind && (
         <div className="above">
-          <button className="above-text" disabled={search !== undefined} onClick={() => void seek(before, JUMP_PAGES)}>
+          <button className="above-text" disabled={search !== undefined} onClick={() => { isPlaced.current = false; void seek(before, JUMP_PAGES); }}>
             <Icon name="up" size={18} /><strong>{search === undefined ? t.toFirstUnread(group.unread) : t.loading}</strong>
           </button>
           <IconButton icon="check" label={t.markRead} onClick={() => setSkipped(true)} />
         </div>
       )}
       {frame}
-      <UnreadThreads group={group} replies={replies} />
+      <UnreadThreads group={group} threads={threads} />
     </>
   );
 }

@@ -22,3 +22,12 @@ export function unreadReplies(messages: readonly Message[], after: number, seen:
   return messages.slice(messages.findLastIndex(({ seq }) => seq <= after) + 1)
     .filter(({ seq, thread, sender, recalled }) => thread !== undefined && sender !== me && !recalled && seq > (seen?.[thread] ?? 0));
 }
+
+/** The number of these replies in each thread, and the latest one, by the first message of the thread. */
+export type Threads = ReadonlyMap<number, { readonly count: number; readonly latest: Message }>;
+
+export function byThread(replies: readonly Message[]): Threads {
+  const threads = new Map<number, { count: number; latest: Message }>();
+  for (const latest of replies) threads.set(latest.thread ?? 0, { count: (threads.get(latest.thread ?? 0)?.count ?? 0) + 1, latest });
+  return threads;
+}

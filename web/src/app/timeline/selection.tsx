@@ -1,0 +1,69 @@
+/** Stands in the place of the composer while the user selects messages, and does something with all of them. */
+import { useEffect, useState } from "react";
+import { attempt } from "../friends/actions.tsx";
+import { isInTime, useRole, useSettings } from "../group/live.ts";
+import { inWords } from "../media/files.ts";
+import { Forward } from "../media/forward.tsx";
+import { useMe, useSenderNames } from "../names.ts";
+import { IconButton } from "../parts/button.tsx";
+import { copy, Dialog, useBackCloses } from "../parts/popover.tsx";
+import { dayAndTime, t } from "../preferences.ts";
+import { Role, type Group, type Message } from "../sdk.ts";
+
+const en = {
+  selected: (count: number) => `${count} selected`,
+  remove: "Delete",
+  removeSure: (count: number) => (count === 1 ? "Delete this message?" : `Delete these ${count} messages?`),
+};
+const zh: typeof en = {
+  selected: (count) => `已选择 ${count} 条`,
+  remove: "删除",
+  removeSure: (count) => `删除这 ${count} 条消息？`,
+};
+
+export function SelectionBar({ group, selected, onEnd }: { group: Group; selected: ReadonlyMap<number, Message>; onEnd: () => void }) {
+  const words = t.language === "zh" ? zh : en;
+  const [asks, setAsks] = useState<"forward" | "delete">();
+  const me = useMe();
+  const role = useRole(group);
+  const within = useSettings(group)?.rules.recallWithin;
+  const senderName = useSenderNames(group);
+  useBackCloses(onEnd);
+  useEffect(() => {
+    if (asks !== undefined) return;
+    const keys = ({ key }: KeyboardEvent): void => void (key === "Escape" && onEnd());
+    addEventListener("keydown", keys);
+    return () => removeEventListener("keydown", keys);
+  }, [asks, onEnd]);
+  // Others may have edited or deleted them since.
+  const all = [...selected.values()].map((message) => group.view.get(message.seq) ?? message).sort((a, b) => a.seq - b.seq);
+  const present = all.filter(({ recalled }) => !recalled);
+  const isOrdinary = present.length > 0 && present.every(({ packet }) => packet === undefined);
+  const mayRecall = isOrdinary && present.every((message) => role >= Role.ADMIN || (message.sender === me && isInTime(message, role, within)));
+  const finish = (work: () => Promise<unknown>) => (): void => {
+    attempt(work);
+    onEnd();
+  };
+  const asText = (): string => present.map((message) => `${senderName(message)}, ${dayAndTime(message.time)}\n${inWords(message)}`).join("\n\n");
+  const recall = async (): Promise<void> => {
+    for (const { seq } of present) await group.moderation.recall(seq);
+  };
+  return (
+    <div className="selection-bar" role="toolbar" aria-label={t.actions}>
+      <IconButton icon="close" label={t.cancel} onClick={onEnd} />
+      <strong className="grow" role="status">{words.selected(all.length)}</strong>
+      <IconButton icon="copy" label={t.copy} disabled={present.length === 0} onClick={finish(() => copy(asText()))} />
+      <IconButton icon="forward" label={t.forward} disabled={!isOrdinary} onClick={() => setAsks("forward")} />
+      <IconButton icon="trash" label={words.remove} onClick={() => setAsks("delete")} />
+      {asks === "forward" && <Forward group={group} messages={present} onClose={() => setAsks(undefined)} onSent={onEnd} />}
+      {asks === "delete" && (
+        <Dialog title={words.removeSure(all.length)} onClose={() => setAsks(undefined)}>
+          <div className="dialog-buttons">
+            <button className="button is-quiet" onClick={finish(() => group.hide(all.map(({ seq }) => seq)))}>{t.deleteForMe}</button>
+            {mayRecall && <button className="button is-danger" onClick={finish(recall)}>{t.recall}</button>}
+          </div>
+        </Dialog>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,44 @@
+/** What a finger does with a message: a tap opens its menu, two taps react, and a swipe to the left answers it. */
+import { useEffect, useRef, type MouseEvent, type PointerEvent } from "react";
+import { TOUCH } from "../hooks.ts";
+import { pointOf } from "../parts/popover.tsx";
+import { followSwipe } from "../parts/swipe.ts";
+import type { Message } from "../sdk.ts";
+import { useActions } from "./actions.ts";
+
+/** A tap waits this long for a second one. */
+const DOUBLE_TAP_MS = 280;
+const DOUBLE_TAP_REACTION = "❤️";
+const REPLY_PX = 72;
+
+type Handlers = Record<"onClick" | "onContextMenu", (event: MouseEvent) => void> & { onPointerDown: (event: PointerEvent<HTMLElement>) => void };
+
+export function useTouches(message: Message): Handlers {
+  const actions = useActions();
+  const tap = useRef({ isFinger: false, timer: 0 }).current;
+  useEffect(() => () => clearTimeout(tap.timer), [tap]);
+  const isForContent = ({ target }: MouseEvent): boolean => (target as Element).closest("a, button, input, pre") !== null || String(getSelection()) !== "";
+  return {
+    onPointerDown: (event) => {
+      tap.isFinger = event.pointerType === "touch";
+      if (!message.recalled) followSwipe(event, { element: event.currentTarget, mostPx: REPLY_PX, left: () => actions.reply(message) });
+    },
+    onClick: (event) => {
+      if (isForContent(event) || !(tap.isFinger || matchMedia(TOUCH).matches)) return;
+      const isSecond = tap.timer !== 0;
+      const point = pointOf(event);
+      clearTimeout(tap.timer);
+      tap.timer = isSecond ? 0 : window.setTimeout(() => {
+        tap.timer = 0;
+        actions.openMenu(message, point);
+      }, DOUBLE_TAP_MS);
+      if (isSecond && !message.recalled) actions.react(message, DOUBLE_TAP_REACTION);
+    },
+    onContextMenu: (event) => {
+      // A long press is the only way to the menu of a photo without a text.
+      if (isForContent(event) && !(tap.isFinger && (event.target as Element).closest(".picture") !== null)) return;
+      event.preventDefault();
+      actions.openMenu(message, pointOf(event));
+    },
+  };
+}
