@@ -195,6 +195,7 @@ async fn start(path: &std::path::Path) -> anyhow::Result<Arc<Cluster>> {
         meta: MetaState::default(),
         found: Some(found),
         follow_all: false,
+        names_heads: true,
         catch_up: limits::CATCH_UP_ENTRIES,
         replace_after: MOST,
         announce: None,

@@ -142,6 +142,7 @@ impl Cluster {
         let feeds = Arc::new(ChangeFeeds::new(
             Arc::clone(&parts.store),
             Arc::clone(&publisher),
+            parts.names_heads,
             stop.clone(),
         ));
         let local_replicas = Arc::new(LocalReplicas::default());

@@ -407,6 +407,14 @@ impl ClusterPort for NodePort {
         self.read_router.unwant(group);
     }
 
+    fn want_head(&self, group: GroupId) {
+        self.read_router.followers.named.set(group, true);
+    }
+
+    fn unwant_head(&self, group: GroupId) {
+        self.read_router.followers.named.set(group, false);
+    }
+
     fn move_cursor(&self, group: GroupId, user: UserId, progress: Progress) -> bool {
         self.cursors.put(group, user, progress)
     }

@@ -67,6 +67,9 @@ pub struct Parts {
     /// Otherwise: how many missing entries the copy of a group catches up with. A copy that
     /// lacks more starts with the newest entries.
     pub catch_up: u64,
+    /// Whether this node names the heads that it needs, and obeys the names of its followers.
+    /// The simulator turns it off for nodes that stand for older releases.
+    pub names_heads: bool,
     /// A voter that is unreachable for this long is replaced.
     pub replace_after: Duration,
     /// This node's record for the meta shard; `None`: the record there stays as it is.

@@ -3,3 +3,4 @@
 pub mod follow_stream;
 pub mod follower;
 pub mod followers;
+pub mod named_groups;

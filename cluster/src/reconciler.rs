@@ -231,6 +231,7 @@ impl Reconciler {
         // The feed may have started before a split.
         let has = Applied {
             slots: Some(shard.slots),
+            source: Some(follower.source()),
             ..Applied::default()
         };
         // Sending fails only when the node stops.

@@ -8,6 +8,7 @@ use folkmoot_ports::EdgePort;
 use folkmoot_storage::keys::slots::{Slots, has_slot};
 use folkmoot_wire::proto::{GroupPush, Moved};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId};
+use futures_util::future::join;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::timeout;
@@ -89,6 +90,7 @@ impl Resubscriber {
                     epoch: moved.epoch,
                 };
                 let _ask_again = self.view.moved(&group, shard, to);
+                self.followers.named.moved(group);
                 if self.followers.wanted_of(&group).is_some() {
                     self.due.lock().insert(group);
                     self.work.notify_one();
@@ -99,9 +101,11 @@ impl Resubscriber {
         Some(others.cloned().collect())
     }
 
-    /// Follows moved groups until the node stops.
+    /// Follows moved groups, and names groups at their homes, until the node stops.
     pub async fn run(self: Arc<Self>, router: Arc<ReadRouter>, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work(&router)).await;
+        let names = self.followers.named.run(&self.view, &router.feeds);
+        let both = join(self.work(&router), names);
+        let _ = stop.run_until_cancelled(both).await;
     }
 
     async fn work(&self, router: &ReadRouter) {

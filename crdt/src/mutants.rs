@@ -83,6 +83,7 @@ mod on {
         CutAtEdge = "end of a removed member's subscription, at the edge";
         AuthorityOverSelf = "authority over self in member rows";
         GapDetection = "gap detection in a follower";
+        NamedHeads = "a feed remembers the groups that a follower names";
         ChainCheck = "chain check in a follower";
         TombstoneWatermark = "watermark of tombstones in a copy";
         ResumeCheck = "check of (seq, chain) on resume";

@@ -318,6 +318,7 @@ async fn open(
             meta,
             found,
             follow_all: follows_all(config),
+            names_heads: true,
             catch_up: limits::CATCH_UP_ENTRIES,
             replace_after: Duration::from_secs(replace_after.into()),
             announce: Some(announced),

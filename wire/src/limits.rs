@@ -530,6 +530,10 @@ pub const FOLLOW_WATERMARK: Duration = Duration::from_secs(1);
 pub const FOLLOW_SILENCE: Duration = Duration::from_secs(5);
 /// Maximum number of shards that one node follows through another. Beyond it: rejected.
 pub const FOLLOW_SUBSCRIPTIONS: usize = 4_096;
+
+mod heads;
+pub use heads::{FOLLOW_NAMES, NAMES_IN_FRAME, RECENT_HEADS};
+
 /// Time for which pushes to another region are collected, to be sent together.
 pub const FOLLOW_GATHER: Duration = Duration::from_millis(20);
 /// The same for calls and their answers.

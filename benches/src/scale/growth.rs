@@ -5,11 +5,13 @@
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use anyhow::Context;
 use folkmoot_replication::follow::feed::{Event, Feed};
+use folkmoot_replication::follow::stored_heads::StoredHeads;
 use folkmoot_replication::relay::{Upstream, upstream};
-use folkmoot_storage::{Direction, Read, Table, keys};
+use folkmoot_storage::{Batch, Direction, MemStore, Read, Store, Table, keys, value};
 use folkmoot_wire::proto::{FollowOpen, FollowPush, Head};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{GroupId, NodeId, RegionId, ShardId, Slot};
@@ -86,10 +88,15 @@ pub(super) fn groups(home: &Home, count: u32) -> anyhow::Result<Groups> {
 
 /// Frames and bytes of the heads of all groups.
 fn follow_all(home: &Home, count: u32, far: bool) -> anyhow::Result<(u64, u64)> {
-    let heads = heads(home, count)?;
+    let (store, mut batch) = (Arc::new(MemStore::new()), Batch::new());
+    for (group, head) in heads(home, count)? {
+        let key = keys::heads::key(&group);
+        batch.put(Table::Heads, key, value::encode_value(&head));
+    }
+    store.write(batch)?;
     let slots = (Slot(0), Slot(u16::MAX));
     let version = home.version() + u64::from(count);
-    let mut feed = Feed::new((SHARD, slots), version, heads, BTreeMap::new());
+    let mut feed = Feed::open(StoredHeads::new(store, SHARD, RegionId(1)), slots, version)?;
     let mut link = Link::new(far, 1)?;
     let open = FollowOpen {
         shard: SHARD.0,

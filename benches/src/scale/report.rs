@@ -248,9 +248,12 @@ fn groups(report: &Report) {
             thousands(found.bytes_between as f64),
         ]);
     }
-    show("A node starts to follow a shard, simulated", table);
+    show(
+        "A node starts to follow all groups of a shard, simulated",
+        table,
+    );
     println!(
-        "A group's head takes {} bytes of a feed's memory (computed); a member's row {} bytes of a \
+        "A group's head takes {} bytes of a feed's cache (computed); a member's row {} bytes of a \
          store, a cursor's {} (both of real rows), and those of a million members {} MB (computed).",
         report.computed.head_in_memory_bytes,
         short(simulated.rows.member_bytes),

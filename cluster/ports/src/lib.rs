@@ -529,6 +529,13 @@ pub trait ClusterPort: Send + Sync + 'static {
     /// Stops following a group in full, because no session has it active any longer.
     fn unwant(&self, group: GroupId);
 
+    /// Publishes the head of a group soon, and again after each change, because a session has
+    /// the group passive. Does not wait. A port that publishes every change needs nothing here.
+    fn want_head(&self, _: GroupId) {}
+
+    /// Ends [`ClusterPort::want_head`]. Does not wait.
+    fn unwant_head(&self, _: GroupId) {}
+
     /// Moves a read cursor, or notes a delivery. This node merges the changes of all its sessions,
     /// sends them to the home, and repeats them until the home acknowledges them. Returns false
     /// when too many changes are already waiting.

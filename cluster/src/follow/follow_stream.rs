@@ -97,7 +97,7 @@ fn subscribe(link: FollowStream, id: u64, mut open: FollowOpen) -> Result<Subscr
 }
 
 impl Subscription {
-    /// Tells the upstream which groups this node wants in full.
+    /// Tells the upstream which groups this node wants in full, and which heads.
     pub(crate) fn update(&self, mut update: FollowUpdate) -> Result<(), Fault> {
         update.subscription = self.id;
         self.ask(follow_request::What::Update(update))

@@ -1,6 +1,7 @@
 //! Follows a shard without a vote. This driver of the follower core chooses the upstream, keeps
 //! the stream open, writes what it receives, and fetches what is missing.
 
+mod names;
 #[cfg(test)]
 mod tests;
 
@@ -98,6 +99,7 @@ pub fn start(parts: FollowParts) -> FollowHandle {
         status,
         answers,
         upstream: None,
+        is_naming: false,
         avoided: Avoided::default(),
         own: BTreeSet::new(),
         relayed: BTreeSet::new(),
@@ -123,6 +125,8 @@ struct FollowTask {
     status: watch::Sender<FollowStatus>,
     answers: mpsc::Sender<Event>,
     upstream: Option<NodeId>,
+    /// Whether the subscription asks only for named heads.
+    is_naming: bool,
     avoided: Avoided,
     /// The groups that the edge of this node wants in full.
     own: BTreeSet<GroupId>,
@@ -136,7 +140,7 @@ struct FollowTask {
 enum End {
     /// The stream broke or timed out.
     Broken,
-    /// Another upstream is better now.
+    /// Another upstream, or another kind of subscription, is better now.
     Moved,
 }
 
@@ -210,7 +214,8 @@ impl FollowTask {
     }
 
     async fn connect(&mut self, node: NodeId) -> Option<Subscription> {
-        let open = self.parts.follower.open_message();
+        self.is_naming = self.may_name();
+        let open = self.parts.follower.open_message(self.is_naming);
         let opening = self.parts.links.follow(node, open);
         let opened = timeout(limits::RPC_DEADLINE, opening).await;
         let subscription = opened.ok().and_then(Result::ok);
@@ -232,10 +237,18 @@ impl FollowTask {
         let mut wanted = self.parts.feed.wanted();
         // First tell the upstream which groups other nodes already want.
         wanted.mark_changed();
+        let Some(mut names) = self.send_all_names(&upstream).await else {
+            return Ok(End::Broken);
+        };
         loop {
             tokio::select! {
                 biased;
                 Some(event) = answers.recv() => self.handle(event).await?,
+                Some(changes) = names.recv() => {
+                    if !self.send_names(&upstream, changes) {
+                        return Ok(End::Broken);
+                    }
+                }
                 push = upstream.pushes.recv() => {
                     let Some(push) = push else { return Ok(End::Broken) };
                     self.limit_slots(push.slots);
@@ -258,7 +271,7 @@ impl FollowTask {
                     // This node becomes a relay when another node starts to follow it, and the
                     // view does not show that. Without this check, two nodes could follow each
                     // other forever.
-                    if self.choose() != self.upstream {
+                    if self.choose() != self.upstream || self.may_name() != self.is_naming {
                         return Ok(End::Moved);
                     }
                     self.handle(Event::Tick).await?;
@@ -284,6 +297,7 @@ impl FollowTask {
     async fn handle(&mut self, event: Event) -> Result<(), ApplyError> {
         let out = self.parts.follower.handle(event)?;
         let Output {
+            source,
             batch,
             pushes,
             watermark,
@@ -303,11 +317,12 @@ impl FollowTask {
                 "the local copy of this group does not match the log of its home: fetching a new copy"
             );
         }
-        if !pushes.is_empty() || watermark.is_some() {
+        if !pushes.is_empty() || watermark.is_some() || source.is_some() {
             // Sending fails only when the node stops, because the feed has already stopped.
             let applied = Applied {
                 pushes,
                 version: watermark.unwrap_or(0),
+                source,
                 ..Applied::default()
             };
             let _ = self.parts.feed.sink().send(applied).await;

@@ -12,6 +12,7 @@ use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::follow::named_groups::NamedGroups;
 use crate::replica::slot_ownership::SlotOwnership;
 
 /// A change of the groups that a follower follows in full.
@@ -201,6 +202,8 @@ pub struct Followers {
     /// The groups that the edge wants in full, each with its shard. The shard may have no
     /// follower on this node.
     wanted: Mutex<BTreeMap<GroupId, ShardId>>,
+    /// The groups of which the edge wants only the heads.
+    pub named: NamedGroups,
 }
 
 impl Followers {

@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use folkmoot_chat::Owed;
 use folkmoot_chat::events::Position;
-use folkmoot_chat::{Owed, away_groups, moved_groups};
-use folkmoot_replication::follow::feed::{Event, Feed, SubscriberId};
+use folkmoot_replication::follow::feed::{Event, Feed, HeadSource, SubscriberId};
+use folkmoot_replication::follow::stored_heads::StoredHeads;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::Slots;
-use folkmoot_storage::{Keyspace, Store, StoreError, keys, log};
+use folkmoot_storage::{Read, Store, StoreError};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{FollowOpen, FollowPush, FollowUpdate, GroupPush};
 use folkmoot_wire::{GroupId, ShardId, limits};
@@ -32,8 +33,6 @@ const CONTROL_QUEUE: usize = 256;
 /// Most batches that wait for the event stream. When there are more, the stream searches the logs
 /// for new entries.
 const NEWS_QUEUE: usize = 512;
-/// Heads read at once when a feed starts.
-const SCAN_PAGE: usize = 1_000;
 
 /// Receives the changes on this node. The edge sends them to its sessions.
 pub type Publish = Box<dyn Fn(ShardId, FeedEvent<'_>) + Send + Sync>;
@@ -65,7 +64,12 @@ impl Publisher {
     }
 }
 
+/// Changes of the groups that are named on this node: true for a new name.
+pub type NameChanges = BTreeMap<GroupId, bool>;
+
 enum Control {
+    NameOwn(Vec<(GroupId, bool)>),
+    WatchNames(mpsc::Sender<NameChanges>, oneshot::Sender<Vec<GroupId>>),
     Open {
         open: FollowOpen,
         pushes: mpsc::Sender<FollowPush>,
@@ -108,6 +112,8 @@ pub struct FeedStatus {
     pub followers: usize,
     /// Number of pushes dropped because a queue was full.
     pub lost: u64,
+    /// Whether this node needs the heads of all groups, and not only named ones.
+    pub needs_all_heads: bool,
 }
 
 impl FeedHandle {
@@ -127,6 +133,24 @@ impl FeedHandle {
     #[must_use]
     pub fn wanted(&self) -> watch::Receiver<BTreeSet<GroupId>> {
         self.wanted.clone()
+    }
+
+    /// Names groups for the sessions of this node (true), or ends that (false). Each new name
+    /// makes the feed publish the head of the group.
+    pub async fn name_own(&self, changes: Vec<(GroupId, bool)>) {
+        // Sending fails only when the node stops.
+        let _ = self.control.send(Control::NameOwn(changes)).await;
+    }
+
+    /// The groups that this node and its followers have named, and their later changes. Only the
+    /// latest caller gets changes. `None`: the node stops.
+    pub async fn watch_names(&self) -> Option<(Vec<GroupId>, mpsc::Receiver<NameChanges>)> {
+        // While the caller is busy, the feed merges further changes.
+        let (sender, changes) = mpsc::channel(1);
+        let (reply, names) = oneshot::channel();
+        let control = Control::WatchNames(sender, reply);
+        self.control.send(control).await.ok()?;
+        Some((names.await.ok()?, changes))
     }
 
     /// Subscribes to new entries, without their content. Works where the feed belongs to a voter.
@@ -180,17 +204,24 @@ impl Subscription {
 pub struct ChangeFeeds {
     store: Arc<dyn Store>,
     publisher: Arc<Publisher>,
+    names_heads: bool,
     stop: CancellationToken,
     feeds: Mutex<BTreeMap<ShardId, FeedHandle>>,
     tasks: Mutex<Vec<JoinHandle<()>>>,
 }
 
 impl ChangeFeeds {
-    /// Starts without feeds.
-    pub fn new(store: Arc<dyn Store>, publisher: Arc<Publisher>, stop: CancellationToken) -> Self {
+    /// Starts without feeds. Without `names_heads`, they receive and send all heads.
+    pub fn new(
+        store: Arc<dyn Store>,
+        publisher: Arc<Publisher>,
+        names_heads: bool,
+        stop: CancellationToken,
+    ) -> Self {
         Self {
             store,
             publisher,
+            names_heads,
             stop,
             feeds: Mutex::default(),
             tasks: Mutex::default(),
@@ -213,13 +244,18 @@ impl ChangeFeeds {
         }
         let (control, requests) = mpsc::channel(CONTROL_QUEUE);
         let (applied, published) = mpsc::channel(APPLIED_QUEUE);
-        let (status_tx, status) = watch::channel(FeedStatus::default());
+        let (status_tx, status) = watch::channel(FeedStatus {
+            needs_all_heads: !self.names_heads,
+            ..FeedStatus::default()
+        });
         let (wanted_tx, wanted) = watch::channel(BTreeSet::new());
         let news = broadcast::Sender::new(NEWS_QUEUE);
         let traffic = Arc::new(Mutex::new(Traffic::new(Instant::now())));
         let task = FeedTask {
             traffic: Arc::clone(&traffic),
-            feed: feed_of(&*self.store, shard, watermark)?,
+            feed: feed_of(&self.store, shard, watermark)?,
+            names_heads: self.names_heads,
+            name_watcher: None,
             shard: shard.clone(),
             store: Arc::clone(&self.store),
             publisher: Arc::clone(&self.publisher),
@@ -245,29 +281,18 @@ impl ChangeFeeds {
 }
 
 /// Creates a feed from the stored state of a shard.
-fn feed_of(store: &dyn Store, shard: &Shard, watermark: u64) -> Result<Feed, StoreError> {
-    let keyspace = Keyspace::new(store, shard.region);
-    let (mut from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
-    let mut heads = Vec::new();
-    loop {
-        let page = log::heads_in(&keyspace, &from, &to, SCAN_PAGE)?;
-        let Some((last, _)) = page.last() else {
-            break;
-        };
-        from = keys::successor(&shard.place(*last).key());
-        heads.extend(page);
-    }
-    let away = away_groups(store, shard.id)?;
-    let heads = heads.into_iter().filter(|(group, _)| !away.contains(group));
-    let heads = heads.map(|(group, head)| (group, head.for_others()));
-    let moved = moved_groups(store, shard.id)?;
-    let of = (shard.id, shard.slots);
-    Ok(Feed::new(of, watermark, heads, moved))
+fn feed_of(store: &Arc<dyn Store>, shard: &Shard, watermark: u64) -> Result<Feed, StoreError> {
+    let store = Arc::clone(store) as Arc<dyn Read>;
+    let stored = StoredHeads::new(store, shard.id, shard.region);
+    Feed::open(stored, shard.slots, watermark)
 }
 
 struct FeedTask {
     traffic: Arc<Mutex<Traffic>>,
     feed: Feed,
+    names_heads: bool,
+    /// The follower of this node, while it has an upstream.
+    name_watcher: Option<mpsc::Sender<NameChanges>>,
     shard: Shard,
     store: Arc<dyn Store>,
     publisher: Arc<Publisher>,
@@ -290,9 +315,13 @@ impl FeedTask {
         let per_watermark = (limits::FOLLOW_WATERMARK.as_millis() / HEADS_EVERY.as_millis()) as u64;
         let mut ticks = 0;
         loop {
+            let watcher = self.watcher_with_news();
             tokio::select! {
                 biased;
                 () = stop.cancelled() => return,
+                Some(room) = async move { watcher?.reserve_owned().await.ok() } => {
+                    room.send(self.feed.take_name_changes());
+                }
                 Some(applied) = published.recv() => self.applied(applied),
                 Some(control) = requests.recv() => self.control(control),
                 _ = tick.tick(), if !self.subscribers.is_empty() => {
@@ -303,12 +332,28 @@ impl FeedTask {
         }
     }
 
+    /// The watcher of the names, if they have changed.
+    fn watcher_with_news(&mut self) -> Option<mpsc::Sender<NameChanges>> {
+        if !self.feed.has_name_changes() {
+            return None;
+        }
+        self.name_watcher.take_if(|watcher| watcher.is_closed());
+        if self.name_watcher.is_none() {
+            // The next watcher begins with all names.
+            self.feed.take_name_changes();
+        }
+        self.name_watcher.clone()
+    }
+
     fn applied(&mut self, applied: Applied) {
         if let Some(slots) = applied.slots {
             self.shard.slots = slots;
         }
         if applied.replaced {
             return self.replaced(applied.version);
+        }
+        if let Some(source) = applied.source {
+            self.handle(Event::Source { source });
         }
         // A shard without consumers of events does not pay for them.
         if self.news.receiver_count() > 0 {
@@ -343,23 +388,39 @@ impl FeedTask {
     /// A snapshot has replaced the state: the feed starts again, and its followers have to
     /// reconnect.
     fn replaced(&mut self, version: u64) {
-        match feed_of(&*self.store, &self.shard, version) {
+        match feed_of(&self.store, &self.shard, version) {
             Ok(feed) => {
-                self.feed = feed;
+                let before = std::mem::replace(&mut self.feed, feed);
+                self.feed.replace(before);
                 self.subscribers.clear();
                 self.wanted.send_modify(BTreeSet::clear);
                 self.publisher.publish(self.shard.id, FeedEvent::Replaced);
                 self.tell(true);
             }
             Err(error) => {
-                tracing::error!(shard = self.shard.id.0, %error, "cannot read the heads of the groups after a snapshot: the change feed of this shard is outdated")
+                tracing::error!(shard = self.shard.id.0, %error, "cannot read which groups have moved after a snapshot: the change feed of this shard is outdated")
             }
         }
     }
 
     fn control(&mut self, control: Control) {
         match control {
-            Control::Open { open, pushes, id } => {
+            Control::NameOwn(changes) => {
+                let heads = self.feed.name_own(&changes);
+                let news = FeedEvent::Pushes(&heads);
+                self.publisher.publish(self.shard.id, news);
+            }
+            Control::WatchNames(watcher, reply) => {
+                self.feed.take_name_changes();
+                self.name_watcher = Some(watcher);
+                let _ = reply.send(self.feed.names().collect());
+            }
+            Control::Open {
+                mut open,
+                pushes,
+                id,
+            } => {
+                open.named &= self.names_heads;
                 let subscriber = self.next;
                 self.next += 1;
                 if id.send(subscriber).is_ok() {
@@ -400,7 +461,12 @@ impl FeedTask {
             self.feed.followers(),
             self.feed.lost(),
         );
+        let needs_all_heads = !self.names_heads || self.feed.needs_all_heads();
+        if let Some(error) = self.feed.take_failure() {
+            tracing::error!(shard = self.shard.id.0, %error, "cannot read the head of a group: followers and sessions miss it until the group changes");
+        }
         self.status.send_modify(|status| {
+            status.needs_all_heads = needs_all_heads;
             status.publications += u64::from(published);
             status.watermark = watermark;
             status.followers = followers;
@@ -431,6 +497,8 @@ pub struct Applied {
     pub replaced: bool,
     /// The new slots of the shard, if they have changed.
     pub slots: Option<Slots>,
+    /// At a follower: the new source of the heads, if it has changed.
+    pub source: Option<HeadSource>,
     /// At a voter: the last batch of these changes.
     pub position: Position,
     /// At a voter: entries that came with moved groups, and that consumers of events may lack.

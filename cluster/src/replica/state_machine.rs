@@ -114,6 +114,7 @@ impl Machine for ShardMachine {
             version: self.apply.applied_index(),
             replaced: false,
             slots,
+            source: None,
             position: self.apply.position(),
             owed: self.apply.take_owed(),
         });

@@ -43,6 +43,7 @@
 mod contacts;
 mod encode;
 mod group;
+mod head_subscription;
 mod own;
 mod revocations;
 mod subscriber;
@@ -57,6 +58,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
+use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{GroupPush, Mentions, Settled};
 use folkmoot_wire::{Code, GroupId, UserId};
 use parking_lot::Mutex;
@@ -124,6 +126,7 @@ pub(crate) struct FanoutWork {
 
 /// The sessions of all groups on this node.
 pub(crate) struct Fanout {
+    cluster_port: Arc<dyn ClusterPort>,
     stripes: Vec<Mutex<Stripe>>,
     users: Mutex<HashMap<UserId, BTreeMap<SessionId, Arc<Recipient>>>>,
     options: WindowOptions,
@@ -143,6 +146,7 @@ pub(crate) struct Fanout {
 
 impl Fanout {
     pub(crate) fn new(
+        cluster_port: Arc<dyn ClusterPort>,
         options: WindowOptions,
         presence: Arc<Presence>,
         timings: Arc<Timings>,
@@ -150,6 +154,7 @@ impl Fanout {
         let (deadlines, due) = mpsc::unbounded_channel();
         let (ended, to_drop) = mpsc::unbounded_channel();
         let fanout = Arc::new(Self {
+            cluster_port,
             stripes: (0..STRIPES).map(|_| Mutex::default()).collect(),
             users: Mutex::default(),
             options,

@@ -91,8 +91,12 @@ impl Core {
     ) -> (Arc<Self>, FanoutWork) {
         let presence = Arc::new(Presence::new());
         let timings = Arc::new(Timings::new(Arc::clone(&cluster_port)));
-        let (fanout, work) =
-            Fanout::new(options.window, Arc::clone(&presence), Arc::clone(&timings));
+        let (fanout, work) = Fanout::new(
+            Arc::clone(&cluster_port),
+            options.window,
+            Arc::clone(&presence),
+            Arc::clone(&timings),
+        );
         let ledger = options.ledger.clone().unwrap_or_else(|| {
             let accounts = Accounts::new(Arc::clone(&cluster_port), limits::OPENING_CENTS);
             Arc::new(accounts)

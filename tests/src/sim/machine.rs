@@ -291,6 +291,7 @@ impl Machine {
             meta,
             found,
             follow_all: self.shape.follow_all,
+            names_heads: self.shape.names_heads(self.seed, self.index),
             catch_up: self.shape.catch_up(),
             replace_after: REPLACE_AFTER,
             announce: None,

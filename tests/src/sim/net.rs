@@ -45,6 +45,16 @@ pub fn raw_ip(region: usize, number: usize) -> IpAddr {
     Ipv4Addr::new(10, region as u8 + 1, 2, number as u8 + 1).into()
 }
 
+/// The address of the device that watches the bumps at a machine.
+#[must_use]
+pub fn watcher_ip(region: usize, machine: usize) -> IpAddr {
+    Ipv4Addr::new(10, region as u8 + 1, 3, machine as u8 + 1).into()
+}
+
+fn is_watcher(ip: IpAddr) -> bool {
+    matches!(ip, IpAddr::V4(ip) if ip.octets()[2] == 3)
+}
+
 /// A client, by its address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClientAt {
@@ -103,6 +113,9 @@ pub fn network(oracle: &Oracle, weather: Arc<Weather>) -> SimNet {
     let lanes = Lanes::new(oracle.sometimes.clone());
     let observe = move |delivery: &Delivery<'_>| {
         trace.delivery(delivery);
+        if is_watcher(delivery.to.ip()) || is_watcher(delivery.from.ip()) {
+            return;
+        }
         match (client_of(delivery.to.ip()), client_of(delivery.from.ip())) {
             (Some(client), _) => {
                 book.crossed(client, delivery);

@@ -376,7 +376,7 @@ pub fn home_disk<'a>(world: &'a World, shard: &Shard) -> Option<&'a dyn Read> {
 
 /// The first entry that a person may see, according to the group's home; `None`: is not
 /// a member.
-fn sees_from(
+pub(super) fn sees_from(
     world: &World,
     user: Option<UserId>,
     group: &GroupId,

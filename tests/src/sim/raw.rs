@@ -3,6 +3,7 @@
 //! from positions that are in no history.
 
 mod away;
+mod bumps;
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -26,6 +27,7 @@ use super::book::{Act, Outcome, message_text};
 use super::person::Person;
 
 pub use away::looks_away;
+pub use bumps::Watchers;
 
 /// Maximum time for an answer.
 const PATIENCE: Duration = Duration::from_secs(8);

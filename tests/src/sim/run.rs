@@ -18,6 +18,7 @@ use super::findings::Finding;
 use super::invariants::End;
 use super::oracle::Oracle;
 use super::plan::{Cut, Plan};
+use super::raw::Watchers;
 use super::sometimes::{Counts, State};
 use super::suffering::Suffering;
 use super::trace::{Event, difference};
@@ -150,6 +151,7 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     let Crowd { people, groups } = workload::gather(plan, &world, oracle)
         .await
         .context("the people")?;
+    let watchers = Watchers::start(&world, &people);
     let crowd = Crowd {
         people,
         groups: Arc::clone(&groups),
@@ -172,6 +174,8 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
         oracle.sometimes.saw(State::LieMended);
     }
     End::new(&world, oracle, &groups).check();
+    let findings = oracle.findings.under("bumps");
+    watchers.check(&world, &mut people, &findings).await;
     Ok(())
 }
 

@@ -34,6 +34,7 @@ mod meetings;
 mod moderating;
 mod monitoring;
 mod moving;
+mod named_heads;
 mod nearest;
 mod networks;
 mod node;

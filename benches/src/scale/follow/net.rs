@@ -8,6 +8,7 @@ use anyhow::{bail, ensure};
 use bytes::Bytes;
 use folkmoot_replication::follow::feed::{self, Feed};
 use folkmoot_replication::follow::follower::{self, Follower, Output};
+use folkmoot_replication::follow::stored_heads::StoredHeads;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_replication::relay::{Upstream, upstream};
@@ -99,7 +100,8 @@ impl<'a> Net<'a> {
                 true => Some(follows(shard)?),
                 false => None,
             };
-            let feed = Feed::new((shard.id, shard.slots), 0, [], BTreeMap::new());
+            let stored = StoredHeads::new(Arc::new(MemStore::new()), shard.id, shard.region);
+            let feed = Feed::open(stored, shard.slots, 0)?;
             let node_state = Node {
                 feed,
                 follows,
@@ -131,7 +133,8 @@ impl<'a> Net<'a> {
             let groups = vec![group];
             follows.follower.handle(follower::Event::Want { groups })?;
         }
-        let open = follows.follower.open_message();
+        // The worst case: every node has a member of the group, and needs its head.
+        let open = follows.follower.open_message(false);
         let far = self.topology.are_far(node, from);
         let stream = Stream {
             link: Link::new(far, u64::from(node.0))?,

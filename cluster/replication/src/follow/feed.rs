@@ -1,23 +1,45 @@
 //! Pushes the changes of one shard, at a voter or at a relay.
 //!
-//! Each subscriber receives full pushes of the groups that it wants, and only
-//! heads of the other groups. A subscriber that is too slow loses pushes. The
+//! Each subscriber receives full pushes of the groups that it wants, heads of
+//! the groups that it names, and every move. A subscriber that does not name
+//! groups receives all heads. A subscriber that is too slow loses pushes. The
 //! feed remembers the affected groups and sends their heads when there is room
 //! again.
+//!
+//! No change is lost between a read at the home and a new name, because the
+//! feed answers each name with the current head. A relay that lacks the head
+//! passes the name on, and the answer of its upstream is a change like any other.
 
+mod backlog;
+mod heads;
 mod subscriber;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_storage::keys::slots::{Slots, has_slot};
-use folkmoot_wire::proto::{FollowOpen, FollowPush, FollowUpdate, GroupMoved, GroupPush, Head};
-use folkmoot_wire::{GroupId, ShardId};
+use folkmoot_storage::StoreError;
+use folkmoot_storage::keys::slots::Slots;
+use folkmoot_wire::proto::{FollowOpen, FollowPush, FollowUpdate, GroupPush};
+use folkmoot_wire::{GroupId, ShardId, limits, without};
 
+use self::heads::Heads;
 use self::subscriber::{Subscriber, Wanted};
 use super::compact_push;
+use super::stored_heads::StoredHeads;
 
-/// Heads in one push of a backlog.
+/// Heads in one push of owed heads.
 const HEADS_PER_PUSH: usize = 500;
+
+/// Which heads of a shard reach a node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum HeadSource {
+    /// All, and the store has them: the node votes, or copies every group.
+    Store,
+    /// Those that the node has named.
+    Named,
+    /// All, but only the memory has them: the upstream or a subscriber is of a
+    /// release without names.
+    Unnamed,
+}
 
 /// Identifies a subscriber. The driver assigns it.
 pub type SubscriberId = u64;
@@ -45,6 +67,8 @@ pub enum Event {
     /// The shard has these slots from now on. Another feed serves slots that
     /// were split off.
     Slots { slots: Slots },
+    /// The heads come from this source from now on.
+    Source { source: HeadSource },
     /// Send the collected heads and, if `watermark` is set, also watermarks
     /// that changed without a push.
     Tick { watermark: bool },
@@ -66,43 +90,104 @@ struct News {
     full: Option<GroupPush>,
     /// For the others, if the push mentions a user.
     mention: Option<GroupPush>,
+    /// The group was away. Every subscriber has learned that, so all need the head.
+    has_returned: bool,
 }
 
 /// The feed of one shard.
 pub struct Feed {
     shard: ShardId,
     watermark: u64,
-    heads: BTreeMap<GroupId, Head>,
-    /// Groups that moved to another shard. They have no head here.
-    moved: BTreeMap<GroupId, GroupMoved>,
-    slots: Slots,
+    heads: Heads,
+    source: HeadSource,
     subscribers: BTreeMap<SubscriberId, Subscriber>,
     /// Pushes that were lost because a subscriber's queue was full.
     lost: u64,
     wanted: Wanted,
+    /// The names of the subscribers. Its changes also contain those of `own_names`.
+    named: Wanted,
+    /// The groups that this node names for its own sessions.
+    own_names: BTreeSet<GroupId>,
 }
 
 impl Feed {
-    /// Creates a feed from the heads that this node has, and from the groups
-    /// that moved to another shard.
-    pub fn new(
-        (shard, slots): (ShardId, Slots),
-        watermark: u64,
-        heads: impl IntoIterator<Item = (GroupId, Head)>,
-        moved: BTreeMap<GroupId, GroupMoved>,
-    ) -> Self {
-        let here = |group: &GroupId| has_slot(slots, group);
-        Self {
-            shard,
-            slots,
+    /// Creates a feed for a store that has every head: see [`Event::Source`].
+    ///
+    /// # Errors
+    /// When the store fails.
+    pub fn open(stored: StoredHeads, slots: Slots, watermark: u64) -> Result<Self, StoreError> {
+        Ok(Self {
+            shard: stored.shard(),
             watermark,
-            heads: heads.into_iter().filter(|(group, _)| here(group)).collect(),
-            // A follower can have records of moves from before a split.
-            moved: moved.into_iter().filter(|(group, _)| here(group)).collect(),
+            heads: Heads::open(stored, slots)?,
+            source: HeadSource::Store,
             subscribers: BTreeMap::new(),
-            wanted: Wanted::default(),
             lost: 0,
+            wanted: Wanted::default(),
+            named: Wanted::default(),
+            own_names: BTreeSet::new(),
+        })
+    }
+
+    /// Takes the place of `before`, whose state was replaced. Its subscribers
+    /// have to open again.
+    pub fn replace(&mut self, before: Self) {
+        self.own_names = before.own_names;
+    }
+
+    /// Names groups for the sessions of this node (true), or ends that (false).
+    /// Returns the heads and moves that are known of the new names.
+    pub fn name_own(&mut self, changes: &[(GroupId, bool)]) -> Vec<GroupPush> {
+        let mut pushes = Vec::new();
+        for (group, is_named) in changes.iter().copied() {
+            if is_named {
+                // Also a repeated name goes to the upstream, to bring the head.
+                self.own_names.insert(group);
+                self.named.changed.insert(group, true);
+                pushes.extend(self.heads.push_of(&group));
+            } else if self.own_names.remove(&group) && !self.named.counts.contains_key(&group) {
+                self.named.changed.insert(group, false);
+            }
         }
+        pushes
+    }
+
+    /// The groups that this node or a subscriber has named. Some may come twice.
+    pub fn names(&self) -> impl Iterator<Item = GroupId> {
+        let relayed = self.named.counts.keys();
+        self.own_names.iter().chain(relayed).copied()
+    }
+
+    /// Changes of [`Feed::names`] since the last call, for the upstream: true
+    /// for a group whose head is needed now, false for one that nobody names.
+    pub fn take_name_changes(&mut self) -> BTreeMap<GroupId, bool> {
+        std::mem::take(&mut self.named.changed)
+    }
+
+    /// Whether [`Feed::take_name_changes`] would return any.
+    #[must_use]
+    pub fn has_name_changes(&self) -> bool {
+        !self.named.changed.is_empty()
+    }
+
+    /// Whether a subscriber needs the heads of all groups. A relay must then
+    /// follow without names.
+    #[must_use]
+    pub fn needs_all_heads(&self) -> bool {
+        let mut subscribers = self.subscribers.values();
+        subscribers.any(|subscriber| subscriber.names.is_none())
+    }
+
+    /// The last failure of the store since the last call. The feed leaves out
+    /// a head that it cannot read.
+    pub fn take_failure(&mut self) -> Option<StoreError> {
+        self.heads.failure.take()
+    }
+
+    /// The number of heads that stay in memory, without the cache.
+    #[cfg(test)]
+    pub(crate) fn kept_heads(&self) -> usize {
+        self.heads.kept.len()
     }
 
     /// Changes since the last call in the groups that subscribers want in full:
@@ -130,43 +215,71 @@ impl Feed {
         self.lost
     }
 
-    /// The head of a group, as far as this node has it.
-    #[must_use]
-    pub fn head(&self, group: &GroupId) -> Option<&Head> {
-        self.heads.get(group)
-    }
-
-    /// All heads, ordered by group.
-    pub fn heads(&self) -> impl Iterator<Item = (&GroupId, &Head)> {
-        self.heads.iter()
-    }
-
     /// Handles one event.
     pub fn handle(&mut self, event: Event) -> Vec<Send> {
         let mut out = Vec::new();
         match event {
             Event::Published { pushes, watermark } => self.published(&pushes, watermark, &mut out),
-            Event::Open { id, open } => self.open(id, &open, &mut out),
+            Event::Open { id, open } => self.subscribe(id, &open, &mut out),
             Event::Update { id, update } => self.update(id, &update, &mut out),
             Event::Taken { id } => self.taken(id, &mut out),
             Event::Closed { id } => {
-                let gone = self.subscribers.remove(&id);
-                self.wanted
-                    .remove(gone.into_iter().flat_map(|gone| gone.wanted));
+                if let Some(closed) = self.subscribers.remove(&id) {
+                    self.release(closed.wanted, closed.names.unwrap_or_default());
+                }
             }
             Event::Slots { slots } => self.keep(slots, &mut out),
+            Event::Source { source } => self.set_source(source),
             Event::Tick { watermark } => self.tick(watermark, &mut out),
         }
         out
     }
 
     fn keep(&mut self, slots: Slots, out: &mut Vec<Send>) {
-        self.slots = slots;
-        self.heads.retain(|group, _| has_slot(slots, group));
-        self.moved.retain(|group, _| has_slot(slots, group));
+        self.heads.set_slots(slots);
         let ids: Vec<_> = self.subscribers.keys().copied().collect();
         for id in ids {
             self.settle(id, false, out);
+        }
+    }
+
+    fn set_source(&mut self, source: HeadSource) {
+        match std::mem::replace(&mut self.source, source) {
+            before if before == source => {}
+            // The old watermark says nothing about heads that nobody had named.
+            _ if source == HeadSource::Unnamed => self.watermark = 0,
+            _ => {
+                let mut kept = std::mem::take(&mut self.heads.kept);
+                kept.retain(|group, _| self.must_keep(group));
+                self.heads.kept = kept;
+            }
+        }
+    }
+
+    /// Whether the head of a group has to stay in memory.
+    fn must_keep(&self, group: &GroupId) -> bool {
+        match self.source {
+            HeadSource::Store => false,
+            HeadSource::Named => {
+                self.named.counts.contains_key(group) || self.wanted.counts.contains_key(group)
+            }
+            HeadSource::Unnamed => true,
+        }
+    }
+
+    /// One subscriber no longer wants, or no longer names, these groups.
+    fn release(&mut self, wanted: BTreeSet<GroupId>, names: BTreeSet<GroupId>) {
+        self.wanted.remove(wanted.iter().copied());
+        self.named.remove(names.iter().copied());
+        for group in &names {
+            if self.own_names.contains(group) && self.named.changed.get(group) == Some(&false) {
+                self.named.changed.insert(*group, true);
+            }
+        }
+        for group in wanted.iter().chain(&names) {
+            if !self.must_keep(group) {
+                self.heads.kept.remove(group);
+            }
         }
     }
 
@@ -183,6 +296,7 @@ impl Feed {
                 group,
                 full,
                 mention,
+                has_returned,
             } in &news
             {
                 let is_due = |push: &&GroupPush| push.moved.is_some() || subscriber.wants(group);
@@ -193,6 +307,7 @@ impl Feed {
                         subscriber.lossy = true;
                         subscriber.owed.insert(*group);
                     }
+                    (None, _) if !has_returned && !subscriber.needs_head(group) => {}
                     (None, Some(mention)) if keeps_up => {
                         subscriber.heads_due.remove(group);
                         groups.push(mention.clone());
@@ -203,8 +318,7 @@ impl Feed {
             if groups.is_empty() {
                 continue;
             }
-            let complete = subscriber.heads_due.is_empty();
-            let watermark = if complete { self.watermark } else { 0 };
+            let watermark = watermark_for(subscriber, self.source, self.watermark);
             subscriber.in_flight += 1;
             subscriber.sent_watermark = subscriber.sent_watermark.max(watermark);
             out.push(Send {
@@ -223,17 +337,18 @@ impl Feed {
     fn update_head(&mut self, push: &GroupPush) -> Option<News> {
         let group = GroupId::from_slice(&push.group).ok()?;
         if let Some(moved) = push.moved {
-            self.heads.remove(&group);
-            self.moved.insert(group, moved);
+            self.heads.set_moved(group, moved);
             return Some(News {
                 group,
                 full: Some(push.clone()),
                 mention: None,
+                has_returned: false,
             });
         }
         let head = push.head.clone()?;
-        self.moved.remove(&group);
-        let before = self.heads.insert(group, head);
+        let has_returned = self.heads.clear_moved(&group);
+        let keep = self.must_keep(&group) || (has_returned && self.source != HeadSource::Store);
+        let before = self.heads.insert(group, head, keep);
         if self.subscribers.is_empty() {
             return None;
         }
@@ -242,8 +357,9 @@ impl Feed {
         let full = is_wanted
             .then(|| compact_push::shrink(push, before.as_ref()).unwrap_or_else(|| push.clone()));
         let seen = before.map_or(0, |before| before.seq);
-        let is_for_all = self.subscribers.values().all(|one| one.wants(&group));
-        let mentions = (!is_for_all).then(|| push.mentions_after(seen));
+        let gets_head = |other: &Subscriber| other.needs_head(&group) && !other.wants(&group);
+        let is_named = self.subscribers.values().any(gets_head);
+        let mentions = is_named.then(|| push.mentions_after(seen));
         let mention = mentions.flatten().map(|mentions| GroupPush {
             group: push.group.clone(),
             head: push.head.clone(),
@@ -254,27 +370,27 @@ impl Feed {
             group,
             full,
             mention,
+            has_returned,
         })
     }
 
-    fn open(&mut self, id: SubscriberId, open: &FollowOpen, out: &mut Vec<Send>) {
+    fn subscribe(&mut self, id: SubscriberId, open: &FollowOpen, out: &mut Vec<Send>) {
+        let is_naming = open.named && !open.all_groups;
         let mut subscriber = Subscriber {
             all: open.all_groups,
             wanted: parse(&open.groups),
+            is_naming,
+            names: is_naming.then(BTreeSet::new),
             ..Subscriber::default()
         };
-        let heads = self.heads.iter().map(|(group, head)| (group, head.version));
-        let moved = self
-            .moved
-            .iter()
-            .map(|(group, moved)| (group, moved.version));
-        subscriber.owed = heads
-            .chain(moved)
-            .filter(|(group, version)| {
-                *version > open.watermark || subscriber.wanted.contains(group)
-            })
-            .map(|(group, _)| *group)
-            .collect();
+        let backlog = &mut subscriber.backlog;
+        backlog.groups.extend(&subscriber.wanted);
+        backlog
+            .groups
+            .extend(self.heads.moved_since(open.watermark));
+        if !is_naming {
+            backlog.add_all_since(open.watermark, &self.heads);
+        }
         self.wanted.add(subscriber.wanted.iter().copied());
         self.subscribers.insert(id, subscriber);
         self.settle(id, true, out);
@@ -284,31 +400,47 @@ impl Feed {
         let Some(subscriber) = self.subscribers.get_mut(&id) else {
             return;
         };
-        for group in parse(&update.remove) {
-            if !subscriber.wanted.remove(&group) {
-                continue;
-            }
-            self.wanted.remove([group]);
-            // The subscriber receives only heads from here on. Send the first
-            // one now, because the subscriber may have deleted its copy.
-            if !subscriber.all {
-                subscriber.owed.insert(group);
-            }
+        let mut unwanted = parse(&update.remove);
+        unwanted.retain(|group| subscriber.wanted.remove(group));
+        // The subscriber receives only heads from here on. Send the first one
+        // now, because the subscriber may have deleted its copy.
+        if !subscriber.all {
+            subscriber.owed.extend(&unwanted);
         }
         for group in parse(&update.add) {
             // Send the head at once, so that the follower knows what to fetch.
-            if subscriber.wanted.insert(group) {
+            if subscriber.wanted.insert(group) && !unwanted.remove(&group) {
                 self.wanted.add([group]);
             }
             subscriber.owed.insert(group);
         }
+        let mut unnamed = parse(&update.remove_heads);
+        let names = &mut subscriber.names;
+        unnamed.retain(|group| names.as_mut().is_some_and(|names| names.remove(group)));
+        if subscriber.is_naming {
+            for group in parse(&update.add_heads) {
+                without!(NamedHeads => { continue; });
+                let is_new = names.as_mut().is_some_and(|names| names.insert(group));
+                if is_new && !unnamed.remove(&group) {
+                    self.named.add([group]);
+                }
+                subscriber.backlog.groups.insert(group);
+            }
+        }
+        if let Some(mut names) = names.take_if(|names| names.len() > limits::FOLLOW_NAMES) {
+            subscriber.backlog.add_all_since(0, &self.heads);
+            unnamed.append(&mut names);
+        }
+        self.release(unwanted, unnamed);
         self.settle(id, false, out);
     }
 
     fn taken(&mut self, id: SubscriberId, out: &mut Vec<Send>) {
         if let Some(subscriber) = self.subscribers.get_mut(&id) {
             subscriber.in_flight = subscriber.in_flight.saturating_sub(1);
-            if !subscriber.owed.is_empty() {
+            let backlog = &mut subscriber.backlog;
+            backlog.waits_for = backlog.waits_for.saturating_sub(1);
+            if !subscriber.owed.is_empty() || !backlog.is_empty() {
                 self.settle(id, false, out);
             }
         }
@@ -317,70 +449,59 @@ impl Feed {
     fn tick(&mut self, watermark: bool, out: &mut Vec<Send>) {
         let ids: Vec<_> = self.subscribers.keys().copied().collect();
         for id in ids {
-            let mut news = false;
             if let Some(subscriber) = self.subscribers.get_mut(&id) {
                 let due = std::mem::take(&mut subscriber.heads_due);
                 subscriber.owed.extend(due);
-                news = self.watermark > subscriber.sent_watermark;
             }
-            self.settle(id, watermark && news, out);
+            self.settle(id, watermark, out);
         }
     }
 
-    /// Sends the owed heads as far as there is room, then the watermark.
+    /// Sends the owed heads as far as there is room, then a step of the
+    /// backlog. With `watermark`, also sends a new watermark alone.
     fn settle(&mut self, id: SubscriberId, watermark: bool, out: &mut Vec<Send>) {
         let Some(subscriber) = self.subscribers.get_mut(&id) else {
             return;
         };
-        let mut said = false;
-        while !subscriber.owed.is_empty() && subscriber.has_room() {
-            let mut groups = Vec::new();
-            while groups.len() < HEADS_PER_PUSH
-                && let Some(group) = subscriber.owed.pop_first()
-            {
-                if let Some(head) = self.heads.get(&group) {
-                    groups.push(head_only(&group, head));
-                } else if let Some(moved) = self.moved.get(&group) {
-                    groups.push(GroupPush::of_move(&group, *moved));
-                }
-            }
-            said = subscriber.owed.is_empty() && subscriber.heads_due.is_empty();
+        while subscriber.has_room() {
+            let slots = self.heads.slots;
+            let reached = watermark_for(subscriber, self.source, self.watermark);
+            let is_news = watermark && reached > subscriber.sent_watermark;
+            let groups = if !subscriber.owed.is_empty() {
+                let owed = std::iter::from_fn(|| subscriber.owed.pop_first());
+                let owed = owed.take(HEADS_PER_PUSH);
+                owed.filter_map(|group| self.heads.push_of(&group))
+                    .collect()
+            } else if let Some(groups) = subscriber.backlog.step(&mut self.heads) {
+                subscriber.backlog.waits_for = subscriber.in_flight + 1;
+                groups
+            } else if is_news || subscriber.sent_slots != Some(slots) {
+                Vec::new()
+            } else {
+                return;
+            };
             let push = FollowPush {
                 shard: self.shard.0,
                 groups,
-                watermark: if said { self.watermark } else { 0 },
+                watermark: watermark_for(subscriber, self.source, self.watermark),
                 lossy: std::mem::take(&mut subscriber.lossy),
-                slots: subscriber.take_new_slots(self.slots),
+                named: subscriber.is_naming && subscriber.sent_slots.is_none(),
+                slots: subscriber.take_new_slots(slots),
                 ..FollowPush::default()
             };
             subscriber.sent_watermark = subscriber.sent_watermark.max(push.watermark);
             subscriber.in_flight += 1;
             out.push(Send { to: id, push });
         }
-        let complete = subscriber.owed.is_empty() && subscriber.heads_due.is_empty();
-        let untold = subscriber.sent_slots != Some(self.slots);
-        if ((watermark && !said && complete) || untold) && subscriber.has_room() {
-            subscriber.in_flight += 1;
-            let watermark = if complete { self.watermark } else { 0 };
-            subscriber.sent_watermark = subscriber.sent_watermark.max(watermark);
-            out.push(Send {
-                to: id,
-                push: FollowPush {
-                    shard: self.shard.0,
-                    watermark,
-                    slots: subscriber.take_new_slots(self.slots),
-                    ..FollowPush::default()
-                },
-            });
-        }
     }
 }
 
-fn head_only(group: &GroupId, head: &Head) -> GroupPush {
-    GroupPush {
-        group: group.to_bytes(),
-        head: Some(head.clone()),
-        ..GroupPush::default()
+/// The watermark that a push to a subscriber may carry now; 0: none.
+fn watermark_for(subscriber: &Subscriber, source: HeadSource, watermark: u64) -> u64 {
+    let lacks_heads = source == HeadSource::Named && subscriber.names.is_none();
+    match subscriber.is_complete() && !lacks_heads {
+        true => watermark,
+        false => 0,
     }
 }
 

@@ -26,6 +26,8 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{GroupId, RegionId, ShardId, safeguard};
 
+use super::feed::HeadSource;
+use super::recent_heads::RecentHeads;
 use crate::reconcile::RowSums;
 use copy::Copies;
 use fetch::{Fetches, RowComparison};
@@ -144,6 +146,9 @@ impl Reconciled {
 /// send the fetches.
 #[derive(Debug, Default)]
 pub struct Output {
+    /// The heads come from this source from now on. The feed must learn this
+    /// before the pushes.
+    pub source: Option<HeadSource>,
     /// Write this before the next event.
     pub batch: Batch,
     /// The changes, for local sessions and for the relay's feed.
@@ -172,8 +177,12 @@ pub struct Follower {
     copies: Copies,
     fetches: Fetches,
     wanted: BTreeSet<GroupId>,
-    /// Heads of groups that are not followed in full.
-    known: BTreeMap<GroupId, Head>,
+    /// Heads of groups that are not followed in full. With them, a copy begins
+    /// without waiting for the upstream's head.
+    known: RecentHeads,
+    source: HeadSource,
+    /// The next push is the first of a subscription.
+    is_opening: bool,
     /// Groups that moved to another shard.
     moved: BTreeMap<GroupId, GroupMoved>,
     /// The start of the upstream's copy, for groups whose earlier entries are
@@ -200,10 +209,12 @@ impl Follower {
             Some(bytes) => value::decode_value::<StoredFollow>(bytes)?.watermark,
             None => 0,
         };
-        // The heads of groups that are not followed are not stored. Unless
-        // every group is followed, the stream therefore has to start with all
-        // heads.
-        let held = if config.all_groups { held } else { 0 };
+        // The heads of groups that are not followed are not stored, so only a
+        // copy of every group can continue from its watermark.
+        let (held, source) = match config.all_groups {
+            true => (held, HeadSource::Store),
+            false => (0, HeadSource::Named),
+        };
         let moved = moved_groups(&*store, config.shard)?;
         let keyspace = Arc::new(Keyspace::new(store, config.region));
         Ok(Self {
@@ -213,7 +224,9 @@ impl Follower {
             moved,
             fetches: Fetches::default(),
             wanted: BTreeSet::new(),
-            known: BTreeMap::new(),
+            known: RecentHeads::default(),
+            source,
+            is_opening: false,
             upstream_starts: BTreeMap::new(),
             watermark: held,
             next_watermark: held,
@@ -222,13 +235,20 @@ impl Follower {
     }
 
     /// The message that starts following from the current state, at any
-    /// upstream.
+    /// upstream. `named`: this node needs only the heads that it names.
     #[must_use]
-    pub fn open_message(&mut self) -> FollowOpen {
+    pub fn open_message(&mut self, named: bool) -> FollowOpen {
         self.upstream_starts.clear();
+        self.is_opening = true;
         FollowOpen {
             shard: self.config.shard.0,
-            watermark: self.watermark,
+            // An upstream that ignores names has to send all heads, also those
+            // that earlier upstreams left out.
+            watermark: match self.source {
+                HeadSource::Named => 0,
+                HeadSource::Store | HeadSource::Unnamed => self.watermark,
+            },
+            named: named && !self.config.all_groups,
             all_groups: self.config.all_groups,
             groups: self.wanted.iter().map(GroupId::to_bytes).collect(),
             subscription: 0, // the driver sets it
@@ -239,6 +259,20 @@ impl Follower {
     #[must_use]
     pub fn watermark(&self) -> u64 {
         self.watermark
+    }
+
+    /// Where the heads of this node come from now.
+    #[must_use]
+    pub fn source(&self) -> HeadSource {
+        self.source
+    }
+
+    /// The groups that have moved away, as far as this node knows. Each new
+    /// subscription has to name them: one may have returned in between, and
+    /// this node would send its readers to the wrong shard for ever.
+    #[must_use]
+    pub fn moved_groups(&self) -> &BTreeMap<GroupId, GroupMoved> {
+        &self.moved
     }
 
     /// The newest known head of a group that is not followed in full.
@@ -257,6 +291,9 @@ impl Follower {
         match event {
             Event::Push(push) if push.shard != self.config.shard.0 => {}
             Event::Push(push) => {
+                if std::mem::take(&mut self.is_opening) {
+                    self.opened(push.named, &mut out);
+                }
                 for group in push.groups {
                     self.take(group, &mut out)?;
                 }
@@ -278,6 +315,23 @@ impl Follower {
         self.advance_watermark(&mut out);
         out.batch = self.keyspace.batch(out.batch);
         Ok(out)
+    }
+
+    /// The upstream has answered a new subscription, and says whether it obeys
+    /// names.
+    fn opened(&mut self, named: bool, out: &mut Output) {
+        let source = match (self.source, named) {
+            (HeadSource::Store, _) => return,
+            (_, true) => HeadSource::Named,
+            (_, false) => HeadSource::Unnamed,
+        };
+        if std::mem::replace(&mut self.source, source) == source {
+            return;
+        }
+        if source == HeadSource::Unnamed {
+            (self.watermark, self.next_watermark) = (0, 0);
+        }
+        out.source = Some(source);
     }
 
     fn follows(&self, group: &GroupId) -> bool {

@@ -10,6 +10,8 @@
 mod compact_push;
 pub mod feed;
 pub mod follower;
+mod recent_heads;
+pub mod stored_heads;
 
 #[cfg(test)]
 mod tests;

@@ -7,6 +7,7 @@ mod follower;
 mod hostile;
 mod late;
 mod moved;
+mod names;
 mod net;
 mod outdated;
 mod repair;

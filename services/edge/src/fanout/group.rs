@@ -10,6 +10,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::time::Instant;
 
+use super::head_subscription::HeadSubscription;
 use super::revocations::Revocations;
 use super::subscriber::{GroupInfo, Shared, Subscriber};
 use super::window::Window;
@@ -113,6 +114,8 @@ pub(super) struct GroupState {
     pub(super) active: BTreeMap<SessionId, Subscriber>,
     pub(super) passive: BTreeMap<SessionId, Passive>,
     pub(super) head: Option<Head>,
+    /// Keeps `head` up to date, from the first passive session on that gets bumps.
+    pub(super) head_subscription: Option<HeadSubscription>,
     members: u32,
     /// Rows that the active sessions get once a second: the row of the group after members
     /// joined without an entry, and in large groups the reactions to messages.

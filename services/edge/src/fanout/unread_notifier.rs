@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, GroupId, UserId};
 use tokio::time::Instant;
 
 use super::group::{GroupState, Passive};
+use super::head_subscription::HeadSubscription;
 use super::{Fanout, Lookups, PASSIVE_GROUPS_MAX};
 use crate::outbound::recipient::{Recipient, SessionId};
 use folkmoot_ports::ReadState;
@@ -41,11 +42,16 @@ impl Fanout {
             let passive = Passive::new(Arc::clone(recipient), cursor_count);
             state.passive.insert(recipient.id, passive);
         }
-        match head {
-            Some(head) => state.update_head(head),
-            None => {
-                stripe.to_bump.insert(group);
-            }
+        if recipient.bumps && state.head_subscription.is_none() {
+            // This brings the head again, which may have changed since the caller read it.
+            state.head_subscription = Some(HeadSubscription::new(&self.cluster_port, group));
+        }
+        if let Some(head) = head {
+            state.update_head(head);
+        }
+        let known = state.head.as_ref().map_or(0, |known| known.seq);
+        if head.is_none_or(|head| head.seq < known) {
+            stripe.to_bump.insert(group);
         }
         if state.is_idle() {
             stripe.groups.remove(&group);

@@ -6,10 +6,17 @@ use folkmoot_storage::keys::slots::Slots;
 use folkmoot_wire::proto::SlotRange;
 use folkmoot_wire::{GroupId, limits};
 
+use super::backlog::Backlog;
+
 #[derive(Default)]
 pub(super) struct Subscriber {
     pub(super) all: bool,
     pub(super) wanted: BTreeSet<GroupId>,
+    /// Whether it names the groups whose heads it needs.
+    pub(super) is_naming: bool,
+    /// The named groups. `None`: it gets the heads of all groups.
+    pub(super) names: Option<BTreeSet<GroupId>>,
+    pub(super) backlog: Backlog,
     /// Pushes that the transport has not accepted yet.
     pub(super) in_flight: usize,
     /// Groups that changed without a push. The subscriber is owed their heads.
@@ -24,7 +31,7 @@ pub(super) struct Subscriber {
     pub(super) sent_slots: Option<Slots>,
 }
 
-/// How many subscribers want each group in full.
+/// How many subscribers want each group: in full, or its head.
 #[derive(Default)]
 pub(super) struct Wanted {
     pub(super) counts: BTreeMap<GroupId, usize>,
@@ -59,6 +66,16 @@ impl Wanted {
 impl Subscriber {
     pub(super) fn wants(&self, group: &GroupId) -> bool {
         self.all || self.wanted.contains(group)
+    }
+
+    pub(super) fn needs_head(&self, group: &GroupId) -> bool {
+        let names = self.names.as_ref();
+        names.is_none_or(|names| names.contains(group)) || self.wants(group)
+    }
+
+    /// Whether it was sent everything that the feed has for it.
+    pub(super) fn is_complete(&self) -> bool {
+        self.owed.is_empty() && self.heads_due.is_empty() && self.backlog.is_empty()
     }
 
     /// The slots, if the subscriber has not received them yet.

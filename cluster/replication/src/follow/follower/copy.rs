@@ -8,7 +8,7 @@ use folkmoot_storage::{Batch, Read, Table, keys, value};
 use folkmoot_wire::entry::{self, Chain};
 use folkmoot_wire::proto::{Covers, EntryHeader, GroupPush, Head, HeadMark, Row, SealedEntry};
 use folkmoot_wire::row::{self as row_key, RowKey};
-use folkmoot_wire::{GroupId, without};
+use folkmoot_wire::{GroupId, limits, without};
 
 use super::Output;
 use crate::follow::compact_push;
@@ -315,6 +315,9 @@ impl Copies {
     /// The driver has written the batch of the previous event.
     pub(super) fn settled(&mut self) {
         self.fresh.clear();
+        if self.heads.len() > limits::RECENT_HEADS {
+            self.heads.clear();
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 //! Handles pushes: full ones, and compact ones whose head the follower derives.
 
+use bytes::Bytes;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{GroupPush, Head, HeadMark};
@@ -34,6 +35,7 @@ impl Follower {
                 .get(&group)
                 .is_none_or(|known| known.version <= head.version);
             if newer {
+                let head = detached(head);
                 out.pushes.push(GroupPush {
                     group: group.to_bytes(),
                     head: Some(head.clone()),
@@ -102,4 +104,16 @@ impl Follower {
         };
         self.compare(group, &unknown, out)
     }
+}
+
+/// A head with its own bytes. A decoded one keeps its whole frame in memory.
+fn detached(mut head: Head) -> Head {
+    let floor = head.floor.as_mut().map(|floor| &mut floor.chain);
+    for bytes in floor
+        .into_iter()
+        .chain([&mut head.chain, &mut head.rows_digest])
+    {
+        *bytes = Bytes::copy_from_slice(bytes);
+    }
+    head
 }

@@ -16,8 +16,8 @@ use folkmoot_chat::ApplyError;
 use folkmoot_chat::rows::fingerprint;
 
 impl Copies {
-    /// Whether the head matches the stored log. This is checked once per group,
-    /// because both are always written together.
+    /// Whether the head matches the stored log. This is checked only when the
+    /// head is loaded, because both are always written together.
     pub(super) fn is_sound(&mut self, group: &GroupId) -> Result<bool, ApplyError> {
         if self.is_loaded(group) {
             return Ok(true);

@@ -163,5 +163,5 @@ fn the_head_of_a_removed_group_is_still_sent() {
     net.quiesce();
     let known = net.tails[0].follower.known_head(&group(1)).cloned();
     assert_eq!(known, Some(net.home.head(group(1))));
-    assert_eq!(net.tails[0].follower.open_message().shard, SHARD.0);
+    assert_eq!(net.tails[0].follower.open_message(true).shard, SHARD.0);
 }

@@ -1,7 +1,8 @@
 //! The feed alone: its memory is limited, and its watermarks are true.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use folkmoot_storage::{Batch, MemStore, Store, Table, keys, value};
 use folkmoot_wire::proto::{
     EntryHeader, FollowOpen, FollowPush, FollowUpdate, GroupPush, Head, SealedEntry,
 };
@@ -12,7 +13,7 @@ use crate::follow::feed::{Event, Feed, Send};
 use crate::follow::follower;
 use folkmoot_chat::testing::{SHARD, group, user};
 
-use super::net::{ALL, Tail};
+use super::net::{Tail, feed_over};
 
 fn push(n: u8, version: u64) -> GroupPush {
     GroupPush {
@@ -44,6 +45,7 @@ fn open(feed: &mut Feed, id: u64, watermark: u64, groups: Option<&[GroupId]>) ->
             .map(GroupId::to_bytes)
             .collect(),
         subscription: id,
+        named: false,
     };
     pushes(feed.handle(Event::Open { id, open }))
 }
@@ -62,7 +64,7 @@ fn groups(pushes: &[FollowPush]) -> Vec<GroupId> {
 
 #[test]
 fn a_new_subscriber_gets_missing_heads_and_the_watermark() {
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     for n in 1..=5 {
         publish(&mut feed, n, u64::from(n));
     }
@@ -78,7 +80,7 @@ fn a_new_subscriber_gets_missing_heads_and_the_watermark() {
 
 #[test]
 fn wanted_groups_are_pushed_in_full_and_others_as_heads() {
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     open(&mut feed, 1, 0, Some(&[group(1)]));
     assert_eq!(groups(&pushes(publish(&mut feed, 1, 1))), [group(1)]);
     for version in 2..50 {
@@ -108,7 +110,7 @@ fn wanted_groups_are_pushed_in_full_and_others_as_heads() {
 /// twice.
 #[test]
 fn mentions_are_pushed_at_once_even_for_groups_that_are_not_wanted() {
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     open(&mut feed, 1, 0, Some(&[]));
     assert!(publish(&mut feed, 1, 1).is_empty());
     let header = EntryHeader {
@@ -143,7 +145,7 @@ fn mentions_are_pushed_at_once_even_for_groups_that_are_not_wanted() {
 /// of groups.
 #[test]
 fn a_stalled_subscriber_needs_limited_memory() {
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     open(&mut feed, 1, 0, None);
     let mut in_flight = 1;
     let mut version = 0;
@@ -169,34 +171,49 @@ fn a_stalled_subscriber_needs_limited_memory() {
     assert_eq!(sent[0].groups[0].covers, push(1, 1).covers);
 }
 
+/// The subscriber was away for so long that the feed has none of the changes in
+/// memory.
 #[test]
-fn no_watermark_while_heads_are_owed() {
-    let heads = (0..=255u8).flat_map(|a| (0..=255u8).map(move |b| (a, b)));
-    let id = |(a, b): (u8, u8)| {
+fn a_backlog_comes_from_the_store_step_by_step_and_the_watermark_last() {
+    let id = |n: u16| {
         let mut unique = [0; 11];
-        (unique[0], unique[1]) = (a, b);
-        GroupId::new(folkmoot_wire::RegionId(1), folkmoot_wire::Slot(1), unique)
+        unique[..2].copy_from_slice(&n.to_be_bytes());
+        GroupId::new(folkmoot_wire::RegionId(1), Slot(1), unique)
     };
-    let head = Head {
-        version: 1,
-        ..Head::default()
-    };
-    let mut feed = Feed::new(
-        (SHARD, ALL),
-        1,
-        heads.map(|n| (id(n), head.clone())),
-        BTreeMap::new(),
-    );
-    let sent = open(&mut feed, 1, 0, None);
+    let (store, mut batch) = (Arc::new(MemStore::new()), Batch::new());
+    // A long run of unchanged heads, a damaged one, and changed ones.
+    for n in 0..6_000 {
+        let head = Head {
+            version: if n < 2_500 { 1 } else { 2 },
+            ..Head::default()
+        };
+        let key = keys::heads::key(&id(n));
+        batch.put(Table::Heads, key, value::encode_value(&head));
+    }
+    batch.put(Table::Heads, keys::heads::key(&id(2_500)), vec![0xff; 3]);
+    store.write(batch).expect("writes");
+    let mut feed = feed_over(&store, 2);
+    let mut sent = open(&mut feed, 1, 1, None);
+    // New entries do not wait for the backlog.
+    let live = pushes(publish(&mut feed, 200, 3));
+    assert_eq!((groups(&live), live[0].watermark), (vec![group(200)], 0));
+    loop {
+        let next = pushes(feed.handle(Event::Taken { id: 1 }));
+        assert!(next.len() <= 1, "one step at a time");
+        if next.is_empty() && sent.last().is_some_and(|push| push.watermark > 0) {
+            break;
+        }
+        sent.extend(next);
+    }
     let (last, others) = sent.split_last().expect("pushes");
-    assert_eq!(groups(&sent).len(), 65_536);
+    assert_eq!(groups(&sent), (2_501..6_000).map(id).collect::<Vec<_>>());
     assert!(others.iter().all(|push| push.watermark == 0));
-    assert_eq!(last.watermark, 1);
+    assert_eq!((last.watermark, feed.kept_heads()), (3, 0));
 }
 
 #[test]
 fn a_watermark_is_sent_once_per_change() {
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     open(&mut feed, 1, 0, None);
     publish(&mut feed, 1, 7);
     let tick = |feed: &mut Feed| pushes(feed.handle(Event::Tick { watermark: true }));
@@ -214,7 +231,7 @@ fn a_watermark_is_sent_once_per_change() {
 
 #[test]
 fn missing_data_keeps_the_watermark_unchanged() {
-    let mut feed = Feed::new((SHARD, ALL), 5, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 5);
     open(&mut feed, 1, 5, None);
     let published = Event::Published {
         pushes: vec![push(1, 9)],
@@ -227,7 +244,7 @@ fn missing_data_keeps_the_watermark_unchanged() {
 
 #[test]
 fn closed_and_unknown_subscribers_are_ignored() {
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     open(&mut feed, 1, 0, None);
     feed.handle(Event::Closed { id: 1 });
     assert!(publish(&mut feed, 1, 1).is_empty());
@@ -247,11 +264,11 @@ fn closed_and_unknown_subscribers_are_ignored() {
 /// subscriber to its last.
 #[test]
 fn a_feed_reports_which_groups_subscribers_want() {
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     let update = |add: &[u8], remove: &[u8]| FollowUpdate {
-        subscription: 0,
         add: add.iter().map(|n| group(*n).to_bytes()).collect(),
         remove: remove.iter().map(|n| group(*n).to_bytes()).collect(),
+        ..FollowUpdate::default()
     };
     open(&mut feed, 1, 0, Some(&[group(1)]));
     open(&mut feed, 2, 0, Some(&[group(1), group(2)]));
@@ -284,7 +301,7 @@ fn a_feed_reports_which_groups_subscribers_want() {
 #[test]
 fn a_subscriber_gets_the_slots_at_the_start_and_after_a_split() {
     let slots = |push: &FollowPush| push.slots.map(|slots| (slots.from, slots.to));
-    let mut feed = Feed::new((SHARD, ALL), 0, [], BTreeMap::new());
+    let mut feed = feed_over(&Arc::default(), 0);
     for n in 1..=4 {
         publish(&mut feed, n, u64::from(n));
     }
@@ -295,7 +312,6 @@ fn a_subscriber_gets_the_slots_at_the_start_and_after_a_split() {
     let sent = pushes(feed.handle(Event::Slots { slots: fewer }));
     assert_eq!(slots(&sent[0]), Some((0, u32::from(fewer.1.0))));
     assert_eq!(sent[0].watermark, 5, "all that it has of them");
-    assert!(feed.head(&group(3)).is_none() && feed.head(&group(2)).is_some());
     let sent = open(&mut feed, 2, 0, None);
     assert_eq!(groups(&sent), [group(1), group(2)]);
     assert!(slots(&sent[0]).is_some());

@@ -52,7 +52,7 @@ fn the_watermark_waits_for_open_fetches() {
     }
     assert!(answers > 3, "several pages of entries and rows");
     assert_eq!(tail.follower.watermark(), home.index);
-    assert_eq!(tail.follower.open_message().watermark, home.index);
+    assert_eq!(tail.follower.open_message(true).watermark, home.index);
     tail.restart();
     assert_eq!(tail.follower.watermark(), home.index);
 }

@@ -6,14 +6,14 @@ mod holds;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use folkmoot_storage::{MemStore, Store, log};
-use folkmoot_wire::proto::{Command, FollowOpen, FollowPush, GroupMoved, GroupPush};
+use folkmoot_storage::{MemStore, Store};
+use folkmoot_wire::proto::{Command, FollowOpen, FollowPush, FollowUpdate, GroupPush, Head};
 use folkmoot_wire::{GroupId, RegionId, Slot, limits};
 
 use crate::follow::feed::{self, Feed};
 use crate::follow::follower::{Config, Entries, Event, Fetch, Follower, Output, Reconciled};
+use crate::follow::stored_heads::StoredHeads;
 use crate::reconcile::RowSums;
-use folkmoot_chat::moved_groups;
 use folkmoot_chat::testing::{CLUSTER, DIGEST_KEY, Home, SHARD};
 
 use super::serve::serve;
@@ -21,8 +21,16 @@ use super::serve::serve;
 /// All slots.
 pub(crate) const ALL: (Slot, Slot) = (Slot(0), Slot(u16::MAX));
 
-fn moved(store: &MemStore) -> BTreeMap<GroupId, GroupMoved> {
-    moved_groups(store, SHARD).expect("records")
+pub(crate) fn feed_over(store: &Arc<MemStore>, watermark: u64) -> Feed {
+    let stored = StoredHeads::new(store.clone(), SHARD, RegionId(1));
+    Feed::open(stored, ALL, watermark).expect("opens")
+}
+
+fn feed_of(store: &Arc<MemStore>, follower: &Follower) -> Feed {
+    let mut feed = feed_over(store, follower.watermark());
+    let source = follower.source();
+    feed.handle(feed::Event::Source { source });
+    feed
 }
 
 /// A follower with its store, its own feed, and the messages that wait for it.
@@ -33,7 +41,13 @@ pub(crate) struct Tail {
     pub(crate) follower: Follower,
     all_groups: bool,
     catch_up: u64,
-    feed: Feed,
+    pub(crate) feed: Feed,
+    /// Whether it is of a release with names.
+    pub(crate) names_heads: bool,
+    /// Whether its subscription asks only for named heads.
+    is_naming: bool,
+    /// The newest head of each group that its sessions have received.
+    pub(crate) heads: BTreeMap<GroupId, Head>,
     pub(crate) inbox: VecDeque<FollowPush>,
     pub(crate) fetches: VecDeque<Fetch>,
     pub(crate) diverged: usize,
@@ -55,6 +69,26 @@ impl Tail {
         Self::catching_up(false, catch_up)
     }
 
+    /// A follower that names the heads that it needs.
+    pub(crate) fn naming() -> Self {
+        Self {
+            names_heads: true,
+            ..Self::new(false)
+        }
+    }
+
+    fn may_name(&self) -> bool {
+        self.names_heads && !self.feed.needs_all_heads()
+    }
+
+    fn show(&mut self, pushes: &[GroupPush]) {
+        for push in pushes {
+            let group = GroupId::from_slice(&push.group).expect("a group");
+            self.heads
+                .extend(push.head.clone().map(|head| (group, head)));
+        }
+    }
+
     /// Follows all groups from its next start on.
     pub(crate) fn follow_all(&mut self) {
         (self.all_groups, self.catch_up) = (true, u64::MAX);
@@ -64,12 +98,15 @@ impl Tail {
         let store = Arc::new(MemStore::new());
         let (writes, follower) = open(&store, all_groups, catch_up);
         Self {
+            feed: feed_of(&store, &follower),
+            names_heads: false,
+            is_naming: false,
+            heads: BTreeMap::new(),
             follower,
             writes,
             all_groups,
             catch_up,
             store,
-            feed: Feed::new((SHARD, ALL), 0, [], BTreeMap::new()),
             inbox: VecDeque::new(),
             fetches: VecDeque::new(),
             diverged: 0,
@@ -93,6 +130,7 @@ impl Tail {
 
     fn step(&mut self, event: Event) -> (Vec<feed::Send>, bool) {
         let Output {
+            source,
             batch,
             pushes,
             watermark,
@@ -110,6 +148,10 @@ impl Tail {
         }
         for push in &pushes {
             self.covered(push);
+        }
+        self.show(&pushes);
+        if let Some(source) = source {
+            self.feed.handle(feed::Event::Source { source });
         }
         self.diverged += diverged.len();
         self.fetches.extend(fetches);
@@ -140,14 +182,7 @@ impl Tail {
 
     pub(crate) fn restart(&mut self) {
         (self.writes, self.follower) = open(&self.store, self.all_groups, self.catch_up);
-        let heads = log::read_heads(&*self.store, None, usize::MAX).expect("heads");
-        let heads = heads.into_iter().map(|(place, head)| (place.group, head));
-        self.feed = Feed::new(
-            (SHARD, ALL),
-            self.follower.watermark(),
-            heads,
-            moved(&self.store),
-        );
+        self.feed = feed_of(&self.store, &self.follower);
         self.inbox.clear();
         self.fetches.clear();
         self.published.clear();
@@ -172,6 +207,8 @@ fn open(store: &Arc<MemStore>, all_groups: bool, catch_up: u64) -> (Arc<dyn Stor
 /// The home and its followers, which start as a chain. Tail 0 follows the home.
 pub(crate) struct Net {
     pub(crate) home: Home,
+    /// False: the home is of a release without names.
+    pub(crate) home_obeys_names: bool,
     feed: Feed,
     pub(crate) tails: Vec<Tail>,
     /// The upstream of each tail: 0 is the home, and n is tail n - 1.
@@ -185,11 +222,10 @@ pub(crate) struct Net {
 
 impl Net {
     pub(crate) fn new(home: Home, tails: Vec<Tail>) -> Self {
-        let heads = log::read_heads(&*home.store, None, usize::MAX).expect("heads");
-        let heads = heads.into_iter().map(|(place, head)| (place.group, head));
         let mut net = Self {
-            feed: Feed::new((SHARD, ALL), home.index, heads, moved(&home.store)),
+            feed: feed_over(&home.store, home.index),
             home,
+            home_obeys_names: true,
             upstreams: (0..tails.len()).collect(),
             subscriptions: vec![0; tails.len()],
             versions: BTreeMap::new(),
@@ -247,10 +283,56 @@ impl Net {
         self.next += 1;
         self.tails[n].inbox.clear();
         self.feed(n).handle(feed::Event::Closed { id: old });
-        let open = self.tails[n].follower.open_message();
+        let obeys_names = match self.upstreams[n] {
+            0 => self.home_obeys_names,
+            up => self.tails[up - 1].names_heads,
+        };
+        let tail = &mut self.tails[n];
+        tail.is_naming = tail.may_name();
+        let mut open = tail.follower.open_message(tail.is_naming);
+        open.named &= obeys_names;
+        tail.feed.take_name_changes();
+        let moved = tail.follower.moved_groups().keys().copied();
+        let names = moved.chain(tail.feed.names()).map(|group| (group, true));
+        let names = names.collect();
         let id = self.subscriptions[n];
         let sends = self.feed(n).handle(feed::Event::Open { id, open });
         self.sent(sends);
+        self.send_names(n, names);
+    }
+
+    fn send_names(&mut self, n: usize, changes: BTreeMap<GroupId, bool>) {
+        if changes.is_empty() || !self.tails[n].is_naming {
+            return;
+        }
+        let mut update = FollowUpdate::default();
+        for (group, is_named) in changes {
+            match is_named {
+                true => update.add_heads.push(group.to_bytes()),
+                false => update.remove_heads.push(group.to_bytes()),
+            }
+        }
+        let id = self.subscriptions[n];
+        let sends = self.feed(n).handle(feed::Event::Update { id, update });
+        self.sent(sends);
+    }
+
+    /// Tail `n` tells its upstream which heads it needs now.
+    pub(crate) fn pass_names(&mut self, n: usize) {
+        let tail = &mut self.tails[n];
+        if tail.may_name() != tail.is_naming {
+            return self.connect(n);
+        }
+        let changes = tail.feed.take_name_changes();
+        self.send_names(n, changes);
+    }
+
+    /// The sessions of tail `n` begin or cease to need the head of a group.
+    pub(crate) fn name(&mut self, n: usize, group: GroupId, is_named: bool) {
+        let tail = &mut self.tails[n];
+        tail.heads.remove(&group);
+        let known = tail.feed.name_own(&[(group, is_named)]);
+        tail.show(&known);
     }
 
     /// Tail `n` connects again and claims that it has no data.
@@ -261,7 +343,7 @@ impl Net {
         self.feed(n).handle(feed::Event::Closed { id });
         let open = FollowOpen {
             watermark: 0,
-            ..self.tails[n].follower.open_message()
+            ..self.tails[n].follower.open_message(false)
         };
         let sends = self.feed(n).handle(feed::Event::Open { id, open });
         self.sent(sends);
@@ -339,7 +421,7 @@ impl Net {
     /// Changes whether tail `n` wants a group, at the tail and at its upstream.
     pub(crate) fn want(&mut self, n: usize, group: GroupId, want: bool) {
         let groups = vec![group];
-        let mut update = folkmoot_wire::proto::FollowUpdate::default();
+        let mut update = FollowUpdate::default();
         let event = if want {
             update.add.push(group.to_bytes());
             Event::Want { groups }
@@ -358,6 +440,7 @@ impl Net {
     pub(crate) fn quiesce(&mut self) {
         for _ in 0..12 {
             for n in 0..self.tails.len() {
+                self.pass_names(n);
                 self.tick_feed(n, true);
                 self.event(n, Event::Tick);
                 let mut steps = 0;

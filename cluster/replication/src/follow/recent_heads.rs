@@ -1,0 +1,39 @@
+//! A cache of the heads that changed last.
+
+use std::collections::BTreeMap;
+
+use folkmoot_wire::proto::Head;
+use folkmoot_wire::{GroupId, limits};
+
+/// Keeps at most [`limits::RECENT_HEADS`] heads, in two halves. When the newer half is full, it
+/// replaces the older one.
+#[derive(Default)]
+pub(super) struct RecentHeads {
+    newer: BTreeMap<GroupId, Head>,
+    older: BTreeMap<GroupId, Head>,
+}
+
+impl RecentHeads {
+    pub(super) fn get(&self, group: &GroupId) -> Option<&Head> {
+        self.newer.get(group).or_else(|| self.older.get(group))
+    }
+
+    /// Returns the previous head of the group.
+    pub(super) fn insert(&mut self, group: GroupId, head: Head) -> Option<Head> {
+        let before = self.newer.insert(group, head);
+        let before = before.or_else(|| self.older.remove(&group));
+        if self.newer.len() >= limits::RECENT_HEADS / 2 {
+            self.older = std::mem::take(&mut self.newer);
+        }
+        before
+    }
+
+    pub(super) fn remove(&mut self, group: &GroupId) -> Option<Head> {
+        let head = self.newer.remove(group);
+        head.or_else(|| self.older.remove(group))
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&GroupId, &Head)> {
+        self.newer.iter().chain(&self.older)
+    }
+}
