@@ -31,6 +31,7 @@ import { People } from "./people.ts";
 import { browserPlatform } from "./platform/browser.ts";
 import type { Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
+import { search, type SearchOptions, type SearchPage } from "./search_pages.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
 import type { Owner, Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
@@ -291,6 +292,15 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** Reads all groups of this user, once. `conversations` stays up to date. */
   groups(): Promise<readonly ListedGroup[]> {
     return readGroups(this);
+  }
+
+  /**
+   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
+   * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
+   * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+   */
+  search(query: string, options: SearchOptions = {}): Promise<SearchPage> {
+    return search(this, query, options);
   }
 
   /** Counts the unread messages in all groups of this user, without fetching them. */

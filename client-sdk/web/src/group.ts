@@ -415,6 +415,13 @@ export class Group extends Emitter<GroupEvents> {
     return this.#view?.get(seq) ?? (await readMessages(this.#need(), this.#bytes, [seq]))[0];
   }
 
+  /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
+  async around(seq: number, reach = 25): Promise<readonly Message[]> {
+    const seqs = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
+    const own = this.#own.get(this.id);
+    return (await readMessages(this.#need(), this.#bytes, seqs)).filter((message) => !isHidden(own, message.seq));
+  }
+
   /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
   async settings(): Promise<GroupSettings> {
     return this.#live.read(this.#need());

@@ -39,6 +39,7 @@ export type { PhonePushSettings, Push, PushRegistration, PushSettings, PushToken
 export { newPushKey, openPush, type OpenedPush, type PushClearing, type PushNotification } from "./push_key.ts";
 export type { Reaction } from "./responses.ts";
 export type { Cursor, Member } from "./roster.ts";
+export type { SearchHit, SearchOptions, SearchPage } from "./search_pages.ts";
 export type { NotifyAbout, OwnSettings } from "./settings.ts";
 export { Upload, type UploadEvents, type UploadOptions, type UploadState } from "./upload.ts";
 export type { Change, Message, View, ViewEvents } from "./view.ts";

@@ -21,7 +21,7 @@ export interface ThreadPage {
 }
 
 /** The messages of an answer with their latest edits and recalls. */
-function messagesOf({ entries, changes }: Messages): readonly Message[] {
+export function messagesOf({ entries, changes }: Pick<Messages, "entries" | "changes">): readonly Message[] {
   const view = new View();
   view.append([...entries, ...changes].map((sealed) => readEntry(sealed)), 0);
   return view.messages;

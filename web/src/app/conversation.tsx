@@ -147,7 +147,7 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
         <Avatar id={peer ?? group.id} name={title} size={38} group={peer === undefined} online={isOnline} picture={settings?.picture ?? conversation?.picture} />
         <span className="two-lines"><h1 dir="auto">{title}</h1>{below !== "" && <small>{below}</small>}</span>
       </button>
-      {client.store !== undefined && <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />}
+      <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />
       <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />
       <IconButton icon="people" className="no-phone" label={t.members} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />
       {conversation !== undefined && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}

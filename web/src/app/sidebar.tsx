@@ -1,6 +1,6 @@
 /** The list of conversations, with a search over names and messages. */
 import { useVirtualizer } from "@tanstack/react-virtual";
-import { useEffect, useRef, useState, type KeyboardEvent as KeyEvent, type MouseEvent } from "react";
+import { Suspense, useEffect, useRef, useState, type KeyboardEvent as KeyEvent, type MouseEvent } from "react";
 import { useChat, useConversations } from "./chat.ts";
 import { focusComposer } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
@@ -15,15 +15,17 @@ import { plain } from "./markup.ts";
 import { contains } from "./matching.ts";
 import { lineOf } from "./media/files.ts";
 import { useMe, useName, useNames, withBotLabel } from "./names.ts";
-import { Excerpt, useFound } from "./panels/search.tsx";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
 import { Icon } from "./parts/icon.tsx";
+import { lazyPart } from "./parts/lazy.ts";
 import { anchorOf, pointOf, type Anchor } from "./parts/popover.tsx";
 import { short, t } from "./preferences.ts";
 import { go } from "./route.ts";
 import { badge, type Conversation } from "./sdk.ts";
 import { useSession } from "./session.ts";
+
+const Hits = lazyPart(() => import("./search/hits.tsx"), "Hits");
 
 /** Height of a conversation in the list. */
 const ENTRY_PX = 64;
@@ -101,7 +103,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
         <IconButton icon="plus" label={t.newConversation} className="is-accent" onClick={onNew} />
       </div>
       {text.trim() === "" && filter.buttons}
-      {text.trim() !== "" ? <Results text={text} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
+      {text.trim() !== "" ? <Results text={text} onText={setText} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
         <div ref={box} className="conversation-list" onKeyDown={searchKeys}>
           <ul className="entries" style={{ height: virtualizer.getTotalSize() }}>
             {virtualizer.getVirtualItems().map(({ index, start }) => {
@@ -169,12 +171,11 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
   );
 }
 
-function Results({ text, conversations, current, onFound, onDone, onKeyDown }: {
+function Results({ text, onText, conversations, current, onFound, onDone, onKeyDown }: {
   text: string; conversations: readonly Conversation[]; current: string | undefined; onFound: (group: string, seq: number) => void; onDone: () => void;
-  onKeyDown: (event: KeyEvent) => void;
+  onText: (text: string) => void; onKeyDown: (event: KeyEvent) => void;
 }) {
   const names = useNames();
-  const found = useFound(text);
   const nameOf = (one: Conversation | undefined): string => (one?.peer === undefined ? one?.name : names.get(one.peer) ?? one.name) ?? "";
   const named = conversations.filter((one) => contains(nameOf(one), text));
   return (
@@ -188,20 +189,7 @@ function Results({ text, conversations, current, onFound, onDone, onKeyDown }: {
           </li>
         ))}
       </ul>
-      <p className="list-help" role="status">{found === undefined ? t.searching : found.length === 0 ? (named.length === 0 ? t.nothingFound : "") : t.found(found.length)}</p>
-      <ul>
-        {found?.map((message) => (
-          <li key={`${message.group} ${message.seq}`}>
-            <button className="entry" onClick={() => onFound(message.group, message.seq)}>
-              <Avatar id={message.sender} name={message.nick} size={36} />
-              <span className="two-lines">
-                <span className="line"><strong dir="auto">{nameOf(conversations.find((one) => one.group === message.group)) || t.noName}</strong><time>{short(message.time)}</time></span>
-                <span className="last" dir="auto">{withBotLabel(message.sender, message.nick)}: <Excerpt message={message} wanted={text} /></span>
-              </span>
-            </button>
-          </li>
-        ))}
-      </ul>
+      <Suspense><Hits text={text} onText={onText} onOpen={onFound} /></Suspense>
     </div>
   );
 }

@@ -5,12 +5,13 @@ import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";
 import type { Conversation, Group } from "../sdk.ts";
-import { Search } from "./search.tsx";
 import { Thread } from "./thread.tsx";
 
 // The app loads these only when somebody opens them.
 const InvitePeople = lazyPart(() => import("../invites/people.tsx"), "InvitePeople");
 const Members = lazyPart(() => import("./members.tsx"), "Members");
+const Search = lazyPart(() => import("./search.tsx"), "Search");
+const Around = lazyPart(() => import("../search/around.tsx"), "Around");
 const Pins = lazyPart(() => import("../group/pins.tsx"), "Pins");
 const Threads = lazyPart(() => import("./threads.tsx"), "Threads");
 const GroupSettingsForm = lazyPart(() => import("../group/settings.tsx"), "GroupSettingsForm");
@@ -30,6 +31,8 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
   if (route.panel === "thread" && route.thread !== undefined) return frame(t.thread, <Thread key={route.thread} group={group} root={route.thread} />);
   if (route.panel === "members") return frame(conversation?.peer === undefined ? t.members : t.profile, <Members group={group} conversation={conversation} title={title} />);
   if (route.panel === "search") return frame(t.searchHere, <Search group={group} />);
+  const around = Number(/^around-(\d{1,15})$/.exec(route.panel ?? "")?.[1]);
+  if (around > 0) return frame(t.olderMessage, <Around key={around} group={group} seq={around} />);
   if (route.panel === "pins") return frame(t.group.pinned, <Pins group={group} />);
   if (route.panel === "threads") return frame(t.threads, <Threads group={group} />);
   if (route.panel === "invite") return frame(t.group.invite, <InvitePeople group={group} />);

@@ -270,9 +270,7 @@ export const en = {
   search: "Search",
   searchHere: "Search in this conversation",
   searchAll: "Search",
-  searchHelp: "Finds the messages that this device has.",
-  found: (count: number) => (count === 1 ? "1 message" : `${count} messages`),
-  searching: "Searching…",
+  olderMessage: "Older message",
   nothingFound: "Nothing found",
   clear: "Clear",
   // Settings

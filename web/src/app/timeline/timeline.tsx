@@ -3,6 +3,7 @@ import { useVirtualizer } from "@tanstack/react-virtual";
 import { useCallback, useEffect, useMemo, useRef, useState, type KeyboardEvent } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents, useLooking } from "../hooks.ts";
+import { useHost } from "../host.ts";
 import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
@@ -33,6 +34,10 @@ const UNREAD_PAGES = 4;
 const FEW = 8;
 /** Large pages that are loaded to reach a message that the user has asked for. */
 const JUMP_PAGES = 50;
+/** A message that is more entries than this before the timeline opens in a panel. */
+const FAR_BACK = 4_000;
+/** How long a jump waits for the timeline to reach its message. */
+const ARRIVAL_MS = 10_000;
 /** A message that was on screen for this time is read. In a busy group, the server hears of it as often. */
 const SEEN_MS = 400;
 
@@ -50,6 +55,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
 }) {
   const { client, uploads } = useChat();
   const { openThread } = useActions();
+  const { go } = useHost();
   const me = useMe();
   const senderName = useSenderNames(group);
   useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "presence", "notices");
@@ -175,11 +181,21 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   latest.current = all;
   const jump = useCallback(async (seq: number): Promise<void> => {
     const place = (): number => latest.current.findIndex((row) => row.kind === "message" && row.message.seq === seq);
+    const frame = (): Promise<unknown> => new Promise((resolve) => requestAnimationFrame(resolve));
+    // A new device has no messages yet, and a store may have only older ones.
+    const end = Date.now() + ARRIVAL_MS;
+    do await frame(); while ((group.tip?.seq ?? 0) < seq && client.state !== "waiting" && Date.now() < end);
+    if (box.current === null) return;
+    const isFar = (group.entries[0]?.seq ?? 0) - seq > FAR_BACK;
+    if (isFar && !isReplay && client.state === "online") return go({ group: group.id, panel: `around-${seq}` });
     for (let pages = 0; place() < 0 && pages < JUMP_PAGES; pages++) {
       const isLoaded = (group.view.messages[0]?.seq ?? Infinity) <= seq;
       if (isLoaded || !(await group.loadOlder(LARGE_PAGE).catch(() => false))) break;
-      await new Promise((resolve) => requestAnimationFrame(resolve));
+      await frame();
     }
+    // The rows follow the view a moment later.
+    const loaded = group.view.get(seq);
+    for (let frames = 0; loaded !== undefined && loaded.thread === undefined && place() < 0 && frames < 30; frames++) await frame();
     const at = place();
     if (at < 0) {
       const message = await group.message(seq).catch(() => undefined);
@@ -189,7 +205,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     virtualizer.scrollToIndex(at, { align: "center" });
     setMarked(seq);
     setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), 2_000);
-  }, [group, virtualizer, openThread, follows]);
+  }, [client, group, virtualizer, openThread, follows, go, isReplay]);
   handle.current = {
     toEnd,
     jump: (seq) => {

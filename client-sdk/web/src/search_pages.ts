@@ -1,0 +1,113 @@
+/** Finds messages on the server, and joins them with those that the store finds. */
+import { create } from "@bufbuild/protobuf";
+import { Code, asError } from "./errors.ts";
+import { SearchSchema, type SearchHit as WireHit, type SearchResults } from "./gen/folkmoot/v1/search_pb.ts";
+import { groupIdBytes, groupIdText, hex, userIdBytes } from "./ids.ts";
+import { messagesOf } from "./messages.ts";
+import { searchForm } from "./search.ts";
+import type { Reply, Request } from "./session.ts";
+import type { Store } from "./store/store.ts";
+import type { Message } from "./view.ts";
+
+/** Narrows a search. All conditions must hold. */
+export interface SearchOptions {
+  /** Only in the group with this id. */
+  readonly group?: string | undefined;
+  /** Only from the user with this id. */
+  readonly sender?: string | undefined;
+  /** Only messages with at least one of these. `media` are pictures, videos and sounds. */
+  readonly has?: readonly ("media" | "file" | "link" | "poll")[] | undefined;
+  /** Both are exclusive, in milliseconds since 1970. */
+  readonly before?: number | undefined;
+  readonly after?: number | undefined;
+  /** Only messages that mention this user by name. */
+  readonly mentionsMe?: boolean | undefined;
+  /** Number of hits in a page, at most 100. Default: 50. */
+  readonly limit?: number | undefined;
+  /** `next` of the previous page. */
+  readonly page?: string | undefined;
+  /** Gets the hits of the store before the server has answered. The first page has them too. */
+  readonly onLocal?: ((hits: readonly SearchHit[]) => void) | undefined;
+}
+
+/** A message that a search has found, without its reactions. */
+export interface SearchHit extends Message {
+  readonly group: string;
+  /** The message has a word that differs by a letter or two. Such hits follow the others, if there are fewer than 10 of those. */
+  readonly similar: boolean;
+  /** What matched, in lower case and without accents. */
+  readonly words: readonly string[];
+}
+
+/** Some hits, the newest one first. */
+export interface SearchPage {
+  /** May be fewer than `limit` although more follow. */
+  readonly hits: readonly SearchHit[];
+  /** Selects the next page; undefined after the last one. */
+  readonly next: string | undefined;
+  /** Messages of groups with a home in these regions may be missing. */
+  readonly incompleteRegions: readonly string[];
+  /** No server has answered: these are only the hits of the store. */
+  readonly isLocal: boolean;
+}
+
+interface Searcher {
+  readonly store: Store | undefined;
+  request(request: Request, expect: "searchResults"): Promise<Reply<"searchResults">>;
+}
+
+const HOLDS = { media: 1, file: 2, link: 4, poll: 8 };
+/** The request itself is wrong, so the hits of the store would hide a mistake. */
+const REFUSALS: readonly number[] = [Code.Invalid, Code.TooLarge, Code.NotFound, Code.Banned];
+
+const holdsOf = ({ has = [] }: SearchOptions): number => has.reduce((bits, what) => bits | HOLDS[what], 0);
+
+function hitsOf({ group, entry, change, similar, words }: WireHit): SearchHit[] {
+  const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
+  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
+}
+
+async function searchStore(store: Store | undefined, query: string, options: SearchOptions): Promise<SearchHit[]> {
+  const { group, sender, before = Infinity, after = 0, mentionsMe, limit = 50, page } = options;
+  if (store === undefined || page !== undefined || mentionsMe === true) return [];
+  const holds = holdsOf(options);
+  const found = await store.search(query, group === undefined ? { limit } : { group, limit });
+  return found
+    .filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after)
+    .filter((message) => holds === 0 || (message.entry.header.holds & holds) !== 0)
+    .map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
+}
+
+async function searchServer(client: Searcher, query: string, options: SearchOptions): Promise<SearchResults> {
+  const { group, sender, before = 0, after = 0, mentionsMe = false, limit = 0, page = "" } = options;
+  const value = create(SearchSchema, {
+    query, limit, mentionsMe, holds: holdsOf(options), beforeMs: BigInt(Math.ceil(before)), afterMs: BigInt(Math.floor(after)),
+    group: group === undefined ? new Uint8Array() : groupIdBytes(group),
+    sender: sender === undefined ? new Uint8Array() : userIdBytes(sender),
+    page: Uint8Array.from(page.match(/../g) ?? [], (pair) => parseInt(pair, 16)),
+    utcOffsetMinutes: -new Date().getTimezoneOffset(),
+  });
+  return client.request({ case: "search", value }, "searchResults");
+}
+
+export async function search(client: Searcher, query: string, options: SearchOptions): Promise<SearchPage> {
+  const [local, answer] = await Promise.all([
+    searchStore(client.store, query, options).then((hits) => {
+      if (hits.length > 0) options.onLocal?.(hits);
+      return hits;
+    }),
+    searchServer(client, query, options).catch((thrown: unknown) => {
+      if (options.page !== undefined || thrown instanceof TypeError || REFUSALS.includes(asError(thrown).code)) throw thrown;
+      return undefined;
+    }),
+  ]);
+  if (answer === undefined) return { hits: local, next: undefined, incompleteRegions: [], isLocal: true };
+  const found = answer.hits.flatMap(hitsOf);
+  const next = answer.next.length === 0 ? undefined : hex(answer.next);
+  // An older hit of the store would stand before those of the next page.
+  const last = found.at(-1);
+  const oldest = next === undefined || last === undefined || last.similar ? 0 : last.time;
+  const isNew = ({ group, seq, time }: SearchHit): boolean => time > oldest && !found.some((hit) => hit.group === group && hit.seq === seq);
+  const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
+  return { hits, next, incompleteRegions: answer.incompleteRegions, isLocal: false };
+}

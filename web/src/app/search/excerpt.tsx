@@ -1,0 +1,42 @@
+/** The part of a message around the words that a search has found: in its text, or in the name of a file. */
+import type { ReactNode } from "react";
+import { plain } from "../markup.ts";
+import { contains, findIn, isInsideWord } from "../matching.ts";
+import { inWords } from "../media/files.ts";
+import type { SearchHit } from "../sdk.ts";
+
+/** Characters before the first word, and after it. */
+const BEFORE = 24;
+const AFTER = 400;
+
+/** The first place where a word of the line begins so, or else any place. */
+function placeOf(line: string, word: string): readonly [number, number] | undefined {
+  for (let from = 0; ;) {
+    const found = findIn(line.slice(from), word);
+    if (found === undefined) return findIn(line, word);
+    const [start, end] = [from + found[0], from + found[1]];
+    if (!isInsideWord(line[start - 1], line[start])) return [start, end];
+    // Each attempt reads the rest of the line again.
+    if (end > AFTER) return [start, end];
+    from = end;
+  }
+}
+
+export function Excerpt({ hit }: { hit: SearchHit }) {
+  const isIn = (text: string): boolean => hit.words.some((word) => contains(text, word));
+  const whole = inWords(hit);
+  // `plain` reads only the beginning of a long text.
+  const line = [plain(whole), whole, ...hit.attachments.map(({ name }) => name)].find(isIn) ?? plain(whole);
+  const places = hit.words.map((word) => placeOf(line, word)).filter((place) => place !== undefined).sort((a, b) => a[0] - b[0]);
+  const first = places[0]?.[0] ?? 0;
+  // Half of an emoji is no character.
+  const from = Math.max(0, first - BEFORE - Number(/[\udc00-\udfff]/.test(line[first - BEFORE] ?? "")));
+  const parts: ReactNode[] = [from > 0 && "…"];
+  let at = from;
+  for (const [start, end] of places) {
+    if (start < at || start > first + AFTER) continue;
+    parts.push(line.slice(at, start), <mark key={start}>{line.slice(start, end)}</mark>);
+    at = end;
+  }
+  return <>{parts}{line.slice(at, at + AFTER)}</>;
+}

@@ -1,0 +1,81 @@
+/** The messages that a search finds, in all conversations or in one, with its filters. */
+import { Fragment } from "react";
+import { useConversation } from "../chat.ts";
+import { useContact } from "../friends/contacts.ts";
+import { useName, withBotLabel } from "../names.ts";
+import { Avatar } from "../parts/avatar.tsx";
+import { reason, short, t } from "../preferences.ts";
+import type { SearchHit } from "../sdk.ts";
+import { useTitle } from "../title.ts";
+import { Excerpt } from "./excerpt.tsx";
+import { keyOf, useFound, type Found } from "./found.ts";
+import { words } from "./texts.ts";
+
+export function Hits({ text, group, onText, onOpen }: {
+  text: string;
+  /** Undefined: all conversations. */
+  group?: string;
+  onText: (text: string) => void; onOpen: (group: string, seq: number) => void;
+}) {
+  const { found, loadMore } = useFound(text, group);
+  const { hits, incompleteRegions } = found;
+  const firstSimilar = hits.find((hit) => hit.similar);
+  return (
+    <div className="hits">
+      <Filters text={text} onText={onText} />
+      <div className="list-help" role="status">
+        <p>{text.trim() === "" ? words().help : summaryOf(found)}</p>
+        {found.isLocal && <p>{words().onlyLocal}</p>}
+        {incompleteRegions.length > 0 && <p>{words().incomplete(incompleteRegions)}</p>}
+      </div>
+      <ul>
+        {hits.map((hit) => (
+          <Fragment key={keyOf(hit)}>
+            {hit === firstSimilar && <li className="list-help">{words().similar}</li>}
+            <li><Hit hit={hit} namesGroup={group === undefined} onOpen={() => onOpen(hit.group, hit.seq)} /></li>
+          </Fragment>
+        ))}
+      </ul>
+      {found.next !== undefined && <button className="button is-quiet" aria-disabled={found.isBusy} onClick={loadMore}>{words().more}</button>}
+    </div>
+  );
+}
+
+function summaryOf({ hits, next, isBusy, error }: Found): string {
+  if (error !== undefined) return t.somethingFailed(reason(error));
+  if (isBusy) return words().searching;
+  return hits.length === 0 ? t.nothingFound : words().found(hits.length, next !== undefined);
+}
+
+/** Each button writes its filter into the text, so that people learn to type it. */
+function Filters({ text, onText }: { text: string; onText: (text: string) => void }) {
+  const typed = text.split(" ");
+  // In front, because only the last word may be unfinished.
+  const toggle = (filter: string): void => onText(typed.includes(filter) ? typed.filter((word) => word !== filter).join(" ") : `${filter} ${text}`);
+  return (
+    <div className="search-filters" role="group" aria-label={words().filters}>
+      {Object.entries(words().filter).map(([filter, label]) => (
+        <button key={filter} aria-pressed={typed.includes(filter)} onClick={() => toggle(filter)}>{label}</button>
+      ))}
+    </div>
+  );
+}
+
+function Hit({ hit, namesGroup, onOpen }: { hit: SearchHit; namesGroup: boolean; onOpen: () => void }) {
+  const conversation = useConversation(hit.group);
+  const title = useTitle(conversation);
+  const name = useName(hit.sender === "" ? undefined : hit.sender) ?? hit.nick;
+  const sender = withBotLabel(hit.sender, name);
+  const isCollapsed = useContact(hit.sender).blocked && conversation?.peer === undefined;
+  return (
+    <button className={namesGroup ? "entry hit" : "found-item hit"} onClick={onOpen}>
+      <Avatar id={hit.sender} name={name} size={36} />
+      <span className="two-lines">
+        <span className="line"><strong dir="auto">{namesGroup ? title || t.noName : sender}</strong><time>{short(hit.time)}</time></span>
+        <span className="excerpt" dir="auto">
+          {isCollapsed ? <em>{t.friends.collapsed}</em> : <>{namesGroup && sender !== "" && <><bdi>{sender}</bdi>: </>}<Excerpt hit={hit} /></>}
+        </span>
+      </span>
+    </button>
+  );
+}

@@ -1,0 +1,33 @@
+/** The texts of the search for messages, in both languages. */
+import { t } from "../preferences.ts";
+
+const en = {
+  help: "Type some words, or choose a filter. You can also write from:name, before:2026-01-31 and after:2026-01-31.",
+  searching: "Searching…",
+  found: (count: number, hasMore: boolean) => (hasMore ? `At least ${count} messages` : count === 1 ? "1 message" : `${count} messages`),
+  similar: "With similar words",
+  more: "Show more",
+  onlyLocal: "The server did not answer. Older messages may be missing.",
+  incomplete: (regions: readonly string[]) => `Some messages may be missing: the search in ${regions.join(", ")} is not available now.`,
+  filters: "Filters",
+  filter: { "from:me": "From me", "mentions:me": "Mentions me", "has:media": "Photos", "has:file": "Files", "has:link": "Links", "has:poll": "Polls" },
+  earlier: "Earlier messages",
+  later: "Later messages",
+};
+
+const zh: typeof en = {
+  help: "输入关键词或选择筛选条件。也可以输入 from:名字、before:2026-01-31 和 after:2026-01-31。",
+  searching: "正在搜索…",
+  found: (count, hasMore) => `${hasMore ? "至少 " : ""}${count} 条消息`,
+  similar: "含有相近的词",
+  more: "显示更多",
+  onlyLocal: "服务器没有响应，较早的消息可能未包含在内。",
+  incomplete: (regions) => `部分消息可能未包含在内：${regions.join("、")} 区域的搜索暂时不可用。`,
+  filters: "筛选",
+  filter: { "from:me": "我发送的", "mentions:me": "提到我的", "has:media": "照片", "has:file": "文件", "has:link": "链接", "has:poll": "投票" },
+  earlier: "更早的消息",
+  later: "之后的消息",
+};
+
+/** The texts in the language of the user. */
+export const words = (): typeof en => (t.language === "zh" ? zh : en);
