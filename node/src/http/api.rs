@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::{Extension, Request, State};
+use axum::extract::{Extension, Query, Request, State};
 use axum::http::header;
 use axum::http::request::Parts;
 use axum::middleware::{Next, from_fn_with_state};
@@ -12,6 +12,7 @@ use folkmoot_api::{Application, Failure, Scope};
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::{Code, GroupId};
+use serde::Deserialize;
 
 use super::api_audit::{self, Watcher};
 use crate::api_keys;
@@ -50,7 +51,9 @@ async fn identify(State(gate): State<Arc<Gate>>, request: Request, next: Next) -
     let (mut parts, body) = request.into_parts();
     let mut variables = api_audit::variables(&mut parts).await.into_iter();
     let group = variables.find(|(name, _)| name == "group");
-    let group = group.and_then(|(_, group)| group.parse().ok());
+    let group = group.map(|(_, group)| group);
+    let group = group.or_else(|| searched_group(&parts));
+    let group = group.and_then(|group| group.parse().ok());
     match application(&gate, &parts, group) {
         Ok(application) => {
             parts.extensions.insert(application);
@@ -58,6 +61,17 @@ async fn identify(State(gate): State<Arc<Gate>>, request: Request, next: Next) -
         }
         Err(failure) => failure.into_response(),
     }
+}
+
+/// A search names its group in the query.
+fn searched_group(request: &Parts) -> Option<String> {
+    #[derive(Deserialize)]
+    struct Searched {
+        group: String,
+    }
+    let query = Query::<Searched>::try_from_uri(&request.uri).ok();
+    let query = query.filter(|_| request.uri.path() == "/v1/search")?;
+    Some(query.0.group)
 }
 
 /// Remembers how the last call with each key has ended. Answers such as 404 are no failure of a key.
@@ -76,7 +90,7 @@ async fn note_call(
     response
 }
 
-/// `group`: the group that the path names.
+/// `group`: the group that the request names.
 fn application(
     (node, realm): &Gate,
     request: &Parts,

@@ -152,6 +152,12 @@ async fn check_http_api(node: &Node, secret: GroupId) {
     );
     let in_secret = format!("q=marker&group={secret}");
     assert_eq!(texts(&plain, &in_secret).await, ["secret marker"]);
+    let key = ["key", "create", "--name", "limited", "--scope", "messages"];
+    let key = node.json(&[&key[..], &["--group", &secret.to_string()]].concat());
+    let limited = App::with_key(node, key["key"].as_str().expect("a key"));
+    assert_eq!(texts(&limited, &in_secret).await, ["secret marker"]);
+    let everywhere = limited.get("/v1/search?q=marker&as=sub:ann").await;
+    assert_eq!(refused(everywhere).0, 403);
     let direct = "q=direct%20marker&as=sub:bob";
     assert_eq!(texts(&full, direct).await, ["direct marker"]);
     assert!(texts(&plain, direct).await.is_empty());
