@@ -2,6 +2,7 @@
 //! Production and the simulator run the same code.
 
 mod health;
+mod outside_ledger;
 mod status;
 mod stop;
 
@@ -223,7 +224,8 @@ impl Cluster {
             stamps: Arc::clone(&stamps),
             service: OnceLock::new(),
         });
-        let ledger = parts.ledger.unwrap_or_else(|| {
+        let ledger = (parts.ledger).map(|ledger| outside_ledger::while_live(ledger, &view));
+        let ledger = ledger.unwrap_or_else(|| {
             let cluster_port = Arc::clone(&cluster_port) as Arc<dyn ClusterPort>;
             Arc::new(Accounts::new(cluster_port, parts.opening_cents))
         });

@@ -3,6 +3,7 @@
 //! the clients' port. Each request passes the gate in `gate.rs`.
 
 mod audit;
+mod backup;
 mod callers;
 mod console;
 mod console_host;
@@ -46,6 +47,7 @@ use callers::Port;
 use gate::Gate;
 use route::Route;
 
+pub(crate) use console::words::size;
 pub use session::development_link;
 pub use state::{Admin, Refusal};
 

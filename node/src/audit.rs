@@ -67,6 +67,11 @@ impl AuditLog {
         }
     }
 
+    /// Leaves an entry in the data folder of a node that does not run. It hands it over when it starts.
+    pub(crate) fn leave(data: &Path, entry: Entry) -> anyhow::Result<()> {
+        Backlog::open(data).push(&entry.cleaned())
+    }
+
     /// Number of entries that wait on this node's disk.
     #[must_use]
     pub fn waiting(&self) -> usize {

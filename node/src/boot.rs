@@ -12,6 +12,7 @@ mod location_database;
 mod media;
 mod new_cluster;
 mod push;
+pub(crate) mod restored_folder;
 mod running_file;
 mod search;
 mod sign_in;
@@ -53,6 +54,8 @@ use folkmoot_wire::{NodeId, limits};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::audit::AuditLog;
+use crate::backups::Backups;
+use crate::ballast::Ballast;
 use crate::config::Config;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
@@ -126,13 +129,14 @@ pub struct Running {
     /// How the last calls with each key of the HTTP API have ended.
     pub(crate) key_calls: Arc<CallLog<String>>,
     pub(crate) disk: DiskUsage,
+    pub(crate) backups: Arc<Backups>,
     /// The folder with pages that replace those in the program.
     pub(crate) web_files: Option<PathBuf>,
     /// Keeps the hooks up to date.
     _hooks: AbortOnDropHandle<()>,
     /// Keeps the keys for client tokens up to date.
     _client_keys: Option<AbortOnDropHandle<()>>,
-    /// Keeps the list of edges up to date, watches the disk, and answers DNS queries.
+    /// Keeps the list of edges up to date, watches the disk, writes backups, and answers DNS queries.
     _finding: Vec<AbortOnDropHandle<()>>,
 }
 
@@ -216,6 +220,8 @@ async fn open(
     sockets: Sockets,
     steering: Arc<Steering>,
 ) -> anyhow::Result<(Running, HttpSockets)> {
+    let ballast = Ballast::of(folder);
+    ballast.drop_if_disk_is_full();
     let store = RocksStore::open(folder.store(), &RocksOptions::default())
         .with_context(|| format!("cannot open the store in {}", folder.store().display()))?;
     let journal = Arc::new(store.open_journal().context("cannot open the journal")?);
@@ -379,7 +385,11 @@ async fn open(
         serves_dns: dns.is_some(),
     };
     let sharing = shared_round_trips::share(Arc::clone(&node), Arc::clone(&steering));
+    let backups = Backups::new(Arc::clone(&node), folder.clone(), config);
+    let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
     let mut finding = vec![
+        AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
+        AbortOnDropHandle::new(tokio::spawn(ballast)),
         AbortOnDropHandle::new(tokio::spawn(keeper.run())),
         AbortOnDropHandle::new(tokio::spawn(sharing)),
         AbortOnDropHandle::new(tokio::spawn(
@@ -420,6 +430,7 @@ async fn open(
         audit,
         key_calls: Arc::default(),
         disk,
+        backups,
         web_files: config.optional("web_files").map(PathBuf::from),
         _client_keys: client_keys,
         _finding: finding,

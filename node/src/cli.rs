@@ -1,7 +1,10 @@
 //! The command line.
 
 mod audit;
+mod backup;
+mod backup_check;
 mod chat;
+mod disk;
 mod doctor;
 mod dry_run;
 mod groups;
@@ -16,6 +19,7 @@ mod output;
 mod owner;
 mod providers;
 mod regions;
+mod restore;
 mod roles;
 mod search;
 mod shards;
@@ -139,6 +143,9 @@ fn command() -> Command {
         )))
         .subcommand(status::command())
         .subcommand(doctor::command())
+        .subcommand(disk::command())
+        .subcommand(backup::command())
+        .subcommand(restore::command(configured))
         .subcommand(offline::commands(leave::commands(listing(
             "node",
             "The nodes of the cluster",
@@ -275,6 +282,9 @@ fn own_admin() -> Option<String> {
 async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Result<()> {
     let signals = match matches.subcommand() {
         Some(("start", args)) => return start::start(args, signals).await,
+        Some(("restore", args)) if !args.get_flag("go_live") => {
+            return restore::run(args, signals).await;
+        }
         // The demo handles the signals itself.
         Some(("demo", _)) => None,
         _ => signals,
@@ -293,6 +303,9 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
     match matches.subcommand() {
         Some(("status", args)) => status::run(&api, args).await,
         Some(("doctor", _)) => doctor::run(&api).await,
+        Some(("disk", _)) => disk::run(&api).await,
+        Some(("backup", args)) => backup::run(&api, args).await,
+        Some(("restore", _)) => restore::go_live(&api).await,
         Some(("node", args)) => match offline::run(api.json, args) {
             Some(done) => done,
             None => leave::run(&api, args).await,

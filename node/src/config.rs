@@ -6,6 +6,7 @@ mod environment;
 mod error;
 mod keys;
 mod paths;
+mod portable;
 mod syntax;
 #[cfg(test)]
 mod tests;

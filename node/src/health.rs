@@ -22,6 +22,7 @@ impl Health {
         unready.extend(node.unready());
         let mut warnings = Vec::from_iter(node.cluster.clock_sync.warning());
         warnings.extend(disk_reserve::warning(node));
+        warnings.extend(running.backups.warning());
         Self {
             unready,
             outage: node.cluster.outage().problems(),

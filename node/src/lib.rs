@@ -10,6 +10,8 @@ pub mod admin;
 mod api_keys;
 pub mod app;
 pub mod audit;
+mod backups;
+mod ballast;
 pub mod boot;
 pub mod cli;
 pub mod config;

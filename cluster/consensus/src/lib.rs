@@ -12,6 +12,7 @@ mod applier;
 mod check;
 mod codec;
 mod durable;
+pub mod export;
 mod health;
 mod inbound;
 mod log;

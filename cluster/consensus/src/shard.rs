@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -42,6 +42,8 @@ pub struct RaftShard {
     pub(crate) leader: watch::Receiver<Option<NodeId>>,
     failed: watch::Receiver<Option<String>>,
     stopped: AtomicBool,
+    /// A requested purge waits while it would delete entries after this one.
+    kept_after: AtomicU64,
     gate: Gate,
     waiting: Arc<Semaphore>,
     waiting_bytes: Arc<Semaphore>,
@@ -148,6 +150,7 @@ impl RaftShard {
             leader,
             failed,
             stopped: AtomicBool::new(false),
+            kept_after: AtomicU64::new(u64::MAX),
             gate,
             waiting: Arc::new(Semaphore::new(options.max_inflight)),
             waiting_bytes: Arc::new(Semaphore::new(options.max_inflight_bytes)),
@@ -319,6 +322,13 @@ impl RaftShard {
         leader
     }
 
+    /// Makes [`purge`](Self::purge) wait with the entries after `index`, because a backup still has
+    /// to read them. `None` ends that. The regular limit of the log's length stays.
+    pub fn keep_log_after(&self, index: Option<u64>) {
+        let index = index.unwrap_or(u64::MAX);
+        self.kept_after.store(index, Ordering::Relaxed);
+    }
+
     /// Starts to purge the applied entries up to `index`. Returns whether they are purged.
     ///
     /// # Errors
@@ -327,6 +337,9 @@ impl RaftShard {
         self.check_running()?;
         if self.inbound.log.purged() >= index {
             return Ok(true);
+        }
+        if index > self.kept_after.load(Ordering::Relaxed) {
+            return Ok(false);
         }
         let trigger = self.raft.trigger();
         let asked = trigger.snapshot().await;

@@ -10,7 +10,7 @@ use folkmoot_wire::ShardId;
 use openraft::vote::RaftLeaderId;
 
 use crate::snapshot::install::put_applied;
-use crate::types::{LogId, SnapshotMeta, StoredMembership, Types};
+use crate::types::{LogId, Membership, SnapshotMeta, StoredMembership, Types};
 use crate::{Stored, replica_tombstone};
 
 type LeaderId = openraft::alias::LeaderIdOf<Types>;
@@ -37,11 +37,21 @@ pub(crate) fn begin(
         );
         return Err(io::Error::other(why));
     }
+    put_beginning(child, index, voters.membership().clone(), batch)
+}
+
+/// Adds the applied position of a replica whose log begins after `index`.
+pub(crate) fn put_beginning(
+    shard: ShardId,
+    index: u64,
+    voters: Membership,
+    batch: &mut Batch,
+) -> io::Result<()> {
     let begins = LogId::new(LeaderId::new(0, 0).to_committed(), index);
-    let voters = StoredMembership::new(Some(begins), voters.membership().clone());
+    let voters = StoredMembership::new(Some(begins), voters);
     let applied = SnapshotMeta {
         last_log_id: Some(begins),
         last_membership: voters,
     };
-    put_applied(child, &applied, batch)
+    put_applied(shard, &applied, batch)
 }

@@ -14,6 +14,7 @@ pub mod presence;
 pub mod previews;
 mod progress;
 pub mod push;
+pub mod restored;
 pub mod row_digests;
 pub mod search;
 pub mod spans;

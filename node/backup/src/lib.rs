@@ -1,1 +1,22 @@
-//! Backups of a cluster, and their restore.
+//! Backups of a cluster, and their restore. `docs/design/backup.md` explains the format.
+//!
+//! The leader of each shard saves its state once a week and its committed batches every minute
+//! ([`shard_writer`]). A [`restore`] loads a state and applies the later batches again, up to the
+//! wanted time. Nodes have only the public half of the recovery key.
+
+pub mod calendar;
+pub mod catalog;
+pub mod check;
+pub mod cleanup;
+mod contents;
+pub mod files;
+pub mod keys;
+pub mod kit;
+pub mod location;
+pub mod names;
+pub mod repository;
+pub mod restore;
+pub mod shard_writer;
+
+#[cfg(test)]
+mod tests;

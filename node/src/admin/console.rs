@@ -14,4 +14,4 @@ mod problems;
 mod search;
 pub(super) mod storage;
 mod survey;
-mod words;
+pub(super) mod words;

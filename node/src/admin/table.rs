@@ -3,13 +3,20 @@
 use super::console::{self, connections, map, now, people, previews, storage};
 use super::route::Route;
 use super::{
-    audit, doctor, groups, holders, homes, hooks, keys, laptops, nodes, owner_link, providers,
-    regions, roles, search_index, session, shards, views,
+    audit, backup, doctor, groups, holders, homes, hooks, keys, laptops, nodes, owner_link,
+    providers, regions, roles, search_index, session, shards, views,
 };
 use crate::access::Right;
 
 pub(super) fn routes() -> Vec<Route> {
-    let parts = [cluster(), of_groups(), pages(), access(), sign_in()];
+    let parts = [
+        cluster(),
+        of_backups(),
+        of_groups(),
+        pages(),
+        access(),
+        sign_in(),
+    ];
     parts.into_iter().flatten().collect()
 }
 
@@ -31,6 +38,21 @@ fn cluster() -> Vec<Route> {
         Route::read("/hooks", Right::SeeCluster, "Lists the hooks", hooks::list),
         Route::change("/hooks", Right::OperateCluster, "hook.add", "Adds a hook", hooks::add).body(&["url", "kinds", "groups"]),
         Route::change("/hooks/{hook}/remove", Right::OperateCluster, "hook.remove", "Removes a hook", hooks::remove),
+    ]
+}
+
+/// Whoever chooses the place and the key of the backup can read all messages.
+#[rustfmt::skip]
+fn of_backups() -> Vec<Route> {
+    vec![
+        Route::read("/backup", Right::SeeCluster, "Shows where the backup goes, and how far the nodes are", backup::show),
+        Route::change("/backup", Right::ManageAccess, "backup.set", "Sets the place and the key of the backup", backup::set).body(&["url", "key_id", "secret", "public_key"]).hiding(&["public_key"]),
+        Route::change("/backup/off", Right::ManageAccess, "backup.off", "Stops the backups", backup::turn_off),
+        Route::read("/backup/periods", Right::SeeCluster, "Lists the periods that the backup can restore", backup::periods),
+        Route::ask("/backup/now", Right::OperateCluster, "Makes all nodes save what is new", backup::now).body(&["state"]),
+        Route::change("/backup/check", Right::OperateCluster, "backup.check", "Reads the whole backup, and reports damage", backup::check),
+        Route::change("/backup/checked", Right::OperateCluster, "backup.checked", "Notes that a check with the recovery key has succeeded", backup::checked).body(&["deep"]),
+        Route::change("/restore/go-live", Right::OperateCluster, "restore.go_live", "Lets a restored cluster call other systems and write backups", backup::go_live),
     ]
 }
 

@@ -18,15 +18,7 @@ pub(super) fn parts(
     now_ms: u64,
 ) -> anyhow::Result<(MediaOptions, AddressSecrets)> {
     let secrets = AddressSecrets::open(folder, identity, now_ms)?;
-    let folder = match config.optional("media") {
-        Some(path) => PathBuf::from(path),
-        None => folder.path().join("media"),
-    };
-    let objects = match bucket(config) {
-        Some(bucket) => Objects::in_bucket(&bucket).context("`s3_endpoint`")?,
-        None => Objects::in_folder(&folder)
-            .with_context(|| format!("cannot use {} for uploaded files", folder.display()))?,
-    };
+    let (objects, folder) = objects(config, folder)?;
     let megabytes = |key| Ok::<_, anyhow::Error>(u64::from(config.number(key)?) * 1_000_000);
     let options = MediaOptions {
         objects,
@@ -36,6 +28,20 @@ pub(super) fn parts(
         cache: megabytes("media_cache_mb")?,
     };
     Ok((options, secrets))
+}
+
+/// The store for finished files, and the folder for unfinished ones.
+pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objects, PathBuf)> {
+    let folder = match config.optional("media") {
+        Some(path) => PathBuf::from(path),
+        None => folder.path().join("media"),
+    };
+    let objects = match bucket(config) {
+        Some(bucket) => Objects::in_bucket(&bucket).context("`s3_endpoint`")?,
+        None => Objects::in_folder(&folder)
+            .with_context(|| format!("cannot use {} for uploaded files", folder.display()))?,
+    };
+    Ok((objects, folder))
 }
 
 fn bucket(config: &Config) -> Option<Bucket> {

@@ -1,7 +1,6 @@
 //! `node verify` and `node repair`: check and repair the data folder of a stopped node.
 
 use std::collections::BTreeSet;
-use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 
 use anyhow::{Context, bail};
@@ -11,7 +10,7 @@ use folkmoot_storage::{Journal, Read, RocksOptions, RocksStore, Store, StoreErro
 use folkmoot_wire::{NodeId, ShardId};
 use serde_json::{Value, json};
 
-use super::output::{json_lines, note, out};
+use super::output::{end_progress, json_lines, note, out, progress};
 use super::table::{self, Column};
 use crate::config::expand_home;
 use folkmoot_cluster::replica::meta_shard::MetaShard;
@@ -163,21 +162,6 @@ impl Stopped {
 
     fn repair_with(&self) -> String {
         format!("folkmoot node repair --data {}", self.data.display())
-    }
-}
-
-/// Replaces the progress line on the terminal.
-fn progress(what: &str) {
-    let mut out = std::io::stderr();
-    if out.is_terminal() {
-        let _ = write!(out, "\r\x1b[K{what}");
-        let _ = out.flush();
-    }
-}
-
-fn end_progress() {
-    if std::io::stderr().is_terminal() {
-        let _ = writeln!(std::io::stderr());
     }
 }
 

@@ -4,7 +4,7 @@
 //! head -1`. [`out!`] returns an error instead, with which the program ends in silence.
 
 use std::fmt::{Arguments, Write as _};
-use std::io::{ErrorKind, Write};
+use std::io::{ErrorKind, IsTerminal, Write};
 use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
@@ -54,6 +54,21 @@ pub(super) fn print_without_waiting(mut to: impl Write + Send + 'static, text: &
 pub(super) fn print_note(text: &str) {
     // There is no other place to report that this failed.
     let _ = writeln!(std::io::stderr().lock(), "{}", printable_lines(text));
+}
+
+/// Replaces the progress line on the terminal.
+pub(super) fn progress(what: &str) {
+    let mut out = std::io::stderr();
+    if out.is_terminal() {
+        let _ = write!(out, "\r\x1b[K{what}");
+        let _ = out.flush();
+    }
+}
+
+pub(super) fn end_progress() {
+    if std::io::stderr().is_terminal() {
+        let _ = writeln!(std::io::stderr());
+    }
 }
 
 fn printable_lines(text: &str) -> String {

@@ -93,11 +93,19 @@ pub(super) fn init(args: &ArgMatches) -> anyhow::Result<()> {
 }
 
 pub(super) async fn start(args: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Result<()> {
-    let mut signals = match signals {
+    let signals = match signals {
         Some(signals) => signals,
         None => StopSignals::listen()?,
     };
-    let config = config(args)?;
+    run_node(config(args)?, args, signals).await
+}
+
+/// Runs a node until it ends.
+pub(super) async fn run_node(
+    config: Config,
+    args: &ArgMatches,
+    mut signals: StopSignals,
+) -> anyhow::Result<()> {
     let (sampler, exporter) = traces::of(&config)?.unzip();
     let _log = trace(&config, sampler)?;
     for note in config.notes() {

@@ -4,6 +4,9 @@ use folkmoot_sign_in::{InvalidUrl, PublicUrl};
 
 use super::{Config, ConfigError, Value};
 
+/// The origin of the values that follow from `url`.
+pub(super) const IMPLIED: &str = "`url`";
+
 impl Config {
     /// The address at which people open the app, if this node has accounts.
     ///
@@ -57,7 +60,7 @@ impl Config {
         };
         for (key, text) in implied {
             if !self.is_set(key) {
-                let origin = "`url`".to_owned();
+                let origin = IMPLIED.to_owned();
                 self.values.insert(key, Value { text, origin });
             }
         }

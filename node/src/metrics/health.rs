@@ -14,6 +14,7 @@ pub(super) fn observe(running: &Running) {
     let health = Health::of(running);
     let outage = running.node.cluster.outage();
     let disk = statvfs(running.data_folder()).ok();
+    let backup = running.backups.figures();
     let gauges = [
         (
             "folkmoot_disk_bytes",
@@ -26,6 +27,21 @@ pub(super) fn observe(running: &Running) {
             "free space on that disk",
             disk.as_ref()
                 .map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize)),
+        ),
+        (
+            "folkmoot_backup_on",
+            "1 if the cluster has a place for its backup",
+            Some(u64::from(backup.is_on)),
+        ),
+        (
+            "folkmoot_backup_age_seconds",
+            "how much a restore would lose of the shards that this node leads, and of its files",
+            Some(backup.age_ms / 1_000),
+        ),
+        (
+            "folkmoot_backup_checked_age_seconds",
+            "time since the last successful `folkmoot backup check`, or since the backup began",
+            Some(backup.checked_age_ms / 1_000),
         ),
         (
             "folkmoot_ready",

@@ -98,6 +98,7 @@ impl Commands {
 
 impl CommandService for Commands {
     fn run(&self, cluster_port: Arc<dyn ClusterPort>, call: CommandCall) -> Result<(), Fault> {
+        folkmoot_ports::restored::check_live(cluster_port.placement().state())?;
         let place = Arc::clone(&self.places).try_acquire_owned();
         let place =
             place.map_err(|_| Fault::from(Code::Busy).retry_after(limits::BUSY_RETRY_MS))?;

@@ -22,13 +22,14 @@ mod uploads;
 pub use answer::Refusal;
 pub use folkmoot_object_store::Objects;
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_ports::ClusterPort;
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId};
+use folkmoot_ports::{ClusterPort, restored};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
 use tokio::sync::Semaphore;
 use tokio_util::task::AbortOnDropHandle;
 
@@ -127,8 +128,24 @@ impl Media {
         }))
     }
 
+    /// The finished files and their records. Their names begin with the node that took the upload.
+    #[must_use]
+    pub fn objects(&self) -> &Objects {
+        &self.records.objects
+    }
+
+    /// The folders of [`objects`](Self::objects) that this node has changed since the last call.
+    #[must_use]
+    pub fn take_changed_folders(&self) -> BTreeSet<String> {
+        self.records.take_changed_folders()
+    }
+
+    fn owner(&self, file: &ObjectId) -> NodeId {
+        restored::owner_of_files(self.cluster_port.placement().state(), file.node())
+    }
+
     fn is_owner(&self, file: &ObjectId) -> bool {
-        file.node() == self.cluster_port.node()
+        self.owner(file) == self.cluster_port.node()
     }
 
     /// Checks that the user is a member of the group.

@@ -1,6 +1,7 @@
 //! The finished files of this node, or of all nodes if they are in S3, and the record of each.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
+use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use folkmoot_object_store::{ObjectError, Objects};
@@ -42,6 +43,8 @@ pub(crate) struct Records {
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
     /// Held while a record changes.
     changing: Mutex<()>,
+    /// The folders in which this node has written or deleted objects. An owner has few folders.
+    changed_folders: std::sync::Mutex<BTreeSet<String>>,
 }
 
 impl Records {
@@ -53,6 +56,7 @@ impl Records {
                 .time_to_live(STALE)
                 .build(),
             changing: Mutex::default(),
+            changed_folders: std::sync::Mutex::default(),
         }
     }
 
@@ -70,6 +74,19 @@ impl Records {
 
     fn record_name(file: &ObjectId) -> String {
         Self::name(file) + RECORD
+    }
+
+    fn note_change(&self, file: &ObjectId) {
+        if let Some((folder, _)) = Self::name(file).rsplit_once('/') {
+            let folders = self.changed_folders.lock();
+            let mut folders = folders.unwrap_or_else(PoisonError::into_inner);
+            folders.insert(folder.to_owned());
+        }
+    }
+
+    pub(crate) fn take_changed_folders(&self) -> BTreeSet<String> {
+        let folders = self.changed_folders.lock();
+        std::mem::take(&mut *folders.unwrap_or_else(PoisonError::into_inner))
     }
 
     /// A record in memory.
@@ -127,6 +144,7 @@ impl Records {
         let name = Self::record_name(file);
         let stored = self.objects.put(&name, record.encode_to_vec()).await;
         stored.map_err(|error| failed(&error))?;
+        self.note_change(file);
         self.remember(*file, Arc::new(record)).await;
         Ok(())
     }
@@ -155,6 +173,7 @@ impl Records {
             let deleted = self.objects.delete(&name).await;
             deleted.map_err(|error| failed(&error))?;
         }
+        self.note_change(file);
         Ok(())
     }
 }

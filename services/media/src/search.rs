@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use folkmoot_ports::restored;
 use folkmoot_wire::proto::{GetMessages, Kind, NodeRecord, SealedEntry, StoredObject};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
@@ -49,10 +50,15 @@ impl Media {
             tracing::warn!(%error, "cannot delete abandoned uploads");
         }
         let me = self.cluster_port.node();
-        let mut owners = vec![me];
+        let placement = self.cluster_port.placement();
+        let state = placement.state();
+        // A cluster that was restored for a trial may share its bucket with the real one.
+        if restored::is_paused(state) {
+            return;
+        }
+        let mut owners = BTreeSet::from([me]);
+        owners.extend(restored::inherited_files(state, me));
         if self.records.objects.is_shared() {
-            let placement = self.cluster_port.placement();
-            let state = placement.state();
             owners.extend(adopted_nodes(&state.nodes, state.next_node, me, now_ms));
         }
         for owner in owners {

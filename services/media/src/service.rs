@@ -247,7 +247,7 @@ impl Media {
             object: file.to_bytes(),
             what: Some(what),
         };
-        self.cluster_port.media(file.node(), request).await
+        self.cluster_port.media(self.owner(file), request).await
     }
 
     /// Tells the owners of files something. If an owner cannot be reached, or too many are being

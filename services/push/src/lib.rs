@@ -116,8 +116,9 @@ impl Push {
         AbortOnDropHandle::new(tokio::spawn(async move {
             // Until a device asks for notifications, messages cost nothing.
             loop {
-                let version = push.cluster_port.placement().state().version;
-                if push.key().is_some() {
+                let state = Arc::clone(push.cluster_port.placement().state());
+                let version = state.version;
+                if push.key().is_some() && !folkmoot_ports::restored::is_paused(&state) {
                     break;
                 }
                 push.cluster_port.placement_newer_than(version).await;

@@ -111,7 +111,8 @@ impl Hooks {
             let placement = self.cluster_port.placement();
             let hooks = placement.state().hooks.as_ref();
             let hooks = hooks.map_or(&[][..], |hooks| &hooks.hooks);
-            let is_on = |hook: &&Hook| hook.off.is_empty();
+            let is_paused = folkmoot_ports::restored::is_paused(placement.state());
+            let is_on = |hook: &&Hook| hook.off.is_empty() && !is_paused;
             known.retain(|id, _| {
                 let stays = hooks.iter().filter(is_on).any(|hook| hook.id == *id);
                 if !stays {

@@ -115,6 +115,8 @@ pub struct Listed {
     pub name: String,
     /// In milliseconds since 1970.
     pub changed_ms: u64,
+    /// In bytes.
+    pub size: u64,
 }
 
 /// Objects by name. Names are paths with `/`.
@@ -281,6 +283,7 @@ impl Objects {
             Ok(Listed {
                 name: found.location.to_string(),
                 changed_ms: found.last_modified.timestamp_millis().unsigned_abs(),
+                size: found.size,
             })
         });
         listed.boxed()

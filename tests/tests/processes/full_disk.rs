@@ -11,6 +11,7 @@ use super::media::{Web, has};
 use super::node::{Cluster, Node, command, until};
 use super::people::{connect, make_group, runtime};
 use super::raw::{Raw, message};
+use super::small_disk::SmallDisk;
 
 /// The node leaves 1 GiB of its disk free. Uploads can use 40 MiB of this one, which takes no
 /// memory for what is free.
@@ -128,4 +129,50 @@ fn below_the_reserve_users_can_read_and_recall_but_not_write() {
     wait_for_warning(eu, false);
     let sent = runtime.block_on(async { ann.group(lounge).send("after").await });
     sent.expect("committed");
+}
+
+#[test]
+fn a_disk_that_fills_stops_new_messages_until_there_is_room_again() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let disk = SmallDisk::mount(&folder.path().join("node"), "200m");
+    let flags = ["--shards=1", "--reserve-mb=40"];
+    let mut node = Node::spawn(disk.command(), &disk.path, &flags, &[]);
+    let ((lounge, _), runtime) = (make_group(&node, "lounge", "local"), runtime());
+    let ann = runtime.block_on(connect(&node, "ann", Carrier::Quic));
+    let say = |text: &str| runtime.block_on(ann.group(lounge).send(text));
+    let seqs = ["first", "second"].map(|text| say(text).expect("committed").seq);
+    let has_ballast = || disk.path.join("ballast").exists();
+    until("the ballast", || has_ballast().then_some(()));
+    let recall_while_short = |node: &Node, seq| {
+        until("the warning", || {
+            let (_, text) = node.at.http("GET /readyz", "")?;
+            text.contains("short of disk space").then_some(())
+        });
+        let refused = node.ask(&["group", "create", "more"]);
+        assert!(has(&refused.stderr, "short of disk space"), "{refused:?}");
+        let group = ann.group(lounge);
+        runtime.block_on(group.info()).expect("readable");
+        runtime.block_on(group.recall(seq)).expect("recalled");
+    };
+
+    disk.fill(30_000_000);
+    recall_while_short(&node, seqs[0]);
+    let shown = command()
+        .args(["--at-admin", &node.at.admin, "disk"])
+        .output();
+    let shown = shown.expect("the command runs").stdout;
+    assert!(has(&shown, "new messages wait") && has(&shown, "lounge"));
+
+    // Another program takes the reserve too, while the node is down.
+    node.kill();
+    disk.fill(0);
+    node.again_through(disk.command());
+    assert!(!has_ballast());
+    recall_while_short(&node, seqs[1]);
+
+    let waiting = runtime.block_on(ann.group(lounge).submit("third"));
+    disk.free();
+    let waiting = waiting.expect("in the outbox");
+    runtime.block_on(async { waiting.await.expect("committed") });
+    assert!(!node.has_ended());
 }

@@ -15,7 +15,7 @@ use super::media::{Web, has};
 use super::node::{Cluster, Node, until};
 use super::people::{connect, make_group, runtime};
 
-const BUCKET: &str = "files";
+pub const BUCKET: &str = "files";
 /// How the server decides what an unsigned request is about.
 const UNSIGNED: &str = "AWS4-HMAC-SHA256 Credential=none/20260101/us-east-1/iam/aws4_request, \
                         SignedHeaders=host, Signature=none";
@@ -23,11 +23,11 @@ const ALL_OF_S3: &str = r#"{"Version": "2012-10-17", "Statement":
     {"Effect": "Allow", "Action": "s3:*", "Resource": "*"}}"#;
 
 /// A running server with an empty bucket. Dropping it kills the process.
-struct S3 {
+pub struct S3 {
     process: Child,
     at: String,
     /// The id and the secret of a key for the bucket.
-    key: [String; 2],
+    pub key: [String; 2],
 }
 
 impl Drop for S3 {
@@ -50,7 +50,7 @@ fn program() -> PathBuf {
 }
 
 impl S3 {
-    async fn start(folder: &Path) -> Self {
+    pub async fn start(folder: &Path) -> Self {
         let free = TcpListener::bind("127.0.0.1:0").expect("a port");
         let at = free.local_addr().expect("bound");
         drop(free);
@@ -162,7 +162,7 @@ fn files_in_a_folder_and_in_s3_are_read_everywhere() {
 
 /// What happens to requests on their way to the S3 server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Way {
+pub enum Way {
     Slow,
     Refuses,
     /// The server takes requests and never answers.
@@ -170,7 +170,7 @@ enum Way {
 }
 
 /// Stands before an S3 server. Returns its address.
-async fn stand_before(s3: &S3, way: watch::Receiver<Way>) -> String {
+pub async fn stand_before(s3: &S3, way: watch::Receiver<Way>) -> String {
     let server = s3.at.trim_start_matches("http://").to_owned();
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await;
     let listener = listener.expect("a port");

@@ -1,7 +1,7 @@
 //! Numbers and lists in sentences.
 
 /// A size, such as "31 GB".
-pub(super) fn size(bytes: u64) -> String {
+pub(crate) fn size(bytes: u64) -> String {
     let units = [("TB", 1e12), ("GB", 1e9), ("MB", 1e6), ("kB", 1e3)];
     let bytes = bytes as f64;
     match units.into_iter().find(|(_, unit)| bytes >= *unit) {

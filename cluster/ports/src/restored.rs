@@ -1,0 +1,58 @@
+//! What the services must know about a cluster that was restored from a backup.
+
+use folkmoot_replication::placement::FOUNDER;
+use folkmoot_wire::proto::MetaState;
+use folkmoot_wire::{Code, Fault, NodeId};
+
+/// This setting has a value from a restore until `folkmoot restore --go-live`.
+pub const PAUSED: &str = "restored";
+/// This setting has the first node number that was free at the last restore.
+pub const FIRST_NEW_NODE: &str = "restored_nodes";
+
+/// The value of a setting; empty if it has none.
+#[must_use]
+pub fn setting<'a>(state: &'a MetaState, key: &str) -> &'a str {
+    let found = state.settings.iter().find(|setting| setting.key == key);
+    found.map_or("", |setting| &setting.value)
+}
+
+/// Whether the cluster must not act on other systems. It may be a trial, or still be wrong.
+#[must_use]
+pub fn is_paused(state: &MetaState) -> bool {
+    !setting(state, PAUSED).is_empty()
+}
+
+/// Checks that the cluster may call other systems.
+///
+/// # Errors
+/// `unavailable` while it [`is_paused`].
+pub fn check_live(state: &MetaState) -> Result<(), Fault> {
+    if is_paused(state) {
+        let detail = "the server was restored from a backup, and calls no other system until an operator runs `folkmoot restore --go-live`";
+        return Err(Fault::new(Code::Unavailable, detail));
+    }
+    Ok(())
+}
+
+fn first_new_node(state: &MetaState) -> u32 {
+    setting(state, FIRST_NEW_NODE).parse().unwrap_or(0)
+}
+
+/// The node that has the files which were uploaded to `node`. A restore gives all files to the
+/// founder.
+#[must_use]
+pub fn owner_of_files(state: &MetaState, node: NodeId) -> NodeId {
+    match node.0 < first_new_node(state) {
+        true => FOUNDER,
+        false => node,
+    }
+}
+
+/// The former nodes whose files a restore has given to `me`.
+pub fn inherited_files(state: &MetaState, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+    let end = match me == FOUNDER {
+        true => first_new_node(state),
+        false => 0,
+    };
+    (FOUNDER.0 + 1..end).map(NodeId)
+}

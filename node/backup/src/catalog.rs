@@ -1,0 +1,188 @@
+//! What a backup contains, and which times it can restore, from the names of its objects.
+
+use std::collections::BTreeMap;
+
+use folkmoot_object_store::Listed;
+use folkmoot_wire::ShardId;
+
+use crate::location::Storage;
+use crate::names::{self, Kind, Series, WEEKS};
+
+/// More than the clocks of two working nodes differ, in milliseconds. A restore needs a state that
+/// is this much older than its time, to put causes before their effects.
+pub const CLOCKS_DIFFER_MS: u64 = 1_000;
+
+/// The first and the last millisecond of a period.
+pub type Period = (u64, u64);
+
+/// An object that says something about a log entry.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Dated {
+    pub(crate) ms: u64,
+    pub(crate) index: u64,
+    pub(crate) name: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct LogPiece {
+    pub(crate) after: u64,
+    pub(crate) last: u64,
+    pub(crate) name: String,
+    pub(crate) size: u64,
+}
+
+/// The objects of one shard in one series, each kind in order.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ShardObjects {
+    pub(crate) points: Vec<Dated>,
+    pub(crate) pieces: Vec<LogPiece>,
+    pub(crate) marks: Vec<Dated>,
+}
+
+/// Pieces that follow each other without a gap.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Chain {
+    pub(crate) pieces: Vec<LogPiece>,
+    /// The index of the last entry.
+    pub(crate) last: u64,
+    /// They contain everything that was committed up to this time.
+    pub(crate) until_ms: u64,
+}
+
+impl ShardObjects {
+    /// The log after an index, as far as it has no gap. Pieces overlap after a change of the leader.
+    pub(crate) fn chain(&self, after: u64) -> Chain {
+        let (mut pieces, mut last) = (Vec::new(), after);
+        for piece in &self.pieces {
+            if piece.after <= last && last < piece.last {
+                last = piece.last;
+                pieces.push(piece.clone());
+            }
+        }
+        let mark = self.marks.iter().rfind(|mark| mark.index <= last);
+        Chain {
+            pieces,
+            last,
+            until_ms: mark.map_or(0, |mark| mark.ms),
+        }
+    }
+
+    fn indexes(&self) -> impl Iterator<Item = u64> {
+        let pieces = self.pieces.iter();
+        let ends = pieces.flat_map(|piece| [piece.after, piece.last]);
+        ends.chain(self.marks.iter().map(|mark| mark.index))
+    }
+
+    /// The index after which the saved log begins.
+    pub(crate) fn first_index(&self) -> Option<u64> {
+        self.indexes().min()
+    }
+
+    /// The last entry that a node has saved, even if its piece is missing now.
+    pub(crate) fn last_index(&self) -> Option<u64> {
+        self.indexes().max()
+    }
+
+    /// The last time at which a node saved the log.
+    pub(crate) fn end_ms(&self) -> Option<u64> {
+        self.marks.last().map(|mark| mark.ms)
+    }
+
+    /// The periods that this shard allows, in order. One that `is_new` allows all before its birth.
+    fn periods(&self, is_new: bool) -> Vec<Period> {
+        let birth = self.first_index().filter(|_| is_new);
+        let points = self.points.iter();
+        let points = points.map(|point| (point.ms + CLOCKS_DIFFER_MS, point.index));
+        let mut periods: Vec<Period> = Vec::new();
+        for (from, index) in birth.map(|index| (0, index)).into_iter().chain(points) {
+            let until = self.chain(index).until_ms;
+            match periods.last_mut() {
+                Some(last) if from <= last.1 => last.1 = last.1.max(until),
+                _ if from <= until => periods.push((from, until)),
+                _ => {}
+            }
+        }
+        periods
+    }
+}
+
+/// The objects in the weeks of a backup.
+#[derive(Debug, Default)]
+pub struct Catalog {
+    pub(crate) series: BTreeMap<Series, BTreeMap<ShardId, ShardObjects>>,
+    /// The size of each page, by its name.
+    pub(crate) pages: BTreeMap<String, u64>,
+    /// The size of all objects.
+    pub bytes: u64,
+}
+
+impl Catalog {
+    /// Lists a backup. This needs no key.
+    ///
+    /// # Errors
+    /// When the folder or the server fails.
+    pub async fn read(storage: &Storage) -> anyhow::Result<Self> {
+        Ok(Self::of(storage.list(WEEKS).await?))
+    }
+
+    pub(crate) fn of(objects: impl IntoIterator<Item = Listed>) -> Self {
+        let mut catalog = Self::default();
+        for Listed { name, size, .. } in objects {
+            let Some((week, kind)) = names::parse(&name) else {
+                continue;
+            };
+            catalog.bytes += size;
+            let shards = catalog.series.entry(week.series).or_default();
+            match kind {
+                Kind::Page => {
+                    catalog.pages.insert(name, size);
+                }
+                Kind::Point(shard, index, ms) => {
+                    let points = &mut shards.entry(shard).or_default().points;
+                    points.push(Dated { ms, index, name });
+                }
+                Kind::Mark(shard, index, ms) => {
+                    let marks = &mut shards.entry(shard).or_default().marks;
+                    marks.push(Dated { ms, index, name });
+                }
+                Kind::LogPiece(shard, after, last) => {
+                    shards.entry(shard).or_default().pieces.push(LogPiece {
+                        after,
+                        last,
+                        name,
+                        size,
+                    });
+                }
+            }
+        }
+        for shard in catalog.series.values_mut().flat_map(BTreeMap::values_mut) {
+            shard.points.sort();
+            shard.pieces.sort();
+            shard.marks.sort();
+        }
+        catalog
+    }
+
+    /// The periods in which every second can be restored, in order.
+    #[must_use]
+    pub fn periods(&self) -> Vec<Period> {
+        let mut all = Vec::new();
+        for (series, shards) in &self.series {
+            let has_first = (0..series.first_new_shard).all(|id| shards.contains_key(&ShardId(id)));
+            let mut common = Vec::from_iter(has_first.then_some((0, u64::MAX)));
+            for (id, objects) in shards {
+                common = overlaps(&common, &objects.periods(id.0 >= series.first_new_shard));
+            }
+            all.extend(common);
+        }
+        all
+    }
+}
+
+fn overlaps(first: &[Period], second: &[Period]) -> Vec<Period> {
+    let pairs = first
+        .iter()
+        .flat_map(|a| second.iter().map(move |b| (a, b)));
+    let common = pairs.map(|(a, b)| (a.0.max(b.0), a.1.min(b.1)));
+    common.filter(|(from, until)| from <= until).collect()
+}

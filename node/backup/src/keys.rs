@@ -1,0 +1,120 @@
+//! The recovery key, which opens a backup, and its public half, with which nodes write one.
+//!
+//! Nobody outside the cluster learns the public half either. It can therefore also prove that an
+//! object comes from the cluster: otherwise everybody who can write to the bucket could forge one.
+
+// The library prefers its post-quantum keys, which the `age` of Debian and Ubuntu cannot use yet.
+#![allow(deprecated)]
+
+use std::path::Path;
+
+use age::secrecy::ExposeSecret;
+use age::x25519::{Identity, Recipient};
+use anyhow::{Context, anyhow, ensure};
+
+/// The most bytes that one object has before it is compressed.
+const PLAIN_MAX: u64 = 64 * 1024 * 1024;
+/// The level of zstd.
+const COMPRESSION: i32 = 3;
+
+/// Opens the objects of a backup.
+#[derive(Clone)]
+pub struct RecoveryKey(Identity);
+
+impl RecoveryKey {
+    /// A new random key.
+    #[must_use]
+    pub fn generate() -> Self {
+        Self(Identity::generate())
+    }
+
+    /// Reads a file with the key on one line. Lines that begin with `#` are comments.
+    ///
+    /// # Errors
+    /// When the file cannot be read or has no key.
+    pub fn read(file: &Path) -> anyhow::Result<Self> {
+        let name = file.display();
+        let text = std::fs::read_to_string(file);
+        let text = text.with_context(|| format!("cannot read the recovery key in {name}"))?;
+        let key = text.lines().find_map(|line| line.trim().parse().ok());
+        key.map(Self).with_context(|| {
+            format!("{name} has no recovery key: one of its lines must be the complete line that begins with AGE-SECRET-KEY")
+        })
+    }
+
+    /// The secret as one line of text.
+    #[must_use]
+    pub fn reveal(&self) -> String {
+        self.0.to_string().expose_secret().to_owned()
+    }
+
+    /// The half that nodes have.
+    #[must_use]
+    pub fn public(&self) -> PublicKey {
+        PublicKey::new(self.0.to_public())
+    }
+
+    /// The inverse of [`PublicKey::seal`].
+    pub(crate) fn open(&self, sealed: &[u8]) -> anyhow::Result<Vec<u8>> {
+        let packed = age::decrypt(&self.0, sealed).map_err(|error| anyhow!("{error}"))?;
+        let size = zstd_safe::get_frame_content_size(&packed).ok().flatten();
+        let size = size.filter(|size| *size <= PLAIN_MAX);
+        let mut plain = vec![0; size.context("it is not compressed with zstd")? as usize];
+        zstd_safe::decompress(&mut plain[..], &packed).map_err(zstd_error)?;
+        Ok(plain)
+    }
+}
+
+/// Encrypts and signs the objects of a backup.
+#[derive(Clone)]
+pub struct PublicKey {
+    recipient: Recipient,
+    /// The key of all hashes in the backup.
+    hash_key: [u8; 32],
+}
+
+impl PublicKey {
+    fn new(recipient: Recipient) -> Self {
+        let text = recipient.to_string();
+        let hash_key = blake3::derive_key("folkmoot v1 hashes of a backup", text.as_bytes());
+        Self {
+            recipient,
+            hash_key,
+        }
+    }
+
+    /// Reads what [`text`](Self::text) writes.
+    ///
+    /// # Errors
+    /// When the text is no such key.
+    pub fn parse(text: &str) -> anyhow::Result<Self> {
+        let recipient = text.parse::<Recipient>();
+        let recipient = recipient.map_err(|why| anyhow!("the public key is invalid: {why}"))?;
+        Ok(Self::new(recipient))
+    }
+
+    /// The key as an age recipient.
+    #[must_use]
+    pub fn text(&self) -> String {
+        self.recipient.to_string()
+    }
+
+    /// Compresses and encrypts.
+    pub(crate) fn seal(&self, plain: &[u8]) -> anyhow::Result<Vec<u8>> {
+        ensure!(plain.len() as u64 <= PLAIN_MAX, "an object is too large");
+        let mut packed = vec![0; zstd_safe::compress_bound(plain.len())];
+        let size = zstd_safe::compress(&mut packed[..], plain, COMPRESSION).map_err(zstd_error)?;
+        age::encrypt(&self.recipient, &packed[..size]).map_err(|error| anyhow!("{error}"))
+    }
+
+    /// A hash of a name and some bytes that only holders of this key can compute, in hex.
+    pub(crate) fn hash(&self, name: &str, bytes: &[u8]) -> String {
+        let mut hasher = blake3::Hasher::new_keyed(&self.hash_key);
+        hasher.update(name.as_bytes()).update(&[0]).update(bytes);
+        hex::encode(&hasher.finalize().as_bytes()[..16])
+    }
+}
+
+fn zstd_error(code: usize) -> anyhow::Error {
+    anyhow!("zstd: {}", zstd_safe::get_error_name(code))
+}

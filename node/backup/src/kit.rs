@@ -1,0 +1,59 @@
+//! What a cluster has outside of its shards: the key of its CA, its secrets and its configuration.
+
+use std::collections::BTreeMap;
+
+use anyhow::Context;
+use serde::{Deserialize, Serialize};
+
+use crate::location::Storage;
+use crate::names::{KITS, label_of};
+use crate::repository::{Reader, Repository};
+
+/// What a new machine needs to become the founder.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Kit {
+    /// The content of `identity.json` on the node that has the key of the CA.
+    pub identity: String,
+    /// These three are PEM.
+    pub ca_certificate: String,
+    pub ca_key: String,
+    pub node_key: String,
+    /// The keys that the operator has set on that node.
+    pub configuration: BTreeMap<String, String>,
+}
+
+impl Kit {
+    /// Adds this kit to a backup.
+    ///
+    /// # Errors
+    /// When the repository fails.
+    pub async fn save(&self, repository: &Repository, now_ms: u64) -> anyhow::Result<()> {
+        let (label, json) = (format!("{KITS}/{now_ms}"), serde_json::to_vec(self)?);
+        repository.put_sealed(&label, json.into()).await.map(drop)
+    }
+
+    /// Reads the newest kit.
+    ///
+    /// # Errors
+    /// When there is none, or it cannot be read.
+    pub async fn read(reader: &Reader) -> anyhow::Result<Self> {
+        let kits = list(&reader.repository.storage).await?;
+        let (_, name) = kits.last().context(NO_KIT)?;
+        let json = reader.get(name).await?;
+        serde_json::from_slice(&json).with_context(|| format!("cannot read {name}"))
+    }
+}
+
+pub(crate) const NO_KIT: &str =
+    "the backup has no kit with the cluster's keys: the node that has ca.key writes it";
+
+/// The times and the names of the kits, the oldest first.
+pub(crate) async fn list(storage: &Storage) -> anyhow::Result<Vec<(u64, String)>> {
+    let time_of = |name: &str| label_of(name)?.rsplit('/').next()?.parse::<u64>().ok();
+    let mut kits = Vec::new();
+    for object in storage.list(KITS).await? {
+        kits.extend(time_of(&object.name).map(|ms| (ms, object.name)));
+    }
+    kits.sort();
+    Ok(kits)
+}

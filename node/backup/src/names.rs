@@ -1,0 +1,124 @@
+//! The names of the objects in a backup. They alone say what can be restored. Each ends with a dot
+//! and a hash.
+//!
+//! | name | content |
+//! |---|---|
+//! | `weeks/WEEK/state/HASH` | a page of the state of a shard |
+//! | `weeks/WEEK/points/SHARD/INDEX-TIME` | the pages that make up the state after a log entry |
+//! | `weeks/WEEK/log/SHARD/AFTER-LAST` | committed batches |
+//! | `weeks/WEEK/log/SHARD/INDEX-at-TIME` | nothing: at this time, the log ended with this entry |
+//! | `kits/TIME` | keys and configuration |
+//! | `files/…` | uploaded files |
+
+use folkmoot_wire::ShardId;
+use serde::{Deserialize, Serialize};
+
+use crate::calendar::{WEEK_MS, day, monday_of, parse_day};
+
+pub(crate) const WEEKS: &str = "weeks";
+pub(crate) const KITS: &str = "kits";
+pub(crate) const FILES: &str = "files";
+
+/// A run of backups in which each index names one log entry. A restored cluster begins a new one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Series {
+    pub began_ms: u64,
+    /// Shards from this number on were created later. The series has their logs from the start.
+    pub first_new_shard: u32,
+}
+
+/// The objects of one series from one week, which are deleted together.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Week {
+    pub(crate) series: Series,
+    pub(crate) monday_ms: u64,
+}
+
+impl Week {
+    pub(crate) fn of(series: Series, ms: u64) -> Self {
+        let monday_ms = monday_of(ms);
+        Self { series, monday_ms }
+    }
+
+    pub(crate) fn previous(self) -> Self {
+        Self::of(self.series, self.monday_ms.saturating_sub(WEEK_MS))
+    }
+
+    fn folder(self) -> String {
+        let (began_ms, first_new_shard) = (self.series.began_ms, self.series.first_new_shard);
+        let monday = day(self.monday_ms);
+        format!("{WEEKS}/{monday}_{began_ms}_{first_new_shard}")
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        let (monday, series) = text.split_once('_')?;
+        let (began_ms, first_new_shard) = series.split_once('_')?;
+        let series = Series {
+            began_ms: began_ms.parse().ok()?,
+            first_new_shard: first_new_shard.parse().ok()?,
+        };
+        Some(Self::of(series, parse_day(monday)?))
+    }
+
+    pub(crate) fn state_folder(self) -> String {
+        format!("{}/state", self.folder())
+    }
+
+    pub(crate) fn points_folder(self, shard: ShardId) -> String {
+        format!("{}/points/{}", self.folder(), shard.0)
+    }
+
+    pub(crate) fn log_folder(self, shard: ShardId) -> String {
+        format!("{}/log/{}", self.folder(), shard.0)
+    }
+
+    pub(crate) fn point(self, shard: ShardId, index: u64, ms: u64) -> String {
+        format!("{}/{index}-{ms}", self.points_folder(shard))
+    }
+
+    pub(crate) fn log_piece(self, shard: ShardId, after: u64, last: u64) -> String {
+        format!("{}/{after}-{last}", self.log_folder(shard))
+    }
+
+    pub(crate) fn mark(self, shard: ShardId, index: u64, ms: u64) -> String {
+        format!("{}/{index}-at-{ms}", self.log_folder(shard))
+    }
+}
+
+/// What the name of an object in a week says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Page,
+    /// The index and the time.
+    Point(ShardId, u64, u64),
+    /// The index before the first entry, and that of the last one.
+    LogPiece(ShardId, u64, u64),
+    /// The index and the time.
+    Mark(ShardId, u64, u64),
+}
+
+/// The name without its hash.
+pub(crate) fn label_of(name: &str) -> Option<&str> {
+    let (label, hash) = name.rsplit_once('.')?;
+    (hash.len() == 32).then_some(label)
+}
+
+/// `None`: the cluster has not written this name into a week.
+pub(crate) fn parse(name: &str) -> Option<(Week, Kind)> {
+    let parts: Vec<&str> = label_of(name)?.split('/').collect();
+    let (week, folder, shard, numbers) = match parts[..] {
+        [WEEKS, week, "state", _] => return Some((Week::parse(week)?, Kind::Page)),
+        [WEEKS, week, folder, shard, numbers] => (week, folder, shard, numbers),
+        _ => return None,
+    };
+    let shard = ShardId(shard.parse().ok()?);
+    let (first, second) = numbers.split_once('-')?;
+    let first = first.parse().ok()?;
+    let kind = match (folder, second.strip_prefix("at-")) {
+        ("points", None) => Kind::Point(shard, first, second.parse().ok()?),
+        ("log", None) => Kind::LogPiece(shard, first, second.parse().ok()?),
+        ("log", Some(ms)) => Kind::Mark(shard, first, ms.parse().ok()?),
+        _ => return None,
+    };
+    Some((Week::parse(week)?, kind))
+}

@@ -1,0 +1,195 @@
+//! Writes and reads the objects of a backup. The name of each ends with a hash of its label and
+//! its bytes, so a reader notices an object that has changed or that has another one's place.
+
+use std::sync::Arc;
+
+use anyhow::{Context, bail, ensure};
+use bytes::Bytes;
+use futures_util::stream::{self, BoxStream, StreamExt};
+use serde::{Deserialize, Serialize};
+use tokio::task::spawn_blocking;
+
+use crate::keys::{PublicKey, RecoveryKey};
+use crate::location::{Location, Storage};
+use crate::names::WEEKS;
+
+/// The object that says whose backup this is.
+const LABEL: &str = "repository.json";
+/// The format that this build writes and reads.
+const FORMAT: u32 = 1;
+/// How often to read an object whose bytes are wrong. They may have changed on their way.
+const READS: usize = 3;
+/// Objects that travel at the same time.
+pub(crate) const AT_ONCE: usize = 8;
+
+#[derive(Serialize, Deserialize)]
+struct Label {
+    format: u32,
+    cluster: String,
+    /// Tells a wrong key from damage.
+    key: String,
+}
+
+/// An object is not what the cluster has written.
+#[derive(Debug, thiserror::Error)]
+#[error("{0} is damaged: its bytes do not have the hash in its name")]
+pub struct Damaged(pub String);
+
+/// A backup, as far as the public key opens it.
+#[derive(Clone)]
+pub struct Repository {
+    pub storage: Storage,
+    /// The id of the cluster, in hex.
+    pub cluster: String,
+    pub(crate) key: Arc<PublicKey>,
+}
+
+impl Repository {
+    /// Begins a backup, or continues one of the same cluster and key.
+    ///
+    /// # Errors
+    /// When the place has another backup, or cannot be written.
+    pub async fn create(
+        location: &Location,
+        key: PublicKey,
+        cluster: &str,
+    ) -> anyhow::Result<Self> {
+        let storage = location.create().await?;
+        let label = Label {
+            format: FORMAT,
+            cluster: cluster.to_owned(),
+            key: key.hash(LABEL, &[]),
+        };
+        // An attempt that has failed may have left a label, but nothing else.
+        if let Some(found) = read_label(&storage).await?
+            && (found.cluster != label.cluster || found.key != label.key)
+            && !storage.list(WEEKS).await?.is_empty()
+        {
+            let url = &storage.url;
+            ensure!(
+                found.cluster == cluster,
+                "{url} has the backup of another cluster: choose another folder or prefix"
+            );
+            bail!(
+                "{url} has a backup with another recovery key: name that key with --key, or choose another folder or prefix"
+            );
+        }
+        storage.put(LABEL, serde_json::to_vec(&label)?).await?;
+        Self::open(location, key).await
+    }
+
+    /// Opens a backup.
+    ///
+    /// # Errors
+    /// When there is none, or it has another key.
+    pub async fn open(location: &Location, key: PublicKey) -> anyhow::Result<Self> {
+        let storage = location.open().await?;
+        let label = read_label(&storage).await?;
+        let url = &storage.url;
+        let label = label.with_context(|| format!("{url} has no backup: {LABEL} is missing"))?;
+        ensure!(
+            label.key == key.hash(LABEL, &[]),
+            "this is not the recovery key of the backup in {url}"
+        );
+        Ok(Self {
+            cluster: label.cluster,
+            storage,
+            key: Arc::new(key),
+        })
+    }
+
+    /// Writes, reads and deletes an object.
+    ///
+    /// # Errors
+    /// When one of these fails, or the place answers with other bytes.
+    pub async fn try_out(&self, node: u32) -> anyhow::Result<()> {
+        let name = self
+            .put_sealed(&format!("trial-{node}"), Bytes::new())
+            .await?;
+        let read = self.get(&name).await;
+        self.storage.delete(&name).await?;
+        read.map(drop)
+    }
+
+    /// Stores bytes that are no secret. Returns the name of the object.
+    pub(crate) async fn put(&self, label: &str, bytes: Vec<u8>) -> anyhow::Result<String> {
+        let name = format!("{label}.{}", self.key.hash(label, &bytes));
+        self.storage.put(&name, bytes).await?;
+        Ok(name)
+    }
+
+    /// Stores bytes that only the recovery key opens. Returns the name of the object.
+    pub(crate) async fn put_sealed(&self, label: &str, plain: Bytes) -> anyhow::Result<String> {
+        let key = Arc::clone(&self.key);
+        let sealed = spawn_blocking(move || key.seal(&plain)).await??;
+        self.put(label, sealed).await
+    }
+
+    /// The verified bytes of an object; `None`: it does not exist.
+    pub(crate) async fn find(&self, name: &str) -> anyhow::Result<Option<Bytes>> {
+        let (label, hash) = name.rsplit_once('.').unwrap_or((name, ""));
+        for _ in 0..READS {
+            match self.storage.get(name).await? {
+                Some(bytes) if self.key.hash(label, &bytes) != hash => {}
+                found => return Ok(found),
+            }
+        }
+        Err(Damaged(name.to_owned()).into())
+    }
+
+    pub(crate) async fn get(&self, name: &str) -> anyhow::Result<Bytes> {
+        let found = self.find(name).await?;
+        found.with_context(|| format!("{name} is missing in {}", self.storage.url))
+    }
+}
+
+async fn read_label(storage: &Storage) -> anyhow::Result<Option<Label>> {
+    let Some(bytes) = storage.get(LABEL).await? else {
+        return Ok(None);
+    };
+    let url = &storage.url;
+    let label: Label =
+        serde_json::from_slice(&bytes).with_context(|| format!("{LABEL} in {url} is damaged"))?;
+    ensure!(
+        label.format == FORMAT,
+        "a newer version of Folkmoot has written the backup in {url}: use that version"
+    );
+    Ok(Some(label))
+}
+
+/// A backup with its recovery key.
+#[derive(Clone)]
+pub struct Reader {
+    pub repository: Repository,
+    key: Arc<RecoveryKey>,
+}
+
+impl Reader {
+    /// Opens a backup.
+    ///
+    /// # Errors
+    /// As [`Repository::open`].
+    pub async fn open(location: &Location, key: RecoveryKey) -> anyhow::Result<Self> {
+        Ok(Self {
+            repository: Repository::open(location, key.public()).await?,
+            key: Arc::new(key),
+        })
+    }
+
+    /// The content of a sealed object.
+    pub(crate) async fn get(&self, name: &str) -> anyhow::Result<Bytes> {
+        let (sealed, key) = (self.repository.get(name).await?, Arc::clone(&self.key));
+        let plain = spawn_blocking(move || key.open(&sealed)).await?;
+        Ok(plain.with_context(|| format!("cannot open {name}"))?.into())
+    }
+
+    /// The contents of sealed objects, in order. The next ones load while the caller works.
+    pub(crate) fn get_all(&self, names: Vec<String>) -> BoxStream<'static, anyhow::Result<Bytes>> {
+        let reader = self.clone();
+        let loads = stream::iter(names).map(move |name| {
+            let reader = reader.clone();
+            tokio::spawn(async move { reader.get(&name).await })
+        });
+        loads.buffered(AT_ONCE).map(|loaded| loaded?).boxed()
+    }
+}

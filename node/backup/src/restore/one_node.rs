@@ -1,0 +1,118 @@
+//! Makes restored shards a cluster whose only node is the founder.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_chat::applied;
+use folkmoot_consensus::export::begin_alone;
+use folkmoot_ports::restored::{FIRST_NEW_NODE, PAUSED};
+use folkmoot_replication::placement::FOUNDER;
+use folkmoot_storage::{Batch, Direction, Store, Table, keys, value};
+use folkmoot_wire::ShardId;
+use folkmoot_wire::proto::{MetaState, Setting};
+
+use super::plan::Plan;
+
+/// Records of table Inbox that are read at once.
+const PAGE: usize = 1_024;
+
+/// The index after which all logs begin again. Clients remember versions from the lost part of the
+/// logs, and must never take a new change for an old one. No log gets a million entries in a second,
+/// and the number still fits those of JavaScript.
+fn first_index(now_ms: u64) -> u64 {
+    now_ms * 1_000
+}
+
+/// Writes the meta state and the replicas. Returns that state.
+pub(super) fn hand_to_founder(
+    store: &dyn Store,
+    plan: &Plan,
+    now_ms: u64,
+) -> anyhow::Result<MetaState> {
+    let mut meta = plan.meta.clone();
+    let mut batch = Batch::new();
+    let mut next_deliveries = BTreeMap::new();
+    // A clock that is behind must not lower an index.
+    meta.version = first_index(now_ms).max(meta.version + 1);
+    for record in &mut meta.shards {
+        let (id, mut index) = (ShardId(record.id), meta.version);
+        if id != ShardId::META
+            && let Some(mut state) = applied(store, id)?
+        {
+            index = index.max(state.index + 1);
+            state.index = index;
+            next_deliveries.insert(id, state.next_outbox);
+            batch.put(
+                Table::Shards,
+                keys::shards::key(id),
+                value::encode_value(&state),
+            );
+        }
+        begin_alone(id, FOUNDER, index, &mut batch)?;
+        record.voters = vec![FOUNDER.0];
+        record.next.clear();
+        record.tried.clear();
+        record.unborn = false;
+        record.change += 1;
+        // The terms start again, so the generation must raise the epochs, also above those of
+        // clusters that were restored from the same time before.
+        record.generation += plan.series_count;
+    }
+    for node in &mut meta.nodes {
+        node.left = node.id != FOUNDER.0;
+        node.draining = false;
+        // The kit may have the key of another node. The founder announces its keys again.
+        node.key_fingerprint.clear();
+        node.token_key.clear();
+    }
+    // A token may have been used after the time of the restore.
+    meta.tokens.clear();
+    meta.challenges.clear();
+    let first_new_node = meta.next_node.to_string();
+    for (key, value) in [
+        (PAUSED, now_ms.to_string()),
+        (FIRST_NEW_NODE, first_new_node),
+    ] {
+        meta.settings.retain(|setting| setting.key != key);
+        let key = key.to_owned();
+        meta.settings.push(Setting { key, value });
+    }
+    let key = keys::shards::key(ShardId::META);
+    batch.put(Table::Shards, key, value::encode_value(&meta));
+    store.write(batch)?;
+    forget_lost_deliveries(store, &next_deliveries)?;
+    Ok(meta)
+}
+
+/// A shard whose backup ends early will use the numbers of its lost deliveries again. Their
+/// receivers would ignore the new ones.
+fn forget_lost_deliveries(
+    store: &dyn Store,
+    next_deliveries: &BTreeMap<ShardId, u64>,
+) -> anyhow::Result<()> {
+    let mut from = Bytes::new();
+    loop {
+        let page = store.scan(
+            Table::Inbox,
+            &from,
+            keys::TABLE_END,
+            PAGE,
+            Direction::Forward,
+        )?;
+        let Some((last, _)) = page.last() else {
+            return Ok(());
+        };
+        from = keys::successor(last);
+        let mut batch = Batch::new();
+        for (key, number) in page {
+            let (_, source) = keys::inbox::parse(keys::migrated::split(&key).1)?;
+            let sent = next_deliveries
+                .get(&source)
+                .map_or(0, |next| next.saturating_sub(1));
+            if u64::from_be_bytes(number[..].try_into()?) > sent {
+                batch.put(Table::Inbox, key, sent.to_be_bytes().to_vec());
+            }
+        }
+        store.write(batch)?;
+    }
+}

@@ -1,0 +1,306 @@
+//! Chooses the time of a restore, and for each shard the state and the log that lead there. It
+//! finds what is missing before anything is written.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, bail, ensure};
+use folkmoot_consensus::export::batch_of_page;
+use folkmoot_replication::meta;
+use folkmoot_replication::placement::Shard;
+use folkmoot_storage::{Op, keys, value};
+use folkmoot_wire::ShardId;
+use folkmoot_wire::proto::{MetaCommand, MetaState};
+use futures_util::TryStreamExt;
+use prost::Message;
+
+use crate::calendar::second;
+use crate::catalog::{CLOCKS_DIFFER_MS, Catalog, Chain, Dated, ShardObjects};
+use crate::contents::{Batches, Point};
+use crate::repository::Reader;
+
+/// Without a time from the operator, a restore leaves out at most this much of the newest data
+/// because some shard lacks it, in milliseconds.
+const SILENT_LOSS_MS: u64 = 10 * 60_000;
+
+/// What an operator asks for.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Wanted {
+    /// `None`: the last time that the backup has of all shards.
+    pub at_ms: Option<u64>,
+    /// Shards whose backups end earlier get what there is.
+    pub accepts_loss: bool,
+    /// Begins each shard with its last state but one, and compares the result with the last one.
+    pub compares_states: bool,
+}
+
+/// How one shard gets to the wanted time.
+pub(super) struct ShardPlan {
+    /// `None`: the shard begins at its birth, empty or with the groups of its parent.
+    pub(super) state: Option<Point>,
+    /// The index after which `log` begins.
+    pub(super) after: u64,
+    pub(super) log: Chain,
+    /// Later states that the log must reproduce, with their indexes.
+    pub(super) later_states: Vec<(u64, Point)>,
+    /// The size of the pages of `state`.
+    pub(super) state_bytes: u64,
+}
+
+/// What a restore will do.
+pub struct Plan {
+    /// The result has what the cluster had committed up to this time.
+    pub at_ms: u64,
+    /// The cluster at that time.
+    pub meta: MetaState,
+    /// The shards whose backups end earlier, with these times.
+    pub short_shards: Vec<(ShardId, u64)>,
+    pub(super) shards: BTreeMap<ShardId, ShardPlan>,
+    /// The number of series in the backup.
+    pub(super) series_count: u32,
+}
+
+impl Plan {
+    /// Plans a restore.
+    ///
+    /// # Errors
+    /// When the backup cannot give what is wanted. The error says what it can give.
+    pub async fn make(reader: &Reader, wanted: Wanted) -> anyhow::Result<Self> {
+        let catalog = Catalog::read(&reader.repository.storage).await?;
+        let planned = Self::make_from(reader, &catalog, wanted).await;
+        planned.map_err(|error| match error.downcast::<Lacking>() {
+            Ok(Lacking(what)) => anyhow::anyhow!("{what}. {}", alternatives(&catalog)),
+            Err(error) => error,
+        })
+    }
+
+    async fn make_from(reader: &Reader, catalog: &Catalog, wanted: Wanted) -> anyhow::Result<Self> {
+        let mut all_series = catalog.series.iter();
+        let has_begun = |began_ms: u64| wanted.at_ms.is_none_or(|at_ms| began_ms <= at_ms);
+        let found = all_series.rfind(|(series, _)| has_begun(series.began_ms));
+        let (_, shards) = found.ok_or_else(|| lacking("the backup has no data from that time"))?;
+        let ends = || shards.values().filter_map(ShardObjects::end_ms);
+        let newest_ms = ends().max().unwrap_or(0);
+        let at_ms = match wanted.at_ms {
+            Some(at_ms) if wanted.accepts_loss => at_ms.min(newest_ms),
+            Some(at_ms) => at_ms,
+            None if wanted.accepts_loss => newest_ms,
+            None => ends().min().unwrap_or(0),
+        };
+        let mut planner = Planner {
+            reader,
+            catalog,
+            shards,
+            wanted,
+            at_ms,
+            short_shards: Vec::new(),
+        };
+        let meta = planner.meta().await?;
+        let is_chosen = wanted.at_ms.is_some() || wanted.accepts_loss;
+        if !is_chosen && planner.at_ms + SILENT_LOSS_MS < newest_ms {
+            let (all, some) = (second(planner.at_ms), second(newest_ms));
+            let what = format!("the backup has all shards up to {all}, and some up to {some}");
+            return Err(lacking(what));
+        }
+        Ok(Self {
+            shards: planner.all_shards(&meta).await?,
+            at_ms: planner.at_ms,
+            short_shards: planner.short_shards,
+            series_count: catalog.series.len() as u32,
+            meta,
+        })
+    }
+
+    /// How many bytes the restore loads at most, without files.
+    #[must_use]
+    pub fn bytes(&self) -> u64 {
+        let shards = self.shards.values();
+        shards.map(ShardPlan::bytes).sum()
+    }
+}
+
+impl ShardPlan {
+    pub(super) fn bytes(&self) -> u64 {
+        let pieces = self.log.pieces.iter();
+        self.state_bytes + pieces.map(|piece| piece.size).sum::<u64>()
+    }
+
+    pub(super) fn piece_names(&self) -> Vec<String> {
+        let pieces = self.log.pieces.iter();
+        pieces.map(|piece| piece.name.clone()).collect()
+    }
+}
+
+/// The backup lacks something for the wanted time.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct Lacking(String);
+
+fn lacking(what: impl Into<String>) -> anyhow::Error {
+    Lacking(what.into()).into()
+}
+
+fn alternatives(catalog: &Catalog) -> String {
+    let loss = "With --accept-loss, each shard gets as much as the backup has of it";
+    match catalog.periods().last() {
+        Some((_, until_ms)) => format!(
+            "The last time that it has of all shards: --at {}. `folkmoot backup ls URL` shows the others. {loss}",
+            second(*until_ms)
+        ),
+        None => format!("It has no time of all shards. {loss}"),
+    }
+}
+
+struct Planner<'a> {
+    reader: &'a Reader,
+    catalog: &'a Catalog,
+    shards: &'a BTreeMap<ShardId, ShardObjects>,
+    wanted: Wanted,
+    at_ms: u64,
+    short_shards: Vec<(ShardId, u64)>,
+}
+
+impl Planner<'_> {
+    /// The meta state at the time of the restore. If the operator has not chosen this time, it moves
+    /// before the creation of a shard that was too young to be saved.
+    async fn meta(&mut self) -> anyhow::Result<MetaState> {
+        let plan = self.shard(ShardId::META, 0, None).await?;
+        let mut state = MetaState::default();
+        for page in plan.state.iter().flat_map(|point| &point.pages) {
+            for op in batch_of_page(self.reader.get(page).await?)? {
+                if let Op::Put { key, value, .. } = op
+                    && key == keys::shards::key(ShardId::META)
+                {
+                    state = value::decode_value(value)?;
+                }
+            }
+        }
+        ensure!(!state.nodes.is_empty(), "the backup names no nodes");
+        let may_end_early = self.wanted.at_ms.is_none() && !self.wanted.accepts_loss;
+        let (mut pieces, mut applied) = (self.reader.get_all(plan.piece_names()), plan.after);
+        while let Some(piece) = pieces.try_next().await? {
+            for batch in Batches::decode(piece)?.batches {
+                if batch.index <= applied {
+                    continue;
+                }
+                let command = MetaCommand::decode(batch.payload)?;
+                let proposed_ms = command.now_ms;
+                if proposed_ms > self.at_ms {
+                    return Ok(state);
+                }
+                let mut next = state.clone();
+                meta::apply(&mut next, batch.index, command);
+                let mut created = (state.next_shard..next.next_shard).map(ShardId);
+                if may_end_early && created.any(|id| !self.shards.contains_key(&id)) {
+                    self.at_ms = proposed_ms.saturating_sub(1);
+                    return Ok(state);
+                }
+                (state, applied) = (next, batch.index);
+            }
+        }
+        Ok(state)
+    }
+
+    async fn all_shards(
+        &mut self,
+        meta: &MetaState,
+    ) -> anyhow::Result<BTreeMap<ShardId, ShardPlan>> {
+        let mut shards: Vec<Shard> = meta.shards.iter().map(Shard::from).collect();
+        shards.retain(|shard| shard.id != ShardId::META);
+        shards.sort_by_key(|shard| shard.id);
+        // A shard without a state of its own needs one of its parent from before the split.
+        let mut needed_slots: BTreeMap<ShardId, u16> = BTreeMap::new();
+        let mut plans = BTreeMap::new();
+        for shard in shards.iter().rev() {
+            let needed = needed_slots.remove(&shard.id).unwrap_or(shard.own.1.0);
+            let plan = self.shard(shard.id, needed, Some(shard)).await?;
+            if let (None, Some(parent)) = (&plan.state, shard.parent) {
+                let needed = needed_slots.entry(parent).or_default();
+                *needed = shard.made.1.0.max(*needed);
+            }
+            plans.insert(shard.id, plan);
+        }
+        Ok(plans)
+    }
+
+    /// Plans one shard, from a state that has the slots up to `last_slot`.
+    async fn shard(
+        &mut self,
+        id: ShardId,
+        last_slot: u16,
+        shard: Option<&Shard>,
+    ) -> anyhow::Result<ShardPlan> {
+        let nothing = ShardObjects::default();
+        let objects = self.shards.get(&id).unwrap_or(&nothing);
+        let mut usable = self.usable_states(objects, last_slot).await?;
+        let earliest = usable.pop();
+        let later_states = usable
+            .into_iter()
+            .map(|(dated, point)| (dated.index, point));
+        let after = match (&earliest, shard.map(|shard| shard.parent)) {
+            (Some((dated, _)), _) => dated.index,
+            (None, Some(Some(_))) => objects.first_index().unwrap_or(0),
+            (None, Some(None)) if objects.first_index().is_none_or(|first| first == 0) => 0,
+            (None, _) => bail!(Lacking(format!(
+                "the backup has no complete state of shard {id} from before {}",
+                second(self.at_ms)
+            ))),
+        };
+        let log = objects.chain(after);
+        if log.until_ms < self.at_ms {
+            ensure!(
+                self.wanted.accepts_loss,
+                Lacking(too_short(id, objects, &log))
+            );
+            self.short_shards.push((id, log.until_ms));
+        }
+        let state = earliest.map(|(_, point)| point);
+        let pages = state.iter().flat_map(|point| &point.pages);
+        Ok(ShardPlan {
+            state_bytes: pages.filter_map(|page| self.catalog.pages.get(page)).sum(),
+            later_states: later_states.collect(),
+            state,
+            after,
+            log,
+        })
+    }
+
+    /// The newest complete state before the time of the restore. To compare states, the one before
+    /// it follows, if the log leads from that one to the newest.
+    async fn usable_states(
+        &self,
+        objects: &ShardObjects,
+        last_slot: u16,
+    ) -> anyhow::Result<Vec<(Dated, Point)>> {
+        let wanted = if self.wanted.compares_states { 2 } else { 1 };
+        let mut usable: Vec<(Dated, Point)> = Vec::new();
+        for dated in objects.points.iter().rev() {
+            if usable.len() == wanted {
+                break;
+            }
+            let leads_on = |(newer, _): &(Dated, Point)| {
+                dated.index <= newer.index && objects.chain(dated.index).last >= newer.index
+            };
+            if dated.ms + CLOCKS_DIFFER_MS > self.at_ms || !usable.first().is_none_or(leads_on) {
+                continue;
+            }
+            let point = Point::read(&self.reader.repository, &dated.name).await;
+            let point = point.context("cannot plan the restore")?;
+            let has_page = |page: &String| self.catalog.pages.contains_key(page);
+            if point.last_slot >= last_slot && point.pages.iter().all(has_page) {
+                usable.push((dated.clone(), point));
+            }
+        }
+        Ok(usable)
+    }
+}
+
+fn too_short(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
+    match objects.last_index() {
+        None => format!("the backup has nothing of shard {id}"),
+        Some(last) if last > log.last => format!(
+            "a piece of the log of shard {id} is missing after entry {}",
+            log.last
+        ),
+        Some(_) => format!("the backup of shard {id} ends at {}", second(log.until_ms)),
+    }
+}

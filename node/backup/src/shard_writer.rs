@@ -1,0 +1,346 @@
+//! Saves the log and the state of one shard, while this node leads it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use anyhow::Context;
+use bytes::Bytes;
+use folkmoot_chat::slots_held;
+use folkmoot_consensus::export::{LogPart, StatePages, applied_index, read_log};
+use folkmoot_consensus::{RaftShard, Range, Sequencer, is_installing};
+use folkmoot_replication::placement::{Placement, Shard};
+use folkmoot_replication::state_ranges;
+use folkmoot_storage::keys::slots::Slots;
+use folkmoot_storage::{Read, Store, Table, keys};
+use folkmoot_wire::ShardId;
+use futures_util::stream::{FuturesOrdered, TryStreamExt};
+use parking_lot::Mutex;
+use prost::Message;
+use tokio::task::spawn_blocking;
+
+use crate::catalog::Catalog;
+use crate::contents::{Batches, CommittedBatch, Point, digest_of_groups};
+use crate::names::{Series, Week, label_of};
+use crate::repository::Repository;
+
+/// A piece of the log ends after this many bytes.
+const PIECE_BYTES: usize = 4 * 1024 * 1024;
+/// With so many unsaved entries, the next piece does not wait for its minute: the replica keeps
+/// only five times as many.
+const UNSAVED_MAX: u64 = 10_000;
+/// A restore applies at most about so many batches again. Then a new state is due.
+const REPLAY_MAX: u64 = 5_000_000;
+/// Pages of a state that travel at the same time.
+const PAGES_AT_ONCE: usize = 4;
+
+/// The backup has entries that the shard does not have. They must not mix with its future ones.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "the backup has newer entries of shard {0} than the shard itself, as after an old data folder was put back"
+)]
+pub struct Diverged(ShardId);
+
+/// How far the backup has a shard.
+struct Progress {
+    /// The last saved entry; `None`: this writer has not looked yet.
+    saved: Option<u64>,
+    /// The saved log has no gap after this index.
+    gapless_after: u64,
+    /// The index and the name of the last mark.
+    mark: Option<(u64, String)>,
+    /// The time of the last mark.
+    marked_ms: u64,
+    /// The index and the week of the last state that the saved log continues.
+    state: Option<(u64, Week)>,
+    /// The last time that a restore reaches, or else when this writer began.
+    safe_ms: u64,
+}
+
+/// Saves one shard. One task may save its log while another one saves its state.
+pub struct ShardWriter {
+    pub shard: ShardId,
+    pub raft: Arc<RaftShard>,
+    series: Series,
+    progress: Mutex<Progress>,
+}
+
+impl ShardWriter {
+    /// A writer that continues where the last leader stopped.
+    #[must_use]
+    pub fn new(shard: ShardId, raft: Arc<RaftShard>, series: Series, now_ms: u64) -> Self {
+        let progress = Mutex::new(Progress {
+            saved: None,
+            gapless_after: 0,
+            mark: None,
+            marked_ms: 0,
+            state: None,
+            safe_ms: now_ms,
+        });
+        Self {
+            shard,
+            raft,
+            series,
+            progress,
+        }
+    }
+
+    /// The last time that a restore of the shard reaches, or else when this writer began.
+    #[must_use]
+    pub fn safe_ms(&self) -> u64 {
+        self.progress.lock().safe_ms
+    }
+
+    /// Whether the backup has a state of the shard, and the log since then.
+    #[must_use]
+    pub fn is_restorable(&self) -> bool {
+        self.progress.lock().state.is_some()
+    }
+
+    /// Whether the replica may soon purge entries that are not saved.
+    #[must_use]
+    pub fn is_urgent(&self) -> bool {
+        let saved = self.progress.lock().saved;
+        saved.is_some_and(|saved| self.raft.status().last_applied > saved + UNSAVED_MAX)
+    }
+
+    /// Whether it is time to save the state.
+    #[must_use]
+    pub fn needs_state(&self, now_ms: u64) -> bool {
+        let progress = self.progress.lock();
+        let Some(saved) = progress.saved else {
+            return false;
+        };
+        progress.state.is_none_or(|(index, week)| {
+            week != Week::of(self.series, now_ms) || saved > index + REPLAY_MAX
+        })
+    }
+
+    /// Saves all entries that were committed before `now_ms`.
+    ///
+    /// # Errors
+    /// When this node no longer leads or the repository fails; [`Diverged`].
+    pub async fn save_log(
+        &self,
+        repository: &Repository,
+        journal: &Arc<dyn Store>,
+        now_ms: u64,
+    ) -> anyhow::Result<()> {
+        let week = Week::of(self.series, now_ms);
+        let known = self.progress.lock().saved;
+        let found = match known {
+            Some(saved) => Some(saved),
+            None => self.resume(repository, week).await?,
+        };
+        let committed = self.raft.linearizable().await?;
+        let is_new = self.shard.0 >= self.series.first_new_shard;
+        let mut saved = match found {
+            Some(saved) if saved > committed => return Err(Diverged(self.shard).into()),
+            Some(saved) => saved,
+            None if is_new => 0,
+            // The first state will contain the entries so far.
+            None => committed,
+        };
+        self.note_saved(saved);
+        while saved < committed {
+            let (shard, journal) = (self.shard, Arc::clone(journal));
+            let read = move || read_log(shard, &*journal, (saved, committed), PIECE_BYTES);
+            let part = spawn_blocking(read).await??;
+            if part.after > saved {
+                self.note_gap(part.after);
+            }
+            saved = part.last;
+            if part.after < part.last {
+                let label = week.log_piece(shard, part.after, part.last);
+                repository.put_sealed(&label, encoded(part)).await?;
+            }
+            self.note_saved(saved);
+        }
+        self.mark(repository, week, saved, now_ms).await
+    }
+
+    /// Finds what earlier leaders have saved. Returns the last entry.
+    async fn resume(&self, repository: &Repository, week: Week) -> anyhow::Result<Option<u64>> {
+        let mut listed = Vec::new();
+        for week in [week.previous(), week] {
+            for folder in [week.points_folder(self.shard), week.log_folder(self.shard)] {
+                listed.extend(repository.storage.list(&folder).await?);
+            }
+        }
+        let shards = Catalog::of(listed).series.remove(&self.series);
+        let objects = shards.and_then(|mut shards| shards.remove(&self.shard));
+        let objects = objects.unwrap_or_default();
+        let last = objects.last_index();
+        if let Some((point, last)) = objects.points.last().zip(last) {
+            let chain = objects.chain(point.index);
+            let mut progress = self.progress.lock();
+            progress.safe_ms = chain.until_ms.max(point.ms);
+            let week = Week::of(self.series, point.ms);
+            progress.state = (chain.last >= last).then_some((point.index, week));
+        }
+        Ok(last)
+    }
+
+    fn note_saved(&self, saved: u64) {
+        self.progress.lock().saved = Some(saved);
+        self.raft.keep_log_after(Some(saved));
+    }
+
+    fn note_gap(&self, after: u64) {
+        let mut progress = self.progress.lock();
+        progress.gapless_after = after;
+        if progress
+            .state
+            .take_if(|(index, _)| *index < after)
+            .is_some()
+        {
+            tracing::warn!(
+                shard = self.shard.0,
+                "the shard has purged log entries before the backup got them: saving its state anew. The time in between cannot be restored"
+            );
+        }
+    }
+
+    /// Notes where the log ended at this time. A quiet shard keeps only its newest mark.
+    async fn mark(
+        &self,
+        repository: &Repository,
+        week: Week,
+        index: u64,
+        now_ms: u64,
+    ) -> anyhow::Result<()> {
+        let label = week.mark(self.shard, index, now_ms);
+        let name = repository.put(&label, Vec::new()).await?;
+        let former = {
+            let mut progress = self.progress.lock();
+            progress.marked_ms = now_ms;
+            if progress.state.is_some() {
+                progress.safe_ms = now_ms;
+            }
+            progress.mark.replace((index, name.clone()))
+        };
+        match former {
+            Some((at, former)) if at == index && former != name => {
+                repository.storage.delete(&former).await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Saves the state as it is now. Only pages that the week does not have yet travel.
+    ///
+    /// # Errors
+    /// When the store or the repository fails.
+    pub async fn save_state(
+        &self,
+        repository: &Repository,
+        store: &Arc<dyn Store>,
+        placement: &Placement,
+        now_ms: impl Fn() -> u64,
+    ) -> anyhow::Result<()> {
+        let shard = placement
+            .shard(self.shard)
+            .context("the shard is unknown")?;
+        let view = store.snapshot();
+        let taken_ms = now_ms();
+        let is_whole = !is_installing(self.shard, &*view)?;
+        let index = applied_index(self.shard, &*view)?.filter(|_| is_whole);
+        let index = index.context("this node has no complete replica of the shard")?;
+        let (slots, ranges) = ranges_of(shard, placement, &*view)?;
+        let week = Week::of(self.series, taken_ms);
+        let pages = StatePages::new(Arc::clone(&view), ranges);
+        let pages = save_pages(repository, week, pages).await?;
+        let (key, region) = (Arc::clone(&repository.key), shard.region);
+        let groups = spawn_blocking(move || digest_of_groups(&*view, (region, slots), &key));
+        let point = Point {
+            pages,
+            last_slot: slots.1.0,
+            groups: groups.await??,
+        };
+        let label = week.point(self.shard, index, taken_ms);
+        repository.put(&label, serde_json::to_vec(&point)?).await?;
+        let mut progress = self.progress.lock();
+        if index >= progress.gapless_after {
+            progress.state = Some((index, week));
+            progress.safe_ms = progress.marked_ms.max(taken_ms);
+        }
+        Ok(())
+    }
+}
+
+/// The slots that a shard has in this view of the store, and the keys of its state.
+fn ranges_of(
+    shard: &Shard,
+    placement: &Placement,
+    view: &dyn Read,
+) -> anyhow::Result<(Slots, Vec<Range>)> {
+    if shard.id == ShardId::META {
+        let (from, to) = keys::shards::range(shard.id);
+        return Ok((shard.made, vec![(Table::Shards, from, to)]));
+    }
+    let slots = slots_held(view, shard.id)?.unwrap_or(shard.made);
+    let mut directory = placement.state().directory.clone();
+    directory.retain(|range| range.shard == shard.id.0);
+    Ok((slots, state_ranges(shard, slots, &directory)))
+}
+
+/// Returns the names of all pages.
+async fn save_pages(
+    repository: &Repository,
+    week: Week,
+    mut pages: StatePages,
+) -> anyhow::Result<Vec<String>> {
+    let folder = week.state_folder();
+    let mut saved = BTreeMap::new();
+    for object in repository.storage.list(&folder).await? {
+        if let Some(label) = label_of(&object.name) {
+            saved.insert(label.to_owned(), object.name.clone());
+        }
+    }
+    let (mut names, mut travelling) = (Vec::new(), FuturesOrdered::new());
+    loop {
+        let (key, folder) = (Arc::clone(&repository.key), folder.clone());
+        let reading = spawn_blocking(move || {
+            let labelled = |page: Bytes| (format!("{folder}/{}", key.hash("page", &page)), page);
+            let next = pages.next_page().map(|page| page.map(labelled));
+            (pages, next)
+        });
+        let (rest, next) = reading.await?;
+        pages = rest;
+        let Some((label, page)) = next? else { break };
+        let name = saved.get(&label).cloned();
+        travelling.push_back(save_page(repository, label, page, name));
+        if travelling.len() >= PAGES_AT_ONCE {
+            names.extend(travelling.try_next().await?);
+        }
+    }
+    while let Some(name) = travelling.try_next().await? {
+        names.push(name);
+    }
+    Ok(names)
+}
+
+/// Saves a page, unless it has a name already.
+async fn save_page(
+    repository: &Repository,
+    label: String,
+    page: Bytes,
+    name: Option<String>,
+) -> anyhow::Result<String> {
+    match name {
+        Some(name) => Ok(name),
+        None => repository.put_sealed(&label, page).await,
+    }
+}
+
+fn encoded(part: LogPart) -> Bytes {
+    let mut batches = Vec::with_capacity(part.payloads.len());
+    for (position, payload) in part.payloads {
+        batches.push(CommittedBatch {
+            index: position.index,
+            term: position.term,
+            leader: position.leader.0,
+            payload,
+        });
+    }
+    Batches { batches }.encode_to_vec().into()
+}

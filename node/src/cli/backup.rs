@@ -1,0 +1,205 @@
+//! `backup URL`, `backup ls`, `backup now` and `backup off`.
+
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_backup::calendar::second;
+use folkmoot_backup::catalog::{CLOCKS_DIFFER_MS, Catalog, Period};
+use folkmoot_backup::keys::RecoveryKey;
+use folkmoot_ops::AdminClient;
+use serde_json::{Value, json};
+use tokio::time::sleep;
+
+use super::backup_check::{self, key_arg, location, recovery_key};
+use super::output::{json_lines, note, out};
+use super::table::{self, Column};
+use super::views::text;
+use crate::admin::size;
+
+const PERIODS: &[Column] = &[("every second from", "from"), ("to", "until")];
+/// Time between two questions about the progress.
+const POLL: Duration = Duration::from_millis(200);
+/// How often to ask for a round, while shards have no leader or the nodes report errors.
+const ATTEMPTS: (u32, u32) = (15, 2);
+
+pub(super) fn command() -> Command {
+    Command::new("backup")
+        .about("Back the cluster up into a folder or a bucket, every minute from now on")
+        .long_about(
+            "Back the cluster up into a folder that all nodes share, or into an S3 bucket. The command \
+             prints the recovery key once, and waits for the first backup. From then on the nodes save \
+             what is new every minute. `folkmoot restore` brings back any second of the last four weeks. \
+             For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+        )
+        .arg_required_else_help(true)
+        .arg(Arg::new("url").help(
+            "An absolute path, or s3://BUCKET/PREFIX with ?region=NAME&endpoint=https://HOST if needed",
+        ))
+        .arg(key_arg("Use the recovery key in this file instead of a new one"))
+        .subcommand(
+            Command::new("ls")
+                .about("Show which times the backup can restore")
+                .arg(Arg::new("url").help("Read this backup, without a running node")),
+        )
+        .subcommand(
+            Command::new("now").about("Save what is new, and wait for it").arg(
+                Arg::new("state")
+                    .long("state")
+                    .action(ArgAction::SetTrue)
+                    .help("Also save the whole state, which otherwise happens once a week"),
+            ),
+        )
+        .subcommand(backup_check::command())
+        .subcommand(Command::new("off").about("Stop the backups; what is saved stays"))
+}
+
+pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    match args.subcommand() {
+        None => begin(api, args).await,
+        Some(("ls", args)) => list(api, text(args, "url")).await,
+        Some(("now", args)) => {
+            let saved_ms = save_now(api, args.get_flag("state")).await?;
+            match api.json {
+                true => json_lines(&json!({ "saved_ms": saved_ms })),
+                false => out!("The backup has everything up to {}", second(saved_ms)),
+            }
+        }
+        Some(("check", args)) => backup_check::run(api, args).await,
+        Some(("off", _)) => {
+            let answer = api.post("/v1/backup/off", &json!({})).await?;
+            match api.json {
+                true => json_lines(&answer),
+                false => out!(
+                    "The cluster writes no more backups, and deletes none in {}",
+                    table::text(&answer["url"])
+                ),
+            }
+        }
+        Some(_) => bail!("unknown command"),
+    }
+}
+
+async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let url = text(args, "url");
+    // A mistyped subcommand must not become a folder.
+    if !url.contains('/') {
+        bail!(
+            "{url:?} is neither a command nor a place: give a folder such as /mnt/backups/chat, or s3://BUCKET/PREFIX"
+        );
+    }
+    let location = location(url)?;
+    let is_known = api.get("/v1/backup").await?["url"] == location.url;
+    let given = recovery_key(args)?;
+    let new = (given.is_none() && !is_known).then(RecoveryKey::generate);
+    let mut body = serde_json::to_value(&location)?;
+    body["public_key"] = json!(
+        given
+            .as_ref()
+            .or(new.as_ref())
+            .map(|key| key.public().text())
+    );
+    api.post("/v1/backup", &body).await?;
+    let (url, secret) = (&location.url, new.map(|key| key.reveal()));
+    // Before the first backup, which can take hours.
+    if api.json {
+        json_lines(&json!({ "url": url, "recovery_key": secret }))?;
+    } else if let Some(secret) = secret {
+        out!("# The recovery key of the Folkmoot backup in {url}\n{secret}")?;
+        note!(
+            "Keep these two lines in a safe place outside the cluster. Nobody can restore the backup without them, and Folkmoot does not show them again"
+        );
+    }
+    note!("The nodes write the first backup. They continue if you end this command");
+    let saved_ms = save_now(api, false).await?;
+    note!(
+        "The backup has everything up to {}. The nodes add what is new every minute",
+        second(saved_ms)
+    );
+    Ok(())
+}
+
+/// Returns the time up to which the backup can restore the cluster afterwards.
+async fn save_now(api: &AdminClient, with_state: bool) -> anyhow::Result<u64> {
+    save_once(api, with_state).await?;
+    // A new state serves only for times that are a little later.
+    sleep(Duration::from_millis(CLOCKS_DIFFER_MS)).await;
+    let progress = save_once(api, false).await?;
+    let silent = table::text(&progress["silent_nodes"]);
+    if !silent.is_empty() {
+        note!("The backup may lack the newest files of these nodes, which do not answer: {silent}");
+    }
+    progress["saved_ms"]
+        .as_u64()
+        .context("the response has no time")
+}
+
+/// Asks all nodes for a round, until each shard has had one. Returns their progress.
+async fn save_once(api: &AdminClient, with_state: bool) -> anyhow::Result<Value> {
+    let (mut attempts, mut failures) = (0, 0);
+    loop {
+        let body = json!({ "state": with_state });
+        let mut progress = api.post("/v1/backup/now", &body).await?;
+        let began_ms = progress["now_ms"].as_u64().unwrap_or_default();
+        while progress["busy"] == true {
+            sleep(POLL).await;
+            progress = api.get("/v1/backup").await?;
+        }
+        let errors = table::text(&progress["errors"]);
+        let is_fresh = |saved_ms: u64| saved_ms + CLOCKS_DIFFER_MS / 2 >= began_ms;
+        if errors.is_empty() && progress["saved_ms"].as_u64().is_some_and(is_fresh) {
+            return Ok(progress);
+        }
+        attempts += 1;
+        failures += u32::from(!errors.is_empty());
+        if failures == ATTEMPTS.1 {
+            bail!("the backup fails, and the nodes keep trying: {errors}");
+        }
+        if attempts == ATTEMPTS.0 {
+            let shards = table::text(&progress["unsaved_shards"]);
+            bail!("no leader has saved these shards: {shards}. See `folkmoot status`");
+        }
+        sleep(5 * POLL).await;
+    }
+}
+
+async fn list(api: &AdminClient, url: &str) -> anyhow::Result<()> {
+    let listed = if url.is_empty() {
+        let mut listed = api.get("/v1/backup").await?;
+        let mut contents = api.get("/v1/backup/periods").await?;
+        for key in ["periods", "bytes"] {
+            listed[key] = contents[key].take();
+        }
+        listed
+    } else {
+        let location = location(url)?;
+        let catalog = Catalog::read(&location.open().await?).await?;
+        json!({ "url": location.url, "periods": catalog.periods(), "bytes": catalog.bytes })
+    };
+    if api.json {
+        return json_lines(&listed);
+    }
+    let (url, bytes) = (table::text(&listed["url"]), listed["bytes"].as_u64());
+    out!(
+        "{url} has {} without uploaded files",
+        size(bytes.unwrap_or(0))
+    )?;
+    let periods: Vec<Period> = serde_json::from_value(listed["periods"].clone())?;
+    let row = |(from, until): &Period| json!({ "from": second(from.next_multiple_of(1_000).min(*until)), "until": second(*until) });
+    match periods.is_empty() {
+        true => out!("It has no time of all shards yet")?,
+        false => table::print(PERIODS, &periods.iter().map(row).collect::<Vec<_>>())?,
+    }
+    if let Some(checked_ms) = listed["checked_ms"].as_u64() {
+        out!("The last successful check was at {}", second(checked_ms))?;
+    }
+    if listed["on"] == false {
+        out!("Backups are off")?;
+    } else if listed["paused"] == true {
+        out!("Backups wait for `folkmoot restore --go-live`")?;
+    }
+    for error in listed["errors"].as_array().into_iter().flatten() {
+        out!("The backup fails on {}", table::text(error))?;
+    }
+    Ok(())
+}

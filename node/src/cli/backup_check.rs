@@ -1,0 +1,175 @@
+//! `backup check`, and the arguments of all commands that open a backup themselves.
+
+use std::fs;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context, bail};
+use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_backup::calendar::second;
+use folkmoot_backup::check::{Report, check};
+use folkmoot_backup::keys::RecoveryKey;
+use folkmoot_backup::kit::Kit;
+use folkmoot_backup::location::Location;
+use folkmoot_backup::repository::Reader;
+use folkmoot_backup::restore::{Plan, Wanted, restore_store};
+use folkmoot_cluster::environment::{Clock, SystemClock};
+use folkmoot_ops::AdminClient;
+use folkmoot_ops::inspect::Inspected;
+use folkmoot_replication::placement::{FOUNDER, Placement};
+use folkmoot_storage::RocksStore;
+use serde_json::{Value, json};
+
+use super::output::{end_progress, json_lines, out, progress};
+use super::views::text;
+use crate::admin::size;
+use crate::config::expand_home;
+
+pub(super) fn command() -> Command {
+    Command::new("check")
+        .about("Read the whole backup, and report what is missing or damaged")
+        .long_about(
+            "Read the whole backup, and report what is missing or damaged. Without --key a node does \
+             this. With --key this command does it, which also proves that the key fits.",
+        )
+        .arg(Arg::new("url").requires("key").help("Check this backup, without a running node"))
+        .arg(key_arg("File with the recovery key"))
+        .arg(
+            Arg::new("deep")
+                .long("deep")
+                .action(ArgAction::SetTrue)
+                .requires("key")
+                .help("Also restore the backup into a folder in TMPDIR, and verify every group"),
+        )
+}
+
+pub(super) fn key_arg(help: &'static str) -> Arg {
+    Arg::new("key").long("key").value_name("FILE").help(help)
+}
+
+pub(super) fn recovery_key(args: &ArgMatches) -> anyhow::Result<Option<RecoveryKey>> {
+    let file = args.get_one::<String>("key");
+    file.map(|file| RecoveryKey::read(&expand_home(file)))
+        .transpose()
+}
+
+/// The place that an operator has typed, with the access key in the environment if it is a bucket.
+pub(super) fn location(url: &str) -> anyhow::Result<Location> {
+    let path = url.strip_prefix("file://").unwrap_or(url);
+    if !path.contains("://") {
+        let folder: PathBuf = std::path::absolute(expand_home(path))?
+            .components()
+            .collect();
+        return Ok(Location {
+            url: folder.to_string_lossy().into_owned(),
+            ..Location::default()
+        });
+    }
+    let variable = |name: &str| std::env::var(name).unwrap_or_default();
+    Ok(Location {
+        url: url.to_owned(),
+        key_id: variable("AWS_ACCESS_KEY_ID"),
+        secret: variable("AWS_SECRET_ACCESS_KEY"),
+    })
+}
+
+pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let result = match recovery_key(args)? {
+        None => api.post("/v1/backup/check", &json!({})).await?,
+        Some(key) if text(args, "url").is_empty() => {
+            let backup = api.get("/v1/backup").await?;
+            let Some(url) = backup["url"].as_str() else {
+                bail!("this cluster has no backup: begin one with `folkmoot backup URL`");
+            };
+            let is_deep = args.get_flag("deep");
+            let result = check_here(url, key, is_deep).await?;
+            api.post("/v1/backup/checked", &json!({ "deep": is_deep }))
+                .await?;
+            result
+        }
+        Some(key) => check_here(text(args, "url"), key, args.get_flag("deep")).await?,
+    };
+    if api.json {
+        return json_lines(&result);
+    }
+    let bytes = size(result["bytes"].as_u64().unwrap_or(0));
+    out!(
+        "The backup is complete: {} objects with {bytes}",
+        result["objects"]
+    )?;
+    if let Some(at_ms) = result["restored_ms"].as_u64() {
+        out!(
+            "A restore to {} gives {} groups with {} entries, and all their chains and digests hold. {} shards match what the running cluster had",
+            second(at_ms),
+            result["groups"],
+            result["entries"],
+            result["compared_shards"]
+        )?;
+    }
+    Ok(())
+}
+
+async fn check_here(url: &str, key: RecoveryKey, is_deep: bool) -> anyhow::Result<Value> {
+    let reader = Reader::open(&location(url)?, key).await?;
+    let report = check(&reader.repository, SystemClock.wall_ms())
+        .await?
+        .passed()?;
+    Kit::read(&reader).await?;
+    if !is_deep {
+        return Ok(json!(report));
+    }
+    let name = format!(
+        "folkmoot-check-{}-{}",
+        std::process::id(),
+        SystemClock.wall_ms()
+    );
+    let folder = std::env::temp_dir().join(name);
+    let created = fs::DirBuilder::new().mode(0o700).create(&folder);
+    created.with_context(|| format!("cannot create {}", folder.display()))?;
+    let result = restore_and_verify(&reader, &folder, report).await;
+    fs::remove_dir_all(&folder).with_context(|| format!("cannot delete {}", folder.display()))?;
+    result
+}
+
+async fn restore_and_verify(
+    reader: &Reader,
+    folder: &Path,
+    mut report: Report,
+) -> anyhow::Result<Value> {
+    let wanted = Wanted {
+        compares_states: true,
+        ..Wanted::default()
+    };
+    let plan = Plan::make(reader, wanted).await?;
+    let mut show = |done: u64| {
+        progress(&format!(
+            "restored {} of {}",
+            size(done),
+            size(plan.bytes())
+        ))
+    };
+    let restored = restore_store(reader, &plan, folder, SystemClock.wall_ms(), &mut show).await?;
+    let store = RocksStore::open_read_only(folder)?;
+    let inspected = Inspected {
+        store: &store,
+        journal: &store,
+        me: FOUNDER,
+        cluster: restored.meta.cluster[..].try_into()?,
+        placement: &Placement::new(Arc::new(restored.meta.clone())),
+    };
+    let shards =
+        inspected.all(&mut |found, _| progress(&format!("verified shard {}", found.shard)));
+    end_progress();
+    for found in &shards {
+        for problem in &found.problems {
+            report.note(format!("shard {}: {problem}", found.shard));
+        }
+    }
+    let mut result = json!(report.passed()?);
+    result["restored_ms"] = plan.at_ms.into();
+    result["groups"] = shards.iter().map(|found| found.groups).sum::<u64>().into();
+    result["entries"] = shards.iter().map(|found| found.entries).sum::<u64>().into();
+    result["compared_shards"] = restored.compared_states.into();
+    Ok(result)
+}

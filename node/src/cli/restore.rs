@@ -1,0 +1,228 @@
+//! `restore`: makes a data folder from a backup, for a new cluster or as a copy beside the real one.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::Context;
+use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_backup::calendar::{parse_time, second};
+use folkmoot_backup::kit::Kit;
+use folkmoot_backup::repository::{Damaged, Reader};
+use folkmoot_backup::restore::{Plan, Wanted};
+use folkmoot_ops::{AdminClient, Folder};
+use serde_json::{Value, json};
+use tokio::time::{Instant, sleep};
+
+use super::backup_check::{key_arg, location, recovery_key};
+use super::output::{end_progress, json_lines, note, out, progress};
+use super::signals::StopSignals;
+use super::views::text;
+use super::{start, table};
+use crate::admin::size;
+use crate::boot::restored_folder::{self, CONFIGURATION, Restore};
+use crate::config::{Config, KEYS, Layers};
+
+/// The whole configuration of a copy, besides its folder and the issuer of its users. It reaches no
+/// bucket and no other system of the real cluster.
+const OF_A_COPY: [(&str, &str); 8] = [
+    ("listen", "127.0.0.1:0"),
+    ("gossip", "127.0.0.1:0"),
+    ("admin", "127.0.0.1:0"),
+    ("admin_login", "on"),
+    ("local_http", "off"),
+    ("app", "off"),
+    ("console", "off"),
+    ("log", "error"),
+];
+
+/// `configured` adds the keys of the configuration.
+pub(super) fn command(configured: fn(Command) -> Command) -> Command {
+    let flag = |id: &'static str, long: &'static str, help: &'static str| {
+        Arg::new(id)
+            .long(long)
+            .action(ArgAction::SetTrue)
+            .help(help)
+    };
+    let command = Command::new("restore")
+        .about("Bring a cluster back from its backup, as it was at any second")
+        .long_about(
+            "Bring a cluster back from its backup into an empty data folder. The result is one node with \
+             all shards and files, which other nodes can join. Keys of the configuration replace those that \
+             the backup has from the founder. For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+        )
+        .arg(
+            Arg::new("backup")
+                .value_name("URL")
+                .required_unless_present("go_live")
+                .help("The folder or s3:// URL of the backup"),
+        )
+        .arg(key_arg("File with the recovery key").required_unless_present("go_live"))
+        .arg(
+            Arg::new("at")
+                .long("at")
+                .value_name("TIME")
+                .value_parser(parse_time)
+                .help("Restore what the cluster had at this time, such as 2026-03-01T02:59:30Z [default: the latest]"),
+        )
+        .arg(flag("accept_loss", "accept-loss", "Also restore if the backup of some shards ends before that time"))
+        .arg(flag("beside", "beside", "Run the result as a copy on loopback, for `group export`, while the real cluster runs").requires("data"))
+        .arg(flag("go_live", "go-live", "Let the running, restored cluster send pushes, call hooks and bots, pay, and write backups").conflicts_with_all(["backup", "key", "at", "beside"]));
+    configured(command.next_help_heading("Configuration"))
+}
+
+pub(super) async fn go_live(api: &AdminClient) -> anyhow::Result<()> {
+    let answer = api.post("/v1/restore/go-live", &json!({})).await?;
+    if api.json {
+        return json_lines(&answer);
+    }
+    out!("The cluster is live: it sends pushes, calls hooks and bots, and pays again")?;
+    match answer["backup"].is_null() {
+        true => out!("It has no backup: begin one with `folkmoot backup URL`"),
+        false => out!(
+            "Its backup goes to {} again",
+            table::text(&answer["backup"])
+        ),
+    }
+}
+
+pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> anyhow::Result<()> {
+    let folder = Folder::new(std::path::absolute(start::config(args)?.text("data"))?);
+    let stopped = async {
+        match &mut signals {
+            Some(signals) => signals.received().await,
+            None => std::future::pending().await,
+        }
+    };
+    let config = tokio::select! {
+        config = restore(args, &folder) => config.map_err(with_advice)?,
+        () = stopped => anyhow::bail!("the restore was interrupted: repeat the command"),
+    };
+    if !args.get_flag("beside") {
+        return Ok(());
+    }
+    let signals = match signals {
+        Some(signals) => signals,
+        None => StopSignals::listen()?,
+    };
+    let _hint = tokio::spawn(print_address(folder.path().to_owned()));
+    start::run_node(config, args, signals).await
+}
+
+fn with_advice(error: anyhow::Error) -> anyhow::Error {
+    match error.is::<Damaged>() {
+        true => anyhow::anyhow!(
+            "{error:#}. Move this object out of the backup and repeat the command: it then restores without it, or says what it can restore"
+        ),
+        false => error,
+    }
+}
+
+/// Returns the configuration of the restored node.
+async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
+    let is_copy = args.get_flag("beside");
+    restored_folder::check_empty(folder)?;
+    let key = recovery_key(args)?.context("--key")?;
+    let reader = Reader::open(&location(text(args, "backup"))?, key).await?;
+    let wanted = Wanted {
+        at_ms: args.get_one::<u64>("at").copied(),
+        accepts_loss: args.get_flag("accept_loss"),
+        compares_states: false,
+    };
+    let plan = Plan::make(&reader, wanted).await?;
+    let kit = Kit::read(&reader).await?;
+    let (at, total) = (second(plan.at_ms), size(plan.bytes()));
+    note!("Restoring the cluster as it was at {at}: {total} of messages, then the uploaded files");
+    for (shard, until_ms) in &plan.short_shards {
+        note!("Shard {shard} loses everything after {}", second(*until_ms));
+    }
+    restored_folder::begin(folder)?;
+    let config = configure(args, folder, &kit.configuration)?;
+    let began = Instant::now();
+    let mut show = |done: u64| {
+        let left = plan.bytes().saturating_sub(done) as f64 / done.max(1) as f64;
+        let minutes = (began.elapsed().as_secs_f64() * left / 60.0).ceil();
+        progress(&format!(
+            "{} of {total}, about {minutes} min left",
+            size(done)
+        ));
+    };
+    let restore = Restore {
+        reader: &reader,
+        plan: &plan,
+        kit: &kit,
+        folder,
+        config: &config,
+        is_copy,
+    };
+    let files = restore.run(&mut show).await?;
+    end_progress();
+    for problem in &files.problems {
+        note!("Not restored: {problem}");
+    }
+    let file = folder.path().join(CONFIGURATION);
+    if args.get_flag("json") {
+        json_lines(&json!({
+            "restored_ms": plan.at_ms,
+            "data": folder.path(),
+            "config": file,
+            "objects_of_files": files.count,
+            "lost_files": files.problems,
+        }))?;
+    } else if !is_copy {
+        out!(
+            "{} has the cluster as it was at {at}. Next:",
+            folder.path().display()
+        )?;
+        out!("  folkmoot start --config {}", file.display())?;
+        out!("  folkmoot restore --go-live")?;
+    }
+    Ok(config)
+}
+
+/// Writes and loads the configuration of the restored node: that of the former founder, and above it
+/// what this command has got.
+fn configure(
+    args: &ArgMatches,
+    folder: &Folder,
+    former: &BTreeMap<String, String>,
+) -> anyhow::Result<Config> {
+    let mut keys = former.clone();
+    // A newer version may have dropped a key.
+    keys.retain(|name, _| KEYS.iter().any(|key| key.name == name));
+    if args.get_flag("beside") {
+        keys.retain(|name, _| name == "issuer");
+        keys.extend(OF_A_COPY.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    } else {
+        keys.extend(start::config(args)?.portable());
+    }
+    keys.insert(
+        "data".to_owned(),
+        folder.path().to_string_lossy().into_owned(),
+    );
+    restored_folder::write_configuration(folder, &keys)?;
+    let layers = Layers {
+        file: Some(folder.path().join(CONFIGURATION)),
+        ..Layers::default()
+    };
+    Ok(Config::load(layers)?)
+}
+
+/// Tells how to use a copy, once it answers.
+async fn print_address(data: std::path::PathBuf) {
+    let admin_of = |data: &Path| {
+        let running = std::fs::read(data.join("running.json")).ok()?;
+        let running: Value = serde_json::from_slice(&running).ok()?;
+        running["admin"].as_str().map(str::to_owned)
+    };
+    let admin = loop {
+        match admin_of(&data) {
+            Some(admin) => break admin,
+            None => sleep(Duration::from_millis(100)).await,
+        }
+    };
+    note!(
+        "The copy runs until you press Ctrl-C. Then delete {}. In another terminal:\n  folkmoot --at-admin {admin} group ls\n  folkmoot --at-admin {admin} group export GROUP group.zip\n  folkmoot group import group.zip",
+        data.display()
+    );
+}
