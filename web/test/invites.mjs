@@ -63,6 +63,7 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await ann.press("Group settings", ".menu");
     await ann.reads("Choose a picture", ".group-picture");
     await ann.browser.choose(".group-picture input", join(dist, "app/icon-512.png"));
+    await ann.press("Use the picture", "dialog");
     await ann.sees("document.querySelector('.group-picture img')", "the picture");
     await ann.press("Members", ".conversation-head");
     await ann.press("Invite people", ".panel");

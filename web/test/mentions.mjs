@@ -4,7 +4,7 @@ import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
 const { afterEdit, mentionAt, mentionedIn } = await appModule("composer/mentions.ts");
-const { contains, findIn, wordStartIn } = await appModule("matching.ts");
+const { contains, findIn, rankOf } = await appModule("matching.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
 const daniel = (user, at) => ({ user, nick: "Daniel", at });
 
@@ -38,8 +38,9 @@ test("the choice follows its mention through changes of the text", () => {
   assert.deepEqual(mentionedIn("hi @Daniel", members, afterEdit(cut, "hi", "hi @Daniel", 10)), ["d2"]);
 });
 
-test("names are found by any word, without regard to capitals and accents", () => {
-  assert.deepEqual([["Anna Meyer", "mey"], ["Zoë", "ZOE"], ["王小明", "小明"], ["Anna-Lena", "lena"], ["Jacobo", "bo"]].map((pair) => wordStartIn(...pair)), [5, 0, 1, 5, -1]);
+test("names are found by any part, without regard to capitals and accents", () => {
+  assert.deepEqual([["Anna Meyer", "mey"], ["Zoë", "ZOE"], ["王小明", "小明"], ["Anna-Lena", "lena"], ["Jacobo", "bo"]].map(([name, part]) => rankOf([name], part)), [1, 0, 1, 1, 2]);
+  assert.deepEqual([["Søren Weiß", "soren weiss"], ["Łukasz", "LUK"], ["مُحَمَّد", "حمد"], ["Jacobo", "ob o"]].map(([name, part]) => rankOf([name], part)), [0, 0, 2, Infinity]);
   assert.ok(contains("Obermeyer", " Meyer "));
   assert.ok(!contains("か", "が"));
 });

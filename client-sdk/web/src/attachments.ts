@@ -3,6 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { dataToWire, type AppData } from "./app_data.ts";
 import { AttachmentSchema, ContentSchema, type Attachment as WireAttachment, type Content } from "./gen/folkmoot/v1/entry_pb.ts";
 import { objectIdBytes, objectIdText } from "./ids.ts";
+import type { LinkPreview } from "./link_preview.ts";
 import { pollInWords, pollToWire, type NewPoll } from "./polls.ts";
 
 /** A file of a message. `group.media` reads it. */
@@ -33,6 +34,7 @@ export interface Extras {
   /** How many times the message was forwarded. */
   readonly forwarded: number;
   readonly poll: NewPoll | undefined;
+  readonly preview?: LinkPreview | undefined;
   /** What the message is in your application, such as `shop.order`. */
   readonly contentKind?: string | undefined;
   readonly data?: AppData | undefined;
@@ -40,7 +42,7 @@ export interface Extras {
   readonly mentionsAll?: boolean | undefined;
 }
 
-export const NO_EXTRAS: Extras & { readonly data: undefined } = { attachments: [], forwarded: 0, poll: undefined, contentKind: undefined, data: undefined };
+export const NO_EXTRAS: Extras & { readonly data: undefined } = { attachments: [], forwarded: 0, poll: undefined, preview: undefined, contentKind: undefined, data: undefined };
 
 const some = (bytes: Uint8Array): Uint8Array | undefined => (bytes.length === 0 ? undefined : bytes);
 
@@ -74,11 +76,11 @@ function inWords(attachments: readonly Attachment[]): string {
   return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
 }
 
-export function contentOf(text: string, { attachments, forwarded, poll, contentKind = "", data }: Extras): Content {
+export function contentOf(text: string, { attachments, forwarded, poll, preview, contentKind = "", data }: Extras): Content {
   const fallback = text === "" && (attachments.length > 0 || poll !== undefined);
   const words = poll === undefined ? inWords(attachments) : pollInWords(poll);
   return create(ContentSchema, {
     text: fallback ? words : text, fallback, attachments: attachments.map(toWire), forwarded, kind: contentKind, data: dataToWire(data),
-    ...(poll && { poll: pollToWire(poll) }),
+    ...(poll && { poll: pollToWire(poll) }), ...(preview && { preview }),
   });
 }

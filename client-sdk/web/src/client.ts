@@ -11,7 +11,7 @@ import { Conversations } from "./conversations.ts";
 import { Emitter } from "./emitter.ts";
 import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, deadlineError, disconnected } from "./errors.ts";
 import {
-  CreateGroupSchema, GetBalanceSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema,
+  CreateGroupSchema, GetBalanceSchema, HelloSchema, ListGroupsSchema, OpenDirectSchema, PreviewLinkSchema,
   type Activated, type Bump, type EdgeInfo, type Groups, type Hello, type Unread, type Welcome,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
@@ -23,9 +23,11 @@ import {
   BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
 } from "./limits.ts";
 import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
+import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { Media, MediaKeys } from "./media.ts";
 import { mediaBase } from "./media_http.ts";
 import { Meeting, type Place } from "./meetings.ts";
+import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
 import { Own } from "./own.ts";
 import { People } from "./people.ts";
 import { browserPlatform } from "./platform/browser.ts";
@@ -281,6 +283,19 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** Reads files of a group that need not be open, such as its picture. */
   media(group: string): Media {
     return new Media(group, this.#media);
+  }
+
+  /** As `group.findMembers`, for a group that need not be open. */
+  async findMembers(group: string, wanted: MemberQuery = {}): Promise<MemberPage> {
+    return findMembers(this.#need(), groupIdBytes(group), wanted);
+  }
+
+  /**
+   * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
+   * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
+   */
+  async previewLink(url: string): Promise<LinkPreview | undefined> {
+    return previewOf(await this.request({ case: "previewLink", value: create(PreviewLinkSchema, { url }) }, "linkPreview"));
   }
 
   /** Leaves a group and closes it. */

@@ -13,6 +13,7 @@ import { NO_EXTRAS, attachmentOf, type Attachment } from "./attachments.ts";
 import { changeFromWire, type SettingsChange } from "./group_settings.ts";
 import { hlcMillis, messageIdText, sameBytes, userIdText } from "./ids.ts";
 import { HOLDS_PACKET, HOLDS_POLL } from "./limits.ts";
+import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { packetFromWire, type Packet } from "./packets.ts";
 import { pollFromWire, type NewPoll } from "./polls.ts";
 
@@ -91,6 +92,7 @@ export interface Entry {
   readonly contentKind?: string | undefined;
   readonly data?: AppData | undefined;
   readonly attachments: readonly Attachment[];
+  readonly preview?: LinkPreview | undefined;
   /** How many times the message was forwarded. */
   readonly forwarded: number;
   /** The view of the group has the votes. */
@@ -122,7 +124,7 @@ export interface Entry {
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
-type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "forwarded" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode">;
+type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode">;
 const EMPTY: Body = { text: "", fallback: false, ...NO_EXTRAS, packet: undefined };
 
 function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
@@ -131,13 +133,13 @@ function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
     case "action":
     case "notice":
     case "edit": {
-      const { text, fallback, kind: contentKind, data, attachments, forwarded, poll, packet } = fromBinary(ContentSchema, body);
+      const { text, fallback, kind: contentKind, data, attachments, preview, forwarded, poll, packet } = fromBinary(ContentSchema, body);
       // A node that did not know polls took the message. Nobody can vote, so show the words.
       const uncounted = poll !== undefined && (holds & HOLDS_POLL) === 0;
       const unpaid = packet !== undefined && (holds & HOLDS_PACKET) === 0;
       return {
         text, fallback: fallback && !uncounted && !unpaid, attachments: attachments.map(attachmentOf), forwarded,
-        contentKind: contentKind || undefined, data: dataFromWire(data),
+        contentKind: contentKind || undefined, data: dataFromWire(data), preview: previewOf(preview),
         poll: poll === undefined || uncounted ? undefined : pollFromWire(poll),
         packet: packet === undefined || unpaid ? undefined : packetFromWire(packet),
       };

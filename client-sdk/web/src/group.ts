@@ -136,11 +136,11 @@ export class Group extends Emitter<GroupEvents> {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
       },
-      keep: async (id, { text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, contentKind, data, clientMsgId, error }) => {
+      keep: async (id, { text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }) => {
         const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
         await this.#store?.keepMessage({
           id, group: this.id, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, clientMsgId, error: refused,
-          contentKind, data: dataToWire(data),
+          preview, contentKind, data: dataToWire(data),
         });
       },
       forget: (id) => void this.#store?.deleteMessage(id),
@@ -191,6 +191,10 @@ export class Group extends Emitter<GroupEvents> {
   /** How far users have read, by user id. */
   get cursors(): ReadonlyMap<string, Cursor> {
     return this.#roster.cursors;
+  }
+  /** The last message that has reached a device of each user, in groups of up to 20. `cursors` can be further. */
+  get delivered(): ReadonlyMap<string, number> {
+    return this.#roster.delivered;
   }
   /** Members by user id. In groups with more than 2,000 members, these are only some of them: use `findMembers`. */
   get members(): ReadonlyMap<string, Member> {
@@ -249,7 +253,7 @@ export class Group extends Emitter<GroupEvents> {
   post(message: Post): Outgoing {
     const data = dataFromWire(dataToWire(message.data)); // a copy, so that each attempt sends the same
     if (message.data && data === undefined) throw new TypeError("the data of a message must be an object");
-    return this.#post(message, { attachments: message.attach ?? [], forwarded: 0, poll: message.poll, contentKind: message.kind, data });
+    return this.#post(message, { attachments: message.attach ?? [], forwarded: 0, poll: message.poll, preview: message.preview, contentKind: message.kind, data });
   }
 
   /**
@@ -269,8 +273,8 @@ export class Group extends Emitter<GroupEvents> {
       const attachments = message.attachments.map((one) => (
         { ...one, object: copied(one.object), thumbnail: one.thumbnail && copied(one.thumbnail) }
       ));
-      const { text, forwarded, poll, contentKind, data } = message;
-      return group.#post({ text }, { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), contentKind, data });
+      const { text, forwarded, poll, preview, contentKind, data } = message;
+      return group.#post({ text }, { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), preview, contentKind, data });
     });
   }
 
@@ -498,7 +502,7 @@ export class Group extends Emitter<GroupEvents> {
   async refreshCursors(users: readonly string[] = []): Promise<ReadonlyMap<string, Cursor>> {
     const value = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
     const answer = await this.#need().request({ case: "getCursors", value }, "cursors");
-    let moved = false;
+    let moved = this.#roster.rows(answer.delivered).cursors;
     for (const { user, cursor } of answer.cursors) {
       moved = this.#roster.cursor(userIdText(user), cursor) || moved;
     }

@@ -4,6 +4,7 @@ import type { Attachment } from "./attachments.ts";
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import type { GroupSettings } from "./group_settings.ts";
+import type { LinkPreview } from "./link_preview.ts";
 import type { MediaKeys } from "./media.ts";
 import type { Outgoing } from "./outbox.ts";
 import type { Own } from "./own.ts";
@@ -36,6 +37,7 @@ export type GroupEvents = {
   tentative: readonly Entry[];
   /** The log has a new newest entry. */
   head: GroupHead;
+  /** Somebody has read more, or `delivered` has changed. */
   cursors: ReadonlyMap<string, Cursor>;
   members: ReadonlyMap<string, Member>;
   /** The watched users who are online. */
@@ -59,6 +61,8 @@ export interface Post {
   /** Files that this user has uploaded with `group.media`: at most 10. */
   readonly attach?: readonly Attachment[];
   readonly poll?: NewPoll;
+  /** From `client.previewLink`, for a link in the text. */
+  readonly preview?: LinkPreview | undefined;
   /** User ids. */
   readonly mentions?: readonly string[];
   /** Mentions all members. Only admins can do this. */

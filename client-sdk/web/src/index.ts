@@ -22,6 +22,7 @@ export {
 export { Role } from "./gen/folkmoot/v1/entry_pb.ts";
 export { Rules, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 export type { Applicant, GroupPreview, Invitation, Invites, NewLink } from "./invites.ts";
+export type { LinkPreview } from "./link_preview.ts";
 export type { Media } from "./media.ts";
 export type {
   MemberPage, MemberQuery, Reactor, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts, Share,

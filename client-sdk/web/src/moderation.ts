@@ -7,6 +7,7 @@ import {
   BanBodySchema, ContentSchema, JoinBodySchema, Kind, MemberStatus, MuteBodySchema, RoleBodySchema, SlowBodySchema, type Role,
 } from "./gen/folkmoot/v1/entry_pb.ts";
 import { userIdText } from "./ids.ts";
+import type { LinkPreview } from "./link_preview.ts";
 import type { Session } from "./session.ts";
 
 /** A page of banned users. */
@@ -28,9 +29,11 @@ export class Moderation {
     this.#session = session;
   }
 
-  /** Replaces text, kind and data of a message of this user. What you leave out, the message no longer has. */
-  edit(seq: number, text: string, { kind = "", data }: { readonly kind?: string | undefined; readonly data?: AppData | undefined } = {}): Promise<number> {
-    const content = create(ContentSchema, { text, kind, data: dataToWire(data) });
+  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
+  edit(seq: number, text: string, { kind = "", data, preview }: {
+    readonly kind?: string | undefined; readonly data?: AppData | undefined; readonly preview?: LinkPreview | undefined;
+  } = {}): Promise<number> {
+    const content = create(ContentSchema, { text, kind, data: dataToWire(data), ...(preview && { preview }) });
     return this.#act(Kind.EDIT, { target: seq, body: toBinary(ContentSchema, content) });
   }
 

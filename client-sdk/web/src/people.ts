@@ -28,6 +28,8 @@ export interface Details {
   readonly status: string;
   /** Your own data. Only your server can change it. */
   readonly data: AppData | undefined;
+  /** Set if the user has turned receipts off. Users learn this only of themselves. */
+  readonly hidesReceipts?: true;
 }
 
 export class People {
@@ -65,8 +67,11 @@ export class People {
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
       const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
       const { people } = await session.request({ case: "getDetails", value }, "people");
-      for (const { user, name, picture, status, data } of people) {
-        all.set(userIdText(user), { name, picture: picture.length === 0 ? undefined : objectIdText(picture), status, data: dataFromWire(data) });
+      for (const { user, name, picture, status, data, hidesReceipts } of people) {
+        all.set(userIdText(user), {
+          name, picture: picture.length === 0 ? undefined : objectIdText(picture), status, data: dataFromWire(data),
+          ...(hidesReceipts && { hidesReceipts }),
+        });
       }
     }
     return all;
@@ -75,6 +80,11 @@ export class People {
   /** Returns the address of the picture of a user, for an `img`. It is valid for half an hour, or until the user changes the picture. */
   pictureUrl(user: string, picture: string): Promise<string> {
     return this.#filesOf(userIdBytes(user)).url(picture);
+  }
+
+  /** Reads the picture of a user. */
+  readPicture(user: string, picture: string): Promise<FileData> {
+    return this.#filesOf(userIdBytes(user)).read(picture);
   }
 
   /** Uploads a picture, which all users then see as that of this user; null removes it. */
@@ -86,6 +96,14 @@ export class People {
   /** Sets the status of this user: a line of at most 140 characters. */
   async setStatus(status: string): Promise<void> {
     await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { status }) }, "ok");
+  }
+
+  /**
+   * Turns receipts on or off, for all devices. While they are off, others do not learn what has reached this user and
+   * what this user has read, and this user does not learn it of them.
+   */
+  async setReceipts(on: boolean): Promise<void> {
+    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { hidesReceipts: !on }) }, "ok");
   }
 
   #filesOf(user: Uint8Array): Media {

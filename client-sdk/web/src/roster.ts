@@ -28,6 +28,7 @@ export interface Member {
 const ROW_GROUP = 1;
 const ROW_MEMBER = 3;
 const ROW_CURSOR = 4;
+const ROW_DELIVERED = 30;
 
 /** The version of a row: the last entry that changed it, and the number of later changes without an entry. */
 interface Place {
@@ -52,6 +53,7 @@ function isBefore(one: Place, other: Place): boolean {
 
 export class Roster {
   readonly cursors: Map<string, Cursor> = new Map();
+  readonly delivered: Map<string, number> = new Map();
   readonly members: Map<string, Member> = new Map();
   #count: number | undefined;
   /** The version of the group's row from which `#count` comes. */
@@ -66,6 +68,7 @@ export class Roster {
   /** Forgets everything, so that earlier versions count again. */
   clear(): void {
     this.cursors.clear();
+    this.delivered.clear();
     this.members.clear();
     this.#authority.clear();
     this.#count = undefined;
@@ -156,6 +159,10 @@ export class Roster {
         changed.members = true;
       } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
         changed.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed.cursors;
+      } else if (kind === ROW_DELIVERED && row.value.case === "delivered" && row.key.length === 17) {
+        const user = userIdText(row.key.subarray(1));
+        this.delivered.set(user, Math.max(Number(row.value.value.seq), this.delivered.get(user) ?? 0));
+        changed.cursors = true;
       } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
         changed.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed.members;
       }

@@ -4,6 +4,7 @@ import { NO_EXTRAS, type Attachment } from "./attachments.ts";
 import { Emitter } from "./emitter.ts";
 import type { Entry, EntryKind } from "./entry.ts";
 import type { Responses as Answer } from "./gen/folkmoot/v1/client_pb.ts";
+import type { LinkPreview } from "./link_preview.ts";
 import type { Outgoing } from "./outbox.ts";
 import { samePacket, type Packet } from "./packets.ts";
 import { pollOf, samePoll, type Poll } from "./polls.ts";
@@ -28,6 +29,8 @@ export interface Message {
   /** Your own data. Every member can send any data: check it before you use it. */
   readonly data?: AppData | undefined;
   readonly attachments: readonly Attachment[];
+  /** The preview of a link in the text. */
+  readonly preview?: LinkPreview | undefined;
   /** How many times the message was forwarded. */
   readonly forwarded: number;
   readonly poll: Poll | undefined;
@@ -85,7 +88,7 @@ function messageOf(entry: Entry): Message {
   return {
     seq: entry.seq, kind: entry.kind, sender: entry.sender, nick: entry.nick, time: entry.time, text: shown(entry),
     attachments: entry.attachments, forwarded: entry.forwarded, poll: entry.poll && pollOf(entry.poll), packet: entry.packet,
-    contentKind: entry.contentKind, data: entry.data, edited: undefined, recalled: entry.erased,
+    contentKind: entry.contentKind, data: entry.data, preview: entry.preview, edited: undefined, recalled: entry.erased,
     replyTo: set(entry.header.replyTo), thread: set(entry.header.thread),
     reactions: NO_REACTIONS, replies: 0, lastReply: undefined, entry,
   };
@@ -99,7 +102,7 @@ function changed(message: Message, by: Entry): Message {
   if (message.recalled) return message;
   if (by.kind === "recall") return withdrawn(message);
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
-  return { ...message, text: shown(by), contentKind: by.contentKind, data: by.data, attachments, edited: by.seq };
+  return { ...message, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
 }
 
 const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";

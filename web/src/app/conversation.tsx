@@ -11,7 +11,7 @@ import { isOnlyForOwner, useReadSettings, useRole, useSettings } from "./group/l
 import { useEvents } from "./hooks.ts";
 import { useHost, type Route } from "./host.ts";
 import { useParser } from "./markup.ts";
-import { useMe, useNamesIn } from "./names.ts";
+import { isolated, useMe, useNamesIn, useStatus } from "./names.ts";
 import { useOpened } from "./opened.tsx";
 import { Panel } from "./panels/panel.tsx";
 import { Avatar } from "./parts/avatar.tsx";
@@ -138,7 +138,8 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
   const { online } = useContacts();
   const isOnline = peer !== undefined && (group.presence.people.has(peer) || online.has(peer));
   const settings = useSettings(group);
-  const below = peer !== undefined ? (isOnline ? t.online : "") : isOnlyForOwner(settings) ? t.onlyForYou : group.memberCount === undefined ? "" : t.memberCount(group.memberCount);
+  const status = useStatus(peer);
+  const below = peer !== undefined ? [isOnline && t.online, isolated(status)].filter(Boolean).join(" · ") : isOnlyForOwner(settings) ? t.onlyForYou : group.memberCount === undefined ? "" : t.memberCount(group.memberCount);
   const toggle = (panel: string): void => (route.panel === panel ? back({ group: group.id }) : go({ group: group.id, panel }, route.panel !== undefined));
   return (
     <header className="conversation-head">
@@ -168,7 +169,7 @@ function Dissolved({ group }: { group: Group }) {
 export function Typing({ group }: { group: Group }) {
   useEvents(group, "presence");
   const nameOf = useNamesIn(group);
-  const names = [...group.presence.people.values()].filter((one) => one.typing).map(({ user }) => nameOf(user));
+  const names = [...group.presence.people.values()].filter((one) => one.typing).map(({ user }) => isolated(nameOf(user)));
   return <div className="typing" aria-live="polite">{names.length > 0 && t.typing(names.slice(0, 2), Math.max(0, names.length - 2))}</div>;
 }
 

@@ -44,6 +44,9 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
   const recall = (): void => {
     group.moderation.recall(seq).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
   };
+  const removePreview = (): void => {
+    group.moderation.edit(seq, text, { kind: message.contentKind, data: message.data }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
+  };
   const pin = (): void => {
     group.set(isPinned ? { unpin: seq } : { pin: seq }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
   };
@@ -84,6 +87,7 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
         mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
         isOwn && entry.kind === "message" && poll === undefined && packet === undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
         { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
+        isOwn && message.preview !== undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "close", text: t.removePreview, run: removePreview },
         reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },
         (isOwn || isAdmin) && poll !== undefined && !poll.closed && { icon: "check", text: t.closePoll, run: () => onOpen("closePoll") },
         hide,

@@ -1,11 +1,12 @@
 /** Who has read a message, voted in its poll, or reacted to it. */
 import { useEffect, useState } from "react";
 import { useLoaded } from "./hooks.ts";
-import { useMe, useNamesIn } from "./names.ts";
+import { useMe, useNames, useNamesIn } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
+import { words } from "./people/texts.ts";
 import { reason, t } from "./preferences.ts";
 import type { Group, Message, Reactor } from "./sdk.ts";
-import { LISTED_MOST } from "./timeline/readers.ts";
+import { LISTED_MOST, receiversOf } from "./timeline/readers.ts";
 
 function Person({ id, name, right }: { id: string; name: string; right?: string }) {
   return <li className="person"><Avatar id={id} name={name} size={36} /><span className="grow" dir="auto">{name}</span>{right}</li>;
@@ -21,11 +22,24 @@ export function Readers({ group, seq }: { group: Group; seq: number }) {
     }
     return { count: 0, members: 0, people: (await group.readers(seq)).members.filter((one) => one.user !== me) };
   }, seq);
+  if (!useNames().hasReceipts) return <p className="quiet">{words().receiptsOff}</p>;
   if (error !== undefined) return <p className="quiet">{reason(error)}</p>;
   if (value === undefined) return <p className="quiet">{t.loading}</p>;
   if (value.people === undefined) return <p>{t.manyRead(value.count, value.members)}</p>;
-  if (value.people.length === 0) return <p className="quiet">{t.nobodyRead}</p>;
-  return <ul className="people">{value.people.map((one) => <Person key={one.user} id={one.user} name={nameOf(one.user, one.nick)} />)}</ul>;
+  const { people } = value;
+  const reached = receiversOf(group, seq, true).filter((user) => !people.some((reader) => reader.user === user));
+  return (
+    <>
+      {people.length === 0 ? <p className="quiet">{t.nobodyRead}</p>
+        : <ul className="people">{people.map((one) => <Person key={one.user} id={one.user} name={nameOf(one.user, one.nick)} />)}</ul>}
+      {reached.length > 0 && (
+        <section className="reached">
+          <h3>{words().reached}</h3>
+          <ul className="people">{reached.map((user) => <Person key={user} id={user} name={nameOf(user)} />)}</ul>
+        </section>
+      )}
+    </>
+  );
 }
 
 /** Who chose which option. Those of a large group come page by page. */

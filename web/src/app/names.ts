@@ -14,6 +14,12 @@ export function useName(user: string | undefined): string | undefined {
   return useSyncExternalStore((changed) => names.on(changed), () => (user === undefined ? undefined : names.get(user)));
 }
 
+/** The status of a user, as soon as it is known; empty if there is none. */
+export function useStatus(user: string | undefined): string {
+  const { names } = useChat();
+  return useSyncExternalStore((changed) => names.on(changed), () => names.extras(user ?? "").status ?? "");
+}
+
 /** All names, again after each change. */
 export function useNames(): NameCache {
   const { names } = useChat();
@@ -27,8 +33,11 @@ export function useNamesIn(group: Group): (user: string, nick?: string) => strin
   return (user, nick = "") => names.get(user) || nick || group.members.get(user)?.nick || t.unknownPerson;
 }
 
+/** A name for a line of text. One that runs from right to left would otherwise pull the numbers and names beside it along. */
+export const isolated = (name: string): string => (/[\u0590-\u08ff\u200f\u202a-\u202e\ufb1d-\ufdff\ufe70-\ufefc]/.test(name) ? `\u2068${name}\u2069` : name);
+
 /** Programs have no user id, and can choose any name: also that of a member. */
-export const withBotLabel = (sender: string, name: string): string => (sender === "" && name !== "" ? `${name} (${t.bot})` : name);
+export const withBotLabel = (sender: string, name: string): string => (sender === "" && name !== "" ? `${isolated(name)} (${t.bot})` : isolated(name));
 
 /** Returns a function for the name of a message's sender, where it stands in a line of text. */
 export function useSenderNames(group: Group): (message: { readonly sender: string; readonly nick: string }) => string {

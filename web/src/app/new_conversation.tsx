@@ -1,13 +1,20 @@
 /** Begins a conversation: with one person, in a new group, or in an existing one. */
-import { Suspense, useState, type FormEvent, type ReactNode } from "react";
+import { Suspense, useState, type FormEvent, type KeyboardEvent, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
 import { openDirect } from "./friends/contacts.ts";
+import { hasScreenKeyboard } from "./hooks.ts";
+import { isComposing } from "./keys.ts";
 import { useMe, useName } from "./names.ts";
 import { NotesToSelf } from "./own/to_self.tsx";
 import { lazyPart } from "./parts/lazy.ts";
-import { Dialog } from "./parts/popover.tsx";
+import { Dialog, tell } from "./parts/popover.tsx";
+import { addMember } from "./people/add_member.tsx";
+import { meantBy, useKnownPeople } from "./people/known.ts";
+import { moveInList, PeopleList } from "./people/list.tsx";
+import { words } from "./people/texts.ts";
 import { reason, t } from "./preferences.ts";
 import { go, isGroupId } from "./route.ts";
+import type { FoundUser } from "./sdk.ts";
 
 const Nearby = lazyPart(() => import("./nearby/nearby.tsx"), "Nearby");
 
@@ -22,7 +29,7 @@ export function NewConversation({ onClose }: { onClose: () => void }) {
     go({ group });
   };
   return (
-    <Dialog title={t.newConversation} onClose={onClose}>
+    <Dialog title={t.newConversation} onClose={onClose} focusField={!hasScreenKeyboard()}>
       <div className="choices" role="tablist">
         {(["direct", "group", "join", "nearby"] as const).map((one) => (
           <button key={one} role="tab" aria-selected={one === kind} onClick={() => setKind(one)}>{kinds[one]}</button>
@@ -51,7 +58,7 @@ function Form({ action, isReady, work, children }: { action: string; isReady: bo
     }
   };
   return (
-    <form className="form" onSubmit={(event) => void submit(event)}>
+    <form className="form" onKeyDown={moveInList} onSubmit={(event) => void submit(event)}>
       {children}
       {problem !== "" && <p className="problem" role="alert">{problem}</p>}
       <button className="button" disabled={!isReady || isBusy}>{action}</button>
@@ -63,17 +70,45 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
   const { client, subject } = useChat();
   const [name, setName] = useState("");
   const wanted = name.trim();
+  const fitting = useKnownPeople(name);
   const open = async (): Promise<void> => {
     if (wanted === subject) throw new Error(t.notYourself);
-    const found = await client.people.find(wanted);
-    if (found === undefined) throw new Error(t.nobodyFound(wanted));
-    onDone(await openDirect(client, found.user));
+    onDone(await openDirect(client, (await meantBy(client, wanted, fitting)).user));
   };
+  const pick = ({ user }: FoundUser): void => void openDirect(client, user).then(onDone, (error: unknown) => tell(reason(error)));
   return (
     <Form action={t.openChat} isReady={wanted !== ""} work={open}>
-      <label>{t.theirName}<input className="field" autoFocus value={name} autoCapitalize="none" onChange={(event) => setName(event.target.value)} /></label>
-      <p className="quiet">{t.newDirectHelp}</p>
+      <label>{t.theirName}<input data-filter className="field" value={name} autoCapitalize="none" autoFocus={!hasScreenKeyboard()} onChange={(event) => setName(event.target.value)} /></label>
+      <p className="quiet">{words().findHelp}</p>
+      <PeopleList people={fitting} onPick={pick} />
     </Form>
+  );
+}
+
+/** Lets the user choose the first members. Shows nothing to a user who knows nobody. */
+function FirstMembers({ chosen, onChange }: { chosen: ReadonlyMap<string, FoundUser>; onChange: (chosen: ReadonlyMap<string, FoundUser>) => void }) {
+  const [text, setText] = useState("");
+  const fitting = useKnownPeople(text);
+  const w = words();
+  const toggle = (person: FoundUser): void => {
+    const changed = new Map(chosen);
+    if (!changed.delete(person.user)) changed.set(person.user, person);
+    onChange(changed);
+    setText("");
+  };
+  const keys = (event: KeyboardEvent): void => {
+    if (event.key !== "Enter" || isComposing(event) || text === "") return;
+    event.preventDefault(); // it would create the group
+    if (fitting[0] !== undefined) toggle(fitting[0]);
+  };
+  return (fitting.length > 0 || text !== "") && (
+    <>
+      <label>
+        <span>{w.addPeople}{chosen.size > 0 && <span className="quiet"> · {w.chosen(chosen.size)}</span>}</span>
+        <input data-filter className="field" value={text} placeholder={w.find} autoCapitalize="none" onKeyDown={keys} onChange={(event) => setText(event.target.value)} />
+      </label>
+      <PeopleList people={fitting} chosen={chosen} onPick={toggle} />
+    </>
   );
 }
 
@@ -83,17 +118,22 @@ function useNick(): string {
 }
 
 function NewGroup({ onDone }: { onDone: (group: string) => void }) {
-  const { client } = useChat();
+  const chat = useChat();
+  const { client } = chat;
   const nick = useNick();
+  const [chosen, setChosen] = useState<ReadonlyMap<string, FoundUser>>(new Map());
   const [name, setName] = useState("");
   const [isOpen, setOpen] = useState(false);
   const [isLarge, setLarge] = useState(false);
   const create = async (): Promise<void> => {
-    onDone((await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap: isLarge ? LARGE : USUAL })).id);
+    const { id } = await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap: isLarge ? LARGE : USUAL });
+    onDone(id);
+    for (const person of chosen.values()) await addMember(client, await chat.ready(id), person);
   };
   return (
     <Form action={t.create} isReady={name.trim() !== ""} work={create}>
       <label>{t.groupName}<input className="field" autoFocus value={name} maxLength={64} onChange={(event) => setName(event.target.value)} /></label>
+      <FirstMembers chosen={chosen} onChange={setChosen} />
       <label className="check"><input type="checkbox" checked={isOpen} onChange={(event) => setOpen(event.target.checked)} />{t.openGroup}</label>
       <label className="check"><input type="checkbox" checked={isLarge} onChange={(event) => setLarge(event.target.checked)} />{t.largeGroup}</label>
     </Form>

@@ -16,7 +16,7 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { anchorOf, Menu, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import type { Group, Message, NewPoll, UploadOptions } from "../sdk.ts";
+import type { Group, LinkPreview, Message, NewPoll, UploadOptions } from "../sdk.ts";
 import type { About } from "./about.ts";
 import { draftKey } from "./drafts.ts";
 import { EmojiPopover } from "./emoji.tsx";
@@ -24,6 +24,7 @@ import { afterEdit, mentionedIn, mentionsEverybody } from "./mentions.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
+const LinkDraft = lazyPart(() => import("../links/card.tsx"), "LinkDraft");
 const NewPacketDialog = lazyPart(() => import("../packets/new_packet.tsx"), "NewPacketDialog");
 const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
 
@@ -76,6 +77,14 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const text = isEdit ? edited : written;
   const files = isEdit ? [] : uploads.chosen(group, thread);
   const addFiles = useAddFiles(group, thread);
+  const [preview, setPreview] = useState<LinkPreview>();
+  const [isPreviewRemoved, setPreviewRemoved] = useState(false);
+  const hasLink = /https?:\/\//i.test(written);
+  const wantsPreview = hasLink && !isPreviewRemoved && !isEdit && files.length === 0;
+  useEffect(() => {
+    setPreview(undefined);
+    setPreviewRemoved(false);
+  }, [hasLink]);
   const isOver = useDrop(area, addFiles);
   const [isRecording, setRecording] = useState(false);
   const picker = useRef<HTMLInputElement>(null);
@@ -175,7 +184,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     if (isEdit) {
       setSaving(true);
       try {
-        if (wanted !== about.message.text) await group.moderation.edit(about.message.seq, wanted);
+        const { seq, preview: kept } = about.message;
+        if (wanted !== about.message.text) await group.moderation.edit(seq, wanted, { preview: kept && wanted.includes(kept.url) ? kept : undefined });
         onAbout(undefined);
       } catch (error) {
         tell(t.somethingFailed(reason(error)));
@@ -194,7 +204,10 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     };
     try {
       if (files.length > 0) uploads.send(group, { text: wanted, ...more });
-      else group.send(isAction ? wanted.slice(4) : wanted, { action: isAction, ...more });
+      else if (wantsPreview && !isAction) {
+        const outgoing = group.post({ text: wanted, preview, ...more });
+        if (preview === undefined) import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
+      } else group.send(isAction ? wanted.slice(4) : wanted, { action: isAction, ...more });
     } catch (error) {
       return tell(t.somethingFailed(reason(error)));
     }
@@ -265,6 +278,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           <IconButton icon="close" label={t.cancel} onClick={() => onAbout(undefined)} />
         </div>
       )}
+      {wantsPreview && <Suspense><LinkDraft text={text} preview={preview} onFound={setPreview} onRemove={() => { setPreviewRemoved(true); area.current?.focus(); }} /></Suspense>}
       {suggested.length > 0 && <Suggestions list={suggested} chosen={Math.min(chosen, suggested.length - 1)} onPick={pick} />}
       {isOver && <p className="drop-here">{t.dropHere}</p>}
       {files.length > 0 && <ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} />}

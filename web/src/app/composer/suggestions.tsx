@@ -1,7 +1,7 @@
 /** Completes what the user is writing: names after an @, emoji after a colon, and commands after a slash. */
 import { useEffect, useState, type ReactNode } from "react";
 import { useMayMentionAll } from "../group/live.ts";
-import { wordStartIn } from "../matching.ts";
+import { rankOf } from "../matching.ts";
 import { useAllNames, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -26,7 +26,7 @@ const COMMANDS_SHOWN = 8;
 /** Time after the last key until the server gets the question. */
 const WAIT_MS = 120;
 
-/** The members in whose names a word begins so. The server finds those who are not in memory. */
+/** The members whose names contain this. The server finds those who are not in memory, by the beginning of a word. */
 function useMembers(group: Group, prefix: string | undefined, me: string | undefined): readonly Member[] {
   const names = useNames();
   const namesOf = useAllNames(group);
@@ -45,10 +45,10 @@ function useMembers(group: Group, prefix: string | undefined, me: string | undef
   }, [group, prefix, isLarge]);
   if (prefix === undefined) return [];
   const found = [...group.members.values(), ...page.filter(({ user }) => isLarge && !group.members.has(user))].flatMap((member) => {
-    const starts = member.user === me ? [] : namesOf(member).map((name) => wordStartIn(name, prefix)).filter((at) => at >= 0);
-    return starts.length === 0 ? [] : [{ ...member, nick: names.known(member.user) ?? member.nick, isFirstWord: starts.includes(0) }];
+    const rank = member.user === me ? Infinity : rankOf(namesOf(member), prefix);
+    return rank === Infinity ? [] : [{ ...member, nick: names.known(member.user) ?? member.nick, rank }];
   });
-  return found.sort((a, b) => Number(b.isFirstWord) - Number(a.isFirstWord) || a.nick.localeCompare(b.nick)).slice(0, MEMBERS_SHOWN);
+  return found.sort((a, b) => a.rank - b.rank || a.nick.localeCompare(b.nick)).slice(0, MEMBERS_SHOWN);
 }
 
 /** The word after a colon that the caret follows. */

@@ -1,8 +1,11 @@
-/** Finds a person by the name with which they sign in, and sends them a friend request. */
+/** Finds a member of a common group, or a person by the name with which they sign in, and sends them a friend request. */
 import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { meantBy, useKnownPeople } from "../people/known.ts";
+import { moveInList, PeopleList } from "../people/list.tsx";
+import { words } from "../people/texts.ts";
 import { reason, t } from "../preferences.ts";
 import type { FoundUser } from "../sdk.ts";
 import { AskForm, attempt, useWriteTo } from "./actions.tsx";
@@ -15,6 +18,7 @@ export function FindPerson() {
   const [problem, setProblem] = useState("");
   const [isBusy, setBusy] = useState(false);
   const wanted = text.trim();
+  const fitting = useKnownPeople(text);
   const find = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     setBusy(true);
@@ -22,9 +26,7 @@ export function FindPerson() {
     setFound(undefined);
     try {
       if (wanted === subject) throw new Error(t.notYourself);
-      const one = await client.people.find(wanted);
-      if (one === undefined) throw new Error(t.nobodyFound(wanted));
-      setFound(one.name === "" ? { ...one, name: wanted } : one);
+      setFound(await meantBy(client, wanted, fitting));
     } catch (error) {
       setProblem(reason(error));
     }
@@ -35,18 +37,19 @@ export function FindPerson() {
     setText("");
   };
   return (
-    <section className="find-person">
+    <section className="find-person" onKeyDown={moveInList}>
       <form className="find-form" onSubmit={(event) => void find(event)}>
         <div className="search-box">
           <Icon name="addPerson" size={18} />
           <input
-            value={text} autoCapitalize="none" spellCheck={false} placeholder={t.friends.find} aria-label={t.friends.find}
-            onChange={(event) => { setText(event.target.value); setProblem(""); }}
+            data-filter value={text} autoCapitalize="none" spellCheck={false} placeholder={t.friends.find} aria-label={t.friends.find}
+            onChange={(event) => { setText(event.target.value); setProblem(""); setFound(undefined); }}
           />
         </div>
         <button className="button" disabled={wanted === "" || isBusy}>{t.friends.search}</button>
       </form>
-      <p className="quiet">{t.friends.findHelp}</p>
+      <p className="quiet">{words().findHelp}</p>
+      {wanted !== "" && found === undefined && <PeopleList people={fitting} onPick={setFound} />}
       {problem !== "" && <p className="problem" role="alert">{problem}</p>}
       {found !== undefined && <Found key={found.user} person={found} onDone={clear} />}
     </section>

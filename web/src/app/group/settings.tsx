@@ -1,10 +1,11 @@
 /** The settings of a group. Admins change what the group is about, and the owner who may do what. */
-import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Confirm, copy, tell } from "../parts/popover.tsx";
+import { PictureChoice } from "../people/picture.tsx";
 import { reason, t } from "../preferences.ts";
-import { FolkmootError, Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
+import { Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { WebhooksAndBots } from "./bots.tsx";
 import { useRole, useSettings } from "./live.ts";
@@ -60,36 +61,12 @@ interface Part {
 }
 
 function GroupPicture({ group, title, settings: { picture }, isAdmin, set }: Part & { group: Group; title: string; isAdmin: boolean }) {
-  const picker = useRef<HTMLInputElement>(null);
-  const [isBusy, setBusy] = useState(false);
   const { hasFiles } = useChat();
-  const choose = async (file: File | undefined): Promise<void> => {
-    if (file === undefined) return;
-    setBusy(true);
-    try {
-      await set({ picture: await group.media.upload(file).done });
-    } catch (error) {
-      tell((error instanceof FolkmootError && t.fileErrors[error.name]) || t.somethingFailed(reason(error)));
-    } finally {
-      setBusy(false);
-    }
-  };
+  const change = async (file: File | null): Promise<boolean> => set({ picture: file && await group.media.upload(file).done });
   return (
     <div className="group-picture">
       <Avatar id={group.id} name={title} size={72} group picture={picture} />
-      {isAdmin && hasFiles && (
-        <div>
-          <button className="link-button" disabled={isBusy} onClick={() => picker.current?.click()}>{isBusy ? t.loading : t.group.choosePicture}</button>
-          {picture !== undefined && !isBusy && <button className="link-button" onClick={() => void set({ picture: null })}>{t.group.removePicture}</button>}
-          <input
-            ref={picker} type="file" accept="image/*" hidden
-            onChange={({ target }) => {
-              void choose(target.files?.[0]);
-              target.value = ""; // the same file can be chosen again
-            }}
-          />
-        </div>
-      )}
+      {isAdmin && hasFiles && <PictureChoice hasPicture={picture !== undefined} isGroup onChange={change} />}
     </div>
   );
 }

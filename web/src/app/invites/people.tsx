@@ -2,15 +2,15 @@
 import { Suspense, useReducer, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../friends/actions.tsx";
-import { useContacts } from "../friends/contacts.ts";
 import { useRole, useSettings } from "../group/live.ts";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, copy, tell } from "../parts/popover.tsx";
+import { useKnownPeople } from "../people/known.ts";
+import { words as peopleWords } from "../people/texts.ts";
 import { day, reason, short, t } from "../preferences.ts";
 import { Role, type Applicant, type Group, type Invitation } from "../sdk.ts";
 import { words } from "./texts.ts";
@@ -163,10 +163,8 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
 function Friends({ group, invited, onChange }: { group: Group; invited: ReadonlySet<string>; onChange: () => void }) {
   const { client } = useChat();
   const w = words();
-  const names = useNames();
-  const friends = useContacts().list.filter(({ relation, user }) => relation === "friend" && !group.members.has(user))
-    .map(({ user, name }) => ({ user, name: names.get(user) ?? name }))
-    .sort((a, b) => a.name.localeCompare(b.name)).slice(0, FRIENDS_MOST);
+  const [text, setText] = useState("");
+  const friends = useKnownPeople(text).filter(({ user }) => !group.members.has(user)).slice(0, FRIENDS_MOST);
   const invite = (user: string): void => attempt(async () => {
     await group.invites.user(user);
     onChange();
@@ -177,8 +175,11 @@ function Friends({ group, invited, onChange }: { group: Group; invited: Readonly
   });
   return (
     <section>
-      <h3>{w.friends}</h3>
-      <p className="quiet">{friends.length === 0 ? w.noFriends : w.friendsHelp}</p>
+      <h3>{peopleWords().known}</h3>
+      <p className="quiet">{friends.length === 0 && text === "" ? w.noFriends : w.friendsHelp}</p>
+      {(friends.length > 0 || text !== "") && (
+        <input className="field" type="search" value={text} placeholder={peopleWords().find} aria-label={peopleWords().find} onChange={(event) => setText(event.target.value)} />
+      )}
       <ul>
         {friends.map(({ user, name }) => (
           <li key={user} className="person">

@@ -1,6 +1,6 @@
 /** Pictures as addresses that the page can show. The device keeps previews for times without a connection. */
 import { thumbHashToDataURL } from "thumbhash";
-import type { Attachment, Group } from "../sdk.ts";
+import type { Attachment, Media } from "../sdk.ts";
 
 /** Previews in memory: more than fit on any screen. */
 const OPEN_MOST = 300;
@@ -14,6 +14,9 @@ const HASH_MOST = 25;
 /** Pictures that browsers can show. Those without a size are files. */
 export const isPicture = ({ type, width, height }: Attachment): boolean =>
   type.startsWith("image/") && width !== undefined && height !== undefined;
+
+/** A group, or whatever else reads pictures. */
+type Source = { readonly media: Pick<Media, "read"> };
 
 const keyOf = (object: string): string => new URL(`preview/${object}`, document.baseURI).href;
 
@@ -34,7 +37,7 @@ export class Previews {
   }
 
   /** Returns the address of a preview: from memory, from the device, or from the server. */
-  load(group: Pick<Group, "media">, object: string): Promise<string> {
+  load(group: Source, object: string): Promise<string> {
     const open = this.#open.get(object);
     if (open !== undefined) {
       this.#open.delete(object);
@@ -60,7 +63,7 @@ export class Previews {
     return this.#name === undefined ? undefined : globalThis.caches?.open(this.#name).catch(() => undefined);
   }
 
-  async #read(group: Pick<Group, "media">, object: string): Promise<Blob> {
+  async #read(group: Source, object: string): Promise<Blob> {
     const cache = await this.#cache();
     const key = keyOf(object);
     const kept = await cache?.match(key);

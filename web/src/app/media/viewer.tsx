@@ -20,12 +20,13 @@ export interface Viewed {
   readonly object: string;
 }
 
-export function Viewer({ group, viewed, onView }: { group: Group; viewed: Viewed; onView: (viewed: Viewed | undefined) => void }) {
+/** The user steps through the pictures of `among`, by default through those of the timeline. */
+export function Viewer({ group, viewed, among, onView }: { group: Group; viewed: Viewed; among?: readonly Message[]; onView: (viewed: Viewed | undefined) => void }) {
   useEvents(group.view, "change");
   const senderName = useSenderNames(group);
   const { overlays } = useHost();
   const dialog = useModal(() => onView(undefined));
-  const loaded = group.view.messages;
+  const loaded = among ?? group.view.messages;
   const messages = loaded.some((one) => one.seq === viewed.message.seq) ? loaded : [viewed.message];
   const all = messages.flatMap((message) => message.attachments.filter(isPicture).map((file) => ({ message, file, object: file.object })));
   const at = all.findIndex((one) => one.object === viewed.object);

@@ -1,20 +1,19 @@
 /** The members of a group, as many as there are, and what is known of the group itself. */
 import { useVirtualizer } from "@tanstack/react-virtual";
-import { useCallback, useEffect, useRef, useState, type FormEvent } from "react";
-import { useChat } from "../chat.ts";
+import { useCallback, useEffect, useRef, useState } from "react";
 import { useRole, useSettings } from "../group/live.ts";
 import { moderationWords } from "../group/moderation_texts.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { contains } from "../matching.ts";
-import { useAllNames, useMe, useNamesIn } from "../names.ts";
+import { useAllNames, useMe, useNamesIn, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
-import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { anchorOf, tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { anchorOf } from "../parts/popover.tsx";
+import { AddMember } from "../people/add_member.tsx";
+import { t } from "../preferences.ts";
 import { useWatched } from "../presence.ts";
-import { Code, FolkmootError, Role, type Conversation, type Group, type Member } from "../sdk.ts";
+import { Role, type Conversation, type Group, type Member } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 
 const ROW_PX = 52;
@@ -100,6 +99,7 @@ export function Members({ group, conversation, title }: { group: Group; conversa
     if (last > members.length - 30) more();
   });
   const isDirect = conversation?.peer !== undefined;
+  const status = useStatus(conversation?.peer);
   const role = useRole(group);
   const mayAdd = role >= Role.ADMIN || (role === Role.MEMBER && settings?.rules.membersAdd === true);
   return (
@@ -107,11 +107,13 @@ export function Members({ group, conversation, title }: { group: Group; conversa
       <section className="about-group">
         <Avatar id={conversation?.peer ?? group.id} name={title} size={72} group={!isDirect} picture={settings?.picture} />
         <strong dir="auto">{title}</strong>
+        {status !== "" && <span dir="auto">{status}</span>}
         {settings !== undefined && settings.topic !== "" && <span dir="auto">{settings.topic}</span>}
         {!isDirect && group.memberCount !== undefined && <span className="quiet">{t.memberCount(group.memberCount)}</span>}
         {!isDirect && (
           <button className="button is-quiet" onClick={() => go({ group: group.id, panel: "settings" }, true)}><Icon name="settings" />{t.group.settings}</button>
         )}
+        <button className="button is-quiet" onClick={() => go({ group: group.id, panel: "shared" }, true)}><Icon name="picture" />{t.shared}</button>
         {!isDirect && (mayAdd || settings?.open === true) && (
           <button className="button" onClick={() => go({ group: group.id, panel: "invite" }, true)}>
             <Icon name="addPerson" />{t.group.invite}{role >= Role.ADMIN && !!settings?.applicants && <span className="badge">{settings.applicants}</span>}
@@ -132,7 +134,7 @@ export function Members({ group, conversation, title }: { group: Group; conversa
               <li key={item.key} style={{ transform: `translateY(${item.start}px)`, height: ROW_PX }}>
                 <button className="person" onClick={(event) => actions.openProfile(member.user, name, anchorOf(event.currentTarget))}>
                   <Avatar id={member.user} name={name} size={36} online={isOnline} />
-                  <span className="grow" dir="auto">{name}{member.user === me && <span className="quiet"> · {t.you}</span>}</span>
+                  <span className="grow"><bdi>{name}</bdi>{member.user === me && <span className="quiet"> · {t.you}</span>}</span>
                   <span className="role">{!isDirect && (member.mutedUntil ?? 0) > Date.now() ? moderationWords().muted : roleName(member.role)}</span>
                 </button>
               </li>
@@ -141,35 +143,5 @@ export function Members({ group, conversation, title }: { group: Group; conversa
         </ul>
       </div>
     </>
-  );
-}
-
-function AddMember({ group }: { group: Group }) {
-  const { client } = useChat();
-  const [name, setName] = useState("");
-  const add = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    const wanted = name.trim();
-    if (wanted === "") return;
-    try {
-      const found = await client.people.find(wanted);
-      if (found === undefined) return tell(t.nobodyFound(wanted));
-      const nick = found.name || wanted;
-      await group.moderation.add(found.user, nick).catch(async (error: unknown) => {
-        if (!(error instanceof FolkmootError) || error.code !== Code.Forbidden) throw error;
-        // Only friends may add this person, but everybody may invite them.
-        await group.invites.user(found.user);
-        tell(t.group.invited(nick));
-      });
-      setName("");
-    } catch (error) {
-      tell(t.somethingFailed(reason(error)));
-    }
-  };
-  return (
-    <form className="inline-form" onSubmit={(event) => void add(event)}>
-      <input className="field" value={name} autoCapitalize="none" spellCheck={false} placeholder={t.addMember} aria-label={t.addMember} title={t.addMemberHelp} onChange={(event) => setName(event.target.value)} />
-      <IconButton type="submit" icon="plus" label={t.add} disabled={name.trim() === ""} />
-    </form>
   );
 }

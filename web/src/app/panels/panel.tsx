@@ -10,6 +10,7 @@ import { Thread } from "./thread.tsx";
 // The app loads these only when somebody opens them.
 const InvitePeople = lazyPart(() => import("../invites/people.tsx"), "InvitePeople");
 const Members = lazyPart(() => import("./members.tsx"), "Members");
+const Shared = lazyPart(() => import("../gallery/shared.tsx"), "Shared");
 const Search = lazyPart(() => import("./search.tsx"), "Search");
 const Around = lazyPart(() => import("../search/around.tsx"), "Around");
 const Pins = lazyPart(() => import("../group/pins.tsx"), "Pins");
@@ -30,6 +31,7 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
   );
   if (route.panel === "thread" && route.thread !== undefined) return frame(t.thread, <Thread key={route.thread} group={group} root={route.thread} />);
   if (route.panel === "members") return frame(conversation?.peer === undefined ? t.members : t.profile, <Members group={group} conversation={conversation} title={title} />);
+  if (route.panel === "shared") return frame(t.shared, <Shared group={group} />);
   if (route.panel === "search") return frame(t.searchHere, <Search group={group} />);
   const around = Number(/^around-(\d{1,15})$/.exec(route.panel ?? "")?.[1]);
   if (around > 0) return frame(t.olderMessage, <Around key={around} group={group} seq={around} />);

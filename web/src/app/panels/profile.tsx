@@ -1,5 +1,5 @@
 /** The card of a person: who it is, and what this user can do with them in the group. */
-import { Suspense, useState } from "react";
+import { Suspense, useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useFriendActions } from "../friends/actions.tsx";
 import { openDirect } from "../friends/contacts.ts";
@@ -7,7 +7,7 @@ import { MuteOrBan } from "../group/moderation.tsx";
 import { moderationWords } from "../group/moderation_texts.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { useMe, useNamesIn } from "../names.ts";
+import { useMe, useNamesIn, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
@@ -21,9 +21,11 @@ const WriteNotice = lazyPart(() => import("../own/dialogs.tsx"), "WriteNotice");
 
 export function ProfileCard({ group, user, name, anchor, onClose }: { group: Group; user: string; name: string; anchor: Anchor; onClose: () => void }) {
   const { go } = useHost();
-  const { client } = useChat();
+  const { client, names } = useChat();
   const me = useMe();
   const shown = useNamesIn(group)(user, name);
+  const status = useStatus(user);
+  useEffect(() => names.refresh(user), [names, user]);
   useEvents(group, "members", "presence");
   const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban">();
   const member = group.members.get(user);
@@ -56,6 +58,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
     <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}>
       <Avatar id={user} name={shown} size={72} online={user === me || group.presence.people.has(user)} />
       <strong dir="auto">{shown}</strong>
+      {status !== "" && <span dir="auto">{status}</span>}
       {member !== undefined && member.nick !== shown && <span className="quiet" dir="auto">{member.nick}</span>}
       {roleName(role) !== "" && <span className="role">{roleName(role)}</span>}
       {user !== me && <button data-first className="button" onClick={() => void write()}>{t.writeDirect}</button>}

@@ -1,5 +1,5 @@
-/** A round picture with the first letters of a name, in a colour that always belongs to the same id. */
-import { memo } from "react";
+/** The picture of a user or group. Without one, the first letters of the name, in a colour that always belongs to the same id. */
+import { memo, useSyncExternalStore } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 
@@ -21,12 +21,19 @@ function initials(name: string): string {
   return ((first.find((sign) => /[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(sign)) ?? "") + last).toUpperCase();
 }
 
-/** The picture of a group. Until it is here, the letters show. */
-function Picture({ group, object }: { group: string; object: string }) {
+/** Until the picture is here, the letters show. */
+function Picture({ id, isGroup, object }: { id: string; isGroup: boolean; object: string }) {
   const { client, previews } = useChat();
-  const { value } = useLoaded(() => previews.load({ media: client.media(group) }, object), object);
-  const address = value ?? previews.known(object);
+  const media = isGroup ? client.media(id) : { read: () => client.people.readPicture(id, object) };
+  const { value } = useLoaded(() => previews.load({ media }, object), object);
+  const address = previews.known(object) ?? value;
   return address !== undefined && <img src={address} alt="" />;
+}
+
+function UserPicture({ user }: { user: string }) {
+  const { names, hasFiles } = useChat();
+  const object = useSyncExternalStore((changed) => names.on(changed), () => names.extras(user).picture);
+  return hasFiles && object !== undefined && <Picture id={user} isGroup={false} object={object} />;
 }
 
 export const Avatar = memo(function Avatar({ id, name, size = 40, group = false, online = false, picture }: {
@@ -39,7 +46,7 @@ export const Avatar = memo(function Avatar({ id, name, size = 40, group = false,
       className={`avatar color-${colorOf(id)}${group ? " is-group" : ""}`} aria-hidden="true" data-letters={initials(name)}
       style={{ width: size, height: size, fontSize: Math.round(size * 0.4) }}
     >
-      {picture !== undefined && <Picture group={id} object={picture} />}
+      {group ? picture !== undefined && <Picture id={id} isGroup object={picture} /> : <UserPicture user={id} />}
       {online && <span className="online-dot" />}
     </span>
   );

@@ -3,7 +3,7 @@ import { memo } from "react";
 import { changeInWords } from "../group/events.ts";
 import { ENDLESS_MS, isDirect } from "../group/muted.ts";
 import { lengthInWords } from "../group/slow.ts";
-import { useNamesIn } from "../names.ts";
+import { isolated, useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { clock, dayAndTime, isSameDay, t } from "../preferences.ts";
 import type { Entry, Group, Message, Notice } from "../sdk.ts";
@@ -30,9 +30,6 @@ export function NoticeRow({ group, notice: { text, sender, bot = "" } }: { group
     </div>
   );
 }
-
-/** Keeps text that runs from right to left from taking the words and numbers beside it along. */
-const isolated = (text: string): string => (/[\u0590-\u08ff\u200f\u202a-\u202e\ufb1d-\ufefc]/.test(text) ? `\u2068${text}\u2069` : text);
 
 /** What a moderator has done, with its end and its reason. */
 function ruling(event: string, { time, text }: Entry, until = Infinity): string {

@@ -1,9 +1,9 @@
 /** One message, as it stands in a timeline or a thread. */
-import { memo, useState, type CSSProperties, type ReactNode } from "react";
+import { memo, Suspense, useState, type CSSProperties, type ReactNode } from "react";
 import { ALL_NAMES } from "../composer/mentions.ts";
 import { useChat } from "../chat.ts";
 import { Collapsed, useIsCollapsed, whyNotSent } from "../friends/blocked.tsx";
-import { useLoaded } from "../hooks.ts";
+import { useEvents, useLoaded } from "../hooks.ts";
 import { Markdown } from "../markdown.tsx";
 import { plain, useParser } from "../markup.ts";
 import { Attachments } from "../media/attachments.tsx";
@@ -15,12 +15,16 @@ import { PacketCard } from "../packets/packet.tsx";
 import { Avatar, colorOf } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
 import { anchorOf } from "../parts/popover.tsx";
 import { PollCard } from "../polls/poll.tsx";
 import { clock, moment, short, t } from "../preferences.ts";
 import { pollOf, type Entry, type Group, type Message, type Outgoing } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
+import { receiversOf } from "./readers.ts";
 import { useTouches } from "./touch.ts";
+
+const LinkCard = lazyPart(() => import("../links/card.tsx"), "LinkCard");
 
 export const QUICK_REACTIONS = ["👍", "❤️", "😂"];
 
@@ -55,7 +59,9 @@ export const MessageRow = memo(function MessageRow(props: MessageProps) {
 
 function ShownMessage(props: MessageProps) {
   const { group, message, isContinued, isMarked = false, quoted, readers, isOnline = false, inThread = false } = props;
-  const { seq, sender, text, time, recalled, edited, replyTo, reactions, replies, lastReply, attachments, forwarded, poll, packet, entry } = message;
+  const { seq, sender, text, time, recalled, preview, replyTo, reactions, replies, lastReply, attachments, forwarded, poll, packet, entry } = message;
+  // An edit that only adds or removes the preview of a link has not changed what the sender said.
+  const edited = text === entry.text && text.includes("://") ? undefined : message.edited;
   const me = useMe();
   const actions = useActions();
   const [isPointed, setPointed] = useState(false);
@@ -106,6 +112,7 @@ function ShownMessage(props: MessageProps) {
             {edited !== undefined && <span className="edited">{t.edited}</span>}
           </div>
         )}
+        {preview !== undefined && <Suspense><LinkCard preview={preview} /></Suspense>}
         {reactions.length > 0 && (
           <div className="reactions" role="group" aria-label={t.reactions}>
             {reactions.map(({ emoji, count, own }) => (
@@ -124,7 +131,7 @@ function ShownMessage(props: MessageProps) {
           </button>
         )}
       </div>
-      {isOwn && !recalled && <Status icon={readers ? "checks" : "check"} label={readers ? t.readBy(readers) : t.sent} isGood={Boolean(readers)} count={readers ?? 0} />}
+      {isOwn && !recalled && (readers ? <Status icon="checks" label={t.readBy(readers)} isGood count={readers} /> : <Unread group={group} seq={seq} />)}
       {isPointed && !recalled && isSelected === undefined && (
         <div className="message-tools" role="toolbar" aria-label={t.actions}>
           {QUICK_REACTIONS.slice(0, 2).map((emoji) => (
@@ -167,6 +174,13 @@ function Text({ group, text, mentions, mentionsAll = false }: { group: Group; te
 
 function Status({ icon, label, isGood = false, count = 0 }: { icon: IconName; label: string; isGood?: boolean; count?: number }) {
   return <span className={isGood ? "status is-good" : "status"} role="img" aria-label={label} title={label}>{count > MANY && count.toLocaleString()}<Icon name={icon} size={16} /></span>;
+}
+
+/** The ticks of a message that nobody has read: one when the server has it, and two when it has reached a device. */
+function Unread({ group, seq }: { group: Group; seq: number }) {
+  useEvents(group, "cursors");
+  const reached = useNames().hasReceipts && group.delivered.size > 0 ? receiversOf(group, seq, true).length : 0;
+  return reached === 0 ? <Status icon="check" label={t.sent} /> : <Status icon="checks" label={t.deliveredTo(reached)} />;
 }
 
 /** The message that another one answers. Those that are not loaded come from the server. */

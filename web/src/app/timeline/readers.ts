@@ -1,5 +1,6 @@
-/** How many others have read the messages of this user. */
+/** Who has read the messages of this user, and whom they have reached. */
 import { useEffect, useRef, useState } from "react";
+import { useNames } from "../names.ts";
 import type { Group } from "../sdk.ts";
 
 /** In larger groups, the server does not tell how far each member has read. */
@@ -9,13 +10,31 @@ const ASK_MS = 2_000;
 /** Messages in one question. */
 const ASKED_MOST = 50;
 
+/** The other members who have read a message, or with `orReached` also those whose devices have it. */
+export function receiversOf(group: Group, seq: number, orReached: boolean): string[] {
+  const users = new Set([...group.cursors.keys(), ...(orReached ? group.delivered.keys() : [])]);
+  return [...users].filter((user) => {
+    const member = group.members.get(user);
+    const furthest = Math.max(group.cursors.get(user)?.seq ?? 0, orReached ? group.delivered.get(user) ?? 0 : 0);
+    // The cursor of a new member begins behind the messages from before.
+    return user !== group.me && member !== undefined && (member.joined ?? 0) < seq && furthest >= seq;
+  });
+}
+
 /** Returns the number of readers of a message. `shown` are the messages of this user that are on screen. */
 export function useReaders(group: Group, me: string | undefined, shown: readonly number[]): (seq: number) => number {
   const [counts, setCounts] = useState<ReadonlyMap<number, number>>(new Map());
   const isLarge = (group.memberCount ?? 0) > LISTED_MOST;
   const latest = useRef(shown);
   latest.current = shown;
-  const isAsking = isLarge && shown.length > 0;
+  const { hasReceipts } = useNames();
+  const hadReceipts = useRef(hasReceipts);
+  useEffect(() => {
+    // The server has kept the cursors of others back.
+    if (hasReceipts && !hadReceipts.current) group.refreshCursors().catch(() => {});
+    hadReceipts.current = hasReceipts;
+  }, [group, hasReceipts]);
+  const isAsking = hasReceipts && isLarge && shown.length > 0;
   useEffect(() => {
     if (!isAsking) return;
     const ask = async (): Promise<void> => {
@@ -31,9 +50,8 @@ export function useReaders(group: Group, me: string | undefined, shown: readonly
     return () => clearInterval(timer);
   }, [group, isAsking]);
   return (seq) => {
+    if (!hasReceipts || me === undefined) return 0;
     if (isLarge) return Math.max(0, (counts.get(seq) ?? 0) - 1); // the sender is one of them
-    let count = 0;
-    for (const [user, cursor] of group.cursors) if (user !== me && cursor.seq >= seq && group.members.has(user)) count++;
-    return count;
+    return receiversOf(group, seq, false).length;
   };
 }

@@ -1,0 +1,19 @@
+/** What a page says about itself, in a message. */
+import type { LinkPreview as WirePreview } from "./gen/folkmoot/v1/entry_pb.ts";
+
+/** The sender can write anything into a preview: show the host of `url` too. */
+export interface LinkPreview {
+  /** As it stands in the text. It begins with `https://` or `http://`. */
+  readonly url: string;
+  readonly title: string;
+  readonly description: string;
+  /** A JPEG of at most 256 by 256 pixels. Empty if there is none. */
+  readonly picture: Uint8Array;
+}
+
+/** Returns undefined also for an address such as `javascript:`, which nodes of older versions pass on. */
+export function previewOf(wire: WirePreview | undefined): LinkPreview | undefined {
+  if (wire === undefined || !/^https?:\/\//i.test(wire.url)) return undefined;
+  const { url, title, description, picture } = wire;
+  return { url, title, description, picture };
+}

@@ -1,0 +1,102 @@
+/** The people whom the user knows: friends, partners of direct chats, and members of common groups. */
+import { useEffect, useState } from "react";
+import { useChat, useConversations } from "../chat.ts";
+import { useContacts } from "../friends/contacts.ts";
+import { useLoaded } from "../hooks.ts";
+import { rankOf } from "../matching.ts";
+import { useNames } from "../names.ts";
+import { t } from "../preferences.ts";
+import type { Conversation, Folkmoot, FoundUser, Member } from "../sdk.ts";
+import { words } from "./texts.ts";
+
+/** The groups with the latest messages, and the members of each, that the app reads. */
+const GROUPS_MOST = 40;
+const MEMBERS_MOST = 200;
+/** The people whose chosen names it reads too. The others are found by their nicks. */
+const NAMED_MOST = 1_000;
+/** The server searches so many of the groups with more members, this long after the last key. */
+const SEARCHED_MOST = 5;
+const WAIT_MS = 250;
+
+export interface KnownPerson extends FoundUser {
+  readonly isFriend: boolean;
+  /** The name of a common group. */
+  readonly group: string | undefined;
+}
+
+interface Circle {
+  readonly group: Conversation;
+  readonly members: readonly Member[];
+  readonly hasMore: boolean;
+}
+
+/** Leaves out the groups that do not answer. */
+async function readCircles(client: Folkmoot, groups: readonly Conversation[], prefix: string): Promise<Circle[]> {
+  const answers = await Promise.allSettled(groups.map(async (group) => {
+    const { members, next } = await client.findMembers(group.group, { prefix, limit: MEMBERS_MOST });
+    return { group, members, hasMore: next !== undefined };
+  }));
+  return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+}
+
+/** What the last list knew. The next one shows it until the server has answered. */
+const remembered = new WeakMap<Folkmoot, { circles: readonly Circle[]; names: ReadonlyMap<string, string> }>();
+
+function useCircles(text: string): { circles: readonly Circle[]; names: ReadonlyMap<string, string> | undefined } {
+  const { client } = useChat();
+  const groups = useConversations().filter(({ peer }) => peer === undefined).slice(0, GROUPS_MOST);
+  useLoaded(async () => {
+    const circles = await readCircles(client, groups, "");
+    const users = new Set(circles.flatMap(({ members }) => members.map(({ user }) => user)));
+    remembered.set(client, { circles, names: await client.people.get([...users].slice(0, NAMED_MOST)) });
+  }, groups.length);
+  const { circles = [], names } = remembered.get(client) ?? {};
+  const [searched, setSearched] = useState<readonly Circle[]>([]);
+  const large = circles.filter(({ hasMore }) => hasMore).slice(0, SEARCHED_MOST).map(({ group }) => group);
+  useEffect(() => {
+    if (text === "" || large.length === 0) return;
+    let isCurrent = true;
+    const timer = setTimeout(() => void readCircles(client, large, text).then((found) => isCurrent && setSearched(found)), WAIT_MS);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [client, text, large.length]);
+  return { circles: [...circles, ...searched], names };
+}
+
+/** The known people whose names contain `text`, the best ones first. */
+export function useKnownPeople(text: string): readonly KnownPerson[] {
+  const cache = useNames();
+  const contacts = useContacts();
+  const conversations = useConversations();
+  const wanted = text.trim();
+  const { circles, names } = useCircles(wanted);
+  // Whom the app meets first is closer to the user.
+  const met = new Map<string, { closeness: number; group: string | undefined; nicks: string[] }>();
+  const meet = (user: string, closeness: number, nick: string, group?: string): void => {
+    const person = met.get(user) ?? { closeness, group, nicks: [] };
+    person.nicks.push(nick);
+    met.set(user, person);
+  };
+  for (const { user, relation, name } of contacts.list) if (relation === "friend") meet(user, 0, name);
+  for (const { peer, name } of conversations) if (peer !== undefined) meet(peer, 1, name);
+  for (const { group, members } of circles) for (const { user, nick } of members) meet(user, 2, nick, group.name);
+  return [...met].flatMap(([user, { closeness, group, nicks }]) => {
+    const { remark, blocked } = contacts.get(user);
+    const all = [remark, cache.known(user), names?.get(user), ...nicks].filter((name): name is string => Boolean(name));
+    const rank = wanted === "" ? 0 : rankOf(all, wanted);
+    if (user === cache.me || blocked || rank === Infinity) return [];
+    return [{ user, name: all[0] ?? t.unknownPerson, isFriend: closeness === 0, group, rank, closeness }];
+  }).sort((a, b) => a.rank - b.rank || a.closeness - b.closeness || a.name.localeCompare(b.name));
+}
+
+/** Whom the user means who submits a text: the person who signs in so, or else the only known one who fits. */
+export async function meantBy(client: Folkmoot, text: string, fitting: readonly KnownPerson[]): Promise<FoundUser> {
+  const found = await client.people.find(text);
+  if (found !== undefined) return { user: found.user, name: found.name || text };
+  const [only, second] = fitting;
+  if (only === undefined) throw new Error(t.nobodyFound(text));
+  if (second !== undefined) throw new Error(words().chooseOne);
+  return only;
+}

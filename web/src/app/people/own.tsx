@@ -1,0 +1,80 @@
+/** What others see of the user: picture, name, status and receipts. */
+import { useState, type FormEvent } from "react";
+import { useChat } from "../chat.ts";
+import { useName, useNames, useStatus } from "../names.ts";
+import { Avatar } from "../parts/avatar.tsx";
+import { tell } from "../parts/popover.tsx";
+import { reason, t } from "../preferences.ts";
+import { useTyped } from "../typed.ts";
+import { PictureChoice } from "./picture.tsx";
+import { words } from "./texts.ts";
+
+const STATUS_MOST = 140;
+/** The node of this session can learn of a change this much later than the user's home. */
+const LAG_MS = 1_500;
+
+export function OwnCard() {
+  const { client: { people }, subject } = useChat();
+  const names = useNames();
+  const me = names.me ?? "";
+  const w = words();
+  const [savedName, savedStatus] = [useName(me) ?? subject, useStatus(me)];
+  const [name, setName] = useTyped("own name", savedName);
+  const [status, setStatus] = useTyped("own status", savedStatus);
+  const [newName, newStatus] = [name.trim(), status.trim()];
+  const save = async (event: FormEvent): Promise<void> => {
+    event.preventDefault();
+    try {
+      if (newName !== savedName) await people.setCard({ name: newName });
+      names.set(me, newName);
+      if (newStatus !== savedStatus) await people.setStatus(newStatus);
+      names.setOwn({ status: newStatus });
+      setName(undefined);
+      setStatus(undefined);
+      tell(t.saved);
+    } catch (error) {
+      tell(t.somethingFailed(reason(error)));
+    }
+  };
+  const changePicture = async (picture: File | null): Promise<void> => {
+    await people.setPicture(picture);
+    names.refresh(me);
+    setTimeout(() => names.refresh(me), LAG_MS);
+  };
+  return (
+    <>
+      <div className="own-picture">
+        <Avatar id={me || subject} name={name} size={72} />
+        <PictureChoice hasPicture={names.extras(me).picture !== undefined} onChange={changePicture} />
+      </div>
+      <form className="own-name" onSubmit={(event) => void save(event)}>
+        <label>{t.name}<input className="field" value={name} maxLength={64} dir="auto" onChange={(event) => setName(event.target.value)} /></label>
+        <label>{w.status}<input className="field" name="status" value={status} maxLength={STATUS_MOST} dir="auto" placeholder={w.statusHint} onChange={(event) => setStatus(event.target.value)} /></label>
+        <button className="button" disabled={newName === "" || (newName === savedName && newStatus === savedStatus)}>{t.save}</button>
+      </form>
+    </>
+  );
+}
+
+export function ReceiptsSetting() {
+  const { client } = useChat();
+  const names = useNames();
+  const w = words();
+  const [isBusy, setBusy] = useState(false);
+  const set = async (on: boolean): Promise<void> => {
+    setBusy(true);
+    try {
+      await client.people.setReceipts(on);
+      names.setOwn({ hidesReceipts: on ? undefined : true });
+    } catch (error) {
+      tell(t.somethingFailed(reason(error)));
+    }
+    setBusy(false);
+  };
+  return (
+    <label className="check setting">
+      <input type="checkbox" name="receipts" disabled={isBusy} checked={names.hasReceipts} onChange={(event) => void set(event.target.checked)} />
+      <span>{w.receipts}<small>{w.receiptsHelp}</small></span>
+    </label>
+  );
+}
