@@ -51,3 +51,9 @@ test("a search marks the characters that it has found", () => {
   assert.equal(marked("un e\u0301te\u0301 chaud", "été"), "e\u0301te\u0301");
   assert.equal(findIn("tea", "coffee"), undefined);
 });
+
+test("an address ends before the signs of its sentence", async () => {
+  const { linksIn } = await appModule("links/find.ts");
+  const text = "(see https://a.example/Tea_(drink)). [b](http://b.example/?x=1), 看https://c.example。`https://code.example` https://a.example/Tea_(drink) http://...";
+  assert.deepEqual(linksIn(text), ["https://a.example/Tea_(drink)", "http://b.example/?x=1", "https://c.example"]);
+});

@@ -1,7 +1,8 @@
 /** All photos, files and links of a conversation, the newest first. The server finds those that this device lacks. */
 import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
-import { useEvents } from "../hooks.ts";
+import { PHONE, useEvents } from "../hooks.ts";
+import { useHost } from "../host.ts";
 import { PreviewPicture } from "../links/card.tsx";
 import { hostOf, linksIn } from "../links/find.ts";
 import { Preview } from "../media/attachments.tsx";
@@ -101,14 +102,24 @@ function Pages({ group, tab }: { group: Group; tab: Tab }) {
   );
 }
 
-function Photos({ group, messages, onView }: { group: Group; messages: readonly Message[]; onView: (viewed: Viewed) => void }) {
+/** Returns a function that shows a message in the timeline, which this panel covers on a phone. */
+function useShow(group: Group): (seq: number) => void {
+  const { go } = useHost();
   const actions = useActions();
+  return (seq) => {
+    if (matchMedia(PHONE).matches) go({ group: group.id }, true);
+    actions.jump(seq);
+  };
+}
+
+function Photos({ group, messages, onView }: { group: Group; messages: readonly Message[]; onView: (viewed: Viewed) => void }) {
+  const show = useShow(group);
   return (
     <div className="shared-photos">
       {messages.flatMap((message) => filesOf(message, "photos").map((file) => (
         <button
           key={`${message.seq} ${file.object}`} className="picture" aria-label={isPicture(file) ? t.openPhoto(file.name) : `${t.video}: ${file.name}`}
-          onClick={() => (isPicture(file) ? onView({ message, object: file.object }) : actions.jump(message.seq))}
+          onClick={() => (isPicture(file) ? onView({ message, object: file.object }) : show(message.seq))}
         >
           <WhenNear><Preview group={group} file={file} /></WhenNear>
           {!isPicture(file) && <span className="duration">{file.duration === undefined ? t.video : length(file.duration)}</span>}
@@ -133,12 +144,12 @@ function WhenNear({ children }: { children: ReactNode }) {
 }
 
 function Rows({ group, messages, tab }: { group: Group; messages: readonly Message[]; tab: Tab }) {
-  const actions = useActions();
+  const show = useShow(group);
   const senderName = useSenderNames(group);
   const row = (message: Message, key: string, content: (about: string) => ReactNode) => (
     <li key={`${message.seq} ${key}`} className="shared-row">
       {content(`${senderName(message)} · ${short(message.time)}`)}
-      <IconButton icon="thread" label={words().showMessage} onClick={() => actions.jump(message.seq)} />
+      <IconButton icon="thread" label={words().showMessage} onClick={() => show(message.seq)} />
     </li>
   );
   const fileRows = (message: Message) => filesOf(message, tab).map((file) => row(message, file.object, (about) => (
