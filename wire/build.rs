@@ -18,6 +18,7 @@ const FILES: &[&str] = &[
     "folkmoot/v1/meta.proto",
     "folkmoot/v1/presence.proto",
     "folkmoot/v1/push.proto",
+    "folkmoot/v1/retention.proto",
     "folkmoot/v1/search.proto",
     "folkmoot/v1/stored.proto",
 ];

@@ -4,15 +4,15 @@
 //! row, and a kind of entry that has no rule.
 
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{Append, Command, ForApplication, Kind, SetApplyVersion};
+use folkmoot_wire::proto::{Append, Command, FenceCuts, ForApplication, Kind, SetApplyVersion};
 use folkmoot_wire::{Code, GroupId, version};
 
 use crate::answer::{Answer, done, invalid, refuse};
 use crate::deliveries;
 use crate::rules::{
-    access, applicants, application, balances, bots, contacts, create, credentials, history,
+    access, applicants, application, balances, bots, contacts, create, credentials, cut, history,
     invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
-    roles, row_commands, settings, slow, tombstones,
+    roles, row_commands, settings, slow, timers, tombstones,
 };
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
@@ -76,6 +76,7 @@ commands! {
         Cursors:        row_commands::move_cursors, APPLY_OLDEST;
         SelfRows:       row_commands::merge_selves, APPLY_OLDEST;
         Collect:        tombstones::collect,        APPLY_OLDEST;
+        CutLog:         cut::cut,                   APPLY_RETENTION, NO_OPERATION;
         Delivery:       deliveries::deliver,        APPLY_OLDEST;
         // Changes nothing before `AskToJoin` has made an applicant.
         TurnDown:       applicants::turn_down,      APPLY_OLDEST;
@@ -125,6 +126,7 @@ commands! {
         // Changes nothing before a red packet has made a task.
         DueDone:         acks::due_done,              APPLY_OLDEST;
         KeepPositions:   positions::keep,             APPLY_CHAT, NO_OPERATION;
+        FenceCuts:       fence_cuts,                  APPLY_RETENTION, "not all nodes support retention yet: try again after the upgrade";
         ClaimPushToken:  directory::claim_push_token, APPLY_PUSH_OWNERS, "not all nodes know the owners of push tokens yet";
     }
 }
@@ -167,6 +169,7 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     if group.id().is_record() && group.supports(version::APPLY_RECORDS) {
         return Err(Code::NotFound.into());
     }
+    timers::take_kind(group, &mut append)?;
     let poll = polls::take_rules(group, &mut append)?;
     settings::take_kind(group, &mut append)?;
     packets::check_rules(group, &mut append)?;
@@ -184,6 +187,11 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     let answer = judge(group, &request);
     group.remember_without_entry(&request, &answer)?;
     answer
+}
+
+fn fence_cuts(state: &mut State, fence: FenceCuts) -> Answer {
+    state.applied.cut_fence = state.applied.cut_fence.max(fence.meta_version);
+    done()
 }
 
 fn set_apply_version(state: &mut State, set: SetApplyVersion) -> Answer {

@@ -112,7 +112,7 @@ fn first_of(
     head: &Head,
     is_new: impl Fn(&EntryHeader) -> bool,
 ) -> Result<Option<u64>, StoreError> {
-    let deleted = head.floor.as_ref().map_or(0, |floor| floor.seq);
+    let deleted = head.floor_seq();
     let is_new = |seq: u64| {
         let entry = log::read_entry(read, group, seq)?;
         // Rather repeat entries than lose them because one is damaged.

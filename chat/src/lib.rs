@@ -18,6 +18,7 @@
 
 mod answer;
 mod commands;
+pub mod cut_plan;
 mod deliveries;
 pub mod events;
 mod machine;

@@ -1,13 +1,14 @@
 //! Applies the batches of a shard's Raft log.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{Batch, Read};
-use folkmoot_wire::ShardId;
 use folkmoot_wire::proto::{CommandBatch, GroupPush, Outcome};
+use folkmoot_wire::{GroupId, ShardId};
 use prost::Message;
 
 use crate::answer::{ApplyError, outcome_of};
@@ -130,6 +131,11 @@ impl ChatMachine {
     #[must_use]
     pub fn dues_version(&self) -> u64 {
         self.state.dues_added
+    }
+
+    /// The groups that got a period or a timer since the last call.
+    pub fn take_deadlines(&mut self) -> BTreeSet<GroupId> {
+        std::mem::take(&mut self.state.deadlines)
     }
 
     /// The shard that was split off since the last call.

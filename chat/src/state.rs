@@ -16,7 +16,7 @@ mod row_value;
 pub(crate) mod sequence;
 mod view;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use folkmoot_crdt::hlc::Hlc;
@@ -86,6 +86,8 @@ pub(crate) struct State {
     /// The shard that the current batch split off.
     pub(crate) child: Option<ShardId>,
     pub(crate) owed: Vec<Owed>,
+    /// Groups that got a period or a timer since the machine last took them.
+    pub(crate) deadlines: BTreeSet<GroupId>,
     /// Number of tasks that the ledger got since the state was opened.
     pub(crate) dues_added: u64,
     /// Index of the current batch, which is the shard version after it.
@@ -113,6 +115,7 @@ impl State {
             applied,
             child: None,
             owed: Vec::new(),
+            deadlines: BTreeSet::new(),
             dues_added: 0,
             dedup_watermark: DedupWatermark::default(),
             homes: BTreeMap::new(),
@@ -161,6 +164,10 @@ impl State {
         self.applied.index = at.index;
         self.applied.term = at.term;
         self.applied.leader = at.leader.0;
+        for group in self.view.groups_with_new_deadlines() {
+            self.applied.has_deadlines = true;
+            self.deadlines.insert(group);
+        }
         let key = keys::shards::key(self.config.shard);
         let record = value::encode_value(&self.applied);
         self.view.put(Table::Shards, key, record);

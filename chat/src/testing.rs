@@ -244,11 +244,7 @@ impl Home {
         let last = log::read_entry(&*self.store, &group, floor).expect("reads");
         let last = last.expect("is there");
         let mut head = self.head(group);
-        head.floor = Some(Floor {
-            seq: floor,
-            count: last.decode_header().expect("a header").count,
-            chain: last.chain,
-        });
+        head.floor = Some(Floor::at(&last.decode_header().expect("a header"), &last));
         head.version += 1;
         let mut batch = Batch::new();
         let (from, to) = (keys::log::key(&group, 0), keys::log::key(&group, floor + 1));
@@ -357,9 +353,10 @@ pub fn check_laws(store: &dyn Read) {
     for (Place { group, .. }, head) in log::read_heads(store, None, usize::MAX).expect("heads") {
         let entries = log::read_entries(store, &group, 0, 0, usize::MAX, usize::MAX);
         let entries = entries.expect("entries");
-        let mut chain = entry::genesis(&CLUSTER, &group);
-        let (mut hlc, mut count, mut at_all) = (0, 0, 0);
-        for (n, (seq, sealed)) in (1..).zip(&entries) {
+        let floor = head.floor.clone().unwrap_or_default();
+        let mut chain = chain_from(&floor.chain).unwrap_or(entry::genesis(&CLUSTER, &group));
+        let (mut hlc, mut count, mut at_all) = (0, floor.count, floor.at_all);
+        for (n, (seq, sealed)) in (floor.seq + 1..).zip(&entries) {
             assert_eq!(*seq, n, "{group}: seqs are dense");
             let (header, next) = sealed.verify(&chain, n).expect("the chain holds");
             assert!(header.hlc > hlc, "{group}: HLCs rise");
@@ -370,7 +367,7 @@ pub fn check_laws(store: &dyn Read) {
         }
         assert_eq!(
             head.seq,
-            entries.len() as u64,
+            floor.seq + entries.len() as u64,
             "{group}: the head is the end"
         );
         if head.seq > 0 {
@@ -391,7 +388,7 @@ fn check_rows(store: &dyn Read, group: GroupId, head: &Head) {
     for row in rows_of(store, group) {
         reactions.add(&row).expect("a row");
         match row.value.expect("a value") {
-            row::Value::Cursor(cursor) => {
+            row::Value::Cursor(cursor) if cursor.seq > head.floor_seq() => {
                 assert!(cursor.seq <= head.seq, "{group}: a cursor passed the head");
                 let entry = log::read_entry(store, &group, cursor.seq).expect("reads");
                 let header = entry.expect("is there").decode_header().expect("header");

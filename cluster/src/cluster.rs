@@ -39,6 +39,7 @@ use crate::health::vote_eligibility::{VoteEligibility, VoteEligibilityParts};
 use crate::join::Joining;
 use crate::join::address_announcer::AddressAnnouncer;
 use crate::leader::auto_rehome::AutoRehome;
+use crate::leader::cuts::CutProgress;
 use crate::leader::event_stream::EventProgress;
 use crate::leader::placement_driver::{NodeHistory, PlacementDriver};
 use crate::leader::rehome_request::RehomeRequests;
@@ -78,6 +79,7 @@ pub struct Cluster {
     pub ledger: Arc<dyn Ledger>,
     /// Receive the events of the shards that this node leads.
     pub consumers: Arc<Consumers>,
+    pub cuts: Arc<CutProgress>,
     /// Answers the requests that other nodes forward for sessions over plain HTTP.
     pub http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
     /// Answers what the commands and the console of other nodes ask.
@@ -279,11 +281,13 @@ impl Cluster {
         let (store, sums) = (parts.store, parts.sums);
         let tasks = TaskTracker::new();
         let (consumers, events) = (Arc::<Consumers>::default(), Arc::<EventProgress>::default());
+        let cuts = Arc::new(CutProgress::new(parts.purge_every));
         let reconciler = Arc::new(Reconciler {
             me: parts.me,
             cluster: parts.cluster,
             follow_all: parts.follow_all,
             catch_up: parts.catch_up,
+            cuts: Arc::clone(&cuts),
             raft: RaftOptions {
                 heartbeats_from: Some(view.started),
                 ..parts.raft
@@ -399,6 +403,7 @@ impl Cluster {
             cluster_port,
             ledger,
             consumers,
+            cuts,
             http_sessions: Arc::default(),
             questions: Arc::default(),
             store_and_forward,

@@ -25,9 +25,9 @@ use folkmoot_replication::meta::is_long_bot;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    Command, Committed, FetchHead, FetchMessages, FetchThreads, GetMessages, Head, MediaRequest,
-    Messages, MetaCommand, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit,
-    Visited, command, media_reply, meta_command, node_reply, node_request, outcome,
+    Command, Committed, FetchHead, FetchThreads, GetMessages, Head, MediaRequest, Messages,
+    MetaCommand, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit, Visited,
+    command, media_reply, meta_command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, limits, version};
@@ -355,21 +355,21 @@ impl ClusterPort for NodePort {
         wanted: GetMessages,
         visible_from: u64,
     ) -> Result<Messages, Fault> {
-        let wanted = &GetMessages {
-            group: group.to_bytes(),
-            ..wanted
-        };
-        self.read_router
-            .with_home_of(&group, |shard| async move {
-                let fetch = FetchMessages {
-                    shard: shard.id.0,
-                    as_voter: true,
-                    wanted: Some(wanted.clone()),
-                    visible_from,
-                };
-                self.messages_of(&shard, &group, fetch).await
-            })
-            .await
+        let check = self.expiry_check();
+        let found = self.find_messages(group, wanted, visible_from, Some(check));
+        let mut found = found.await?;
+        for entry in found.entries.iter_mut().chain(&mut found.changes) {
+            entry.erase_if_due(check.now_ms);
+        }
+        Ok(found)
+    }
+
+    async fn stored_messages(
+        &self,
+        group: GroupId,
+        wanted: GetMessages,
+    ) -> Result<Messages, Fault> {
+        self.find_messages(group, wanted, 0, None).await
     }
 
     async fn threads(&self, group: GroupId, from: u64, to: u64) -> Result<Threads, Fault> {
@@ -388,9 +388,19 @@ impl ClusterPort for NodePort {
     }
 
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
+        let check = self.expiry_check();
+        let page = self.read_router.with_home_of(&group, |shard| async move {
+            self.log_of(&shard, &group, range, Some(check)).await
+        });
+        let mut page = page.await?;
+        page.erase_due(check.now_ms);
+        Ok(page)
+    }
+
+    async fn stored_log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
         self.read_router
             .with_home_of(&group, |shard| async move {
-                self.log_of(&shard, &group, range).await
+                self.log_of(&shard, &group, range, None).await
             })
             .await
     }

@@ -78,7 +78,8 @@ pub struct Parts {
     pub auto_rehome: bool,
     /// How long this node serves groups whose home does not answer.
     pub authority_lease: Duration,
-    /// Interval at which this node removes the texts of recalled messages from its files.
+    /// Interval at which this node removes the texts of recalled and deleted messages from its
+    /// files.
     pub purge_every: Duration,
     /// Has the money for red packets; `None`: the built-in ledger.
     pub ledger: Option<Arc<dyn Ledger>>,

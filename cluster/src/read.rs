@@ -3,6 +3,7 @@
 pub mod authority_lease;
 pub mod damaged_logs;
 pub mod entry_cache;
+mod expired;
 pub mod group_scan;
 pub mod history_fetch;
 pub mod local_reads;

@@ -29,6 +29,7 @@ use crate::follow::follower::{self, FollowParts};
 use crate::follow::followers::Followers;
 use crate::health::peer_progress::PeerProgress;
 use crate::health::vote_eligibility::VoteEligibility;
+use crate::leader::cuts::CutProgress;
 use crate::leader::event_stream::EventProgress;
 use crate::leader::voter_change::timing;
 use crate::peers::rpc_client::{Class, RpcClient};
@@ -49,6 +50,7 @@ pub struct Reconciler {
     pub(crate) cluster: [u8; 16],
     pub(crate) follow_all: bool,
     pub(crate) catch_up: u64,
+    pub(crate) cuts: Arc<CutProgress>,
     pub(crate) raft: RaftOptions,
     pub(crate) view: Arc<ClusterView>,
     pub(crate) peers: Arc<RpcClient>,

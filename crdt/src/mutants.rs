@@ -98,6 +98,15 @@ mod on {
         TellsTheOther = "the other user learns what a user wants";
         HidesAdd = "messages that a user deletes on two devices add up";
         RecallErases = "a recall erases the text";
+        PeriodKept = "an entry stays for the period of its group";
+        TimerKept = "a message stays until its timer ends";
+        KeptAtLeast = "nothing goes before the least time of the operator";
+        HoldStopsCuts = "a hold stops cuts";
+        NewestStays = "a cut leaves the newest entry";
+        CutWaitsForHooks = "a cut waits for a consumer that is behind";
+        CutWaitsForPackets = "a cut stops before an open red packet";
+        CopiesCut = "a copy deletes the entries below a new floor";
+        UnreadFromFloor = "deleted messages are not unread";
         LinkUses = "a link is used as often as it allows";
         PassNeeded = "a closed group needs a valid invitation";
         EventsKept = "a position of a consumer waits for the events before it";

@@ -24,6 +24,7 @@ mod pending_laptops;
 mod providers;
 mod regions;
 mod remote_metrics;
+mod retention;
 mod roles;
 mod route;
 mod search_index;

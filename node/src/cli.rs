@@ -20,6 +20,7 @@ mod owner;
 mod providers;
 mod regions;
 mod restore;
+mod retention;
 mod roles;
 mod search;
 mod shards;
@@ -160,6 +161,8 @@ fn command() -> Command {
         )))
         .subcommand(groups::command())
         .subcommand(search::command())
+        .subcommand(retention::command())
+        .subcommand(retention::hold_commands(listing("hold", "Holds that stop the deletion of expired messages")))
         .subcommand(hooks::commands(listing(
             "hook",
             "Other systems that receive the events of groups",
@@ -315,6 +318,8 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("search", args)) => search::run(&api, args).await,
         Some(("group", args)) => groups::run(&api, args).await,
         Some(("hook", args)) => hooks::run(&api, args).await,
+        Some(("retention", args)) => retention::run(&api, args).await,
+        Some(("hold", args)) => retention::run_hold(&api, args).await,
         Some(("token", args)) => views::token(&api, args).await,
         Some(("provider", args)) => providers::run(&api, args).await,
         Some(("key", args)) => keys::run(&api, args).await,

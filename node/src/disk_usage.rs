@@ -85,8 +85,7 @@ impl DiskUsage {
                 };
                 from = keys::successor(&shard.place(*last).key());
                 for (group, head) in page.iter().filter(|(group, _)| is_conversation(group)) {
-                    let deleted = head.floor.as_ref().map_or(0, |floor| floor.seq);
-                    let entries = head.seq.saturating_sub(deleted);
+                    let entries = head.seq.saturating_sub(head.floor_seq());
                     longest.push(Reverse((entries, shard.place(*group))));
                     if longest.len() > count {
                         longest.pop();

@@ -19,6 +19,7 @@ mod disk_reserve;
 mod disk_usage;
 mod doctor;
 pub mod edge_directory;
+mod expired_report;
 pub mod health;
 pub mod http;
 mod join_secret;

@@ -73,6 +73,7 @@ impl Node {
     /// When the store, gossip or a replica does not start.
     pub async fn start(parts: NodeParts) -> Result<Arc<Self>, StartError> {
         let me = parts.cluster.me;
+        let purge_every = parts.cluster.purge_every;
         let cluster = Cluster::open(parts.cluster).await?;
         let cluster_port = Arc::clone(&cluster.cluster_port) as Arc<dyn ClusterPort>;
         let media = parts.media.map(|(options, secret)| {
@@ -110,7 +111,9 @@ impl Node {
             push,
             cluster,
             edge,
-            _clean_media: media.as_ref().map(|(media, _)| media.keep_clean()),
+            _clean_media: media
+                .as_ref()
+                .map(|(media, _)| media.keep_clean(purge_every)),
             media,
             search,
             listeners: parts.listeners,

@@ -20,6 +20,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::boot::Running;
+use crate::expired_report;
 use crate::health::Health;
 use crate::questions;
 use answers::{Disk, GroupReport, LargeGroup, NodeReport, PersonReport, Wanted, by_name};
@@ -70,6 +71,13 @@ pub(crate) fn start(running: &Arc<Running>) -> AbortOnDropHandle<()> {
     serve(running, answers::GROUP, |running, group: String| {
         group_report(running, &group)
     });
+    serve(
+        running,
+        expired_report::TOPIC,
+        |running, question: (u32, expired_report::Limits)| {
+            expired_report::of_shard(&running.node.cluster, question)
+        },
+    );
     serve(running, answers::PERSON, |running, user: String| {
         person_report(running, &user)
     });

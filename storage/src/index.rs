@@ -7,6 +7,7 @@
 mod build;
 mod check;
 mod cut;
+mod deleted;
 mod find;
 mod mentions;
 mod outline;
@@ -34,6 +35,7 @@ use sizes::Sizes;
 use crate::{Batch, Layer, Op, Place, Read, Store, StoreError, Table, keys, value};
 
 pub use check::check_index;
+pub use deleted::{DeletedRange, deleted_ranges};
 pub use find::{Sorted, member_counts, members};
 pub use mentions::mentions;
 pub use readers::{ReadersOf, find_readers, readers};

@@ -32,8 +32,9 @@ pub use batch::{Batch, Op};
 pub use commit::{Commit, CommitOptions, Done, TaskCommit, ThreadCommit};
 pub use error::StoreError;
 pub use index::{
-    Indexed, ROLES, ReadersOf, Recalled, Sorted, check_index, find_readers, find_tombstones,
-    is_withdrawn, member_counts, members, mentions, messages, readers, recalled_entries, threads,
+    DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, check_index, deleted_ranges,
+    find_readers, find_tombstones, is_withdrawn, member_counts, members, mentions, messages,
+    readers, recalled_entries, threads,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

@@ -50,7 +50,7 @@ impl proto::Head {
     /// a copy that starts later. `None` if the copy begins with the first entry.
     #[must_use]
     pub fn before_first(&self) -> Option<&proto::Floor> {
-        let floor = self.floor.as_ref().map_or(0, |floor| floor.seq);
+        let floor = self.floor_seq();
         let start = self.start.as_ref().filter(|start| start.seq > floor);
         start.or(self.floor.as_ref())
     }

@@ -46,6 +46,9 @@ pub const APPEND_PACKET: i32 = 19;
 pub const APPEND_SETTINGS: i32 = 25;
 /// The same for a change of the application's data of the group.
 pub const APPEND_GROUP_DATA: i32 = 26;
+/// A bit in the kind of an [`Append`](crate::proto::Append) that sets a timer or a period. Nodes
+/// that would keep the messages for ever refuse such a kind.
+pub const APPEND_EXPIRING: i32 = 256;
 
 /// The nick of a message for which the caller of a webhook chose a name. Every client shows the
 /// nick, so the caller cannot pose as a member.

@@ -12,6 +12,7 @@ pub mod deflate;
 pub mod duration;
 pub mod entry;
 pub mod error;
+pub mod expiry;
 pub mod frame;
 mod hidden;
 // Decodes every message: compiled for tests and fuzzers only, it costs a minute.

@@ -7,6 +7,8 @@ use std::time::Duration;
 
 pub mod previews;
 
+pub mod retention;
+
 /// Maximum size of a frame of the client protocol, in bytes. Beyond it the session is
 /// closed with `frame_too_large` before the frame is read.
 pub const CLIENT_FRAME_MAX: usize = 256 * 1024;

@@ -37,6 +37,8 @@ struct All {
     bytes: Bytes,
     /// The end of each entry in `bytes`.
     ends: Vec<usize>,
+    /// The earliest end of a timer among the entries with a text, in milliseconds since 1970.
+    erase_at_ms: Option<u64>,
 }
 
 impl Run {
@@ -57,8 +59,10 @@ impl Run {
             SealedEntry::decode(bytes.slice(end - entry.encoded_len()..*end))
                 .unwrap_or_else(|_| entry.clone())
         });
+        let with_text = entries.iter().filter(|entry| !entry.is_erased());
         let all = All {
             first,
+            erase_at_ms: with_text.filter_map(SealedEntry::erase_at_ms).min(),
             entries: shared.collect(),
             bytes: bytes.clone(),
             ends,
@@ -193,6 +197,17 @@ impl LogPage {
         self.slice.entries.retain(stays);
         for run in &mut self.runs {
             *run = run.part(seq, u64::MAX);
+        }
+    }
+
+    /// Erases the entries whose timers have ended. Runs without such an entry stay shared.
+    pub fn erase_due(&mut self, now_ms: u64) {
+        let is_due = |run: &Run| run.all.erase_at_ms.is_some_and(|at| at <= now_ms);
+        if self.runs.iter().any(is_due) {
+            *self = LogSlice::from(std::mem::take(self)).into();
+        }
+        for entry in &mut self.slice.entries {
+            entry.erase_if_due(now_ms);
         }
     }
 

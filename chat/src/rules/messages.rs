@@ -100,7 +100,7 @@ pub(crate) fn recall(group: &mut Group, request: &Request) -> Answer {
     }
     let header = group.commit(request, actor.nick())?;
     if group.supports(version::APPLY_CHAT) && !responses.closed {
-        settings::unpin_recalled(group, request)?;
+        settings::unpin_recalled(group, &request.append.id, seq)?;
         reactions::close(group, seq, responses)?;
     }
     committed(&header)

@@ -29,15 +29,18 @@ pub fn begins_thread(entry: &EntryHeader) -> bool {
 /// # Errors
 /// If not.
 pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result<(), Fault> {
-    let pins = SettingsChange {
+    let is_direct = group.kind() == GroupKind::Direct;
+    let of_members = SettingsChange {
         pin: change.pin,
         unpin: change.unpin,
+        keep_ms: change.keep_ms.filter(|_| is_direct),
+        keep_messages: change.keep_messages.filter(|_| is_direct),
         ..SettingsChange::default()
     };
     let least = match group.kind() {
         GroupKind::Group if needs_home(change) => Role::Owner,
         GroupKind::Group => Role::Admin,
-        _ if *change == pins => Role::Member,
+        _ if *change == of_members => Role::Member,
         _ => {
             let detail = "only ordinary groups have these settings";
             return Err(Fault::new(Code::Forbidden, detail));
@@ -45,6 +48,10 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
     };
     match role >= least as i32 {
         true => Ok(()),
+        false if change.sets_period() => {
+            let detail = "only the owner decides how long the group keeps messages";
+            Err(Fault::new(Code::Forbidden, detail))
+        }
         false if least == Role::Owner => {
             let detail = "only the owner decides who may join and post, and how many members fit";
             Err(Fault::new(Code::Forbidden, detail))
@@ -56,7 +63,10 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
 /// Whether the change decides who may do what, and therefore must wait for the home of the group.
 #[must_use]
 pub fn needs_home(change: &SettingsChange) -> bool {
-    change.open.is_some() || change.member_cap.is_some() || change.rules.is_some()
+    change.open.is_some()
+        || change.member_cap.is_some()
+        || change.rules.is_some()
+        || change.sets_period()
 }
 
 /// Whether a member with this role may add other users.

@@ -1,6 +1,8 @@
 //! Changes of a group's settings. Those of its name, topic, announcement and pins change the
 //! profile, and the others the row of the group.
 
+use std::ops::RangeInclusive;
+
 use bytes::Bytes;
 use folkmoot_crdt::profile::{Profile, ProfileError};
 use folkmoot_wire::entry::{APPEND_GROUP_DATA, APPEND_SETTINGS};
@@ -9,7 +11,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::Unit;
-use folkmoot_wire::{Code, Fault, app_data, limits, version};
+use folkmoot_wire::{Code, Fault, app_data, expiry, limits, version};
 
 use super::{posting, profile, reactions};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
@@ -48,7 +50,11 @@ pub(crate) fn change(group: &mut Group, request: &Request) -> Answer {
     }
 }
 
-fn set(group: &mut Group, request: &Request, change: SettingsChange) -> Answer {
+fn set(group: &mut Group, request: &Request, mut change: SettingsChange) -> Answer {
+    if !group.supports(version::APPLY_RETENTION) {
+        // Older replicas do not know these fields.
+        (change.keep_ms, change.keep_messages) = (None, None);
+    }
     let actor = group.require_member(request)?;
     posting::may_set(&actor.group, actor.sender.rank(), &change)?;
     check(&change, group.text_unit())?;
@@ -62,6 +68,8 @@ fn set(group: &mut Group, request: &Request, change: SettingsChange) -> Answer {
         open: change.open.unwrap_or(actor.group.open),
         member_cap: change.member_cap.unwrap_or(actor.group.member_cap),
         rules: change.rules.or(actor.group.rules),
+        keep_ms: change.keep_ms.unwrap_or(actor.group.keep_ms),
+        keep_messages: change.keep_messages.unwrap_or(actor.group.keep_messages),
         picture: match change.picture {
             Some(picture) if picture.thumbnail.is_empty() => picture.object,
             Some(picture) => picture.thumbnail,
@@ -112,9 +120,8 @@ fn check_new_pin(group: &mut Group, request: &Request, before: &Profile, seq: u6
     Ok(())
 }
 
-/// Removes the pin of a message that is being recalled.
-pub(super) fn unpin_recalled(group: &mut Group, request: &Request) -> Result<(), ApplyError> {
-    let seq = request.append.target;
+/// Removes the pin of a message that is being recalled. `id` names the change.
+pub(super) fn unpin_recalled(group: &mut Group, id: &[u8], seq: u64) -> Result<(), ApplyError> {
     // Loading a long document takes milliseconds, and most messages were never pinned. The
     // documents are not compressed, so the bytes of one contain all of its keys.
     let document: Bytes = group.row_or_default(RowKey::Profile)?;
@@ -123,18 +130,29 @@ pub(super) fn unpin_recalled(group: &mut Group, request: &Request) -> Result<(),
     if !parts.any(|part| part == key.as_bytes()) {
         return Ok(());
     }
-    let before = profile::load(group)?;
-    if !before.pins().contains(&seq) {
-        return Ok(());
+    unpin(group, id, &(seq..=seq))
+}
+
+/// Removes the pins of these messages. `id` names the change.
+pub(super) fn unpin(
+    group: &mut Group,
+    id: &[u8],
+    seqs: &RangeInclusive<u64>,
+) -> Result<(), ApplyError> {
+    for seq in profile::load(group)?.pins() {
+        if !seqs.contains(&seq) {
+            continue;
+        }
+        let unpin = SettingsChange {
+            unpin: seq,
+            ..SettingsChange::default()
+        };
+        // The change makes the content smaller, so it always fits.
+        let after = edited(&profile::load(group)?, id, &unpin)
+            .map_err(|error| ApplyError::corrupt(group.id(), error))?;
+        profile::put(group, &after)?;
     }
-    let unpin = SettingsChange {
-        unpin: seq,
-        ..SettingsChange::default()
-    };
-    // The change makes the content smaller, so it always fits.
-    let after = edited(&before, &request.append.id, &unpin)
-        .map_err(|error| ApplyError::corrupt(group.id(), error))?;
-    profile::put(group, &after)
+    Ok(())
 }
 
 /// The profile after a change. All replicas make the same bytes.
@@ -197,6 +215,7 @@ fn check(change: &SettingsChange, unit: Unit) -> Result<(), Fault> {
     {
         return Err(Fault::new(Code::Invalid, "the file is not a picture"));
     }
+    expiry::check_length("the period", change.keep_ms.unwrap_or(0))?;
     let caps = 1..=limits::MEMBER_CAP_MAX;
     if change.member_cap.is_some_and(|cap| !caps.contains(&cap)) {
         let most = limits::MEMBER_CAP_MAX;

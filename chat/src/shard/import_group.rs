@@ -163,6 +163,7 @@ fn head_at(floor: Option<&Floor>) -> Head {
         Some(floor) => Head {
             seq: floor.seq,
             count: floor.count,
+            at_all: floor.at_all,
             chain: floor.chain.clone(),
             floor: Some(floor.clone()),
             ..Head::default()

@@ -37,6 +37,8 @@ pub(crate) fn split_off(state: &mut State, split: SplitOff) -> Answer {
         outbox_waits: undelivered(&state.applied),
         last_hlc: state.applied.last_hlc,
         moves: state.applied.moves,
+        has_deadlines: state.applied.has_deadlines,
+        cut_fence: state.applied.cut_fence,
         slots: Some(slot_range(theirs)),
         ..StoredApplied::default()
     };

@@ -152,6 +152,41 @@ impl Group<'_> {
         }
     }
 
+    /// Removes the hashes of the entries `first..=last` from their records: a hash has no salt,
+    /// so somebody could guess a short text from it.
+    pub(super) fn erase_content_hashes(&mut self, first: u64, last: u64) -> Result<(), ApplyError> {
+        let now = self.last_hlc()?;
+        let oldest_ms =
+            (now.millis()).saturating_sub(limits::DEDUP_WINDOW_MS + limits::HLC_DRIFT_MS);
+        for seq in (first..=last).rev() {
+            let header = self.header(seq)?;
+            let Some(header) = header.filter(|it| Hlc::from_u64(it.hlc).millis() >= oldest_ms)
+            else {
+                break;
+            };
+            let (Ok(id), Ok(user)) = (
+                ClientMsgId::from_slice(&header.client_msg_id),
+                keys::dedup::user_of(&header.sender),
+            ) else {
+                continue;
+            };
+            let key = key(&self.id, (user, DeviceId(header.device)), &id);
+            if !self.is_expired(&id)? && self.state.view.get(Table::Dedup, &key)?.is_some() {
+                let record = record_of(&header, Bytes::from_static(&[0; HASH_LEN]));
+                let record = value::encode_value(&record);
+                self.state.view.put(Table::Dedup, key, record);
+            }
+        }
+        self.delete_expired_records(now);
+        Ok(())
+    }
+
+    /// Deletes the records of a group that has lost its members. It never makes an entry again.
+    pub(crate) fn delete_all_records(&mut self) {
+        let (from, to) = keys::dedup::group_range(&self.id);
+        self.state.view.forget_range(Table::Dedup, from, to);
+    }
+
     fn delete_expired_records(&mut self, now: Hlc) {
         let Some(cutoff) = now.millis().checked_sub(limits::DEDUP_WINDOW_MS) else {
             return;
@@ -283,6 +318,10 @@ fn content_hash(request: &Request) -> Bytes {
         hasher.update(mention);
     }
     hasher.update(&append.body);
+    // Hashes of earlier releases must still match.
+    if append.keep_ms > 0 {
+        hasher.update(&append.keep_ms.to_be_bytes());
+    }
     Bytes::copy_from_slice(&hasher.finalize().as_bytes()[..HASH_LEN])
 }
 

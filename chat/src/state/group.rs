@@ -5,7 +5,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Table, keys};
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    EntryHeader, GroupValue, Head, HomePhase, MemberAuthority, MemberSelf, MemberValue, Row,
+    EntryHeader, Floor, GroupValue, Head, HomePhase, MemberAuthority, MemberSelf, MemberValue, Row,
     StoredDue,
 };
 use folkmoot_wire::row::{self, RowKey};
@@ -156,6 +156,24 @@ impl Group<'_> {
         let entry = self.state.view.entry(&self.id, seq)?;
         let header = entry.map(|entry| entry.decode_header()).transpose();
         header.map_err(|error| ApplyError::corrupt(self.id, format!("entry {seq}: {error}")))
+    }
+
+    /// Deletes the entries up to and including `seq`.
+    pub(crate) fn raise_floor(&mut self, seq: u64) -> Result<(), ApplyError> {
+        let (Some(header), Some(sealed)) =
+            (self.header(seq)?, self.state.view.entry(&self.id, seq)?)
+        else {
+            return Ok(());
+        };
+        let first = self.head()?.unwrap_or_default().floor_seq() + 1;
+        self.erase_content_hashes(first, seq)?;
+        let floor = Floor::at(&header, &sealed);
+        self.state.view.raise_floor(&self.id, floor)
+    }
+
+    /// The oldest version of the meta shard's state from which a cut may come.
+    pub(crate) fn cut_fence(&self) -> u64 {
+        self.state.applied.cut_fence
     }
 
     /// The age of the next change without an entry. `value`: the row of the group.

@@ -5,7 +5,7 @@ use folkmoot_wire::proto::row::Value;
 use folkmoot_wire::proto::{
     AccountValue, ApplicantValue, BotsValue, ContactValue, CredentialsValue, CursorValue,
     DeliveredValue, DepartureValue, GroupValue, InvitesValue, ListedValue, MemberValue, OwnValue,
-    PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue,
+    PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
 
 /// The content of one kind of row.
@@ -54,4 +54,5 @@ row_values! {
     Reaction(ReactionValue),
     Reactions(ReactionsValue),
     Sessions(SessionsValue),
+    Timer(TimerValue),
 }

@@ -5,8 +5,9 @@ use folkmoot_crdt::counts::Running;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::{self, Chain};
 use folkmoot_wire::proto::{
-    Committed, CursorValue, EntryHeader, Epoch, Head, SealedEntry, outcome,
+    Committed, CursorValue, EntryHeader, Epoch, Head, Kind, SealedEntry, TimerValue, outcome,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, MessageId, UserId, version};
 
 use super::State;
@@ -38,9 +39,25 @@ impl Group<'_> {
         if !has_chat {
             header.holds = 0;
         }
+        header.erase_at_ms = self.erase_at_ms(request)?;
         let header = self.place(header, append.salt.clone(), append.body.clone())?;
+        if append.keep_ms > 0 {
+            self.put(RowKey::Timer(header.erase_at_ms, header.seq), TimerValue {})?;
+        }
         self.remember(request, &header);
         Ok(header)
+    }
+
+    /// When the entry of `request` disappears; 0: it has no timer.
+    fn erase_at_ms(&mut self, request: &Request) -> Result<u64, ApplyError> {
+        Ok(match (request.kind, request.append.keep_ms) {
+            (Kind::Edit, _) => {
+                let message = self.header(request.append.target)?;
+                message.map_or(0, |message| message.erase_at_ms)
+            }
+            (_, 0) => 0,
+            (_, keep_ms) => self.next_hlc()?.millis().saturating_add(keep_ms),
+        })
     }
 
     /// Appends an entry that nobody has sent.

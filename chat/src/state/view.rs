@@ -13,7 +13,7 @@ use foldhash::fast::RandomState;
 use folkmoot_crdt::digest::{Fingerprint, RowSetDigest};
 use folkmoot_storage::{Batch, Direction, Keyspace, Read, Table, keys, value};
 use folkmoot_wire::entry::Chain;
-use folkmoot_wire::proto::{Covers, CursorValue, GroupPush, Head, Row, SealedEntry, row};
+use folkmoot_wire::proto::{Covers, CursorValue, Floor, GroupPush, Head, Row, SealedEntry, row};
 use folkmoot_wire::row::{RowKey, tombstone_of};
 use folkmoot_wire::{GroupId, RegionId, UserId};
 
@@ -281,6 +281,10 @@ impl View {
         group: &GroupId,
         seq: u64,
     ) -> Result<Option<SealedEntry>, ApplyError> {
+        // The store may not have the last cut yet. Until it has, the head stays in the cache.
+        if matches!(self.heads.get(group), Some(Some(head)) if seq <= head.floor_seq()) {
+            return Ok(None);
+        }
         match self.get(Table::Log, &keys::log::key(group, seq))? {
             Some(bytes) => Ok(Some(value::decode_value(bytes)?)),
             None => Ok(None),
@@ -310,6 +314,31 @@ impl View {
         touched.entries.push(entry);
         touched.cursors.extend(cursor);
         self.heads.insert(group, Some(head));
+    }
+
+    /// Deletes the entries up to a new floor.
+    pub(super) fn raise_floor(&mut self, group: &GroupId, floor: Floor) -> Result<(), ApplyError> {
+        let (from, to) = keys::log::range(group, 0, floor.seq + 1);
+        self.ops.delete_range(Table::Log, from, to);
+        let head = Head {
+            floor: Some(floor),
+            ..self.head(group)?.unwrap_or_default()
+        };
+        self.begin(group, head);
+        Ok(())
+    }
+
+    /// The groups in which the current batch wrote a timer, or the row of a group with a period.
+    pub(super) fn groups_with_new_deadlines(&self) -> impl Iterator<Item = GroupId> {
+        let is_deadline = |changed: &Changed| match changed.now.as_ref().map(|row| &row.value) {
+            Some(Some(row::Value::Timer(_))) => true,
+            Some(Some(row::Value::Group(value))) => value.keep_ms > 0 || value.keep_messages > 0,
+            _ => false,
+        };
+        let touched = self.touched.iter();
+        touched
+            .filter(move |(_, touched)| touched.rows.values().any(is_deadline))
+            .map(|(group, _)| *group)
     }
 
     /// Changes a row, and pushes the change to the followers.

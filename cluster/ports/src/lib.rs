@@ -35,7 +35,7 @@ use folkmoot_wire::proto::{
     Visited, command, media_reply, meta_command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, without};
 use prost::Message;
 use tokio::time::Instant;
 
@@ -133,6 +133,9 @@ pub trait HeadCounters: Message + Default + Clone + From<Head> {
     /// Number of entries so far that mention all members.
     fn at_all(&self) -> u64;
 
+    /// The same two numbers for the deleted entries.
+    fn deleted(&self) -> DeletedCounts;
+
     /// Removes the fields that only concern the copy from which the head was read.
     #[must_use]
     fn for_others(self) -> Self {
@@ -149,6 +152,14 @@ impl HeadCounters for Head {
         self.at_all
     }
 
+    fn deleted(&self) -> DeletedCounts {
+        let floor = self.floor.as_ref();
+        DeletedCounts {
+            count: floor.map_or(0, |floor| floor.count),
+            at_all: floor.map_or(0, |floor| floor.at_all),
+        }
+    }
+
     fn for_others(self) -> Self {
         Head::for_others(self)
     }
@@ -161,9 +172,24 @@ pub struct Counts {
     pub count: u64,
     #[prost(uint64, tag = "5")]
     pub at_all: u64,
+    #[prost(message, optional, tag = "7")]
+    pub deleted: Option<DeletedCounts>,
+}
+
+/// The counters of a `Floor`, without its other fields.
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+pub struct DeletedCounts {
+    #[prost(uint64, tag = "2")]
+    pub count: u64,
+    #[prost(uint64, tag = "4")]
+    pub at_all: u64,
 }
 
 impl HeadCounters for Counts {
+    fn deleted(&self) -> DeletedCounts {
+        self.deleted.unwrap_or_default()
+    }
+
     fn count(&self) -> u64 {
         self.count
     }
@@ -178,6 +204,7 @@ impl From<Head> for Counts {
         Self {
             count: head.count,
             at_all: head.at_all,
+            deleted: head.floor.is_some().then(|| head.deleted()),
         }
     }
 }
@@ -192,20 +219,30 @@ pub struct ReadState<H = Head> {
 }
 
 impl<H: HeadCounters> ReadState<H> {
+    /// The running count up to which the user has read everything, or nobody can read it any longer.
+    #[must_use]
+    pub fn read_count(&self) -> u64 {
+        let read = self.cursor.as_ref().map_or(0, |cursor| cursor.count);
+        without!(UnreadFromFloor => { return read; });
+        read.max(self.head.as_ref().map_or(0, |head| head.deleted().count))
+    }
+
     /// Number of unread entries.
     #[must_use]
     pub fn unread(&self) -> u64 {
-        let read = self.cursor.as_ref().map_or(0, |cursor| cursor.count);
         let head = self.head.as_ref().map_or(0, H::count);
-        head.saturating_sub(read)
+        head.saturating_sub(self.read_count())
     }
 
     /// Number of unread entries that mention all members.
     #[must_use]
     pub fn unread_at_all(&self) -> u64 {
         let read = self.cursor.as_ref().map_or(0, |cursor| cursor.at_all);
-        let head = self.head.as_ref().map_or(0, H::at_all);
-        head.saturating_sub(read)
+        let unread = |head: &H| {
+            head.at_all()
+                .saturating_sub(read.max(head.deleted().at_all))
+        };
+        self.head.as_ref().map_or(0, unread)
     }
 
     /// Raises the cursor to this running count. The edge of a user knows it before the home.
@@ -497,7 +534,8 @@ pub trait ClusterPort: Send + Sync + 'static {
         wanted: &ReadersWanted,
     ) -> Result<FoundMembers, Fault>;
 
-    /// Reads single messages or a thread, from the entry `visible_from` on.
+    /// Reads single messages or a thread, from the entry `visible_from` on. Messages that have
+    /// expired are missing or erased.
     ///
     /// # Errors
     /// When no node that has the entries can be reached.
@@ -508,17 +546,38 @@ pub trait ClusterPort: Send + Sync + 'static {
         visible_from: u64,
     ) -> Result<Messages, Fault>;
 
+    /// As [`ClusterPort::messages`], with those that have expired and are still stored.
+    ///
+    /// # Errors
+    /// When no node that has the entries can be reached.
+    async fn stored_messages(
+        &self,
+        group: GroupId,
+        wanted: GetMessages,
+    ) -> Result<Messages, Fault> {
+        self.messages(group, wanted, 0).await
+    }
+
     /// Counts the replies in the threads that begin with the entries `from` to `to`.
     ///
     /// # Errors
     /// When no node that has the entries can be reached.
     async fn threads(&self, group: GroupId, from: u64, to: u64) -> Result<Threads, Fault>;
 
-    /// Reads entries of a group.
+    /// Reads entries of a group. Those that have expired count as deleted: the head of the page
+    /// has a floor after them, or they are erased.
     ///
     /// # Errors
     /// When no node that has the entries can be reached.
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault>;
+
+    /// As [`ClusterPort::log`], with the entries that have expired and are still stored.
+    ///
+    /// # Errors
+    /// When no node that has the entries can be reached.
+    async fn stored_log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
+        self.log(group, range).await
+    }
 
     /// Follows a group in full, because the first session of this node has activated it.
     /// Returns when the local copy has caught up with its upstream.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use folkmoot_storage::Place;
 use folkmoot_storage::keys::slots::{self, Slots, has_slot};
-use folkmoot_wire::proto::{MetaState, NodeRecord, ShardRecord};
+use folkmoot_wire::proto::{MetaState, NodeRecord, RetentionLimits, ShardRecord};
 use folkmoot_wire::{GroupId, NodeId, RegionId, ShardId, Slot};
 
 use folkmoot_chat::directory_place;
@@ -168,6 +168,13 @@ impl Placement {
     #[must_use]
     pub fn state(&self) -> &Arc<MetaState> {
         &self.state
+    }
+
+    /// The limits for the age of messages that the operator enforces.
+    #[must_use]
+    pub fn retention_limits(&self) -> RetentionLimits {
+        let retention = self.state.retention.as_ref();
+        retention.and_then(|all| all.enforced).unwrap_or_default()
     }
 
     /// All shards except the meta shard.

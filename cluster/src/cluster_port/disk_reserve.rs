@@ -42,6 +42,7 @@ fn needs_space(op: &command::Op) -> bool {
     }
     op.append().is_some_and(|append| {
         matches!(append.kind, APPEND_POLL | APPEND_PACKET)
+            || append.keep_ms > 0
             || matches!(
                 append.kind(),
                 Kind::Message | Kind::Action | Kind::Notice | Kind::Edit | Kind::Create

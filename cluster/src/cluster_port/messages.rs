@@ -3,7 +3,8 @@
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Place;
 use folkmoot_wire::proto::{
-    FetchMessages, FetchThreads, Messages, Threads, node_reply, node_request,
+    ExpiryCheck, FetchMessages, FetchThreads, GetMessages, Messages, Threads, node_reply,
+    node_request,
 };
 use folkmoot_wire::{Code, Fault, GroupId};
 
@@ -11,7 +12,33 @@ use crate::cluster_port::NodePort;
 use crate::cluster_port::reads::is_unreachable;
 
 impl NodePort {
-    pub(crate) async fn messages_of(
+    /// Reads messages, wherever the home of the group is.
+    pub(super) async fn find_messages(
+        &self,
+        group: GroupId,
+        wanted: GetMessages,
+        visible_from: u64,
+        expiry: Option<ExpiryCheck>,
+    ) -> Result<Messages, Fault> {
+        let wanted = &GetMessages {
+            group: group.to_bytes(),
+            ..wanted
+        };
+        self.read_router
+            .with_home_of(&group, |shard| async move {
+                let fetch = FetchMessages {
+                    shard: shard.id.0,
+                    as_voter: true,
+                    wanted: Some(wanted.clone()),
+                    visible_from,
+                    expiry,
+                };
+                self.messages_of(&shard, &group, fetch).await
+            })
+            .await
+    }
+
+    async fn messages_of(
         &self,
         shard: &Shard,
         group: &GroupId,

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use folkmoot_ports::{FoundMembers, LogRange, MembersWanted, Readers, ReadersWanted, is_member};
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::page::LogPage;
-use folkmoot_wire::proto::{FetchLog, FetchRows, Row, node_reply, node_request, row};
+use folkmoot_wire::proto::{ExpiryCheck, FetchLog, FetchRows, Row, node_reply, node_request, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 
@@ -115,6 +115,7 @@ impl NodePort {
         shard: &Shard,
         group: &GroupId,
         range: LogRange,
+        expiry: Option<ExpiryCheck>,
     ) -> Result<LogPage, Fault> {
         let request = node_request::Request::FetchLog(FetchLog {
             group: group.to_bytes(),
@@ -127,16 +128,20 @@ impl NodePort {
             shard: shard.id.0,
             as_voter: true,
             late: false,
+            expiry,
         });
         let read_router = &self.read_router;
         let answer = match read_router.from_home(shard, group, request.clone()).await? {
-            None => match read_router
-                .read_locally(shard, group, |place| read_router.reads.log(place, range))
-            {
+            None => match read_router.read_locally(shard, group, |place| {
+                read_router
+                    .reads
+                    .unexpired_log(place, range, expiry.as_ref())
+            }) {
                 Err(fault) if self.should_ask_others(shard, group, &range, &fault).await? => {
                     // A request for a single entry does not need a whole block.
                     if fault.code == Code::NotHere
                         && range.reader.is_some()
+                        && !self.has_period(shard, group, expiry)?
                         && let Some(page) = read_router.older(shard, group, &range).await
                     {
                         return Ok(page);
@@ -153,6 +158,27 @@ impl NodePort {
         match answer {
             node_reply::Reply::Log(slice) => Ok(slice.into()),
             _ => Err(Code::Internal.into()),
+        }
+    }
+
+    /// Whether a period hides entries of the group. Only a copy that has them knows which.
+    fn has_period(
+        &self,
+        shard: &Shard,
+        group: &GroupId,
+        expiry: Option<ExpiryCheck>,
+    ) -> Result<bool, Fault> {
+        let reads = &self.read_router.reads;
+        expiry.map_or(Ok(false), |check| {
+            reads.has_period(&shard.place(*group), &check)
+        })
+    }
+
+    /// What readers need to hide the entries that have expired by now.
+    pub(super) fn expiry_check(&self) -> ExpiryCheck {
+        ExpiryCheck {
+            now_ms: self.stamps.wall_ms(),
+            limits: Some(self.view.placement().retention_limits()),
         }
     }
 

@@ -139,10 +139,11 @@ impl LogScrubber {
     fn put(&self, place: &Place, seq: u64, sealed: &SealedEntry) -> Result<Chain, NotYet> {
         let chain = folkmoot_wire::entry::chain_from(&sealed.chain);
         let chain = chain.map_err(|_| NotYet::Nobody(seq))?;
-        // The copy may have been deleted. It is then copied as a whole.
+        // The copy may have been deleted, and is then copied as a whole. Or a cut has deleted the
+        // entry, which must not come back.
         let (keyspace, group) = (place.keyspace(&*self.store), &place.group);
         let head = log::read_head(&keyspace, group)?;
-        if head.is_some_and(|head: Head| head.seq >= seq) {
+        if head.is_some_and(|head: Head| (head.seq_before_first() + 1..=head.seq).contains(&seq)) {
             let mut batch = Batch::new();
             let key = keys::log::key(group, seq);
             // The other node may not have seen the recall of this message yet.

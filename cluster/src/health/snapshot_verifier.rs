@@ -100,7 +100,7 @@ impl SnapshotVerifier {
         let last = end.map_or_else(|| to.clone(), |(place, _)| keys::successor(&place.key()));
         each_head(state, first, &last, |place, head| {
             // A voter's log begins after its floor, whatever the head says.
-            let floor = head.floor.as_ref().map_or(0, |floor| floor.seq);
+            let floor = head.floor_seq();
             let mut run = (floor + 1, head.seq);
             if let Some((_, seq)) = begin.filter(|(of, _)| *of == place) {
                 run.0 = run.0.max(seq);

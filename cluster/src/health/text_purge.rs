@@ -1,9 +1,8 @@
-//! Removes the texts of recalled messages from the files of this node. A recall erases the text
-//! from every log at once, but former values remain in table files, in the write-ahead log, and in
-//! the Raft logs.
+//! Removes the texts of recalled and deleted messages from the files of this node, which also frees
+//! their space. A recall or a cut changes every log at once, but former values remain in table
+//! files, in the write-ahead log, and in the Raft logs.
 //!
-//! A copy that no client has open does not receive recalls, so this also brings such copies up to
-//! date.
+//! A copy that no client has open receives neither, so this also brings such copies up to date.
 
 #[cfg(test)]
 mod tests;
@@ -16,13 +15,14 @@ use bytes::Bytes;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{
-    Batch, Commit, Place, Recalled, Store, StoreError, Table, keys, recalled_entries,
+    Batch, Commit, DeletedRange, Place, Recalled, Store, StoreError, Table, deleted_ranges, keys,
+    recalled_entries,
 };
 use folkmoot_wire::{Code, Fault, GroupId};
 use futures_util::stream::{self, StreamExt};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::node_number;
@@ -44,6 +44,8 @@ const PURGE: Duration = Duration::from_secs(60);
 const PURGE_AGAIN: Duration = Duration::from_millis(100);
 /// A node that restarts often must purge too, so the first time comes early.
 const FIRST: u32 = 24;
+/// How often a waiting purge checks whether the disk is short of space.
+const DISK_CHECK: Duration = Duration::from_mins(5);
 
 /// Removes recalled texts from the files.
 pub struct TextPurge {
@@ -67,7 +69,7 @@ impl TextPurge {
         let mut pause = self.every / FIRST;
         let mut walk = LogWalk::resume(&*self.store, keys::node::UPDATED);
         loop {
-            sleep(pause).await;
+            self.wait(pause).await;
             pause = self.every;
             match self.update_copies(&mut walk).await {
                 Ok(true) => {}
@@ -81,7 +83,7 @@ impl TextPurge {
                 Ok(0) => {}
                 Ok(entries) => tracing::info!(
                     entries,
-                    "removed the texts of recalled messages from the files of the store"
+                    "removed the texts of recalled and deleted messages from the files of the store"
                 ),
                 Err(error) => {
                     tracing::warn!(%error, "cannot remove the texts of recalled messages from the files of the store: trying again");
@@ -90,9 +92,25 @@ impl TextPurge {
         }
     }
 
-    /// Returns the number of entries whose former texts are gone.
+    /// Waits for `pause`, or until the disk is short of space that deleted entries still take.
+    async fn wait(&self, pause: Duration) {
+        let (view, me) = (&self.read_router.view, self.read_router.peers.me());
+        let can_free = || deleted_ranges(&*self.store, &[], 1).is_ok_and(|all| !all.is_empty());
+        let is_short = async {
+            loop {
+                sleep_until(view.next_beat(DISK_CHECK)).await;
+                if view.short_of_disk().contains(&me) && can_free() {
+                    return;
+                }
+            }
+        };
+        let _ = timeout(pause, is_short).await;
+    }
+
+    /// Returns the number of recalled entries and deleted ranges whose former texts are gone.
     async fn purge(&self) -> Result<usize, StoreError> {
-        let has_entries = !recalled_entries(&*self.store, 1)?.is_empty();
+        let has_entries = !recalled_entries(&*self.store, 1)?.is_empty()
+            || !deleted_ranges(&*self.store, &[], 1)?.is_empty();
         let mut done = Batch::new();
         for voter in self.local_replicas.all() {
             self.purge_commands(&voter, has_entries, &mut done).await?;
@@ -108,6 +126,18 @@ impl TextPurge {
             purged += entries.len();
             let store = Arc::clone(&self.store);
             self.run_blocking(move || rewrite(&*store, &entries))
+                .await?;
+        }
+        let mut after = Bytes::new();
+        loop {
+            let ranges = deleted_ranges(&*self.store, &after, ENTRIES)?;
+            let Some(last) = ranges.last() else {
+                break;
+            };
+            after = last.note.clone();
+            purged += ranges.len();
+            let store = Arc::clone(&self.store);
+            self.run_blocking(move || rewrite_ranges(&*store, &ranges))
                 .await?;
         }
         self.store.write(done)?;
@@ -248,6 +278,30 @@ fn rewrite(store: &dyn Store, entries: &[Recalled]) -> Result<(), StoreError> {
     let mut batch = Batch::new();
     for entry in entries {
         batch.delete(Table::Node, entry.note.clone());
+    }
+    store.write(batch)
+}
+
+/// Rewrites the files with these deleted entries, and with the former rows and records of their
+/// groups.
+fn rewrite_ranges(store: &dyn Store, ranges: &[DeletedRange]) -> Result<(), StoreError> {
+    let of_log: Vec<_> = ranges.iter().map(|range| range.keys.clone()).collect();
+    store.rewrite(Table::Log, &of_log)?;
+    let places = of_log
+        .iter()
+        .filter_map(|(from, _)| Place::split(from).ok());
+    let of_groups: Vec<_> = places
+        .map(|(place, _)| keys::prefix_range(&place.key()))
+        .collect();
+    for table in [Table::Rows, Table::Dedup] {
+        store.rewrite(table, &of_groups)?;
+    }
+    let mut batch = Batch::new();
+    for range in ranges {
+        // A cut during the rewrite has made the range longer. It waits for the next purge.
+        if store.get(Table::Node, &range.note)?.as_ref() == Some(&range.keys.1) {
+            batch.delete(Table::Node, range.note.clone());
+        }
     }
     store.write(batch)
 }

@@ -171,7 +171,7 @@ impl EntryCache {
         if first > last {
             return Some(Vec::new());
         }
-        let floor = head.floor.as_ref().map_or(0, |floor| floor.seq);
+        let floor = head.floor_seq();
         let numbers = (first - 1) / BLOCK..=(last - 1) / BLOCK;
         let pieces = numbers.map(|number| MissingBlock {
             number,

@@ -144,9 +144,8 @@ impl LocalReads {
     /// # Errors
     /// When the store fails.
     pub fn has_all_entries(&self, place: &Place) -> Result<bool, Fault> {
-        let floor = |head: &Head| head.floor.as_ref().map_or(0, |floor| floor.seq);
         let head = self.full_head(place)?;
-        Ok(head.is_none_or(|head| head.seq_before_first() == floor(&head)))
+        Ok(head.is_none_or(|head| head.seq_before_first() == head.floor_seq()))
     }
 
     /// Reads one row.

@@ -4,11 +4,14 @@
 use folkmoot_ports::{LogRange, refusal};
 use folkmoot_storage::Place;
 use folkmoot_wire::page::LogPage;
-use folkmoot_wire::proto::{Covers, FetchLog, Head, LogSlice, MemberAuthority, MemberStatus, row};
+use folkmoot_wire::proto::{
+    Covers, ExpiryCheck, FetchLog, Head, LogSlice, MemberAuthority, MemberStatus, row,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits};
 
 use crate::read::entry_cache::{Found, MissingBlock, Source};
+use crate::read::expired::Hidden;
 use crate::read::local_reads::{LocalReads, storage};
 use crate::read::log_proof::{Page, ProofError};
 
@@ -29,6 +32,7 @@ struct Wanted {
     page: Page,
     /// Whether entries before the page were deleted.
     gone: bool,
+    hidden: Hidden,
 }
 
 impl LocalReads {
@@ -39,7 +43,20 @@ impl LocalReads {
     /// beginning, or when an entry is corrupt. When the reader is not a member according to
     /// this copy, the error for users with this status.
     pub fn log(&self, place: &Place, range: LogRange) -> Result<LogPage, Fault> {
-        self.page(place, &range, OlderPart::Missing)
+        self.unexpired_log(place, range, None)
+    }
+
+    /// As [`LocalReads::log`], without the entries that have expired according to `check`.
+    ///
+    /// # Errors
+    /// As [`LocalReads::log`].
+    pub(crate) fn unexpired_log(
+        &self,
+        place: &Place,
+        range: LogRange,
+        check: Option<&ExpiryCheck>,
+    ) -> Result<LogPage, Fault> {
+        self.page(place, &range, OlderPart::Missing, check)
     }
 
     /// The blocks that have to be fetched before [`LocalReads::older`] can answer.
@@ -47,7 +64,7 @@ impl LocalReads {
     /// # Errors
     /// As [`LocalReads::log`].
     pub fn missing(&self, place: &Place, range: &LogRange) -> Result<Vec<MissingBlock>, Fault> {
-        let wanted = self.wanted(place, range, OlderPart::Fetched)?;
+        let wanted = self.wanted(place, range, OlderPart::Fetched, None)?;
         let missing = self.cache.missing(&place.group, &wanted.head, &wanted.page);
         missing.ok_or_else(|| Code::TooLarge.into())
     }
@@ -64,16 +81,45 @@ impl LocalReads {
     /// # Errors
     /// `not_here` when not all of them are in the cache.
     pub fn older(&self, place: &Place, range: &LogRange) -> Result<LogPage, Fault> {
-        self.page(place, range, OlderPart::Fetched)
+        self.page(place, range, OlderPart::Fetched, None)
     }
 
-    fn page(&self, place: &Place, range: &LogRange, before: OlderPart) -> Result<LogPage, Fault> {
-        let Wanted { head, page, gone } = self.wanted(place, range, before)?;
+    fn page(
+        &self,
+        place: &Place,
+        range: &LogRange,
+        before: OlderPart,
+        check: Option<&ExpiryCheck>,
+    ) -> Result<LogPage, Fault> {
+        match self.read_page(place, range, before, check) {
+            // A cut may have overtaken the read.
+            Err(fault) if fault.code == Code::NotHere => {
+                self.read_page(place, range, before, check)
+            }
+            page => page,
+        }
+    }
+
+    fn read_page(
+        &self,
+        place: &Place,
+        range: &LogRange,
+        before: OlderPart,
+        check: Option<&ExpiryCheck>,
+    ) -> Result<LogPage, Fault> {
+        let Wanted {
+            mut head,
+            page,
+            gone,
+            hidden,
+        } = self.wanted(place, range, before, check)?;
         let found = match before {
             OlderPart::Fetched => self.cache.remembered(&place.group, &page),
             _ => Some(self.proven(place, &head, &page)?),
         };
         let found = found.ok_or(Code::NotHere)?;
+        let erases_newest = hidden.newest && found.end() > head.seq;
+        head.floor = hidden.floor.or(head.floor);
         let slice = LogSlice {
             group: place.group.to_bytes(),
             covers: Some(Covers {
@@ -86,10 +132,24 @@ impl LocalReads {
             gone,
         };
         let runs = found.runs;
-        Ok(LogPage { slice, runs })
+        let page = LogPage { slice, runs };
+        if !erases_newest {
+            return Ok(page);
+        }
+        let mut slice = LogSlice::from(page);
+        if let Some(newest) = slice.entries.last_mut() {
+            *newest = newest.erased();
+        }
+        Ok(slice.into())
     }
 
-    fn wanted(&self, place: &Place, range: &LogRange, before: OlderPart) -> Result<Wanted, Fault> {
+    fn wanted(
+        &self,
+        place: &Place,
+        range: &LogRange,
+        before: OlderPart,
+        check: Option<&ExpiryCheck>,
+    ) -> Result<Wanted, Fault> {
         // The head is read before the member row: a user who is removed in the meantime sees no
         // later entries.
         let head = self.full_head(place)?;
@@ -100,13 +160,20 @@ impl LocalReads {
         let Some(head) = head else {
             return Err(Code::NotHere.into());
         };
-        let (page, gone) = bounded(&head, range, authority.visible_from, before)?;
+        let hidden = self.hidden(place, &head, check)?;
+        let floor = (hidden.floor.as_ref()).map_or(head.floor_seq(), |floor| floor.seq);
+        let (page, gone) = bounded(&head, floor, range, authority.visible_from, before)?;
         if page.after > head.seq {
             // Another replica may have this entry.
             let detail = format!("the copy on this node ends at {}", head.seq);
             return Err(Fault::new(Code::NotHere, detail));
         }
-        Ok(Wanted { head, page, gone })
+        Ok(Wanted {
+            head,
+            page,
+            gone,
+            hidden,
+        })
     }
 
     /// The rights of a member, according to the local copy.
@@ -124,7 +191,7 @@ impl LocalReads {
 
     /// Reads entries and proves them with the chain. Entries that fail the proof never leave
     /// this node.
-    fn proven(&self, place: &Place, head: &Head, page: &Page) -> Result<Found, Fault> {
+    pub(super) fn proven(&self, place: &Place, head: &Head, page: &Page) -> Result<Found, Fault> {
         let source = Source {
             store: &place.keyspace(&*self.store),
             cluster: &self.cluster,
@@ -174,7 +241,8 @@ impl LocalReads {
             true => OlderPart::Optional,
             false => OlderPart::Missing,
         };
-        self.page(place, &range, before).map(LogSlice::from)
+        let page = self.page(place, &range, before, fetch.expiry.as_ref());
+        page.map(LogSlice::from)
     }
 }
 
@@ -182,6 +250,7 @@ impl LocalReads {
 /// entries before this part were deleted.
 fn bounded(
     head: &Head,
+    floor: u64,
     range: &LogRange,
     visible_from: u64,
     before: OlderPart,
@@ -197,7 +266,6 @@ fn bounded(
         max_bytes: range.max_bytes.clamp(1, limits::PAGE_BYTES),
         backward: range.backward,
     };
-    let floor = head.floor.as_ref().map_or(0, |floor| floor.seq);
     let begins = head.seq_before_first();
     if begins > floor && before != OlderPart::Fetched {
         let left_out = before == OlderPart::Optional;

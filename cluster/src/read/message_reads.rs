@@ -16,7 +16,14 @@ impl LocalReads {
     /// When the store fails.
     pub fn messages(&self, place: &Place, fetch: &FetchMessages) -> Result<Messages, Fault> {
         let wanted = fetch.wanted.as_ref().ok_or(Code::Invalid)?;
-        messages(&*self.store, place, wanted, fetch.visible_from).map_err(storage)
+        let head = self.full_head(place)?.unwrap_or_default();
+        let hidden = self.hidden(place, &head, fetch.expiry.as_ref())?;
+        let last_hidden = match hidden.newest {
+            true => head.seq,
+            false => hidden.floor.map_or(0, |floor| floor.seq),
+        };
+        let visible_from = fetch.visible_from.max(last_hidden + 1);
+        messages(&*self.store, place, wanted, visible_from).map_err(storage)
     }
 
     /// Counts the replies in threads.

@@ -548,15 +548,17 @@ impl ReadRouter {
         }
     }
 
-    /// Waits until a copy that this node follows has the entries that the home has now.
+    /// Waits until a copy that this node follows has the entries and the floor that the home has
+    /// now.
     ///
     /// # Errors
     /// When the home does not answer.
     pub(crate) async fn wait_for_home(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
         match self.home_head(shard, group).await? {
             Some(there) => {
-                self.wait_for(shard, &group, |here| here.seq >= there.seq)
-                    .await
+                let far =
+                    |here: &Head| here.seq >= there.seq && here.floor_seq() >= there.floor_seq();
+                self.wait_for(shard, &group, far).await
             }
             None => Ok(()),
         }

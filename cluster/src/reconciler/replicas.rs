@@ -17,6 +17,7 @@ use folkmoot_wire::{ShardId, safeguard};
 use super::Reconciler;
 use crate::deps::{StartError, node_number};
 use crate::health::snapshot_verifier::{Keeps, SnapshotVerifier};
+use crate::leader::cuts::Cuts;
 use crate::leader::event_stream::EventStream;
 use crate::leader::ledger_tasks::LedgerTasks;
 use crate::leader::outbox::Outbox;
@@ -265,6 +266,16 @@ impl Reconciler {
             peers: Arc::clone(&self.peers),
             view: Arc::clone(&self.view),
         };
+        let cuts = Cuts {
+            voter: voter.clone(),
+            deadlines: work.deadlines.clone(),
+            store: Arc::clone(&self.store),
+            router: Arc::clone(&self.router),
+            view: Arc::clone(&self.view),
+            stamps: Arc::clone(&self.stamps),
+            consumers: Arc::clone(&self.consumers),
+            progress: Arc::clone(&self.cuts),
+        };
         let raiser = VersionRaiser {
             voter: voter.clone(),
             store: Arc::clone(&self.store),
@@ -293,6 +304,7 @@ impl Reconciler {
         self.local_replicas.insert(voter);
         self.tasks.spawn(splitter.run(stop.clone()));
         self.tasks.spawn(collector.run(stop.clone()));
+        self.tasks.spawn(cuts.run(stop.clone()));
         self.tasks.spawn(raiser.run(stop.clone()));
         self.tasks.spawn(rehomer.run(stop.clone()));
         self.tasks.spawn(outbox.run(stop.clone()));

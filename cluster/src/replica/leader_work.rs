@@ -1,7 +1,11 @@
 //! Tells the tasks of a shard's leader that applied commands have left work for them. Most commands
 //! leave none, and then no task wakes or reads the store.
 
+use std::collections::BTreeSet;
+
 use folkmoot_chat::ChatMachine;
+use folkmoot_wire::GroupId;
+use folkmoot_wire::limits::retention::DEADLINES;
 use tokio::sync::watch;
 
 /// The signals of one replica. A receiver sees a change after the store shows it.
@@ -13,6 +17,9 @@ pub struct LeaderWork {
     pub dues: watch::Sender<u64>,
     /// Whether the shard has records of moves.
     pub has_moves: watch::Sender<bool>,
+    /// The groups that got a period or a timer since the leader last took them. With [`DEADLINES`]
+    /// of them, others may be missing.
+    pub deadlines: watch::Sender<BTreeSet<GroupId>>,
 }
 
 impl LeaderWork {
@@ -21,6 +28,19 @@ impl LeaderWork {
         set(&self.outbox, machine.outbox_version());
         set(&self.dues, machine.dues_version());
         set(&self.has_moves, machine.has_moves());
+    }
+
+    /// Notes groups in which something will expire.
+    pub(crate) fn add_deadlines(&self, groups: BTreeSet<GroupId>) {
+        if groups.is_empty() {
+            return;
+        }
+        self.deadlines.send_if_modified(|known| {
+            let was_empty = known.is_empty();
+            let room = DEADLINES.saturating_sub(known.len());
+            known.extend(groups.into_iter().take(room));
+            was_empty
+        });
     }
 
     /// Wakes all tasks, because the machine has a new state.

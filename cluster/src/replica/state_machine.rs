@@ -119,6 +119,7 @@ impl Machine for ShardMachine {
             owed: self.apply.take_owed(),
         });
         self.work.applied(&self.apply);
+        self.work.add_deadlines(self.apply.take_deadlines());
     }
 
     fn room(&self) -> Room {

@@ -12,10 +12,11 @@ pub(crate) fn effect_is_awaited(op: &command::Op) -> bool {
 
 /// As [`effect_is_awaited`], for an append.
 pub(crate) fn is_awaited(append: &Append) -> bool {
-    !matches!(
-        append.kind(),
-        Kind::Message | Kind::Action | Kind::Notice | Kind::Edit | Kind::Recall
-    )
+    append.keep_ms == 0
+        && !matches!(
+            append.kind(),
+            Kind::Message | Kind::Action | Kind::Notice | Kind::Edit | Kind::Recall
+        )
 }
 
 /// Whether the region may accept the command while the home is unreachable.

@@ -185,10 +185,18 @@ impl Inspected<'_> {
         }
     }
 
-    /// Computes the chain again from the first entry in the store. Returns the number of
+    /// Computes the chain again from the beginning of the copy. Returns the number of
     /// entries.
     fn chain(&self, read: &dyn Read, group: &GroupId, head: &Head) -> Result<u64, String> {
-        let (mut entries, mut after) = (0, 0);
+        let start = match head.before_first() {
+            Some(at) => (
+                at.seq,
+                chain_from(&at.chain).map_err(|e| e.to_string())?,
+                at.count,
+            ),
+            None => (0, genesis(&self.cluster, group), 0),
+        };
+        let (begins, mut entries, mut after) = (start.0, 0, 0);
         let mut last: Option<(u64, Chain, u64)> = None;
         loop {
             let page = log::read_entries(
@@ -209,24 +217,23 @@ impl Inspected<'_> {
                         if seq != last + 1 {
                             return Err(format!("entry {} is missing", last + 1));
                         }
-                        Some(chain)
+                        chain
                     }
-                    None if seq == 1 => Some(genesis(&self.cluster, group)),
-                    None => None,
-                };
-                let (header, chain) = match before {
-                    Some(before) => entry.verify(&before, seq).map_err(|e| e.to_string())?,
-                    None => {
-                        let header = entry.decode_header().map_err(|e| e.to_string())?;
-                        (header, chain_from(&entry.chain).map_err(|e| e.to_string())?)
+                    None if seq <= begins => {
+                        return Err(format!("it still has entry {seq}, which was deleted"));
                     }
+                    None if seq > begins + 1 => {
+                        return Err(format!("entry {} is missing", begins + 1));
+                    }
+                    None => start.1,
                 };
+                let (header, chain) = entry.verify(&before, seq).map_err(|e| e.to_string())?;
                 last = Some((seq, chain, header.count));
                 after = seq;
                 entries += 1;
             }
         }
-        let (seq, chain, count) = last.unwrap_or((0, genesis(&self.cluster, group), 0));
+        let (seq, chain, count) = last.unwrap_or(start);
         if seq != head.seq {
             return Err(format!(
                 "its log ends at entry {seq}, but its head names entry {}",

@@ -280,7 +280,7 @@ async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<Log
             reader: None,
         };
         let page = match query.node.is_empty() {
-            true => node.cluster.cluster_port.log(group, range).await,
+            true => node.cluster.cluster_port.stored_log(group, range).await,
             false => node
                 .cluster
                 .reads

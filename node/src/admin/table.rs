@@ -4,7 +4,7 @@ use super::console::{self, connections, map, now, people, previews, storage};
 use super::route::Route;
 use super::{
     audit, backup, doctor, groups, holders, homes, hooks, keys, laptops, nodes, owner_link,
-    providers, regions, roles, search_index, session, shards, views,
+    providers, regions, retention, roles, search_index, session, shards, views,
 };
 use crate::access::Right;
 
@@ -38,6 +38,12 @@ fn cluster() -> Vec<Route> {
         Route::read("/hooks", Right::SeeCluster, "Lists the hooks", hooks::list),
         Route::change("/hooks", Right::OperateCluster, "hook.add", "Adds a hook", hooks::add).body(&["url", "kinds", "groups"]),
         Route::change("/hooks/{hook}/remove", Right::OperateCluster, "hook.remove", "Removes a hook", hooks::remove),
+        Route::read("/retention", Right::OperateCluster, "Shows the limits for the age of messages, and what has expired under them", retention::show),
+        Route::change("/retention", Right::OperateCluster, "retention.propose", "Proposes limits, and shows what they would delete", retention::propose).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
+        Route::change("/retention/enforce", Right::OperateCluster, "retention.enforce", "Enforces the proposed limits: nodes delete what has expired", retention::enforce).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
+        Route::read("/holds", Right::OperateCluster, "Lists the holds", retention::holds),
+        Route::change("/holds", Right::OperateCluster, "hold.add", "Stops all deletions by time in some groups, or in all", retention::add_hold).body(&["name", "groups"]),
+        Route::change("/holds/{hold}/end", Right::OperateCluster, "hold.end", "Ends a hold: nodes delete what has expired", retention::end_hold),
     ]
 }
 

@@ -59,14 +59,20 @@ pub(super) async fn token(api: &AdminClient, args: &ArgMatches) -> anyhow::Resul
     Ok(())
 }
 
-/// Reads a duration such as `90s`, `30m`, `12h` or `7d`, in seconds.
+/// Reads a duration such as `90s`, `30m`, `12h`, `7d` or `1y`, in seconds.
 pub(super) fn seconds(text: &str) -> Result<u64, String> {
-    let units = [("s", 1), ("m", 60), ("h", 3600), ("d", 24 * 3600)];
+    let units = [
+        ("s", 1),
+        ("m", 60),
+        ("h", 3600),
+        ("d", 24 * 3600),
+        ("y", 365 * 24 * 3600),
+    ];
     let seconds = units.into_iter().find_map(|(unit, seconds)| {
         let number: u32 = text.strip_suffix(unit)?.parse().ok()?;
         Some(u64::from(number) * seconds)
     });
-    seconds.ok_or_else(|| "use a number and a unit: 90s, 30m, 12h or 7d".to_owned())
+    seconds.ok_or_else(|| "use a number and a unit: 90s, 30m, 12h, 7d or 1y".to_owned())
 }
 
 pub(super) fn text<'a>(args: &'a ArgMatches, name: &str) -> &'a str {

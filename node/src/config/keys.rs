@@ -187,7 +187,7 @@ pub const KEYS: &[Key] = &[
     key(
         "purge_every",
         "86400",
-        "seconds between two removals of recalled texts from this node's files",
+        "seconds between two removals of recalled and deleted texts from this node's files",
     ),
     key(
         "follow_people",

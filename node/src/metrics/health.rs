@@ -49,6 +49,26 @@ pub(super) fn observe(running: &Running) {
             Some(u64::from(health.is_ready())),
         ),
         (
+            "folkmoot_retention_overdue_seconds",
+            "how long the shards that this node leads have kept something that expired and has no hold",
+            Some(
+                running
+                    .node
+                    .cluster
+                    .cuts
+                    .overdue_since_ms()
+                    .map_or(0, |since_ms| {
+                        running
+                            .node
+                            .cluster
+                            .stamps
+                            .wall_ms()
+                            .saturating_sub(since_ms)
+                            / 1_000
+                    }),
+            ),
+        ),
+        (
             "folkmoot_unreachable_nodes",
             "nodes of the cluster that this node does not reach",
             Some(outage.unreachable_nodes() as u64),

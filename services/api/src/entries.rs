@@ -66,6 +66,8 @@ pub(crate) struct Entry {
     time_ms: u64,
     edited: bool,
     recalled: bool,
+    /// When the timer of the message ends, in milliseconds since 1970. Then the list leaves it out.
+    disappears_ms: Option<u64>,
     /// The message to which this one replies.
     reply_to: Option<u64>,
     /// The message with which the thread begins.
@@ -136,10 +138,10 @@ async fn list_entries(
     let seqs: Vec<u64> = headers(&page.entries)
         .map(|(header, _)| header.seq)
         .collect();
-    let head = page.head.map_or(0, |head| head.seq);
+    let (head, floor) = (page.head).map_or((0, 0), |head| (head.seq, head.floor_seq()));
     let next = match (query.after, seqs.first(), seqs.last()) {
         (Some(_), _, Some(last)) if *last < head => Some(*last),
-        (None, Some(first), _) if *first > 1 => Some(*first),
+        (None, Some(first), _) if *first > floor + 1 => Some(*first),
         _ => None,
     };
     let changes = api.changes(group, &page.entries).await?;
@@ -152,7 +154,15 @@ async fn list_entries(
         .collect();
     let subs = api.subs(users).await;
     let hidden = [Kind::Edit, Kind::Recall];
-    let shown = headers(&page.entries).filter(|(header, _)| !hidden.contains(&header.kind()));
+    // A recalled message has a recall. An erased one without it has expired a moment ago.
+    let now_ms = api.cluster_port.wall_ms();
+    let has_expired = |header: &EntryHeader, sealed: &SealedEntry| {
+        sealed.erase_at_ms().is_some_and(|ms| ms <= now_ms)
+            || (sealed.is_erased() && !changes.contains_key(&header.seq))
+    };
+    let shown = headers(&page.entries).filter(|(header, sealed)| {
+        !hidden.contains(&header.kind()) && !has_expired(header, sealed)
+    });
     let entries =
         shown.map(|(header, sealed)| entry(&header, sealed, changes.get(&header.seq), &subs));
     Ok(Json(EntryList {
@@ -235,6 +245,7 @@ pub(crate) fn entry(
         time_ms: header.time_ms(),
         edited,
         recalled,
+        disappears_ms: some(header.erase_at_ms),
         reply_to: some(header.reply_to),
         thread: some(header.thread),
         mentions: header

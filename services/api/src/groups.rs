@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use folkmoot_crdt::profile::Profile;
-use folkmoot_wire::entry::{APPEND_GROUP_DATA, APPEND_SETTINGS};
+use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
     Append, CreateBody, GroupDataBody, GroupKind, GroupRules, GroupValue, Kind, ProfileBody,
     SettingsChange, SlowBody, row,
@@ -63,6 +63,10 @@ pub(crate) struct Group {
     recall_within_seconds: u64,
     /// The time that a member waits between two messages. 0: none.
     slow_mode_seconds: u64,
+    /// The group deletes messages of this age, within the limits of the operator. 0: of no age.
+    keep_seconds: u64,
+    /// The group keeps only this many of its newest messages. 0: any number.
+    keep_messages: u64,
     /// The numbers of the pinned messages.
     pins: Vec<u64>,
     /// The group has ended. Its members can still read it.
@@ -126,6 +130,12 @@ pub(crate) struct GroupChange {
     /// The time that a member waits between two messages. 0: none.
     #[schema(value_type = Option<u64>)]
     slow_mode_seconds: Option<u32>,
+    /// Deletes messages of this age, also those that the group has now. 0: of no age.
+    #[schema(value_type = Option<u64>)]
+    keep_seconds: Option<u32>,
+    /// Keeps only this many of the newest messages. 0: any number.
+    #[schema(value_type = Option<u64>)]
+    keep_messages: Option<u32>,
     /// The number of a message to pin.
     pin: Option<u64>,
     /// The number of a message that is no longer pinned.
@@ -224,12 +234,13 @@ async fn change_group(
     }
     let settings = settings(change, held.rules.unwrap_or_default());
     if settings != SettingsChange::default() {
+        let kind = settings.append_kind();
         let body = ProfileBody {
             changes: Vec::new(),
             settings: Some(settings),
         };
         let change = Append {
-            kind: APPEND_SETTINGS,
+            kind,
             body: body.encode_to_vec().into(),
             ..Append::default()
         };
@@ -311,6 +322,8 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
         open: change.open,
         member_cap: change.member_cap,
         rules: (rules != held).then_some(rules),
+        keep_ms: ms(change.keep_seconds),
+        keep_messages: change.keep_messages.map(u64::from),
         ..SettingsChange::default()
     }
 }
@@ -384,6 +397,8 @@ impl Api {
             edit_within_seconds: rules.edit_within_ms / 1_000,
             recall_within_seconds: rules.recall_within_ms / 1_000,
             slow_mode_seconds: value.slow_ms / 1_000,
+            keep_seconds: value.keep_ms / 1_000,
+            keep_messages: value.keep_messages,
             dissolved: value.dissolved,
             data: app_data::parse(&value.data),
         }))

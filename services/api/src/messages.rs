@@ -11,7 +11,7 @@ use folkmoot_wire::app_data::check_content;
 use folkmoot_wire::content::{files_in_words, holds};
 use folkmoot_wire::proto::{Append, Content, GroupKind, Kind, React, Reaction, command};
 use folkmoot_wire::text::{check_reaction, clean_name, length};
-use folkmoot_wire::{Code, GroupId, UserId, limits};
+use folkmoot_wire::{Code, GroupId, UserId, expiry, limits};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -84,6 +84,9 @@ pub(crate) struct NewMessage {
     /// Up to 64 users.
     #[serde(default)]
     mentions: Vec<String>,
+    /// The message disappears this long after it was posted. Missing or 0: it has no timer.
+    #[schema(value_type = Option<u64>)]
+    keep_seconds: Option<u32>,
     /// Notifies all members.
     #[serde(default)]
     mention_all: bool,
@@ -150,7 +153,10 @@ async fn post_message(
         Some(bot) => append.sender_name = bot,
         None => {}
     }
+    let keep_ms = u64::from(new.keep_seconds.unwrap_or_default()) * 1_000;
     let append = Append {
+        kind: expiry::kind_with_timer(Kind::Message as i32, keep_ms),
+        keep_ms,
         mentions: mentions.iter().map(UserId::to_bytes).collect(),
         mentions_all: new.mention_all,
         reply_to: new.reply_to.unwrap_or_default(),

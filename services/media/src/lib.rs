@@ -117,12 +117,13 @@ impl Media {
         reserve.store(bytes, std::sync::atomic::Ordering::Relaxed);
     }
 
-    /// Deletes files that nobody needs any longer, until the handle is dropped.
-    pub fn keep_clean(self: &Arc<Self>) -> AbortOnDropHandle<()> {
+    /// Deletes files that nobody needs any longer, until the handle is dropped. Searches every
+    /// hour, or more often if `every` is shorter.
+    pub fn keep_clean(self: &Arc<Self>, every: Duration) -> AbortOnDropHandle<()> {
         let media = Arc::clone(self);
         AbortOnDropHandle::new(tokio::spawn(async move {
             loop {
-                tokio::time::sleep(SEARCH_INTERVAL).await;
+                tokio::time::sleep(every.min(SEARCH_INTERVAL)).await;
                 media.delete_unused(media.cluster_port.wall_ms()).await;
             }
         }))

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use folkmoot_ports::LogRange;
 use folkmoot_ports::media::files_of;
-use folkmoot_wire::proto::{Content, SealedEntry};
+use folkmoot_wire::proto::{Content, Head, SealedEntry};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use prost::Message;
 
@@ -96,7 +96,9 @@ impl Media {
                 backward: false,
                 reader: None,
             };
-            let page = self.cluster_port.log(group, range).await?;
+            let page = self.cluster_port.stored_log(group, range).await?;
+            let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
+            found.searched = found.searched.max(floor);
             for entry in page.entries() {
                 found.add(entry, wanted)?;
             }

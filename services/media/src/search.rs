@@ -1,5 +1,5 @@
 //! Deletes files that nobody needs any longer: those that no message has named for a day, and those
-//! whose messages have lost their text. Usually the owner of a file learns of its messages at once.
+//! whose messages were recalled or deleted. Usually the owner of a file learns of its messages at once.
 //! This search also finds what the owner missed. Whatever cannot be read stays.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -122,7 +122,9 @@ impl Media {
     ) -> Result<(), Fault> {
         let seqs = files.iter().flat_map(|(_, record)| &record.seqs).copied();
         let seqs: Vec<u64> = seqs.collect::<BTreeSet<u64>>().into_iter().collect();
-        let mut recalled = BTreeSet::new();
+        let head = self.cluster_port.head(group).await?.unwrap_or_default();
+        let (deleted, seqs) = seqs.split_at(seqs.partition_point(|seq| *seq <= head.floor_seq()));
+        let mut recalled: BTreeSet<u64> = deleted.iter().copied().collect();
         for seqs in seqs.chunks(MESSAGES) {
             recalled.extend(self.without_text(group, seqs).await?);
         }
@@ -146,7 +148,8 @@ impl Media {
             seqs: seqs.to_vec(),
             ..GetMessages::default()
         };
-        let found = self.cluster_port.messages(group, wanted, 0).await?;
+        // A message that has expired keeps its files until the cut, which a hold can stop.
+        let found = self.cluster_port.stored_messages(group, wanted).await?;
         let recall = |entry: &SealedEntry| {
             let header = entry.decode_header().ok()?;
             (header.kind() == Kind::Recall).then_some(header.target)

@@ -101,8 +101,7 @@ impl Push {
         state: &ReadState<Counts>,
     ) -> Result<(u64, bool), Fault> {
         let own = self.own_value(user, group).await?;
-        let read = state.cursor.as_ref().map_or(0, |cursor| cursor.count);
-        let deleted = hiding::unread(&own.hidden, read);
+        let deleted = hiding::unread(&own.hidden, state.read_count());
         let count = state.unread().saturating_sub(deleted);
         if own.muted_until_ms > self.cluster_port.wall_ms() {
             return Ok((count, true));

@@ -323,7 +323,8 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
-    /// Deletes a part of one group's log, which happens rarely.
+    /// Deletes a part of one group's log. An entry refers only to earlier ones, so a cut at the
+    /// beginning of a long log reads few records.
     fn part(&mut self, from: &Bytes, to: &Bytes) -> Result<(), StoreError> {
         let Ok((_, rest)) = Place::split(from) else {
             return Ok(());
@@ -332,11 +333,23 @@ impl<'a> RelatedEntries<'a> {
         let doomed = seq_at(&place, from)..seq_at(&place, to);
         self.roots.retain(|key, _| !(from <= key && key < to));
         self.withdrawn.retain(|key| !(from <= key && key < to));
-        let (mut next, end) = related::entries(&place);
+        for range in related::entries_about(&place, doomed.end) {
+            self.remove_in(&place, range, &doomed)?;
+        }
+        Ok(())
+    }
+
+    /// Removes those records in a range of keys that are about the deleted entries.
+    fn remove_in(
+        &mut self,
+        place: &[u8],
+        (mut next, end): (Bytes, Bytes),
+        doomed: &std::ops::Range<u64>,
+    ) -> Result<(), StoreError> {
         let written = self.changed.range(next.clone()..end.clone());
         let written = written.filter(|(_, value)| value.is_some());
         for key in written.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
-            self.remove(&place, key, &doomed)?;
+            self.remove(place, key, doomed)?;
         }
         while !self.is_cleared(&next) {
             let page = self
@@ -348,7 +361,7 @@ impl<'a> RelatedEntries<'a> {
             next = keys::successor(last);
             for (key, _) in page {
                 if !self.changed.contains_key(&key) {
-                    self.remove(&place, key, &doomed)?;
+                    self.remove(place, key, doomed)?;
                 }
             }
         }

@@ -11,7 +11,7 @@ use super::mentions::Mentions;
 use super::read_counts::{self, ReadCounts, each_counted};
 use super::related::RelatedEntries;
 use super::tombstones::Tombstones;
-use super::{Entry, ROLES, member_of, place_of};
+use super::{Entry, ROLES, deleted, member_of, place_of};
 use crate::keys;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
@@ -74,6 +74,7 @@ pub(super) fn with_index(
         mentions.index(&op, &mut pass.out)?;
         related.index(&op, &mut pass.out)?;
         gone.index(&op, &mut pass.out)?;
+        deleted::note(read, &op, &mut pass.out)?;
         pass.out.push(op);
     }
     mentions.finish(&mut pass.out);

@@ -17,6 +17,7 @@ const HORIZON: &[u8] = b"horizon/";
 const LEASE: &[u8] = b"lease/";
 const ERASED: &[u8] = b"erased/";
 const PURGE: &[u8] = b"purge/";
+const CUT: &[u8] = b"cut/";
 
 /// The number of this node's last start: u64.
 pub const INCARNATION: &[u8] = b"incarnation";
@@ -197,6 +198,19 @@ pub fn erased(entry: &[u8]) -> Bytes {
 #[must_use]
 pub fn all_erased() -> (Bytes, Bytes) {
     super::prefix_range(ERASED)
+}
+
+/// Exists while files of the store may contain deleted entries from this key of table Log on. The
+/// value is the key after them.
+#[must_use]
+pub fn cut(from: &[u8]) -> Bytes {
+    Bytes::from([CUT, from].concat())
+}
+
+/// The keys of all records of [`cut`]. The first one is the common prefix.
+#[must_use]
+pub fn all_cut() -> (Bytes, Bytes) {
+    super::prefix_range(CUT)
 }
 
 /// The last command in the Raft log of a shard that may contain a text that was erased since:

@@ -112,9 +112,11 @@ pub fn edits(place: &[u8], target: u64) -> (Bytes, Bytes) {
     range(place, CHANGE, &[&target.to_be_bytes()[..], &[0]].concat())
 }
 
-/// The keys of all replies and changes of a group.
+/// The keys of the replies to the messages up to `last`, and those of the changes of these messages.
 #[must_use]
-pub fn entries(place: &[u8]) -> (Bytes, Bytes) {
-    let (from, _) = range(place, REPLY, &[]);
-    (from, range(place, CHANGE, &[]).1)
+pub fn entries_about(place: &[u8], last: u64) -> [(Bytes, Bytes); 2] {
+    [REPLY, CHANGE].map(|kind| {
+        let (from, _) = range(place, kind, &[]);
+        (from, range(place, kind, &last.to_be_bytes()).1)
+    })
 }

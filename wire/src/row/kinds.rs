@@ -10,7 +10,7 @@ use crate::proto::row::Value;
 use crate::proto::{
     AccountValue, ApplicantValue, BotsValue, ContactValue, CredentialsValue, DeliveredValue,
     DepartureValue, GroupValue, InvitesValue, ListedValue, OwnValue, PaymentValue, PersonValue,
-    PushValue, ReactionValue, ReactionsValue, SessionsValue,
+    PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
 use crate::{GroupId, UserId};
 
@@ -54,6 +54,8 @@ row_kinds! {
     17 Credentials, OnRequest, Later(|v: &CredentialsValue| (v.change, 0));
     /// Only in self groups: the browsers in which an account is signed in.
     18 Sessions, OnRequest, Later(|v: &SessionsValue| (v.change, 0));
+    /// The message with this seq disappears at this time, in milliseconds since 1970.
+    21 Timer(erase_at_ms: u64, seq: u64), OnRequest, Later(|_: &TimerValue| (0, 0));
     /// The last message that has reached a device of a member.
     30 Delivered(user: UserId), MembersOfSmallGroups, Later(|v: &DeliveredValue| (v.seq, 0));
     /// Only in self groups: a group that the user has left.

@@ -44,6 +44,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::Bots,
         RowKey::Credentials,
         RowKey::Sessions,
+        RowKey::Timer(9, 7),
         RowKey::Delivered(user(1)),
         RowKey::Departure(user(1).self_group()),
     ]
@@ -236,6 +237,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     name,
                     ..CredentialsValue::default()
                 }),
+                RowKey::Timer(..) => Value::Timer(crate::proto::TimerValue {}),
                 RowKey::Sessions => Value::Sessions(SessionsValue {
                     change: seq,
                     sessions: vec![AccountSession {

@@ -178,7 +178,12 @@ impl Stream {
         let page = log::read_entries(&keyspace, group, *next - 1, last + 1, PAGE, PAGE_BYTES);
         let page = page.map_err(storage)?;
         let Some(first) = page.first().map(|(seq, _)| *seq) else {
-            // The group has moved, and its next home delivers these entries. Or the slot of the
+            let head = log::read_head(&keyspace, group).map_err(storage)?;
+            let is_cut = head.is_some_and(|head| head.floor_seq() >= last);
+            if is_cut && has_slot(self.of.voter.extent.slots(), group) {
+                self.consumer.lost(group, last).await?;
+            }
+            // Or the group has moved, and its next home delivers these entries. Or the slot of the
             // group belongs to a shard that was split off, which does the same.
             *next = last + 1;
             return Ok(());

@@ -203,6 +203,7 @@ fn a_copy_that_begins_late_gives_what_it_has() {
     let head = reads.head(&place).unwrap().unwrap();
     let second = log::read_entry(&*reads.store, &group, 2).unwrap().unwrap();
     let start = Floor {
+        at_all: 0,
         seq: 2,
         count: 0,
         chain: second.chain,

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_ports::HeadCounters;
 use folkmoot_wire::proto::{GroupPush, Head, MemberStatus, Mentions, Row, SealedEntry, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
@@ -100,7 +101,7 @@ impl Passive {
         let Some(count) = self.cursor_count else {
             return false;
         };
-        let unread = head.count.saturating_sub(count);
+        let unread = head.count.saturating_sub(count.max(head.deleted().count));
         let mentioned = std::mem::take(&mut self.mentioned) && unread > 0;
         let outbound = &self.recipient.outbound;
         outbound.bump(group, head, unread, mentioned);

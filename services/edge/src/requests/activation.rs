@@ -241,6 +241,7 @@ async fn read_state(
         cursor,
         visible_from,
         error: None,
+        keep_ms: session.period(group, &value, &head).keep_ms(),
     };
     let info = GroupInfo {
         head,
@@ -352,7 +353,7 @@ async fn can_resume(
         backward: false,
         reader: None,
     };
-    let page = session.core.cluster_port.log(group, range).await?;
+    let page = session.core.cluster_port.stored_log(group, range).await?;
     if page.slice.gone {
         return Ok(false);
     }

@@ -89,7 +89,12 @@ async fn count_at(session: &Session, group: GroupId, seq: u64) -> Option<u64> {
         backward: false,
         reader: None,
     };
-    let page = session.core.cluster_port.log(group, range).await.ok()?;
+    let page = session
+        .core
+        .cluster_port
+        .stored_log(group, range)
+        .await
+        .ok()?;
     Some(page.entries().next()?.decode_header().ok()?.count)
 }
 

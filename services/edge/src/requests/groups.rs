@@ -388,7 +388,7 @@ fn deleted<H: HeadCounters>(
     group: &GroupId,
     standing: &ReadState<H>,
 ) -> u64 {
-    let read = standing.cursor.as_ref().map_or(0, |cursor| cursor.count);
+    let read = standing.read_count();
     let hidden = hidden.get(group);
     hidden.map_or(0, |hidden| hiding::unread(hidden, read))
 }

@@ -4,7 +4,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
 use folkmoot_crdt::profile::Profile;
+use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
@@ -48,6 +50,15 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
             note_delivery(session, group, details.members, last.seq);
         }
         summary.last = details.last;
+        if let Some(head) = &mut summary.head
+            && details.emptied_after_ms > 0
+        {
+            // Lists sort a group without messages by this time. It must not rise to the top
+            // because its last message has expired.
+            let active_ms = Hlc::from_u64(head.hlc).millis();
+            let active_ms = active_ms.saturating_sub(details.emptied_after_ms);
+            head.hlc = Hlc::from_parts(active_ms, 0).as_u64();
+        }
         summary.applicants = details.applicants;
         let own = details.own;
         (summary.muted, summary.pinned, summary.hidden) = (own.muted, own.pinned, own.hidden);
@@ -72,6 +83,8 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
 #[derive(Default)]
 struct Details {
     last: Option<LastMessage>,
+    /// The period of the group, if its log has only the recall of its last message; otherwise 0.
+    emptied_after_ms: u64,
     own: MemberSelf,
     members: u32,
     /// The current name of an ordinary group, its picture and its data.
@@ -121,8 +134,12 @@ async fn read(session: &Session, group: Bytes) -> Details {
     let member = member.unwrap_or_default();
     let role = member.authority.unwrap_or_default().role;
     let value = value.unwrap_or_default();
+    let period = session.period(id, &value, &page.slice.head.clone().unwrap_or_default());
+    let now_ms = session.core.cluster_port.wall_ms();
+    let is_emptied = matches!(entries[..], [only] if only.kind() == Kind::Recall);
     Details {
-        last: last_message(entries.into_iter().rev(), &hidden),
+        emptied_after_ms: if is_emptied { period.keep_ms() } else { 0 },
+        last: last_message(entries.into_iter().rev(), &hidden, &period, now_ms),
         own: member.self_.unwrap_or_default(),
         members: value.member_count,
         name,
@@ -178,16 +195,20 @@ async fn peer(session: &Session, group: GroupId) -> Option<UserId> {
         .find(|user: &UserId| *user != session.user)
 }
 
-/// The newest message among entries that the user has not deleted, with its latest edit. The
-/// newest entry comes first.
+/// The newest message among entries that the user has not deleted and that have not expired, with
+/// its latest edit. The newest entry comes first.
 fn last_message<'a>(
     newest: impl Iterator<Item = &'a SealedEntry>,
     hidden: &[HiddenRange],
+    period: &Period,
+    now_ms: u64,
 ) -> Option<LastMessage> {
     // The newest edit of each message. `None`: it was recalled.
     let mut changed: BTreeMap<u64, Option<String>> = BTreeMap::new();
     for entry in newest {
         let header = entry.decode_header().ok()?;
+        let erase_at_ms = entry.erase_at_ms().into_iter();
+        let erase_at_ms = erase_at_ms.chain(period.expires_at(&header)).min();
         match header.kind() {
             Kind::Recall => {
                 changed.insert(header.target, None);
@@ -196,7 +217,7 @@ fn last_message<'a>(
                 let text = text(&header, entry);
                 changed.entry(header.target).or_insert(Some(text));
             }
-            _ if is_hidden(hidden, header.seq) => {}
+            _ if is_hidden(hidden, header.seq) || erase_at_ms.is_some_and(|ms| ms <= now_ms) => {}
             Kind::Message | Kind::Action | Kind::Notice => {
                 let recalled = entry.is_erased() || changed.get(&header.seq) == Some(&None);
                 let edited = changed.remove(&header.seq).flatten();
@@ -209,6 +230,7 @@ fn last_message<'a>(
                     nick: header.nick,
                     text: if recalled { String::new() } else { text },
                     recalled,
+                    erase_at_ms: erase_at_ms.unwrap_or(0),
                 });
             }
             _ => {}

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_wire::content::holds;
 use folkmoot_wire::entry::{APPEND_POLL, APPEND_SETTINGS, SALT_LEN};
+use folkmoot_wire::expiry::kind_with_timer;
 use folkmoot_wire::proto::{
     Append, BanBody, Cipher, Content, JoinBody, Kind, MuteBody, ProfileBody, RenameBody, Send,
     SlowBody, UpdateProfile, command,
@@ -81,7 +82,8 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     };
     let append = Append {
         client_msg_id: send.client_msg_id,
-        kind,
+        kind: kind_with_timer(kind, send.keep_ms),
+        keep_ms: send.keep_ms,
         poll: content.poll.as_ref().map(polls::rules),
         body: send.body,
         mentions_all: send.mentions_all,

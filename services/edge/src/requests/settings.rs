@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use folkmoot_wire::entry::{APPEND_GROUP_DATA, APPEND_SETTINGS};
+use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
     ChangeSettings, Content, GroupDataBody, ProfileBody, SetGroupData, Settings, row, server_frame,
 };
@@ -54,12 +54,13 @@ pub(super) async fn change(session: &Arc<Session>, request: PendingRequest, aske
         true => FileUse::None,
         false => FileUse::Names(files.attachments),
     };
+    let kind = change.append_kind();
     let body = ProfileBody {
         changes: Vec::new(),
         settings: Some(change),
     };
     let (group, id) = (&asked.group, asked.client_msg_id);
-    change_profile(session, request, group, id, APPEND_SETTINGS, &body, files).await;
+    change_profile(session, request, group, id, kind, &body, files).await;
 }
 
 /// Queues a change of the application's data.

@@ -1,5 +1,6 @@
 //! Reads the state of a group for the user of a session.
 
+use folkmoot_wire::expiry::Period;
 use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
@@ -47,5 +48,11 @@ impl Session {
             Some(row::Value::Group(value)) => Ok(value),
             _ => Err(Code::NotFound.into()),
         }
+    }
+
+    /// How long a group keeps its entries.
+    pub(crate) fn period(&self, group: GroupId, value: &GroupValue, head: &Head) -> Period {
+        let limits = self.core.cluster_port.placement().retention_limits();
+        Period::of(&group, value, head, &limits)
     }
 }

@@ -207,6 +207,7 @@ fn deleted_entries_are_reported_and_skipped() {
     let fetch = timeline.fetch().expect("all are missing");
     let mut head = log.head(9);
     head.floor = Some(Floor {
+        at_all: 0,
         seq: 6,
         count: 0,
         chain: log.chain(6),

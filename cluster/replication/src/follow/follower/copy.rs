@@ -267,7 +267,7 @@ impl Copies {
         local.version = head.version;
         local.tombstones = head.tombstones;
         local.epoch = head.epoch;
-        local.floor.clone_from(&head.floor);
+        raise_floor(&group, &mut local, head, &mut out.batch);
         self.write_head(group, local.clone(), out);
         let local = local.for_others();
         match out.pushes.last_mut() {
@@ -319,6 +319,20 @@ impl Copies {
             self.heads.clear();
         }
     }
+}
+
+/// Deletes the entries of a copy that the upstream has deleted. A floor never goes back: another
+/// upstream may be behind.
+fn raise_floor(group: &GroupId, local: &mut Head, upstream: &Head, batch: &mut Batch) {
+    let floor = upstream.floor_seq();
+    if floor <= local.floor_seq() || floor > local.seq {
+        return;
+    }
+    local.floor.clone_from(&upstream.floor);
+    local.start.take_if(|start| start.seq <= floor);
+    without!(CopiesCut => { return; });
+    let (from, to) = keys::log::range(group, 0, floor.saturating_add(1));
+    batch.delete_range(Table::Log, from, to);
 }
 
 fn put_head(batch: &mut Batch, group: &GroupId, head: &Head) {

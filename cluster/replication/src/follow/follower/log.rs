@@ -119,6 +119,7 @@ fn start_of(slice: &LogSlice, before: u64) -> Option<Floor> {
     Some(Floor {
         seq: before,
         count: header.count.saturating_sub(header.countable.into()),
+        at_all: header.at_all.saturating_sub(header.mentions_all.into()),
         chain: slice.chain_before.clone(),
     })
 }
@@ -166,6 +167,7 @@ impl Copies {
         out.batch.delete_range(Table::Log, from, to);
         head.seq = at.seq;
         head.count = at.count;
+        head.at_all = at.at_all;
         head.chain = at.chain.clone();
         // The copy no longer has the entries that removed members. It is not
         // complete until its rows match the upstream's.

@@ -42,7 +42,12 @@ fn any_head() -> impl Strategy<Value = Head> {
             version,
             rows_digest,
             rows_count: count,
-            floor: floor.map(|(seq, count, chain)| Floor { seq, count, chain }),
+            floor: floor.map(|(seq, count, chain)| Floor {
+                seq,
+                count,
+                chain,
+                at_all: 0,
+            }),
             ..Head::default()
         },
     )

@@ -1,0 +1,232 @@
+//! Plans the next cut of a group, for the leader of its shard. Reads the store, but no clock.
+
+use folkmoot_storage::{Read, StoreError, log};
+use folkmoot_wire::expiry::{self, Period};
+use folkmoot_wire::limits::retention::{
+    CUT_ENTRIES, CUT_ROWS, CUT_TIMERS, HOOK_WAIT_MS, SCAN_EVERY_MS, SHORT_PERIOD_MS,
+};
+use folkmoot_wire::proto::cut_log::Step;
+use folkmoot_wire::proto::{EntryHeader, GroupValue, Head, RetentionLimits, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{GroupId, safeguard};
+
+use crate::rules::cut::has_open_packet;
+
+/// What the leader does about a group. Times are in milliseconds since 1970.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Plan {
+    /// Propose this step, then plan again.
+    Cut(Step),
+    /// Something has expired at this time, but a hook or a red packet still needs it.
+    Blocked(u64),
+    /// Nothing expires before this time.
+    Wait(u64),
+    /// Nothing expires until the group or the limits change.
+    Rest,
+}
+
+/// What has expired in a group, and is still there.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Expired {
+    pub entries: u64,
+    /// The messages among them.
+    pub messages: u64,
+    /// The group was dissolved, and goes as a whole.
+    pub is_whole_group: bool,
+}
+
+/// One group at one time.
+pub struct Planner<'a> {
+    read: &'a dyn Read,
+    group: GroupId,
+    head: &'a Head,
+    value: GroupValue,
+    limits: RetentionLimits,
+    period: Period,
+    now_ms: u64,
+}
+
+impl<'a> Planner<'a> {
+    /// `read` is the store as the shard of the group sees it.
+    ///
+    /// # Errors
+    /// When the store fails.
+    pub fn new(
+        read: &'a dyn Read,
+        group: GroupId,
+        head: &'a Head,
+        limits: RetentionLimits,
+        now_ms: u64,
+    ) -> Result<Self, StoreError> {
+        let value = match log::read_row(read, &group, &RowKey::Group)?.and_then(|row| row.value) {
+            Some(row::Value::Group(value)) => value,
+            _ => GroupValue::default(),
+        };
+        Ok(Self {
+            read,
+            group,
+            head,
+            period: Period::of(&group, &value, head, &limits),
+            value,
+            limits,
+            now_ms,
+        })
+    }
+
+    /// What the limits and the period of the group would delete now.
+    ///
+    /// # Errors
+    /// When the store fails.
+    pub fn expired(&self) -> Result<Expired, StoreError> {
+        let floor = self.head.floor.clone().unwrap_or_default();
+        let mut last = self.last_expired(self.head.seq, self.now_ms)?;
+        if last == self.head.seq && !self.newest_has_text()? {
+            last = last.saturating_sub(1);
+        }
+        let count = self.header(last)?.map_or(0, |header| header.count);
+        Ok(Expired {
+            entries: last.saturating_sub(floor.seq),
+            messages: count.saturating_sub(floor.count),
+            is_whole_group: self.has_rows_to_remove(),
+        })
+    }
+
+    /// The next step. `first_owed` returns the first entry that a consumer of events lacks.
+    ///
+    /// # Errors
+    /// When the store fails.
+    pub fn plan(
+        &self,
+        first_owed: impl FnOnce() -> Result<Option<u64>, StoreError>,
+    ) -> Result<Plan, StoreError> {
+        let timer_ms = match self.first_key(RowKind::Timer)? {
+            Some(RowKey::Timer(at_ms, _)) => Some(expiry::timer_due_ms(at_ms, &self.limits)),
+            _ => None,
+        };
+        if timer_ms.is_some_and(|ms| ms <= self.now_ms) {
+            return Ok(Plan::Cut(Step::Timers(CUT_TIMERS)));
+        }
+        let floor = self.head.floor_seq();
+        if floor > 0
+            && matches!(self.first_key(RowKind::Reaction)?, Some(RowKey::Reaction(seq, _)) if seq <= floor)
+        {
+            return Ok(Plan::Cut(Step::Floor(floor)));
+        }
+        Ok(match (self.plan_log(first_owed)?, timer_ms) {
+            (Plan::Wait(ms), Some(timer_ms)) => Plan::Wait(ms.min(timer_ms)),
+            (Plan::Rest, Some(timer_ms)) => Plan::Wait(timer_ms),
+            (plan, _) => plan,
+        })
+    }
+
+    fn plan_log(
+        &self,
+        first_owed: impl FnOnce() -> Result<Option<u64>, StoreError>,
+    ) -> Result<Plan, StoreError> {
+        let (floor, newest) = (self.head.floor_seq(), self.head.seq);
+        let expired = self.last_expired(newest.min(floor + CUT_ENTRIES), self.now_ms)?;
+        let only_newest_is_left = floor + 1 >= newest;
+        if only_newest_is_left && self.has_rows_to_remove() {
+            return Ok(Plan::Cut(Step::Rows(CUT_ROWS)));
+        }
+        let is_bare = expired > floor && only_newest_is_left && !self.newest_has_text()?;
+        if expired == floor || is_bare {
+            return self.wait(is_bare);
+        }
+        let mut last = self.before_open_packet(expired)?;
+        if let Some(owed) = first_owed()?
+            && safeguard!(CutWaitsForHooks, owed <= last + 1)
+        {
+            // One delivered entry stays too. It shows a new leader that the consumer lost nothing.
+            let waited_enough =
+                self.last_expired(last, self.now_ms.saturating_sub(HOOK_WAIT_MS))?;
+            last = owed.saturating_sub(2).max(waited_enough);
+        }
+        if safeguard!(NewestStays, last == newest) {
+            if self.newest_has_text()? {
+                return Ok(Plan::Cut(Step::Newest(newest)));
+            }
+            last -= 1;
+        }
+        Ok(match last > floor {
+            true => Plan::Cut(Step::Floor(last)),
+            false => Plan::Blocked(self.oldest_expires_at()?.unwrap_or(self.now_ms)),
+        })
+    }
+
+    /// When to look again at a group in which nothing has expired. `is_bare`: its log has only an
+    /// entry that stays.
+    fn wait(&self, is_bare: bool) -> Result<Plan, StoreError> {
+        let keep_ms = self.period.keep_ms();
+        let oldest = match is_bare {
+            // Messages that arrive from now on expire after this time.
+            true => (keep_ms > 0).then(|| self.now_ms.saturating_add(keep_ms)),
+            false => self.oldest_expires_at()?,
+        };
+        let next_scan_ms = self.now_ms.saturating_add(SCAN_EVERY_MS);
+        let oldest = oldest.map(|ms| match keep_ms > SHORT_PERIOD_MS {
+            true => ms.max(next_scan_ms),
+            false => ms,
+        });
+        let by_count = (self.value.keep_messages > 0).then_some(next_scan_ms);
+        let ends = self.period.ends_ms().filter(|ms| *ms > self.now_ms);
+        let next = [oldest, by_count, ends].into_iter().flatten().min();
+        Ok(next.map_or(Plan::Rest, Plan::Wait))
+    }
+
+    fn has_rows_to_remove(&self) -> bool {
+        self.head.rows_count > 1 && self.period.ends_ms().is_some_and(|ms| ms <= self.now_ms)
+    }
+
+    /// The last entry up to `last` that had expired at this time, or else the floor.
+    fn last_expired(&self, last: u64, at_ms: u64) -> Result<u64, StoreError> {
+        let floor = self.head.floor_seq();
+        if !self.period.is_limited() {
+            return Ok(floor);
+        }
+        expiry::last_expired(floor, last, |seq| {
+            let header = self.header(seq)?;
+            Ok(header.is_some_and(|header| self.period.has_expired(&header, at_ms)))
+        })
+    }
+
+    /// `last`, or the entry before the first red packet up to it that has not ended.
+    fn before_open_packet(&self, last: u64) -> Result<u64, StoreError> {
+        let limit = last.saturating_sub(self.head.floor_seq()) as usize;
+        let rows = log::read_rows_of(self.read, &self.group, RowKind::Reactions, &[], limit)?;
+        let open = rows.iter().find_map(|(key, row)| match (key, &row.value) {
+            (RowKey::Reactions(seq), Some(row::Value::Reactions(message))) => {
+                has_open_packet(message).then_some(*seq)
+            }
+            _ => None,
+        });
+        Ok(open.map_or(last, |seq| last.min(seq.saturating_sub(1))))
+    }
+
+    fn oldest_expires_at(&self) -> Result<Option<u64>, StoreError> {
+        if !self.period.is_limited() {
+            return Ok(None);
+        }
+        let oldest = self.header(self.head.floor_seq() + 1)?;
+        Ok(oldest.and_then(|header| self.period.expires_at(&header)))
+    }
+
+    fn newest_has_text(&self) -> Result<bool, StoreError> {
+        let newest = self.header(self.head.seq)?;
+        Ok(newest.as_ref().and_then(expiry::message_of).is_some())
+    }
+
+    /// `None` also for a damaged header: a cut must not rely on it.
+    fn header(&self, seq: u64) -> Result<Option<EntryHeader>, StoreError> {
+        let entry = log::read_entry(self.read, &self.group, seq)?;
+        Ok(entry.and_then(|entry| entry.decode_header().ok()))
+    }
+
+    fn first_key(&self, kind: RowKind) -> Result<Option<RowKey>, StoreError> {
+        let rows = log::read_rows_of(self.read, &self.group, kind, &[], 1)?;
+        Ok(rows.first().map(|(key, _)| *key))
+    }
+}
+
+#[cfg(test)]
+mod tests;

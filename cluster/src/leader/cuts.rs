@@ -1,0 +1,317 @@
+//! Deletes what has expired, at a shard's leader. Only the leader reads the clock, the limits and
+//! the holds. Its commands then delete the same on all voters.
+//!
+//! A shard without periods, timers and limits does no work for this.
+
+mod schedule;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_chat::cut_plan::{Plan, Planner};
+use folkmoot_chat::events::{Start, first_missing, kept_positions};
+use folkmoot_chat::{applied, home_record};
+use folkmoot_consensus::Sequencer;
+use folkmoot_ports::events::{Consumers, PUSH};
+use folkmoot_replication::placement::Shard;
+use folkmoot_storage::keys::slots::has_slot;
+use folkmoot_storage::{Keyspace, Store, StoreError, keys, log};
+use folkmoot_wire::limits::retention::{CUT_EVERY, DEADLINES, SCAN_EVERY_MS};
+use folkmoot_wire::proto::{Command, CutLog, HomePhase, Retention, command};
+use folkmoot_wire::{GroupId, ShardId, expiry};
+use parking_lot::Mutex;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until};
+use tokio_util::sync::CancellationToken;
+
+use crate::environment::Stamps;
+use crate::replica::local_replica::LocalReplica;
+use crate::view::ClusterView;
+use crate::write::router::Router;
+use schedule::Schedule;
+
+/// Groups whose commands go into one proposal.
+const GROUPS: usize = 16;
+/// Heads that a scan reads at once.
+const HEADS: usize = 500;
+/// Commands for one group before the other groups have their turn.
+const STEPS: usize = 100;
+
+/// What the cuts of all shards of this node share.
+#[derive(Debug)]
+pub struct CutProgress {
+    /// Least time between two looks at a group.
+    every: Duration,
+    overdue_ms: Mutex<BTreeMap<ShardId, u64>>,
+}
+
+impl CutProgress {
+    /// An operator who wants texts to leave the files within seconds also gets cuts that often.
+    pub(crate) fn new(purge_every: Duration) -> Self {
+        Self {
+            every: purge_every.min(CUT_EVERY),
+            overdue_ms: Mutex::default(),
+        }
+    }
+
+    /// Since when the shards that this node leads keep something that has expired and has no hold,
+    /// in milliseconds since 1970.
+    #[must_use]
+    pub fn overdue_since_ms(&self) -> Option<u64> {
+        self.overdue_ms.lock().values().copied().min()
+    }
+
+    fn set(&self, shard: ShardId, overdue_ms: Option<u64>) {
+        let mut all = self.overdue_ms.lock();
+        all.remove(&shard);
+        all.extend(overdue_ms.map(|ms| (shard, ms)));
+    }
+}
+
+/// Cuts the logs of one shard.
+pub(crate) struct Cuts {
+    pub(crate) voter: LocalReplica,
+    pub(crate) deadlines: watch::Sender<BTreeSet<GroupId>>,
+    pub(crate) store: Arc<dyn Store>,
+    pub(crate) router: Arc<Router>,
+    pub(crate) view: Arc<ClusterView>,
+    pub(crate) stamps: Arc<Stamps>,
+    pub(crate) consumers: Arc<Consumers>,
+    pub(crate) progress: Arc<CutProgress>,
+}
+
+/// What holds for all groups of one round.
+struct Round<'a> {
+    shard: &'a Shard,
+    retention: &'a Retention,
+    meta_version: u64,
+    /// Fixed, so that the round does not chase the entries of a busy group.
+    now_ms: u64,
+}
+
+impl Cuts {
+    /// Runs until the replica ends.
+    pub(crate) async fn run(self, stop: CancellationToken) {
+        let _ = stop.run_until_cancelled(self.work()).await;
+        self.progress.set(self.voter.id, None);
+    }
+
+    async fn work(&self) {
+        loop {
+            self.voter.raft.wait_until_leading().await;
+            self.lead(self.voter.raft.status().term).await;
+            self.progress.set(self.voter.id, None);
+        }
+    }
+
+    /// Cuts while this node leads in this term.
+    async fn lead(&self, term: u64) {
+        let mut schedule = Schedule::default();
+        let (mut known, mut has_more) = (None, false);
+        loop {
+            if !has_more {
+                sleep_until(self.view.next_beat(self.progress.every)).await;
+            }
+            let status = self.voter.raft.status();
+            if !status.is_leader || status.term != term {
+                return;
+            }
+            let placement = self.view.placement();
+            let Some(shard) = placement.shard(self.voter.id) else {
+                return;
+            };
+            let retention = placement.state().retention.clone().unwrap_or_default();
+            if known.replace(retention.clone()).as_ref() != Some(&retention) {
+                schedule.scan_at(0);
+            }
+            let round = Round {
+                shard,
+                retention: &retention,
+                meta_version: placement.state().version,
+                now_ms: self.stamps.wall_ms(),
+            };
+            has_more = self.round(&round, &mut schedule).await.unwrap_or_else(|error| {
+                tracing::warn!(shard = shard.id.0, %error, "cannot read the groups to delete what has expired: trying again");
+                schedule.scan_at(0);
+                false
+            });
+            self.progress.set(shard.id, schedule.overdue_ms());
+            if !has_more {
+                self.rest(&schedule, &retention, term).await;
+            }
+        }
+    }
+
+    /// Waits until shortly before the next look, or until there is news.
+    async fn rest(&self, schedule: &Schedule, retention: &Retention, term: u64) {
+        let (mut deadlines, mut view) = (self.deadlines.subscribe(), self.view.watch());
+        // The wall clock can jump, so no pause is longer than the time between two scans.
+        let pause_ms = schedule.next_ms().map_or(SCAN_EVERY_MS, |ms| {
+            ms.saturating_sub(self.stamps.wall_ms()).min(SCAN_EVERY_MS)
+        });
+        let until = Instant::now() + Duration::from_millis(pause_ms);
+        let none = Retention::default();
+        loop {
+            let placement = self.view.placement();
+            let is_same = placement.state().retention.as_ref().unwrap_or(&none) == retention;
+            let has_groups = !deadlines.borrow_and_update().is_empty();
+            if !is_same || has_groups || self.voter.raft.status().term != term {
+                return;
+            }
+            tokio::select! {
+                biased;
+                () = sleep_until(until) => return,
+                // Neither fails: this task keeps both senders alive.
+                _ = deadlines.changed() => {}
+                _ = view.changed() => {}
+            }
+        }
+    }
+
+    /// Returns whether there is more to delete at once.
+    async fn round(&self, round: &Round<'_>, schedule: &mut Schedule) -> Result<bool, StoreError> {
+        let mut groups = self.deadlines.send_replace(BTreeSet::new());
+        if groups.len() >= DEADLINES {
+            schedule.scan_at(0);
+        }
+        if schedule.take_scan(round.now_ms) {
+            return self.scan(round, schedule).await;
+        }
+        groups.extend(schedule.take_due(round.now_ms));
+        let groups = groups.into_iter().collect();
+        Ok(self.cut_all(round, groups, schedule).await)
+    }
+
+    /// Looks at all groups of the shard, if something can expire in one.
+    async fn scan(&self, round: &Round<'_>, schedule: &mut Schedule) -> Result<bool, StoreError> {
+        let limits = round.retention.enforced.unwrap_or_default();
+        // No signal announces the groups that only the limits of the operator concern.
+        let soonest = [limits.keep_ms, limits.dissolved_ms].into_iter();
+        let soonest = soonest.filter(|ms| *ms > 0).min();
+        if let Some(ms) = soonest {
+            schedule.scan_at(round.now_ms + ms.min(SCAN_EVERY_MS));
+        } else if !applied(&*self.store, round.shard.id)?.is_some_and(|it| it.has_deadlines) {
+            return Ok(false);
+        }
+        let (region, slots) = (round.shard.region, self.voter.extent.slots());
+        let (mut from, to) = keys::slots::range(region, slots.0, slots.1);
+        let mut has_more = false;
+        while self.voter.raft.status().is_leader {
+            let keyspace = Keyspace::new(&*self.store, region);
+            let heads = log::heads_in(&keyspace, &from, &to, HEADS)?;
+            let Some((last, _)) = heads.last() else {
+                break;
+            };
+            from = keys::successor(&round.shard.place(*last).key());
+            let groups = heads.into_iter().map(|(group, _)| group).collect();
+            has_more |= self.cut_all(round, groups, schedule).await;
+        }
+        Ok(has_more)
+    }
+
+    async fn cut_all(
+        &self,
+        round: &Round<'_>,
+        mut groups: Vec<GroupId>,
+        schedule: &mut Schedule,
+    ) -> bool {
+        let slots = self.voter.extent.slots();
+        groups.retain(|group| {
+            expiry::can_expire(group) && has_slot(slots, group) && !round.retention.is_held(group)
+        });
+        let mut has_more = false;
+        for groups in groups.chunks(GROUPS) {
+            has_more |= self.cut(round, groups, schedule).await;
+            tokio::task::yield_now().await;
+        }
+        has_more
+    }
+
+    /// Proposes steps until these groups need no more. Returns whether it stopped before.
+    async fn cut(&self, round: &Round<'_>, groups: &[GroupId], schedule: &mut Schedule) -> bool {
+        // The version of each group before its last step.
+        let mut versions: BTreeMap<GroupId, u64> = groups.iter().map(|group| (*group, 0)).collect();
+        for _ in 0..STEPS {
+            let mut commands = Vec::new();
+            for (group, before) in std::mem::take(&mut versions) {
+                match self.plan(round, group) {
+                    Ok((Plan::Cut(step), version)) if version > before => {
+                        versions.insert(group, version);
+                        let cut = CutLog {
+                            meta_version: round.meta_version,
+                            limits: round.retention.enforced,
+                            step: Some(step),
+                        };
+                        commands.push(Command {
+                            group: group.to_bytes(),
+                            op: Some(command::Op::CutLog(cut)),
+                        });
+                    }
+                    // Apply has refused the last step, or it was not committed.
+                    Ok((Plan::Cut(_), _)) => schedule.retry(group, round.now_ms),
+                    Ok((Plan::Blocked(since_ms), _)) => schedule.retry(group, since_ms),
+                    Ok((Plan::Wait(at_ms), _)) => schedule.look_at(group, at_ms, round.now_ms),
+                    Ok((Plan::Rest, _)) => {}
+                    Err(error) => {
+                        tracing::warn!(%group, %error, "cannot find what has expired in a group: trying again");
+                        schedule.retry(group, round.now_ms);
+                    }
+                }
+            }
+            if commands.is_empty() {
+                return false;
+            }
+            if let Err(fault) = self.router.propose(round.shard, commands).await {
+                tracing::debug!(shard = round.shard.id.0, %fault, "cannot delete what has expired now: trying again");
+            }
+        }
+        for group in versions.into_keys() {
+            schedule.retry(group, round.now_ms);
+        }
+        true
+    }
+
+    /// The plan for a group, and the version of the group.
+    fn plan(&self, round: &Round<'_>, group: GroupId) -> Result<(Plan, u64), StoreError> {
+        let home = match self.voter.extent.kept().moves {
+            true => home_record(&*self.store, round.shard.id, &group)?,
+            false => None,
+        };
+        match home.as_ref().map_or(HomePhase::Here, |home| home.phase()) {
+            HomePhase::Here => {}
+            HomePhase::Leaving | HomePhase::Fenced | HomePhase::Arriving => {
+                return Ok((Plan::Wait(round.now_ms), 0));
+            }
+            _ => return Ok((Plan::Rest, 0)),
+        }
+        let keyspace = Keyspace::new(&*self.store, round.shard.region);
+        let Some(head) = log::read_head(&keyspace, &group)? else {
+            return Ok((Plan::Rest, 0));
+        };
+        let first_owed = || {
+            let mut first = None;
+            for start in self.starts_of_hooks()? {
+                let missing = first_missing(&keyspace, &group, &head, home.as_ref(), start)?;
+                first = first.into_iter().chain(missing).min();
+            }
+            Ok(first)
+        };
+        let limits = round.retention.enforced.unwrap_or_default();
+        let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
+        Ok((planner.plan(first_owed)?, head.version))
+    }
+
+    /// Where a new leader would continue for each hook. Notifications about expired messages are
+    /// of no use, so a cut does not wait for them.
+    fn starts_of_hooks(&self) -> Result<Vec<Start>, StoreError> {
+        let kept = kept_positions(&*self.store, self.voter.id)?;
+        let consumers = Arc::clone(&self.consumers.watch().borrow());
+        let hooks = consumers.iter().filter(|(id, _)| **id != PUSH);
+        let starts = hooks.map(|(id, hook)| match kept.iter().find(|(of, _)| of == id) {
+            Some((_, at)) => Start::After(*at),
+            None => Start::Since(hook.since_ms()),
+        });
+        Ok(starts.collect())
+    }
+}

@@ -1,0 +1,201 @@
+//! `retention`, `hold add`, `hold ls` and `hold end`.
+
+use anyhow::bail;
+use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_ops::{AdminClient, find_group};
+use serde_json::{Value, json};
+
+use super::output::{json_lines, note, out};
+use super::table::{self, Column};
+use super::views::{self, list, text};
+
+/// The flags, with their fields in the admin API and their help.
+const LIMITS: [(&str, &str, &str); 3] = [
+    (
+        "keep",
+        "keep_seconds",
+        "Delete messages of this age in all groups, such as 1y; `off`: keep them",
+    ),
+    (
+        "at-least",
+        "at_least_seconds",
+        "Delete no message before this age, whatever its group or sender wants; `off`: no such limit",
+    ),
+    (
+        "dissolved",
+        "dissolved_seconds",
+        "Remove a dissolved group after this time, such as 30d; `off`: keep it",
+    ),
+];
+const SHOWN: &[Column] = &[
+    ("limit", "limit"),
+    ("enforced", "enforced"),
+    ("proposed", "proposed"),
+];
+const HOLDS: &[Column] = &[
+    ("hold", "hold"),
+    ("all groups", "all_groups"),
+    ("groups", "groups"),
+];
+
+pub(super) fn command() -> Command {
+    let limits = LIMITS.map(|(name, _, help)| {
+        let arg = Arg::new(name).long(name).value_name("TIME").help(help);
+        arg.value_parser(seconds_or_off).conflicts_with("enforce")
+    });
+    Command::new("retention")
+        .about("Show or change how long the cluster keeps messages")
+        .long_about(
+            "Show or change how long the cluster keeps messages. New limits delete nothing at first: \
+             the command only reports what they would delete. `folkmoot retention --enforce` then \
+             makes them hold. Only a backup brings deleted messages back.",
+        )
+        .args(limits)
+        .arg(
+            Arg::new("enforce")
+                .long("enforce")
+                .action(ArgAction::SetTrue)
+                .help("Enforce the proposed limits"),
+        )
+}
+
+pub(super) fn hold_commands(hold: Command) -> Command {
+    let name = Arg::new("name")
+        .required(true)
+        .help("Name of the hold: letters, digits, - and _");
+    hold.subcommand(
+        Command::new("add")
+            .about("Keep the messages that expire. Users do not see them any longer")
+            .arg(name.clone())
+            .arg(
+                Arg::new("group")
+                    .long("group")
+                    .value_name("GROUP")
+                    .action(ArgAction::Append)
+                    .help("Only in the group with this id or name; can be repeated [default: all]"),
+            ),
+    )
+    .subcommand(
+        Command::new("end")
+            .about("End a hold: nodes delete what has expired")
+            .arg(name),
+    )
+}
+
+fn seconds_or_off(text: &str) -> Result<u64, String> {
+    match (text, views::seconds(text)) {
+        ("off", _) => Ok(0),
+        (_, Ok(0)) => Err("use a longer time, or `off`".to_owned()),
+        (_, seconds) => seconds.map_err(|help| format!("{help}, or `off`")),
+    }
+}
+
+/// A time as the flags take it.
+fn time_text(seconds: u64) -> String {
+    let units = [("y", 365 * 86_400), ("d", 86_400), ("h", 3_600), ("m", 60)];
+    let unit = units
+        .into_iter()
+        .find(|(_, length)| seconds.is_multiple_of(*length));
+    match (seconds, unit.unwrap_or(("s", 1))) {
+        (0, _) => "off".to_owned(),
+        (_, (unit, length)) => format!("{}{unit}", seconds / length),
+    }
+}
+
+pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let given = LIMITS.iter().filter_map(|(name, field, _)| {
+        Some(((*field).to_owned(), json!(args.get_one::<u64>(name)?)))
+    });
+    let given: serde_json::Map<String, Value> = given.collect();
+    let mut answer = match given.is_empty() {
+        true => api.get("/v1/retention").await?,
+        false => api.post("/v1/retention", &Value::Object(given)).await?,
+    };
+    if args.get_flag("enforce") {
+        // Without a proposal, this repeats an attempt that not all shards have confirmed.
+        let limits = match &answer["proposed"] {
+            Value::Null => &answer["enforced"],
+            proposed => proposed,
+        };
+        let mut enforced = api.post("/v1/retention/enforce", limits).await?;
+        enforced["expired"] = answer["expired"].take();
+        answer = enforced;
+    }
+    match api.json {
+        true => json_lines(&answer),
+        false => print(&answer),
+    }
+}
+
+fn print(answer: &Value) -> anyhow::Result<()> {
+    let rows = LIMITS.map(|(name, field, _)| {
+        let time = |state: &str| answer[state][field].as_u64().map(time_text);
+        json!({ "limit": format!("--{name}"), "enforced": time("enforced"), "proposed": time("proposed") })
+    });
+    table::print(SHOWN, &rows)?;
+    let (expired, is_proposed) = (&answer["expired"], !answer["proposed"].is_null());
+    out!(
+        "{}: {} messages ({} entries) in {} groups; {} dissolved groups go as a whole. Holds keep what has expired in {} more groups",
+        if is_proposed {
+            "The proposed limits would delete now"
+        } else {
+            "Expired, and about to be deleted"
+        },
+        expired["messages"],
+        expired["entries"],
+        expired["groups"],
+        expired["dissolved_groups"],
+        expired["held_groups"]
+    )?;
+    if expired["missing_shards"]
+        .as_array()
+        .is_some_and(|all| !all.is_empty())
+    {
+        note!(
+            "These numbers leave out shards that did not answer: {}",
+            expired["missing_shards"]
+        );
+    }
+    if is_proposed {
+        note!(
+            "The proposed limits delete nothing yet. Make a backup, then run `folkmoot retention --enforce`"
+        );
+    }
+    Ok(())
+}
+
+pub(super) async fn run_hold(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let (answer, line) = match args.subcommand() {
+        Some(("ls", _)) => return list(api, "/v1/holds", "holds", HOLDS).await,
+        Some(("add", args)) => {
+            let mut groups = Vec::new();
+            for group in args.get_many::<String>("group").unwrap_or_default() {
+                groups.push(find_group(api, group).await?.to_string());
+            }
+            let body = json!({ "name": text(args, "name"), "groups": groups });
+            (
+                api.post("/v1/holds", &body).await?,
+                "is active on all shards",
+            )
+        }
+        Some(("end", args)) => {
+            let name = text(args, "name");
+            if !name
+                .chars()
+                .all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))
+            {
+                bail!("there is no such hold: see `folkmoot hold ls`");
+            }
+            let path = format!("/v1/holds/{name}/end");
+            (api.post(&path, &json!({})).await?, "has ended")
+        }
+        _ => bail!("unknown command"),
+    };
+    match api.json {
+        true => json_lines(&answer),
+        false => out!(
+            "hold {} {line}",
+            answer["hold"].as_str().unwrap_or_default()
+        ),
+    }
+}

@@ -1,0 +1,57 @@
+//! Notes the ranges of entries that a write deletes. They stay in the files of the store, with
+//! their texts, until somebody rewrites these files.
+
+use bytes::Bytes;
+
+use crate::{Batch, Direction, Op, Read, StoreError, Table, keys};
+
+/// Deleted entries that may still be in the files of the store.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DeletedRange {
+    /// Key in table Node. Delete it once the entries are gone.
+    pub note: Bytes,
+    /// Keys in table Log, without the second one.
+    pub keys: (Bytes, Bytes),
+}
+
+/// Adds a note to `out` if `op` deletes entries of the store.
+pub(super) fn note(read: &dyn Read, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
+    let (from, to) = match op {
+        Op::DeleteRange {
+            table: Table::Log,
+            from,
+            to,
+        } => (from, to.clone()),
+        Op::Delete {
+            table: Table::Log,
+            key,
+        } => (key, keys::successor(key)),
+        _ => return Ok(()),
+    };
+    if (read.scan(Table::Log, from, &to, 1, Direction::Backward)?).is_empty() {
+        return Ok(());
+    }
+    let note = keys::node::cut(from);
+    let earlier = read.get(Table::Node, &note)?.unwrap_or_default();
+    out.put(Table::Node, note, to.max(earlier));
+    Ok(())
+}
+
+/// The first `limit` noted ranges after the note `after`; empty: from the first one on.
+///
+/// # Errors
+/// If the store fails.
+pub fn deleted_ranges(
+    read: &dyn Read,
+    after: &[u8],
+    limit: usize,
+) -> Result<Vec<DeletedRange>, StoreError> {
+    let (prefix, end) = keys::node::all_cut();
+    let from = prefix.clone().max(keys::successor(after));
+    let notes = read.scan(Table::Node, &from, &end, limit, Direction::Forward)?;
+    let range = |(note, to): (Bytes, Bytes)| DeletedRange {
+        keys: (note.slice(prefix.len()..), to),
+        note,
+    };
+    Ok(notes.into_iter().map(range).collect())
+}

@@ -1,0 +1,242 @@
+//! When entries expire. Readers, the leader and apply all decide it here, so they agree.
+
+use folkmoot_crdt::hlc::Hlc;
+use prost::Message;
+
+use crate::entry::{APPEND_EXPIRING, APPEND_SETTINGS};
+use crate::limits::retention::KEEP_MS;
+use crate::proto::{
+    EntryHeader, Floor, GroupValue, Head, Kind, Retention, RetentionLimits, SealedEntry,
+    SettingsChange,
+};
+use crate::{Code, Fault, GroupId, without};
+
+/// How long one group keeps its entries: its own settings within the limits of the operator.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Period {
+    /// The age at which entries expire, in milliseconds.
+    keep_ms: Option<u64>,
+    /// Entries with at most this running count have expired, because enough messages follow.
+    count: Option<u64>,
+    at_least_ms: u64,
+    /// When the whole group expires, in milliseconds since 1970.
+    ends_ms: Option<u64>,
+}
+
+impl Period {
+    /// The period of a group with this row and this head.
+    #[must_use]
+    pub fn of(group: &GroupId, value: &GroupValue, head: &Head, limits: &RetentionLimits) -> Self {
+        if !can_expire(group) {
+            return Self::default();
+        }
+        let at_least_ms = at_least_ms(limits);
+        let keep_ms = [value.keep_ms, limits.keep_ms].into_iter();
+        let keep_ms = keep_ms.filter(|ms| *ms > 0).min();
+        let count = head.count.checked_sub(value.keep_messages);
+        let ends = value.dissolved && limits.dissolved_ms > 0;
+        let stays_ms = limits.dissolved_ms.max(at_least_ms);
+        Self {
+            keep_ms: keep_ms.map(|ms| ms.max(at_least_ms)),
+            count: count.filter(|_| value.keep_messages > 0),
+            at_least_ms,
+            ends_ms: ends.then(|| Hlc::from_u64(head.hlc).millis().saturating_add(stays_ms)),
+        }
+    }
+
+    /// Whether entries of the group can expire as it is now.
+    #[must_use]
+    pub fn is_limited(&self) -> bool {
+        self.keep_ms.is_some() || self.count.is_some() || self.ends_ms.is_some()
+    }
+
+    /// The age at which entries expire, in milliseconds; 0: at none.
+    #[must_use]
+    pub fn keep_ms(&self) -> u64 {
+        self.keep_ms.unwrap_or(0)
+    }
+
+    /// When a dissolved group expires with all its rows, in milliseconds since 1970.
+    #[must_use]
+    pub fn ends_ms(&self) -> Option<u64> {
+        self.ends_ms
+    }
+
+    /// When an entry expires, in milliseconds since 1970. No later entry expires before it.
+    #[must_use]
+    pub fn expires_at(&self, header: &EntryHeader) -> Option<u64> {
+        let made_ms = Hlc::from_u64(header.hlc).millis();
+        without!(PeriodKept => { return self.is_limited().then_some(made_ms); });
+        let by_age = self.keep_ms.map(|ms| made_ms.saturating_add(ms));
+        let by_count = self.count.filter(|count| header.count <= *count);
+        let by_count = by_count.map(|_| made_ms.saturating_add(self.at_least_ms));
+        [by_age, by_count, self.ends_ms].into_iter().flatten().min()
+    }
+
+    /// Whether an entry has expired at this time.
+    #[must_use]
+    pub fn has_expired(&self, header: &EntryHeader, now_ms: u64) -> bool {
+        self.expires_at(header).is_some_and(|at| at <= now_ms)
+    }
+}
+
+fn at_least_ms(limits: &RetentionLimits) -> u64 {
+    without!(KeptAtLeast => { return 0; });
+    limits.at_least_ms
+}
+
+/// Whether people write in this group. Self groups and records keep their entries.
+#[must_use]
+pub fn can_expire(group: &GroupId) -> bool {
+    group.self_user().is_none() && !group.is_record()
+}
+
+/// When nodes erase a message whose timer ends at `erase_at_ms`. Until then they only hide it.
+#[must_use]
+pub fn timer_due_ms(erase_at_ms: u64, limits: &RetentionLimits) -> u64 {
+    without!(TimerKept => { return 0; });
+    erase_at_ms.saturating_add(at_least_ms(limits))
+}
+
+/// The message whose text an entry contains: the entry itself, or the target of an edit.
+#[must_use]
+pub fn message_of(header: &EntryHeader) -> Option<u64> {
+    match header.kind() {
+        Kind::Message | Kind::Action | Kind::Notice => Some(header.seq),
+        Kind::Edit => Some(header.target),
+        _ => None,
+    }
+}
+
+/// The last seq in `after + 1..=last` for which `has_expired` holds, or else `after`. It must hold
+/// for all earlier ones too. The search begins at the front, where the answer usually is.
+///
+/// # Errors
+/// Those of `has_expired`.
+pub fn last_expired<E>(
+    after: u64,
+    last: u64,
+    mut has_expired: impl FnMut(u64) -> Result<bool, E>,
+) -> Result<u64, E> {
+    let (mut expired, mut young, mut step) = (after, last.saturating_add(1), 1);
+    while young.saturating_sub(expired) > 1 {
+        let seq = expired + step.min((young - expired) / 2);
+        match has_expired(seq)? {
+            true => (expired, step) = (seq, step.saturating_mul(2)),
+            false => young = seq,
+        }
+    }
+    Ok(expired)
+}
+
+/// Checks the length of a period or a timer, in milliseconds. 0 means none.
+///
+/// # Errors
+/// `invalid` if it is too short or too long.
+pub fn check_length(what: &str, ms: u64) -> Result<(), Fault> {
+    if ms == 0 || KEEP_MS.contains(&ms) {
+        return Ok(());
+    }
+    let detail = format!("{what} must be between 1 second and 100 years");
+    Err(Fault::new(Code::Invalid, detail))
+}
+
+/// The kind of an append with this timer.
+#[must_use]
+pub fn kind_with_timer(kind: i32, keep_ms: u64) -> i32 {
+    match keep_ms {
+        0 => kind,
+        _ => kind | APPEND_EXPIRING,
+    }
+}
+
+impl SettingsChange {
+    /// Whether this changes how long the group keeps its messages.
+    #[must_use]
+    pub fn sets_period(&self) -> bool {
+        self.keep_ms.is_some() || self.keep_messages.is_some()
+    }
+
+    /// The kind of the append with this change.
+    #[must_use]
+    pub fn append_kind(&self) -> i32 {
+        match self.sets_period() {
+            true => APPEND_SETTINGS | APPEND_EXPIRING,
+            false => APPEND_SETTINGS,
+        }
+    }
+}
+
+impl Retention {
+    /// Whether a hold stops the deletions in this group.
+    #[must_use]
+    pub fn is_held(&self, group: &GroupId) -> bool {
+        without!(HoldStopsCuts => { return false; });
+        let is_group = |id: &bytes::Bytes| id[..] == group.as_bytes()[..];
+        let mut holds = self.holds.iter();
+        holds.any(|hold| hold.groups.is_empty() || hold.groups.iter().any(is_group))
+    }
+}
+
+impl Head {
+    /// The seq of the last deleted entry; 0 if there is none.
+    #[must_use]
+    pub fn floor_seq(&self) -> u64 {
+        self.floor.as_ref().map_or(0, |floor| floor.seq)
+    }
+}
+
+impl Floor {
+    /// The floor of a log that begins after this entry.
+    #[must_use]
+    pub fn at(header: &EntryHeader, sealed: &SealedEntry) -> Self {
+        Self {
+            seq: header.seq,
+            count: header.count,
+            at_all: header.at_all,
+            // A slice would keep the text of the entry in memory.
+            chain: bytes::Bytes::copy_from_slice(&sealed.chain),
+        }
+    }
+}
+
+/// The timer in an `EntryHeader`. The other fields are not decoded.
+#[derive(Clone, PartialEq, Message)]
+struct TimerHeader {
+    #[prost(uint64, tag = "110")]
+    erase_at_ms: u64,
+}
+
+impl SealedEntry {
+    /// When the timer of this entry ends, in milliseconds since 1970.
+    #[must_use]
+    pub fn erase_at_ms(&self) -> Option<u64> {
+        let header = TimerHeader::decode(&self.header[..]).ok()?;
+        Some(header.erase_at_ms).filter(|ms| *ms > 0)
+    }
+
+    /// Erases this entry if its timer has ended.
+    pub fn erase_if_due(&mut self, now_ms: u64) {
+        if self.erase_at_ms().is_some_and(|at| at <= now_ms) {
+            *self = self.erased();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_search_finds_every_boundary() {
+        for (after, last) in [(0, 0), (0, 1), (3, 4), (3, 70), (9, 5)] {
+            for boundary in after..=last.max(after) {
+                let found = last_expired(after, last, |seq| match seq > after && seq <= last {
+                    true => Ok(seq <= boundary),
+                    false => Err(seq),
+                });
+                assert_eq!(found, Ok(boundary));
+            }
+        }
+    }
+}

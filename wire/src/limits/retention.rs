@@ -1,0 +1,32 @@
+//! Limits of periods, timers and holds, and of the commands that delete.
+
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+const DAY_MS: u64 = 24 * 3600 * 1000;
+
+/// The length of a period or a timer, in milliseconds. Outside it: `invalid`.
+pub const KEEP_MS: RangeInclusive<u64> = 1_000..=36_500 * DAY_MS;
+/// Most entries that one command deletes. Further commands delete the rest.
+pub const CUT_ENTRIES: u64 = 1_000;
+/// Most rows of members that one command deletes, with the same rule.
+pub const CUT_ROWS: u32 = 512;
+/// Most messages that one command recalls, with the same rule.
+pub const CUT_TIMERS: u32 = 64;
+/// Least time between two cuts of a group: many small deleted ranges slow down all reads.
+pub const CUT_EVERY: Duration = Duration::from_mins(1);
+/// A group with a longer period than this, in milliseconds, is cut only every [`SCAN_EVERY_MS`].
+pub const SHORT_PERIOD_MS: u64 = 7 * DAY_MS;
+/// How often a leader reads all its groups while something can expire, in milliseconds.
+pub const SCAN_EVERY_MS: u64 = 3600 * 1000;
+/// Most groups of a shard whose deadlines a leader remembers. A scan finds the others.
+pub const DEADLINES: usize = 50_000;
+/// How long an expired entry waits for a hook that is behind, in milliseconds. Then the hook gets
+/// `folkmoot.lost`.
+pub const HOOK_WAIT_MS: u64 = 7 * DAY_MS;
+/// Most holds of a cluster. Beyond it: `too_large`.
+pub const HOLDS: usize = 100;
+/// Most groups that one hold names. Beyond it: `too_large`.
+pub const HOLD_GROUPS: usize = 100;
+/// Longest name of a hold, in bytes. Beyond it: `invalid`.
+pub const HOLD_NAME_MAX: usize = 64;
