@@ -14,6 +14,7 @@ use crate::rules::{
     invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
     roles, row_commands, settings, slow, timers, tombstones,
 };
+use crate::rules::{notes, scheduled, stickers};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
@@ -97,6 +98,12 @@ commands! {
         ChangePush:     push::change,               APPLY_CHAT, "not all nodes support push notifications yet";
         ChangePushWithKey: push::change,            APPLY_PUSH_KEYS, "not all nodes support sealed push notifications yet: try again after the upgrade";
         ChangeBots:     bots::change,               APPLY_CHAT, "not all nodes support webhooks and bots yet";
+        EditNote:       notes::edit,                APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";
+        RemoveNote:     notes::remove,              APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";
+        SetSticker:     stickers::set,              APPLY_NOTES, "not all nodes support stickers yet: try again after the upgrade";
+        AddScheduled:   scheduled::add,             APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
+        MoveScheduled:  scheduled::reschedule,      APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
+        SendScheduled:  scheduled::send,            APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
         ChangeSignIn:   credentials::change,        APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
         SetAccountInvite: invites::set_for_accounts, APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
         SetAccess:      access::set,                APPLY_CHAT, "not all nodes support disabled users yet: try again after the upgrade";

@@ -283,6 +283,7 @@ impl Cluster {
         let (consumers, events) = (Arc::<Consumers>::default(), Arc::<EventProgress>::default());
         let cuts = Arc::new(CutProgress::new(parts.purge_every));
         let reconciler = Arc::new(Reconciler {
+            read_router: Arc::clone(&cluster_port.read_router),
             me: parts.me,
             cluster: parts.cluster,
             follow_all: parts.follow_all,

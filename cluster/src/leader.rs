@@ -8,6 +8,7 @@ pub(crate) mod outbox;
 pub mod placement_driver;
 pub(crate) mod rehome;
 pub mod rehome_request;
+mod scheduled_messages;
 pub mod split;
 pub(crate) mod succession;
 pub(crate) mod tombstone_gc;

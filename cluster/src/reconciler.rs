@@ -35,6 +35,7 @@ use crate::leader::voter_change::timing;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
+use crate::read::read_router::ReadRouter;
 use crate::replica::change_feed::Applied;
 use crate::replica::change_feed::ChangeFeeds;
 use crate::replica::leader_watch::LeaderWatch;
@@ -65,6 +66,7 @@ pub struct Reconciler {
     pub(crate) vote_eligibility: Arc<VoteEligibility>,
     pub(crate) resubscriber: Arc<Resubscriber>,
     pub(crate) ledger: Arc<dyn Ledger>,
+    pub(crate) read_router: Arc<ReadRouter>,
     pub(crate) consumers: Arc<Consumers>,
     pub(crate) events: Arc<EventProgress>,
     pub(crate) stamps: Arc<Stamps>,

@@ -12,6 +12,7 @@ pub mod digest;
 pub mod hlc;
 pub mod member;
 pub mod mutants;
+pub mod note;
 pub mod profile;
 pub mod steady;
 

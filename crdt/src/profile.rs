@@ -14,7 +14,7 @@ use automerge::{
 
 mod editor;
 mod generation;
-mod guard;
+pub(crate) mod guard;
 
 pub use editor::Editor;
 

@@ -28,6 +28,7 @@ pub mod page;
 pub mod push;
 pub mod retry;
 pub mod row;
+pub mod stickers;
 pub mod text;
 pub mod version;
 pub mod words;

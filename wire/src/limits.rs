@@ -6,6 +6,8 @@ pub mod search;
 use std::time::Duration;
 
 pub mod previews;
+mod writing;
+pub use writing::*;
 
 pub mod retention;
 

@@ -49,6 +49,8 @@ pub const APPLY_IMPORTS: u32 = 15;
 pub const APPLY_ENDS_WEBHOOKS: u32 = 15;
 /// From this apply version on, groups have periods, messages have timers, and leaders cut logs.
 pub const APPLY_RETENTION: u32 = 15;
+/// From this apply version on, groups have notes, stickers and scheduled messages.
+pub const APPLY_NOTES: u32 = 15;
 /// From this apply version on, people can have accounts, and links can create them.
 pub const APPLY_ACCOUNTS: u32 = 15;
 /// From this apply version on, a ban can have an end.

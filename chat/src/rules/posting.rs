@@ -4,10 +4,10 @@
 use folkmoot_wire::proto::{
     EntryHeader, GroupKind, GroupRules, GroupValue, Kind, Role, SettingsChange,
 };
-use folkmoot_wire::{Code, Fault, MessageId, limits};
+use folkmoot_wire::{Code, Fault, MessageId, UserId, limits};
 
 use crate::answer::{Checked, refuse};
-use crate::state::authority::Actor;
+use crate::state::authority::{Actor, MemberState};
 use crate::state::group::Group;
 use crate::state::request::Request;
 
@@ -76,6 +76,17 @@ pub(super) fn may_add(group: &GroupValue, role: i32) -> bool {
         false => Role::Admin,
     };
     role >= least as i32
+}
+
+/// Requires a member who could post a message now, apart from slow mode.
+pub(super) fn require_writer(group: &mut Group, user: UserId) -> Checked<MemberState> {
+    let member = group.active_member(user)?;
+    let value = group.value()?.unwrap_or_default();
+    if member.rank() < Role::Member as i32 || !may_post(&value, member.rank(), false) {
+        return refuse(Code::Forbidden, "you cannot write in this group");
+    }
+    member.require_unmuted(group.now()?)?;
+    Ok(member)
 }
 
 /// Refuses a message of a member in a group where only admins post, unless it answers in a

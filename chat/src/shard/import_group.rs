@@ -1,6 +1,7 @@
 //! Imports a group from another shard in parts. Each entry is checked against
 //! the chain, and the group stays hidden until it is complete.
 
+use folkmoot_wire::proto::row::Value;
 use folkmoot_wire::proto::{
     ActivateGroup, CancelImport, Floor, Head, HomePhase, ImportEntry, ImportGroup, Row, StoredHome,
 };
@@ -9,6 +10,7 @@ use folkmoot_wire::{Code, GroupId, version};
 
 use super::moves::{earlier_move, home_state, wrong_phase};
 use crate::answer::{Answer, Checked, invalid, refuse};
+use crate::state::dues::scheduled_task;
 use crate::state::sequence::advanced;
 use crate::state::{Owed, State};
 
@@ -71,6 +73,12 @@ fn import_entry(state: &mut State, group: GroupId, imported: ImportEntry) -> Che
 fn import_row(state: &mut State, group: GroupId, row: Row) -> Checked<()> {
     let key = RowKey::from_slice(&row.key).map_err(invalid)?;
     row::fingerprint_input(&row).map_err(invalid)?;
+    // The former home has these tasks too, but its region may be gone before they are due.
+    if let (RowKey::Scheduled(user), Some(Value::Scheduled(value))) = (key, &row.value) {
+        for message in value.messages.iter().filter(|message| message.refused == 0) {
+            state.add_due(message.at_ms, &scheduled_task(group, user, message));
+        }
+    }
     Ok(state.view.put_row(group, key, row)?)
 }
 

@@ -1,22 +1,52 @@
-//! The tasks of the ledger: payments that follow from applied commands. The leader of the shard
-//! does them, at least once, and in no particular order.
+//! Tasks with a time: the payments that follow from applied commands, and scheduled messages. The
+//! leader of the shard does them, at least once, and in no particular order.
 //!
 //! They are not in the outbox itself, because a ledger that does not answer would delay all later
 //! deliveries.
 
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};
-use folkmoot_wire::ShardId;
-use folkmoot_wire::proto::StoredDue;
+use folkmoot_wire::proto::{ScheduledMessage, SendScheduled, StoredDue};
+use folkmoot_wire::{GroupId, ShardId, UserId};
 
 use super::State;
 
-/// A task of the ledger.
+/// A task with its time.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Due {
     /// The time from which it is due, in milliseconds since 1970.
     pub ms: u64,
     /// What to do.
     pub task: StoredDue,
+}
+
+/// What tells a task from the others of the same time.
+#[must_use]
+pub fn task_id(task: &StoredDue) -> Vec<u8> {
+    match (&task.payment, &task.scheduled) {
+        (Some(payment), _) => payment.id.to_vec(),
+        (None, Some(send)) => {
+            [&task.group[..], &send.user[..], &send.id.to_be_bytes()[..]].concat()
+        }
+        (None, None) => Vec::new(),
+    }
+}
+
+/// The task that posts a scheduled message.
+pub(crate) fn scheduled_task(
+    group: GroupId,
+    user: UserId,
+    message: &ScheduledMessage,
+) -> StoredDue {
+    StoredDue {
+        group: group.to_bytes(),
+        scheduled: Some(SendScheduled {
+            user: user.to_bytes(),
+            id: message.id,
+            at_ms: message.at_ms,
+            disabled: false,
+        }),
+        ..StoredDue::default()
+    }
 }
 
 /// The first `limit` tasks of a shard that are due between these two times.
@@ -43,10 +73,14 @@ pub fn dues(
 impl State {
     /// Adds a task that is due at `ms`.
     pub(crate) fn add_due(&mut self, ms: u64, task: &StoredDue) {
-        let payment = task.payment.as_ref();
-        let id = payment.map_or(&[][..], |payment| &payment.id);
-        let key = keys::outbox::due(self.config.shard, ms, id);
+        let key = keys::outbox::due(self.config.shard, ms, &task_id(task));
         self.view.put(Table::Outbox, key, value::encode_value(task));
         self.dues_added += 1;
+    }
+
+    /// Removes a task, if this shard has it for the time `ms`.
+    pub(crate) fn remove_due(&mut self, ms: u64, task: &StoredDue) {
+        let key = keys::outbox::due(self.config.shard, ms, &task_id(task));
+        self.view.delete(Table::Outbox, key);
     }
 }

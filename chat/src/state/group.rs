@@ -244,9 +244,14 @@ impl Group<'_> {
         self.state.send_effect(target, effect);
     }
 
-    /// Gives the ledger a task that is due at `ms`.
+    /// Gives the leader a task that is due at `ms`.
     pub(crate) fn add_due(&mut self, ms: u64, task: &StoredDue) {
         self.state.add_due(ms, task);
+    }
+
+    /// Takes a task back. After a move or a split another shard may have it, and still does it.
+    pub(crate) fn remove_due(&mut self, ms: u64, task: &StoredDue) {
+        self.state.remove_due(ms, task);
     }
 
     /// The number of the last effect that arrived from a shard; 0 before the first one.

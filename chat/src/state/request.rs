@@ -40,6 +40,8 @@ pub(crate) struct Request {
     pub(crate) client_msg_id: Option<ClientMsgId>,
     pub(crate) append: Append,
     pub(crate) poll: Option<PollRules>,
+    /// The home posts the message at the time that its sender has chosen.
+    pub(crate) is_scheduled: bool,
 }
 
 impl Request {
@@ -79,6 +81,7 @@ impl Request {
             client_msg_id,
             append,
             poll,
+            is_scheduled: false,
         })
     }
 

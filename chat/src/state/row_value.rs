@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{
     DeliveredValue, DepartureValue, GroupValue, InvitesValue, ListedValue, MemberValue, OwnValue,
     PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
+use folkmoot_wire::proto::{NoteValue, ScheduledValue, StickersValue};
 
 /// The content of one kind of row.
 pub(crate) trait RowValue: Sized {
@@ -46,6 +47,7 @@ row_values! {
     Invites(InvitesValue),
     Listed(ListedValue),
     Member(MemberValue),
+    Note(NoteValue),
     Own(OwnValue),
     Payment(PaymentValue),
     Person(PersonValue),
@@ -53,6 +55,8 @@ row_values! {
     Push(PushValue),
     Reaction(ReactionValue),
     Reactions(ReactionsValue),
+    Scheduled(ScheduledValue),
     Sessions(SessionsValue),
     Timer(TimerValue),
+    Stickers(StickersValue),
 }

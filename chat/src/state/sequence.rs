@@ -31,6 +31,7 @@ impl Group<'_> {
             false => nick,
         };
         let mut header = unplaced(append, nick);
+        header.scheduled = request.is_scheduled;
         header.key_name.clone_from(&request.writer.key_name);
         header.webhook_name.clone_from(&request.writer.webhook_name);
         if !header.webhook_name.is_empty() {
@@ -169,10 +170,10 @@ pub(crate) fn cursor_at(header: &EntryHeader) -> CursorValue {
 }
 
 /// The read cursor that a message implies: its sender has read the log up to
-/// it. Followers derive this cursor too, so it is never pushed.
+/// it, unless it was scheduled. Followers derive this cursor too, so it is never pushed.
 #[must_use]
 pub fn implied_cursor(header: &EntryHeader) -> Option<(UserId, CursorValue)> {
-    if !header.countable {
+    if !header.countable || header.scheduled {
         return None;
     }
     let sender = UserId::from_slice(&header.sender).ok()?;

@@ -395,6 +395,7 @@ impl ClientBuilder {
         let unsents = Arc::new(Unsents::default());
         let (changed, _) = broadcast::channel(EVENT_QUEUE);
         let (responses, _) = broadcast::channel(EVENT_QUEUE);
+        let (notes, _) = broadcast::channel(EVENT_QUEUE);
         let (contacts, _) = broadcast::channel(EVENT_QUEUE);
         let archive = self.store.archive();
         let own = Arc::new(Own::new(archive.clone(), changed.clone()));
@@ -404,6 +405,7 @@ impl ClientBuilder {
             unsents: unsents.clone(),
             changed: changed.clone(),
             responses: responses.clone(),
+            notes: notes.clone(),
             contacts: contacts.clone(),
             own: own.clone(),
             archive: archive.clone(),
@@ -446,6 +448,7 @@ impl ClientBuilder {
             unsents,
             changed,
             responses,
+            notes,
             contacts,
             own,
             archive,

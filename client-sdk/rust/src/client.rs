@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
+use folkmoot_wire::proto::Notes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, ListGroups, Responses, Unread};
@@ -35,6 +36,8 @@ pub(crate) struct Inner {
     pub(crate) changed: broadcast::Sender<GroupId>,
     /// Changed reactions in active groups.
     pub(crate) responses: broadcast::Sender<Responses>,
+    /// Changed notes in active groups.
+    pub(crate) notes: broadcast::Sender<Notes>,
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
@@ -174,6 +177,10 @@ impl Client {
 
     pub(crate) fn responses(&self) -> &broadcast::Sender<Responses> {
         &self.inner.responses
+    }
+
+    pub(crate) fn changed_notes(&self) -> &broadcast::Sender<Notes> {
+        &self.inner.notes
     }
 
     pub(crate) fn changed_contacts(&self) -> &broadcast::Sender<Contacts> {

@@ -3,6 +3,7 @@
 
 pub mod backoff;
 pub mod messages;
+pub(crate) mod note_draft;
 pub mod outbox;
 pub(crate) mod own;
 pub(crate) mod packets;

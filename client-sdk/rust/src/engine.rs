@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::Notes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
     ClientFrame, Contacts, Edges, FindEdges, Goodbye, Responses, RoundTrip, Settled,
@@ -77,6 +78,8 @@ pub(crate) struct Shared {
     pub(crate) changed: broadcast::Sender<GroupId>,
     /// Changed reactions in active groups.
     pub(crate) responses: broadcast::Sender<Responses>,
+    /// Changed notes in active groups.
+    pub(crate) notes: broadcast::Sender<Notes>,
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
@@ -161,6 +164,7 @@ pub(crate) struct Engine {
     unsents: Arc<Unsents>,
     changed: broadcast::Sender<GroupId>,
     responses: broadcast::Sender<Responses>,
+    notes: broadcast::Sender<Notes>,
     contacts: broadcast::Sender<Contacts>,
     own: Arc<Own>,
     archive: Option<Arc<dyn Archive>>,
@@ -182,6 +186,7 @@ impl Engine {
             unsents,
             changed,
             responses,
+            notes,
             contacts,
             own,
             archive,
@@ -222,6 +227,7 @@ impl Engine {
             unsents,
             changed,
             responses,
+            notes,
             contacts,
             own,
             archive,

@@ -1,11 +1,11 @@
-//! Does the tasks of the ledger while this node leads the shard that has them. A task that fails
-//! gets a later time, so it delays no other task.
+//! Does the tasks of the ledger, and posts scheduled messages, while this node leads the shard that
+//! has them. A task that fails gets a later time, so it delays no other task.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_chat::{Due, dues};
+use folkmoot_chat::{Due, dues, task_id};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_storage::Store;
@@ -18,7 +18,9 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
+use super::scheduled_messages;
 use crate::environment::Stamps;
+use crate::read::read_router::ReadRouter;
 use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;
 use crate::write::outcome::judged;
@@ -44,6 +46,7 @@ pub struct LedgerTasks {
     pub added: watch::Receiver<u64>,
     pub store: Arc<dyn Store>,
     pub router: Arc<Router>,
+    pub read_router: Arc<ReadRouter>,
     pub view: Arc<ClusterView>,
     pub stamps: Arc<Stamps>,
     pub ledger: Arc<dyn Ledger>,
@@ -116,7 +119,6 @@ impl LedgerTasks {
 
     /// Does a task. Returns the command that removes or postpones it.
     async fn finish(&self, due: Due) -> Command {
-        let id = due.task.payment.as_ref().map(|payment| payment.id.clone());
         let again_ms = match self.work_on(&due.task).await {
             Ok(()) => 0,
             Err(fault) => {
@@ -126,18 +128,22 @@ impl LedgerTasks {
                     Duration::from_millis(fault.retry_after_ms),
                     self.router.random.number(),
                 );
+                let what = match due.task.scheduled {
+                    Some(_) => "a scheduled message",
+                    None => "a payment for a red packet",
+                };
                 tracing::warn!(
                     code = fault.code.name(),
                     why = fault.detail,
                     attempts = due.task.attempts,
-                    "a payment for a red packet failed: trying again"
+                    "{what} failed: trying again"
                 );
                 self.stamps.wall_ms() + pause.as_millis() as u64
             }
         };
         let done = DueDone {
             due_ms: due.ms,
-            id: id.unwrap_or_default(),
+            id: task_id(&due.task).into(),
             again_ms,
         };
         Command {
@@ -147,6 +153,10 @@ impl LedgerTasks {
     }
 
     async fn work_on(&self, task: &StoredDue) -> Result<(), Fault> {
+        if let Some(send) = &task.scheduled {
+            let (router, read_router) = (&self.router, &self.read_router);
+            return scheduled_messages::send(router, read_router, &task.group, send).await;
+        }
         let Some(payment) = &task.payment else {
             return Ok(());
         };

@@ -242,6 +242,7 @@ impl Reconciler {
         let ledger_tasks = LedgerTasks {
             voter: voter.clone(),
             added: work.dues.subscribe(),
+            read_router: Arc::clone(&self.read_router),
             store: Arc::clone(&self.store),
             router: Arc::clone(&self.router),
             view: Arc::clone(&self.view),

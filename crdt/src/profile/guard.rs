@@ -24,7 +24,7 @@ const HASH_LEN: u64 = 32;
 const EXPANSION: usize = 4;
 
 /// Calls the library with external data.
-pub(super) fn contain<T, E: std::fmt::Display>(
+pub(crate) fn contain<T, E: std::fmt::Display>(
     what: &'static str,
     run: impl FnOnce() -> Result<T, E>,
 ) -> Result<T, ProfileError> {
@@ -44,7 +44,7 @@ fn malformed(what: &'static str, why: impl std::fmt::Display) -> ProfileError {
 }
 
 /// Checks a change chunk before it is parsed.
-pub(super) fn change(bytes: &[u8], max: usize) -> Result<(), ProfileError> {
+pub(crate) fn change(bytes: &[u8], max: usize) -> Result<(), ProfileError> {
     if bytes.len() > max {
         return Err(ProfileError::TooLarge {
             got: bytes.len(),
@@ -58,7 +58,7 @@ pub(super) fn change(bytes: &[u8], max: usize) -> Result<(), ProfileError> {
 /// Checks a set of changes: their total number of values, and that no operation counter
 /// is ahead of the number of operations, because a change could otherwise use up the
 /// counters.
-pub(super) fn weigh(changes: &[Change], max: usize) -> Result<(), ProfileError> {
+pub(crate) fn weigh(changes: &[Change], max: usize) -> Result<(), ProfileError> {
     let ops: u64 = changes.iter().map(|c| c.len() as u64).sum();
     let mut total = 0u64;
     for change in changes {
@@ -76,7 +76,7 @@ pub(super) fn weigh(changes: &[Change], max: usize) -> Result<(), ProfileError> 
 
 /// Checks a document chunk before it is loaded. Its limits are wider than those of
 /// changes, so that every accepted set of changes can be loaded again.
-pub(super) fn document(bytes: &[u8], max: usize) -> Result<(), ProfileError> {
+pub(crate) fn document(bytes: &[u8], max: usize) -> Result<(), ProfileError> {
     let widest = max.saturating_mul(EXPANSION).saturating_add(4096);
     if bytes.len() > widest {
         return Err(ProfileError::TooLarge {

@@ -150,6 +150,7 @@ fn content_type(name: &str) -> &'static str {
     match name.rsplit_once('.').map_or("", |(_, extension)| extension) {
         "html" => "text/html; charset=utf-8",
         "js" | "mjs" => "text/javascript; charset=utf-8",
+        "wasm" => "application/wasm",
         "css" => "text/css; charset=utf-8",
         "json" | "map" => "application/json",
         "webmanifest" => "application/manifest+json",
@@ -206,7 +207,7 @@ mod tests {
         for rule in [
             "connect-src 'self' blob: https: wss:",
             "media-src 'self' blob: https:",
-            "script-src 'self'",
+            "script-src 'self' 'wasm-unsafe-eval'",
         ] {
             assert!(rules.contains(&rule), "{policy}");
         }

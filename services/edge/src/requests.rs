@@ -21,6 +21,7 @@ mod last_messages;
 mod meetings;
 mod members;
 mod messages;
+mod notes;
 mod packets;
 pub(crate) mod people;
 mod polls;
@@ -31,8 +32,10 @@ mod profile;
 mod push;
 mod receipts;
 mod responses;
+mod scheduled;
 mod send;
 mod settings;
+mod stickers;
 pub(crate) mod table;
 
 use folkmoot_wire::proto::{Ok as Done, Outcome, outcome, server_frame};

@@ -9,6 +9,7 @@ mod content;
 mod daily_quota;
 mod downloads;
 mod finish;
+mod kept_by_rows;
 mod naming_entries;
 mod objects;
 mod parts;

@@ -3,13 +3,13 @@
 //! This search also finds what the owner missed. Whatever cannot be read stays.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use folkmoot_ports::restored;
 use folkmoot_wire::proto::{GetMessages, Kind, NodeRecord, SealedEntry, StoredObject};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
+use crate::kept_by_rows::Files;
 use crate::objects::Records;
 use crate::{Media, SEARCH_INTERVAL};
 
@@ -17,8 +17,6 @@ use crate::{Media, SEARCH_INTERVAL};
 const FILES_AT_ONCE: usize = 1_000;
 /// Messages in one question.
 const MESSAGES: usize = 100;
-
-type Files = Vec<(ObjectId, Arc<StoredObject>)>;
 
 /// The nodes that have left the cluster, if `me` searches their files now. The node with the lowest
 /// number always does. Because it may be down, the others also take turns.
@@ -160,24 +158,6 @@ impl Media {
         Ok(recalled.chain(erased).collect())
     }
 
-    /// No entry names the picture of a user. It stays as long as the row of the user has it.
-    async fn without_picture_of_user(
-        &self,
-        group: GroupId,
-        mut files: Files,
-    ) -> Result<Files, Fault> {
-        if group.self_user().is_none() || files.is_empty() {
-            return Ok(files);
-        }
-        let picture = self.picture_of_user(group).await?;
-        files.retain(|(file, _)| Some(*file) != picture);
-        if !files.is_empty() {
-            // While the home is unreachable, an old copy of the row may have answered.
-            self.cluster_port.confirmed_head(group).await?;
-        }
-        Ok(files)
-    }
-
     /// Takes the `recalled` entries out of the records of these files, and deletes the files that
     /// no other entry names. Asks the log first, because a record may have missed an entry.
     ///
@@ -189,7 +169,7 @@ impl Media {
         files: Files,
         recalled: &BTreeSet<u64>,
     ) -> Result<(), Fault> {
-        let files = self.without_picture_of_user(group, files).await?;
+        let files = self.without_files_of_rows(group, files).await?;
         let Some(after) = files.iter().map(|(_, record)| record.searched).min() else {
             return Ok(());
         };

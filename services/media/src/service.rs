@@ -17,7 +17,7 @@ use futures_util::stream;
 use crate::Media;
 use crate::objects::{Records, failed, missing};
 
-/// Messages that can name the same file.
+/// Messages that can name the same file, unless it is a sticker.
 const MESSAGES_MAX: usize = 1_000;
 
 type Reply = Result<media_reply::What, Fault>;
@@ -87,7 +87,7 @@ impl Media {
         let file = ObjectId::from_slice(&one.object).map_err(|e| invalid(e.to_string()))?;
         let known = self.record_in(group, &file).await.map_err(not_uploaded)?;
         let upload = known.attachment.clone().unwrap_or_default();
-        if known.seqs.len() >= MESSAGES_MAX {
+        if known.seqs.len() >= MESSAGES_MAX && !self.sticker_files(group).await?.contains(&file) {
             let detail = format!("{file}: {MESSAGES_MAX} messages have this file: upload it again");
             return Err(invalid(detail));
         }

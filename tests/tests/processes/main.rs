@@ -71,3 +71,4 @@ mod third_region;
 mod unused_files;
 mod voters;
 mod weak_networks;
+mod writing;

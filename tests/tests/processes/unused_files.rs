@@ -118,6 +118,23 @@ fn files_that_no_message_names_disappear_after_a_day() {
                 .is_ok()
         };
 
+        let upload_face = async || {
+            let mut upload = Upload::open(&face).await.expect("a file");
+            group.upload(&mut upload).await.expect("uploaded")
+        };
+        let (sticker, removed) = (upload_face().await, upload_face().await);
+        group.add_sticker("face", &sticker).await.expect("added");
+        group.add_emoji("old", &removed).await.expect("added");
+        group.remove_sticker("old").await.expect("removed");
+        let stickers = group.stickers().await.expect("a list");
+        let post = group.post(Post::sticker(&stickers[0])).await;
+        let recalled = group.recall(post.expect("committed").seq).await;
+        recalled.expect("her own");
+        let scheduled = upload().await;
+        let post = Post::text("next week").attach(scheduled.clone());
+        let waits = group.schedule(post, now + 7 * DAY_MS).await;
+        waits.expect("scheduled");
+
         let (media, _) = running.node.media.as_ref().expect("a media service");
         let has = async |file: &Bytes| group.download(file).await.is_ok();
         media.delete_unused(now).await;
@@ -126,6 +143,8 @@ fn files_that_no_message_names_disappear_after_a_day() {
             media.delete_unused(now + 2 * DAY_MS).await;
             assert!(has(&sent.object).await && has(&missed.object).await);
             assert!(!has(&unsent.object).await);
+            assert!(has(&sticker.object).await && has(&scheduled.object).await);
+            assert!(!has(&removed.object).await);
             assert!(has_picture(&picture).await && !has_picture(&earlier_picture).await);
         }
 

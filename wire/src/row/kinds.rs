@@ -12,6 +12,7 @@ use crate::proto::{
     DepartureValue, GroupValue, InvitesValue, ListedValue, OwnValue, PaymentValue, PersonValue,
     PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
+use crate::proto::{NoteValue, ScheduledValue, StickersValue};
 use crate::{GroupId, UserId};
 
 // Each line has: the number, the name in the schema with the parts of the key, the `Audience`, and
@@ -58,6 +59,12 @@ row_kinds! {
     21 Timer(erase_at_ms: u64, seq: u64), OnRequest, Later(|_: &TimerValue| (0, 0));
     /// The last message that has reached a device of a member.
     30 Delivered(user: UserId), MembersOfSmallGroups, Later(|v: &DeliveredValue| (v.seq, 0));
+    /// A page that the members write together.
+    40 Note(id: u64), ChatSessions, Later(|v: &NoteValue| (v.change, 0));
+    /// The own emoji and stickers of the group.
+    41 Stickers, OnRequest, Later(|v: &StickersValue| (v.change, 0));
+    /// The messages that a member has scheduled.
+    42 Scheduled(user: UserId), OnRequest, Later(|v: &ScheduledValue| (v.change, 0));
     /// Only in self groups: a group that the user has left.
     50 Departure(group: GroupId), OnRequest, Later(|v: &DepartureValue| (v.left_ms, 0));
 }

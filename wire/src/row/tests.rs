@@ -18,6 +18,7 @@ use crate::proto::{
     PollValue, PushDevice, PushValue, Reaction, ReactionCount, ReactionValue, ReactionsValue, Row,
     SessionsValue,
 };
+use crate::proto::{NoteValue, ScheduledValue, Sticker, StickersValue};
 use crate::{GroupId, RegionId, Slot, UserId};
 
 fn user(unique: u8) -> UserId {
@@ -46,6 +47,9 @@ fn keys() -> Vec<RowKey> {
         RowKey::Sessions,
         RowKey::Timer(9, 7),
         RowKey::Delivered(user(1)),
+        RowKey::Note(7),
+        RowKey::Stickers,
+        RowKey::Scheduled(user(1)),
         RowKey::Departure(user(1).self_group()),
     ]
 }
@@ -227,6 +231,23 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         ..PushDevice::default()
                     }],
                 }),
+                RowKey::Note(_) => Value::Note(NoteValue {
+                    change: seq,
+                    title: name,
+                    ..NoteValue::default()
+                }),
+                RowKey::Stickers => Value::Stickers(StickersValue {
+                    change: seq,
+                    stickers: vec![Sticker {
+                        name,
+                        ..Sticker::default()
+                    }],
+                }),
+                RowKey::Scheduled(_) => Value::Scheduled(ScheduledValue {
+                    change: seq,
+                    messages: Vec::new(),
+                    finished: vec![other],
+                }),
                 RowKey::Bots => Value::Bots(BotsValue {
                     change: seq,
                     webhooks: Vec::new(),
@@ -387,12 +408,16 @@ fn the_stored_form_of_keys_stays() {
         &[&[16]],
         &[&[17]],
         &[&[18]],
+        &[&[30], &user],
+        &[&[40], &seq],
+        &[&[41]],
+        &[&[42], &user],
         &[&[50], &group],
     ];
     let written: Vec<Bytes> = keys().iter().map(RowKey::to_bytes).collect();
     assert_eq!(written, stored.map(|parts| parts.concat()));
-    let next = RowKey::from_slice(&[u8::MAX]);
-    assert!(matches!(next, Err(IdError::Class { .. })), "{next:?}");
+    let is_kind = |kind: &u8| !matches!(RowKey::from_slice(&[*kind]), Err(IdError::Class { .. }));
+    assert_eq!((0..=u8::MAX).filter(is_kind).count(), stored.len());
 }
 
 #[test]

@@ -143,6 +143,10 @@ impl Engine {
                 // An error means that nobody has a view.
                 let _ = self.responses.send(push);
             }
+            Body::NotesChanged(push) => {
+                // An error means that nobody has a note open.
+                let _ = self.notes.send(push);
+            }
             Body::ContactsChanged(push) => {
                 // An error means that nobody has a list.
                 let _ = self.contacts.send(push);

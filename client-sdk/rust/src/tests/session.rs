@@ -110,6 +110,7 @@ impl World {
             unsents: Arc::default(),
             changed: broadcast::Sender::new(1),
             responses: broadcast::Sender::new(1),
+            notes: broadcast::Sender::new(1),
             contacts: broadcast::Sender::new(1),
             own: Arc::new(Own::new(None, broadcast::Sender::new(1))),
             archive: None,

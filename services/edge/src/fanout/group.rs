@@ -119,7 +119,7 @@ pub(super) struct GroupState {
     pub(super) head_subscription: Option<HeadSubscription>,
     members: u32,
     /// Rows that the active sessions get once a second: the row of the group after members
-    /// joined without an entry, and in large groups the reactions to messages.
+    /// joined without an entry, and in large groups the reactions to messages and the notes.
     delayed: BTreeMap<Bytes, Row>,
     window: Window,
     /// The last seq that was published here, or that is known to be readable.
@@ -213,7 +213,11 @@ impl GroupState {
                     continue;
                 }
             }
-            if matches!(row.value, Some(row::Value::Reactions(_))) && !self.is_small() {
+            let changes_often = matches!(
+                row.value,
+                Some(row::Value::Reactions(_) | row::Value::Note(_))
+            );
+            if changes_often && !self.is_small() {
                 self.delayed.insert(row.key.clone(), row.clone());
                 continue;
             }
@@ -333,6 +337,7 @@ impl GroupState {
             if subscriber.recipient.chat {
                 subscriber.push_reactions(&group, &gathered, &mut shared);
                 subscriber.push_profile(&group, &gathered, &mut shared);
+                subscriber.push_notes(&group, &gathered, &mut shared);
             }
             effects.check |= subscriber.is_suspended();
         }

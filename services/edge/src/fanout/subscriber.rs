@@ -18,6 +18,7 @@ use super::encode::{
     ChangedReactions, deliveries, profile_changed, public_rows, rows_changed, rows_for,
     without_receipts,
 };
+use super::notes::notes_changed;
 use super::revocations::{MemberVersion, Revocation, Revocations};
 use super::window::Gathered;
 use crate::group_subscriptions::GroupSubscription;
@@ -112,6 +113,8 @@ pub(super) struct Shared {
     reactions: Option<ChangedReactions>,
     /// `None` inside: the profile has not changed.
     profile: Option<Option<Bytes>>,
+    /// The same for notes.
+    notes: Option<Option<Bytes>>,
 }
 
 impl Subscriber {
@@ -350,6 +353,16 @@ impl Subscriber {
         let frame = shared
             .profile
             .get_or_insert_with(|| profile_changed(group, gathered));
+        if let Some(frame) = frame
+            && self.is_live()
+        {
+            self.recipient.outbound.push_optional(group, frame.clone());
+        }
+    }
+
+    /// The same for changed notes.
+    pub(super) fn push_notes(&mut self, group: &GroupId, gathered: &Gathered, shared: &mut Shared) {
+        let frame = (shared.notes).get_or_insert_with(|| notes_changed(group, gathered));
         if let Some(frame) = frame
             && self.is_live()
         {

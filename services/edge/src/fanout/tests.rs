@@ -149,6 +149,11 @@ fn private_rows_and_rows_of_unknown_kinds_are_not_public() {
         ),
         (RowKey::Push, Value::Push(Default::default())),
         (RowKey::Bots, Value::Bots(Default::default())),
+        (RowKey::Note(1), Value::Note(Default::default())),
+        (
+            RowKey::Scheduled(user),
+            Value::Scheduled(Default::default()),
+        ),
     ];
     let row = |(key, value): (RowKey, Value)| Row {
         key: key.to_bytes(),

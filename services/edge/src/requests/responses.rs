@@ -13,7 +13,7 @@ use folkmoot_wire::{Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
-use super::ok_or_refusal;
+use super::{ok_or_refusal, stickers};
 use crate::fanout::{message_reactions, own_reactions};
 use crate::session::Session;
 
@@ -27,7 +27,9 @@ pub(super) async fn react(
     let group = group_id(&request.group)?;
     let emoji = request.emoji;
     // Earlier releases have accepted any word, and members can still remove those.
-    if !request.remove || emoji.len() > limits::EMOJI_MAX {
+    if (!request.remove || emoji.len() > limits::EMOJI_MAX)
+        && !stickers::is_emoji(session, group, &emoji).await?
+    {
         check_reaction(&emoji)?;
     }
     let cluster_port = &session.core.cluster_port;

@@ -208,7 +208,7 @@ fn check_subject(session: &Session, subject: &[u8]) -> Result<(), Fault> {
 }
 
 /// Checks the form of an entry. Returns its group and, if it has text, its content.
-fn checked(session: &Session, send: &Send) -> Result<(GroupId, Content), Fault> {
+pub(super) fn checked(session: &Session, send: &Send) -> Result<(GroupId, Content), Fault> {
     let group = group_id(&send.group)?;
     check_id(&send.client_msg_id)?;
     check_size(&send.body)?;

@@ -4,7 +4,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use folkmoot_wire::limits::{CREATE_SENDS, PROFILE_SENDS};
+use folkmoot_wire::limits::{CREATE_SENDS, NOTE_SENDS, PROFILE_SENDS};
 use folkmoot_wire::proto::client_frame::Request;
 
 use super::answer::{Handler, ReplySize, answer};
@@ -15,6 +15,7 @@ use super::{
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
     profile, push, receipts, responses, send, settings,
 };
+use super::{notes, scheduled, stickers};
 use crate::session::{PendingRequest, Session};
 
 requests! {
@@ -54,6 +55,19 @@ requests! {
         GetReactors(r): FREE, 0, Large, responses::get_reactors(session, &r);
         VoteIn(r): adds(1, r), list(&r.choices), Small, polls::vote(session, r);
         EndPoll(r): replaces(1), 0, Small, polls::end(session, &r);
+
+        // Notes, stickers and scheduled messages
+        GetNotes(r): FREE, 0, Large, notes::list(session, &r);
+        GetNote(r): FREE, 0, Large, notes::get(session, &r);
+        WriteNote(r): replaces(NOTE_SENDS), list(&r.changes), Small, notes::write(session, r);
+        DeleteNote(r): replaces(1), 0, Small, notes::delete(session, &r);
+        GetStickers(r): FREE, 0, Large, stickers::get(session, &r);
+        AddSticker(r): replaces(NOTE_SENDS), 0, Small, stickers::add(session, r);
+        RemoveSticker(r): replaces(1), 0, Small, stickers::remove(session, r);
+        GetScheduled(r): FREE, 0, Large, scheduled::get(session, &r);
+        Schedule(r): adds(NOTE_SENDS, r), r.message.as_ref().map_or(0, |m| list(&m.mentions)),
+            Small, scheduled::add(session, r);
+        Reschedule(r): replaces(NOTE_SENDS), 0, Small, scheduled::reschedule(session, &r);
 
         // Red packets
         SendPacket(r): adds(1, r), 0, Small, packets::send(session, r);

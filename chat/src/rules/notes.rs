@@ -1,0 +1,169 @@
+//! Pages that members write together. Each note is one row, and a write makes no entry.
+
+use folkmoot_crdt::note::{self, Accepted, History, NoteError};
+use folkmoot_wire::proto::{EditNote, NoteValue, NoteWriter, RemoveNote, WriteNote};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, UserId, limits};
+
+use super::posting;
+use crate::answer::{Answer, Checked, done, invalid, refuse};
+use crate::state::group::Group;
+
+/// Adds changes to a note, or creates it.
+pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
+    let user = UserId::from_slice(&edit.user).map_err(invalid)?;
+    let write = edit.write.unwrap_or_default();
+    group.active_member(user)?;
+    let key = RowKey::Note(write.id);
+    let held = group.row::<NoteValue>(key)?;
+    let is_new = held.is_none();
+    let mut value = held.unwrap_or_else(|| NoteValue {
+        generation: 1,
+        creator: edit.user.clone(),
+        ..NoteValue::default()
+    });
+    if value.deleted || (is_new && write.generation > 0) {
+        return refuse(Code::TargetNotFound, "the note was deleted");
+    }
+    // Before all other checks: after a refusal, the client would repeat the edit in a new change.
+    if value.writes.contains(&write.write) {
+        return done();
+    }
+    posting::require_writer(group, user)?;
+    let now_ms = group.now()?.millis();
+    check_fits(&value, &write, now_ms)?;
+    let accepted = note::accept(
+        &value.changes,
+        &write.changes,
+        value.generation,
+        limits::NOTE,
+    );
+    let accepted = accepted.map_err(refusal)?;
+    if is_new {
+        make_room(group)?;
+    }
+    let writer = NoteWriter {
+        user: edit.user,
+        caret: write.caret.clone(),
+        at_ms: now_ms,
+    };
+    remember(&mut value, &write, writer);
+    take(&mut value, &write, accepted, now_ms);
+    group.put(key, value)?;
+    done()
+}
+
+/// The checks that need no document, so that a crowd of writers costs little.
+fn check_fits(value: &NoteValue, write: &WriteNote, now_ms: u64) -> Result<(), Fault> {
+    if write.write == 0 || write.changes.is_empty() {
+        return Err(invalid("a write needs a number and changes"));
+    }
+    if write.caret.len() > limits::NOTE_CARET_MAX {
+        let detail = format!("caret: at most {} bytes", limits::NOTE_CARET_MAX);
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    if write.generation.max(1) != value.generation {
+        let detail = "the note has a new generation: read it and repeat the edit there";
+        return Err(Fault::new(Code::Conflict, detail));
+    }
+    let ahead_ms = value.busy_until_ms.saturating_sub(now_ms);
+    if ahead_ms > limits::NOTE_BURST_MS {
+        let fault = Fault::new(Code::Busy, "many members write into this note: try again");
+        return Err(fault.retry_after(ahead_ms));
+    }
+    Ok(())
+}
+
+fn remember(value: &mut NoteValue, write: &WriteNote, writer: NoteWriter) {
+    value.writes.retain(|known| *known != write.previous);
+    value.writes.insert(0, write.write);
+    value.writes.truncate(limits::NOTE_DEVICES);
+    value.writers.retain(|known| known.user != writer.user);
+    value.writers.insert(0, writer);
+    value.writers.truncate(limits::NOTE_WRITERS);
+}
+
+fn take(value: &mut NoteValue, write: &WriteNote, accepted: Accepted, now_ms: u64) {
+    match accepted.history {
+        History::Grows(new) => {
+            let new = new.iter().filter_map(|at| write.changes.get(*at));
+            value.changes.extend(new.cloned());
+        }
+        History::Restarts(first) => {
+            value.generation += 1;
+            value.changes = vec![first.into()];
+            for writer in &mut value.writers {
+                writer.caret.clear();
+            }
+        }
+    }
+    let lines = accepted.text.lines().map(str::trim_ascii);
+    let mut lines = lines.filter(|line| !line.is_empty());
+    let cut = |text: &str| text.chars().take(limits::NOTE_TITLE).collect();
+    value.title = cut(lines.next().unwrap_or_default());
+    value.preview = cut(&lines.take(10).collect::<Vec<_>>().join("\n"));
+    let cost_ms = limits::NOTE_WRITE_MS + accepted.weight as u64 / limits::NOTE_WEIGHT_PER_MS;
+    value.busy_until_ms = value.busy_until_ms.max(now_ms) + cost_ms;
+    value.changed_ms = now_ms;
+    value.change += 1;
+}
+
+/// Refuses a note too many. Forgets the oldest deleted one if the group has as many of these.
+fn make_room(group: &mut Group) -> Checked<()> {
+    let (mut present, mut deleted) = (0, Vec::new());
+    for key in group.row_keys(&[RowKind::Note as u8], 3 * limits::NOTES)? {
+        let value: NoteValue = group.row_or_default(key)?;
+        match value.deleted {
+            true => deleted.push((value.changed_ms, key)),
+            false => present += 1,
+        }
+    }
+    if present >= limits::NOTES {
+        let detail = format!("a group can have {} notes: delete one", limits::NOTES);
+        return refuse(Code::TooLarge, detail);
+    }
+    if let Some((_, oldest)) = deleted.iter().min()
+        && deleted.len() >= limits::NOTES
+    {
+        if group.is_leaving()? {
+            let fault = Fault::new(Code::Busy, "the group is moving: try again");
+            return Err(fault.retry_after(limits::BUSY_RETRY_MS).into());
+        }
+        group.delete(*oldest)?;
+    }
+    Ok(())
+}
+
+/// Deletes the text of a note. Its row stays, so that open editors learn of it.
+pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
+    let user = UserId::from_slice(&remove.user).map_err(invalid)?;
+    let member = posting::require_writer(group, user)?;
+    let key = RowKey::Note(remove.id);
+    let Some(value) = group.row::<NoteValue>(key)?.filter(|value| !value.deleted) else {
+        return done();
+    };
+    if value.creator != remove.user && !member.is_admin() {
+        let detail = "only its creator and admins can delete a note";
+        return refuse(Code::Forbidden, detail);
+    }
+    let deleted = NoteValue {
+        change: value.change + 1,
+        deleted: true,
+        changed_ms: group.now()?.millis(),
+        ..NoteValue::default()
+    };
+    group.put(key, deleted)?;
+    done()
+}
+
+fn refusal(error: NoteError) -> Fault {
+    let code = match error {
+        NoteError::TooLong { .. } | NoteError::TooManyChanges(_) => Code::TooLarge,
+        NoteError::Malformed(_) => Code::Invalid,
+        NoteError::Conflict(_) => Code::Conflict,
+    };
+    Fault::new(code, error.to_string())
+}
+
+#[cfg(test)]
+mod tests;

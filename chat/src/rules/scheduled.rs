@@ -1,0 +1,163 @@
+//! Messages that the home posts for a member at a later time.
+//!
+//! They wait in a row of the member, and each has a task that the leader does at least once. One
+//! command takes the message out of the row and posts it, so it is posted exactly once.
+
+use folkmoot_wire::proto::{
+    AddScheduled, Append, Kind, MoveScheduled, Role, ScheduledMessage, ScheduledValue,
+    SendScheduled,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, MessageId, NodeId, UserId, limits};
+use prost::Message;
+
+use super::messages;
+use crate::answer::{Answer, ApplyError, Checked, Failure, done, invalid, refuse};
+use crate::state::dues::scheduled_task;
+use crate::state::group::Group;
+use crate::state::request::{Request, Source};
+
+/// Takes a message for later. The rights at its time decide whether it is posted.
+pub(crate) fn add(group: &mut Group, add: AddScheduled) -> Answer {
+    let user = UserId::from_slice(&add.user).map_err(invalid)?;
+    if group.active_member(user)?.rank() < Role::Member as i32 {
+        return refuse(Code::Forbidden, "read-only members cannot post");
+    }
+    let message = add.message.unwrap_or_default();
+    let value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
+    let mut waiting = value.messages.iter();
+    if value.finished.contains(&message.id) || waiting.any(|held| held.id == message.id) {
+        return done();
+    }
+    let at_ms = checked_time(group, message.at_ms)?;
+    let all = value.messages.iter().chain([&message]);
+    let bytes: usize = all.map(Message::encoded_len).sum();
+    if value.messages.len() >= limits::SCHEDULED || bytes > limits::SCHEDULED_BYTES {
+        let (count, bytes) = (limits::SCHEDULED, limits::SCHEDULED_BYTES);
+        let detail = format!("a member can schedule {count} messages with {bytes} bytes in all");
+        return refuse(Code::TooLarge, detail);
+    }
+    wait(group, user, value, message, at_ms)?;
+    done()
+}
+
+/// Gives a message another time, or cancels it.
+pub(crate) fn reschedule(group: &mut Group, change: MoveScheduled) -> Answer {
+    let user = UserId::from_slice(&change.user).map_err(invalid)?;
+    group.active_member(user)?;
+    let at_ms = change.at_ms.map(|at_ms| checked_time(group, at_ms));
+    let at_ms = at_ms.transpose()?;
+    let mut value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
+    let Some(message) = take(&mut value, change.id) else {
+        let detail = "the message is already sent or cancelled";
+        return refuse(Code::TargetNotFound, detail);
+    };
+    group.remove_due(message.at_ms, &scheduled_task(group.id(), user, &message));
+    match at_ms {
+        Some(at_ms) => wait(group, user, value, message, at_ms)?,
+        None => finish(group, user, value, message.id)?,
+    }
+    done()
+}
+
+/// Posts a message whose time has come. A repeated or outdated task changes nothing.
+pub(crate) fn send(group: &mut Group, send: SendScheduled) -> Answer {
+    let user = UserId::from_slice(&send.user).map_err(invalid)?;
+    let mut value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
+    let is_due = |message: &ScheduledMessage| message.at_ms == send.at_ms && message.refused == 0;
+    let Some(mut message) = take(&mut value, send.id).filter(is_due) else {
+        return done();
+    };
+    let posted = match send.disabled {
+        true => Err(Code::UserDisabled.into()),
+        false => post(group, user, &message),
+    };
+    match posted {
+        Err(Failure::Fatal(error)) => return Err(error.into()),
+        Err(Failure::Refused(fault)) if fault.code == Code::SlowMode => {
+            let at_ms = group.now()?.millis().max(message.at_ms) + fault.retry_after_ms.max(1);
+            wait(group, user, value, message, at_ms)?;
+        }
+        // The text stays for its author, who can give it another time.
+        Err(Failure::Refused(fault)) if group.member(user)?.is_member() => {
+            message.refused = fault.code as u32;
+            value.messages.push(message);
+            put(group, user, value)?;
+        }
+        Ok(_) | Err(Failure::Refused(_)) => finish(group, user, value, message.id)?,
+    }
+    done()
+}
+
+fn post(group: &mut Group, user: UserId, message: &ScheduledMessage) -> Answer {
+    // Slow mode and the time for edits count from the id.
+    let stamp = group.next_stamp()?;
+    let id = MessageId {
+        hlc: stamp.hlc,
+        node: NodeId(stamp.node),
+    };
+    let append = Append {
+        id: id.to_bytes(),
+        sender: user.to_bytes(),
+        kind: Kind::Message as i32,
+        salt: message.salt.clone(),
+        body: message.body.clone(),
+        mentions: message.mentions.clone(),
+        mentions_all: message.mentions_all,
+        thread: message.thread,
+        reply_to: message.reply_to,
+        sender_name: message.sender_name.clone(),
+        holds: message.holds,
+        ..Append::default()
+    };
+    let mut request = Request::check(append, None, &Source::User)?;
+    request.is_scheduled = true;
+    messages::post(group, &request)
+}
+
+/// The time at which a message is due: never a past one.
+fn checked_time(group: &mut Group, at_ms: u64) -> Checked<u64> {
+    let now_ms = group.now()?.millis();
+    if at_ms > now_ms + limits::SCHEDULED_AHEAD_MS {
+        return refuse(Code::Invalid, "a message can wait for at most a year");
+    }
+    Ok(at_ms.max(now_ms))
+}
+
+fn take(value: &mut ScheduledValue, id: u64) -> Option<ScheduledMessage> {
+    let position = value.messages.iter().position(|held| held.id == id)?;
+    Some(value.messages.remove(position))
+}
+
+fn wait(
+    group: &mut Group,
+    user: UserId,
+    mut value: ScheduledValue,
+    mut message: ScheduledMessage,
+    at_ms: u64,
+) -> Result<(), ApplyError> {
+    (message.at_ms, message.refused) = (at_ms, 0);
+    group.add_due(at_ms, &scheduled_task(group.id(), user, &message));
+    value.messages.push(message);
+    put(group, user, value)
+}
+
+fn finish(
+    group: &mut Group,
+    user: UserId,
+    mut value: ScheduledValue,
+    id: u64,
+) -> Result<(), ApplyError> {
+    value.finished.insert(0, id);
+    value.finished.truncate(limits::SCHEDULED_FINISHED);
+    put(group, user, value)
+}
+
+fn put(group: &mut Group, user: UserId, mut value: ScheduledValue) -> Result<(), ApplyError> {
+    value.messages.sort_by_key(|message| message.at_ms);
+    value.change += 1;
+    group.put(RowKey::Scheduled(user), value)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,146 @@
+//! A note as one device has it: what the home has confirmed, and the edits that it has not.
+
+use bytes::Bytes;
+use folkmoot_crdt::note::{Note, NoteError};
+use folkmoot_wire::proto::{GetNote, NoteState, NoteValue, WriteNote};
+use folkmoot_wire::{Code, limits};
+
+/// Keeps the edits of one writer through lost answers and new generations of the note.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct NoteDraft {
+    /// Random, and different for each draft.
+    seed: u64,
+    /// Number of authors and writes that the draft has derived from the seed.
+    drawn: u64,
+    actor: Vec<u8>,
+    /// 0: the home does not have the note yet.
+    generation: u64,
+    /// Number of changes that were read from the list of this generation.
+    known: u32,
+    confirmed: Note,
+    /// With the unconfirmed changes.
+    local: Note,
+    /// The write whose answer is open.
+    sent: Option<WriteNote>,
+    previous: u64,
+    unsent: Vec<Bytes>,
+    /// The unsent changes must be made again, on the whole note as the home has it.
+    must_reload: bool,
+}
+
+impl NoteDraft {
+    pub(crate) fn new(seed: u64) -> Self {
+        let mut draft = Self {
+            seed,
+            ..Self::default()
+        };
+        draft.actor = draft.new_actor();
+        draft
+    }
+
+    fn new_actor(&mut self) -> Vec<u8> {
+        self.drawn += 1;
+        [self.seed.to_be_bytes(), self.drawn.to_be_bytes()].concat()
+    }
+
+    pub(crate) fn text(&self) -> String {
+        self.local.text()
+    }
+
+    pub(crate) fn is_saved(&self) -> bool {
+        self.sent.is_none() && self.unsent.is_empty()
+    }
+
+    pub(crate) fn edit(
+        &mut self,
+        edit: impl FnOnce(&mut Note, &[u8]) -> Result<Option<Vec<u8>>, NoteError>,
+    ) -> Result<(), NoteError> {
+        let change = edit(&mut self.local, &self.actor)?;
+        self.unsent.extend(change.map(Bytes::from));
+        let bytes: usize = self.unsent.iter().map(Bytes::len).sum();
+        // One change for all edits is much smaller.
+        self.must_reload |= self.unsent.len() > 1 && bytes > limits::NOTE.write / 2;
+        Ok(())
+    }
+
+    /// The next write, without its group and id. `None`: read the note instead.
+    pub(crate) fn next_write(&mut self) -> Result<Option<WriteNote>, NoteError> {
+        if self.sent.is_none() && self.must_reload && self.generation == 0 {
+            self.rebase(Note::default())?;
+        }
+        if self.sent.is_none() && !self.unsent.is_empty() && !self.must_reload {
+            self.drawn += 1;
+            self.sent = Some(WriteNote {
+                generation: self.generation,
+                changes: std::mem::take(&mut self.unsent),
+                write: self.seed.wrapping_add(self.drawn).max(1),
+                previous: self.previous,
+                ..WriteNote::default()
+            });
+        }
+        Ok(self.sent.clone())
+    }
+
+    /// The home has accepted the write.
+    pub(crate) fn accepted(&mut self) -> Result<(), NoteError> {
+        if let Some(sent) = self.sent.take() {
+            self.previous = sent.write;
+            self.generation = self.generation.max(1);
+            self.confirmed.apply(&sent.changes)?;
+        }
+        Ok(())
+    }
+
+    /// The home has refused the write for good. Its edits stay.
+    pub(crate) fn refused(&mut self, code: Code) {
+        if let Some(sent) = self.sent.take() {
+            self.unsent.splice(0..0, sent.changes);
+        }
+        self.must_reload |= matches!(code, Code::Conflict | Code::TooLarge);
+    }
+
+    /// The request for what the draft lacks, without its group and id.
+    pub(crate) fn next_read(&self) -> GetNote {
+        GetNote {
+            generation: if self.must_reload { 0 } else { self.generation },
+            known: self.known,
+            ..GetNote::default()
+        }
+    }
+
+    /// Takes the answer to [`NoteDraft::next_read`]. No write may be open.
+    pub(crate) fn read(&mut self, state: &NoteState, value: &NoteValue) -> Result<(), NoteError> {
+        let count = state.skipped + value.changes.len() as u32;
+        if self.must_reload || value.generation > self.generation {
+            self.rebase(Note::load(&value.changes)?)?;
+            (self.generation, self.known) = (value.generation, count);
+        } else if value.generation == self.generation {
+            self.confirmed.apply(&value.changes)?;
+            self.local.apply(&value.changes)?;
+            self.known = self.known.max(count);
+        }
+        Ok(())
+    }
+
+    /// Continues on another history. What the others have written meanwhile becomes a change of the
+    /// old one, where automerge merges it with the unsent edits. The result is one new edit.
+    fn rebase(&mut self, theirs: Note) -> Result<(), NoteError> {
+        let mut local = theirs.clone();
+        let actor = self.new_actor();
+        if !self.unsent.is_empty() {
+            let mut merged = self.local.clone();
+            if self.generation > 0 {
+                let change = self.confirmed.clone().set_text(&actor, &theirs.text())?;
+                merged.apply(change.as_slice())?;
+            }
+            let change = local.set_text(&actor, &merged.text())?;
+            self.unsent = change.map(Bytes::from).into_iter().collect();
+        }
+        (self.confirmed, self.local, self.actor) = (theirs, local, actor);
+        self.must_reload = false;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,244 @@
+//! Pages that the members of a group write together.
+
+use std::time::Duration;
+
+use folkmoot_crdt::note::NoteError;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{DeleteNote, GetNote, GetNotes, NoteState, Notes, WriteNote};
+use folkmoot_wire::{Code, Fault, UserId};
+use tokio::sync::broadcast::{self, error::RecvError};
+use tokio::time::timeout;
+
+use crate::core::note_draft::NoteDraft;
+use crate::error::{ClientError, Result, unexpected_answer};
+use crate::group::Group;
+
+/// Pushes get lost with a session, so a waiting reader also asks this often.
+const ASK_AGAIN: Duration = Duration::from_secs(15);
+/// Conflicts in one call of [`Note::sync`] after which it gives up.
+const CONFLICTS: u32 = 10;
+
+/// A note in the list of a group.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct NoteSummary {
+    pub id: u64,
+    /// The first line.
+    pub title: String,
+    /// The beginning of the text after the title.
+    pub preview: String,
+    /// When it last changed, in milliseconds since 1970.
+    pub changed_ms: u64,
+    /// The last members who have written, the latest first.
+    pub writers: Vec<UserId>,
+}
+
+/// An open note. Edits need no connection, and stay in memory until [`Note::sync`] has sent them.
+#[derive(Debug)]
+pub struct Note {
+    group: Group,
+    id: u64,
+    draft: NoteDraft,
+    /// The number of the newest change of the note that was read.
+    change: u64,
+    pushes: broadcast::Receiver<Notes>,
+}
+
+impl Group {
+    /// The notes of this group, the last changed one first. The announcement is not among them: it
+    /// is one of the [`settings`](Group::settings).
+    ///
+    /// # Errors
+    /// When the group does not exist for this user, or no edge answered in time.
+    pub async fn notes(&self) -> Result<Vec<NoteSummary>> {
+        let group = self.id.to_bytes();
+        let notes = self
+            .ask_notes(Request::GetNotes(GetNotes { group }))
+            .await?;
+        let mut notes: Vec<_> = notes.into_iter().filter_map(summary).collect();
+        notes.sort_by_key(|note| std::cmp::Reverse(note.changed_ms));
+        Ok(notes)
+    }
+
+    /// An empty note. The group has it after the first edit and [`Note::sync`].
+    #[must_use]
+    pub fn new_note(&self) -> Note {
+        self.unread_note(rand::random())
+    }
+
+    /// Opens a note.
+    ///
+    /// # Errors
+    /// `target_not_found` if the group has no such note. Otherwise as [`Group::notes`].
+    pub async fn note(&self, id: u64) -> Result<Note> {
+        let mut note = self.unread_note(id);
+        note.read().await?;
+        Ok(note)
+    }
+
+    /// Deletes a note. Only its creator and admins can do this.
+    ///
+    /// # Errors
+    /// When this user may not, or no edge answered in time.
+    pub async fn delete_note(&self, id: u64) -> Result<()> {
+        let group = self.id.to_bytes();
+        let request = Request::DeleteNote(DeleteNote { group, id });
+        self.client.call(request).await.map(drop)
+    }
+
+    fn unread_note(&self, id: u64) -> Note {
+        Note {
+            group: self.clone(),
+            id,
+            draft: NoteDraft::new(rand::random()),
+            change: 0,
+            pushes: self.client.changed_notes().subscribe(),
+        }
+    }
+
+    async fn ask_notes(&self, request: Request) -> Result<Vec<NoteState>> {
+        match self.client.call(request).await? {
+            Body::Notes(notes) => Ok(notes.notes),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+}
+
+impl Note {
+    #[must_use]
+    pub fn id(&self) -> u64 {
+        self.id
+    }
+
+    /// The text, with the edits that are not sent yet. Its first line is the title.
+    #[must_use]
+    pub fn text(&self) -> String {
+        self.draft.text()
+    }
+
+    /// Whether the home of the group has all edits.
+    #[must_use]
+    pub fn is_saved(&self) -> bool {
+        self.draft.is_saved()
+    }
+
+    /// Changes the text to this one with the fewest edits, which merge with those of other members.
+    ///
+    /// # Errors
+    /// When the document cannot be changed.
+    pub fn set_text(&mut self, text: &str) -> Result<()> {
+        let edited = self.draft.edit(|note, actor| note.set_text(actor, text));
+        edited.map_err(invalid_edit)
+    }
+
+    /// Replaces `deleted` characters at the position `at`, which counts `char`s, with `inserted`.
+    ///
+    /// # Errors
+    /// `invalid` if the position is beyond the text.
+    pub fn splice(&mut self, at: usize, deleted: usize, inserted: &str) -> Result<()> {
+        let edited = (self.draft).edit(|note, actor| note.splice(actor, (at, deleted), inserted));
+        edited.map_err(invalid_edit)
+    }
+
+    /// Sends the edits, and merges those of other members into the text.
+    ///
+    /// # Errors
+    /// When the home of the group is unreachable, this user may not write, the text has more than
+    /// 16 KiB, or the note was deleted. The edits stay: call this again later.
+    pub async fn sync(&mut self) -> Result<()> {
+        let mut conflicts = 0;
+        loop {
+            let Some(write) = self.draft.next_write().map_err(damaged)? else {
+                self.read().await?;
+                match self.draft.is_saved() {
+                    true => return Ok(()),
+                    false => continue,
+                }
+            };
+            let request = Request::WriteNote(WriteNote {
+                group: self.group.id.to_bytes(),
+                id: self.id,
+                ..write
+            });
+            match self.group.client.call(request).await {
+                Ok(_) => self.draft.accepted().map_err(damaged)?,
+                Err(error) => {
+                    let Some(code) = error.code().filter(|_| !error.is_temporary()) else {
+                        return Err(error);
+                    };
+                    self.draft.refused(code);
+                    conflicts += 1;
+                    if code != Code::Conflict || conflicts == CONFLICTS {
+                        return Err(error);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Syncs, and waits until the text differs from the current one. Changes arrive at once while the
+    /// group is [active](Group::activate), otherwise within 15 seconds.
+    ///
+    /// # Errors
+    /// As [`Note::sync`].
+    pub async fn changed(&mut self) -> Result<()> {
+        let before = self.text();
+        loop {
+            self.sync().await?;
+            if self.text() != before {
+                return Ok(());
+            }
+            let _ = timeout(ASK_AGAIN, self.next_push()).await;
+        }
+    }
+
+    async fn next_push(&mut self) {
+        let (group, id, known) = (self.group.id.to_bytes(), self.id, self.change);
+        let is_newer = |note: &NoteState| {
+            note.id == id && (note.value.as_ref()).is_some_and(|value| value.change > known)
+        };
+        loop {
+            match self.pushes.recv().await {
+                Ok(push) if push.group != group || !push.notes.iter().any(is_newer) => {}
+                Ok(_) | Err(RecvError::Lagged(_) | RecvError::Closed) => return,
+            }
+        }
+    }
+
+    async fn read(&mut self) -> Result<()> {
+        let request = Request::GetNote(GetNote {
+            group: self.group.id.to_bytes(),
+            id: self.id,
+            ..self.draft.next_read()
+        });
+        let state = self.group.ask_notes(request).await?.pop();
+        let state = state.unwrap_or_default();
+        let Some(value) = state.value.as_ref().filter(|value| !value.deleted) else {
+            return Err(Fault::new(Code::TargetNotFound, "the note was deleted").into());
+        };
+        self.change = value.change;
+        self.draft.read(&state, value).map_err(damaged)
+    }
+}
+
+fn summary(state: NoteState) -> Option<NoteSummary> {
+    let value = state.value.filter(|value| !value.deleted)?;
+    let writers = value.writers.iter();
+    let writers = writers.filter_map(|writer| UserId::from_slice(&writer.user).ok());
+    Some(NoteSummary {
+        id: state.id,
+        writers: writers.collect(),
+        title: value.title,
+        preview: value.preview,
+        changed_ms: value.changed_ms,
+    })
+}
+
+fn invalid_edit(error: NoteError) -> ClientError {
+    Fault::new(Code::Invalid, error.to_string()).into()
+}
+
+fn damaged(error: NoteError) -> ClientError {
+    ClientError::Protocol(error.to_string())
+}

@@ -1,0 +1,81 @@
+//! Messages that the home of a group posts at a later time.
+
+use folkmoot_wire::Code;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Content, GetScheduled, Reschedule, Schedule, ScheduledMessage};
+use prost::Message;
+
+use crate::error::{Result, unexpected_answer};
+use crate::group::Group;
+use crate::post::Post;
+
+/// A message of this user that waits for its time.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct Scheduled {
+    pub id: u64,
+    /// Its time, in milliseconds since 1970.
+    pub at_ms: u64,
+    pub content: Content,
+    /// Why the group refused it at its time. It stays until it is cancelled or gets another time.
+    pub refused: Option<Code>,
+}
+
+impl Group {
+    /// Lets the home post a message at `at_ms`, in milliseconds since 1970, if this user may post
+    /// then. No device has to be connected. Returns the id of the scheduled message.
+    ///
+    /// # Errors
+    /// When the time is more than a year ahead, the message has a poll, or this user has scheduled
+    /// 50 messages or 12 KiB in this group.
+    pub async fn schedule(&self, post: Post, at_ms: u64) -> Result<u64> {
+        let send = post.request().request(self.id);
+        let id = rand::random::<u64>().max(1);
+        let request = Request::Schedule(Schedule {
+            group: send.group,
+            message: Some(ScheduledMessage {
+                id,
+                at_ms,
+                body: send.body,
+                mentions: send.mentions,
+                mentions_all: send.mentions_all,
+                thread: send.thread,
+                reply_to: send.reply_to,
+                ..ScheduledMessage::default()
+            }),
+        });
+        self.client.call(request).await.map(|_| id)
+    }
+
+    /// The scheduled messages of this user in this group, the earliest first.
+    ///
+    /// # Errors
+    /// When the group does not exist for this user, or no edge answered in time.
+    pub async fn scheduled(&self) -> Result<Vec<Scheduled>> {
+        let group = self.id.to_bytes();
+        let request = Request::GetScheduled(GetScheduled { group });
+        let messages = match self.client.call(request).await? {
+            Body::Scheduled(value) => value.messages.into_iter(),
+            other => return Err(unexpected_answer(&other)),
+        };
+        let messages = messages.map(|message| Scheduled {
+            id: message.id,
+            at_ms: message.at_ms,
+            content: Content::decode(message.body).unwrap_or_default(),
+            refused: (message.refused > 0)
+                .then(|| Code::from_u32(message.refused).unwrap_or(Code::Forbidden)),
+        });
+        Ok(messages.collect())
+    }
+
+    /// Gives a scheduled message another time. A past one means now, and `None` cancels it.
+    ///
+    /// # Errors
+    /// `target_not_found` if it is already sent or cancelled.
+    pub async fn reschedule(&self, id: u64, at_ms: Option<u64>) -> Result<()> {
+        let group = self.id.to_bytes();
+        let request = Request::Reschedule(Reschedule { group, id, at_ms });
+        self.client.call(request).await.map(drop)
+    }
+}

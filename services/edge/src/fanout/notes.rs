@@ -1,0 +1,54 @@
+//! What clients see of the rows of notes.
+
+use bytes::Bytes;
+use folkmoot_wire::GroupId;
+use folkmoot_wire::proto::{GetNote, NoteState, NoteValue, Notes, Row, row, server_frame};
+use folkmoot_wire::row::RowKey;
+
+use super::window::Gathered;
+use crate::frames::push;
+
+/// A note with the changes that the `reader` lacks. Without a reader, it has no changes.
+pub(crate) fn note_state(row: &Row, reader: Option<&GetNote>) -> Option<NoteState> {
+    let Some(row::Value::Note(value)) = &row.value else {
+        return None;
+    };
+    let Ok(RowKey::Note(id)) = RowKey::from_slice(&row.key) else {
+        return None;
+    };
+    let skipped = match reader {
+        None => value.changes.len(),
+        Some(reader) if reader.generation != value.generation => 0,
+        Some(reader) => value.changes.len().min(reader.known as usize),
+    };
+    let value = NoteValue {
+        change: value.change,
+        generation: value.generation,
+        changes: value.changes[skipped..].to_vec(),
+        title: value.title.clone(),
+        preview: value.preview.clone(),
+        creator: value.creator.clone(),
+        deleted: value.deleted,
+        changed_ms: value.changed_ms,
+        writers: value.writers.clone(),
+        ..NoteValue::default()
+    };
+    Some(NoteState {
+        id,
+        value: Some(value),
+        skipped: skipped as u32,
+    })
+}
+
+/// The frame for changed notes. Only the clients that have one of them open ask for its changes.
+pub(super) fn notes_changed(group: &GroupId, gathered: &Gathered) -> Option<Bytes> {
+    let rows = gathered.rows.values();
+    let notes: Vec<NoteState> = rows.filter_map(|row| note_state(row, None)).collect();
+    let values = notes.iter().filter_map(|note| note.value.as_ref());
+    let now_ms = values.map(|value| value.changed_ms).max()?;
+    Some(push(server_frame::Body::NotesChanged(Notes {
+        group: group.to_bytes(),
+        notes,
+        now_ms,
+    })))
+}

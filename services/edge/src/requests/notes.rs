@@ -1,0 +1,80 @@
+//! Pages that members write together. The edge never loads their documents.
+
+use bytes::Bytes;
+use folkmoot_wire::proto::{
+    DeleteNote, EditNote, GetNote, GetNotes, NoteState, Notes, RemoveNote, WriteNote, command,
+    server_frame,
+};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+
+use super::arguments::group_id;
+use super::ok_or_refusal;
+use crate::fanout::note_state;
+use crate::session::Session;
+
+pub(super) async fn list(
+    session: &Session,
+    request: &GetNotes,
+) -> Result<server_frame::Body, Fault> {
+    let group = group_id(&request.group)?;
+    session.member(group).await?;
+    let (cluster_port, kind) = (&session.core.cluster_port, Some(RowKind::Note));
+    let page = cluster_port.rows(group, kind, Bytes::new(), limits::PAGE_ROWS);
+    let (rows, _) = page.await?;
+    let notes = rows.iter().filter_map(|row| note_state(row, None));
+    Ok(answer(session, group, notes.collect()))
+}
+
+pub(super) async fn get(session: &Session, request: &GetNote) -> Result<server_frame::Body, Fault> {
+    let group = group_id(&request.group)?;
+    session.member(group).await?;
+    let (cluster_port, key) = (&session.core.cluster_port, RowKey::Note(request.id));
+    let row = match cluster_port.row(group, key).await? {
+        Some(row) => Some(row),
+        // The home may have created it a moment ago.
+        None => cluster_port.row_at_home(group, key).await?,
+    };
+    let note = row.and_then(|row| note_state(&row, Some(request)));
+    let note = note.ok_or_else(|| Fault::new(Code::TargetNotFound, "there is no such note"))?;
+    Ok(answer(session, group, vec![note]))
+}
+
+fn answer(session: &Session, group: GroupId, notes: Vec<NoteState>) -> server_frame::Body {
+    server_frame::Body::Notes(Notes {
+        group: group.to_bytes(),
+        notes,
+        now_ms: session.core.cluster_port.wall_ms(),
+    })
+}
+
+pub(super) async fn write(
+    session: &Session,
+    request: WriteNote,
+) -> Result<server_frame::Body, Fault> {
+    let group = group_id(&request.group)?;
+    let max = limits::NOTE.write;
+    // An empty change has bytes in the log too.
+    let sizes = request.changes.iter().map(|change| change.len().max(2));
+    if sizes.sum::<usize>() > max || request.caret.len() > limits::NOTE_CARET_MAX {
+        let detail = format!("a write can have {max} bytes: shorten the note");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    let op = command::Op::EditNote(EditNote {
+        user: session.user.to_bytes(),
+        write: Some(request),
+    });
+    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+}
+
+pub(super) async fn delete(
+    session: &Session,
+    request: &DeleteNote,
+) -> Result<server_frame::Body, Fault> {
+    let group = group_id(&request.group)?;
+    let op = command::Op::RemoveNote(RemoveNote {
+        user: session.user.to_bytes(),
+        id: request.id,
+    });
+    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+}

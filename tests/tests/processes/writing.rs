@@ -1,0 +1,61 @@
+//! Notes and scheduled messages in two regions, with the Rust SDK.
+
+use folkmoot_client::{Carrier, Code, Post};
+
+use super::node::{Cluster, json};
+use super::people::{connect, make_group, runtime};
+
+#[test]
+fn notes_merge_and_a_scheduled_message_follows_its_group_without_its_author() {
+    let cluster = Cluster::start(&["eu", "us"], &["--shards", "2"]);
+    let (id, name) = make_group(&cluster.nodes[0], "lounge", "eu");
+    runtime().block_on(async {
+        let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+        let bob = connect(&cluster.nodes[1], "bob", Carrier::WebSocket).await;
+        let (here, there) = (ann.group(id), bob.group(id));
+        here.join("Ann").await.expect("joined");
+        there.join("Bob").await.expect("joined");
+        there.activate().await.expect("active");
+
+        let mut hers = here.new_note();
+        hers.set_text("Shopping\nmilk\n").expect("edited");
+        // A new cluster needs a moment to agree on its rules.
+        while let Err(error) = hers.sync().await {
+            assert_eq!(error.code(), Some(Code::UnknownRequest), "{error}");
+        }
+        let mut his = there.note(hers.id()).await.expect("a note");
+        his.splice(9, 0, "oat ").expect("edited");
+        hers.set_text("Shopping\nmilk\n茶\n").expect("edited");
+        his.sync().await.expect("saved");
+        hers.sync().await.expect("saved");
+        his.changed().await.expect("her line");
+        assert_eq!(his.text(), "Shopping\noat milk\n茶\n");
+        assert_eq!(hers.text(), his.text());
+        let listed = here.notes().await.expect("a list").remove(0);
+        assert_eq!(listed.title, "Shopping");
+        assert_eq!(listed.writers, [ann.user(), bob.user()]);
+        let refused = there.delete_note(hers.id()).await.expect_err("not his");
+        assert_eq!(refused.code(), Some(Code::Forbidden));
+
+        let at_ms = listed.changed_ms + 3_600_000;
+        let cancelled = here.schedule(Post::text("never"), at_ms).await;
+        let scheduled = here.schedule(Post::text("good morning"), at_ms).await;
+        let cancelled = here.reschedule(cancelled.expect("scheduled"), None).await;
+        cancelled.expect("cancelled");
+        assert_eq!(there.scheduled().await.expect("a list"), []);
+        assert_eq!(here.scheduled().await.expect("a list").len(), 1);
+        let soon = listed.changed_ms + 3_000;
+        let moved = here.reschedule(scheduled.expect("scheduled"), Some(soon));
+        moved.await.expect("moved");
+        ann.close().await;
+        json(&cluster.nodes[0].ask(&["group", "rehome", &name, "us"]));
+
+        let mut entries = there.entries().await.expect("active");
+        while entries.next().await.expect("an entry").text().as_deref() != Some("good morning") {}
+        his.splice(0, 0, "Our ").expect("edited");
+        his.sync().await.expect("saved at the new home");
+        let last = there.send("good night").await.expect("committed");
+        assert_eq!(entries.next().await.expect("an entry").seq(), last.seq);
+        bob.close().await;
+    });
+}
