@@ -305,6 +305,8 @@ impl Media {
                     record.seqs.extend(seqs);
                     record.seqs.sort_unstable();
                     record.seqs.dedup();
+                    // Any number of messages can have a sticker. The log decides about its end.
+                    record.seqs.truncate(MESSAGES_MAX);
                     true
                 };
                 self.records.change(&file, add).await?;
