@@ -42,7 +42,9 @@ pub(crate) fn wanted(
         about => about == NotifyAbout::Mentions,
     };
     let wants = |message: &Message| {
-        message.sender.as_ref() != Some(user)
+        // A scheduled message that nobody else can read is a reminder.
+        let is_reminder = message.is_scheduled && group.member_count == 1;
+        (is_reminder || message.sender.as_ref() != Some(user))
             && message.seq >= visible_from
             && wants(&own, needs_mention, user, message)
     };

@@ -21,6 +21,7 @@ pub(crate) struct Message {
     pub sender: Option<UserId>,
     pub mentions: Vec<UserId>,
     pub mentions_all: bool,
+    pub is_scheduled: bool,
 }
 
 impl Message {
@@ -38,6 +39,7 @@ impl Message {
                 .filter_map(|user| UserId::from_slice(user).ok())
                 .collect(),
             mentions_all: header.mentions_all,
+            is_scheduled: header.scheduled,
         })
     }
 

@@ -284,12 +284,7 @@ impl Consumer for Push {
         let new = |header: &EntryHeader| Hlc::from_u64(header.hlc).millis() >= since;
         let mut gathered = self.gathered.lock();
         for event in events.iter().filter(|event| new(&event.header)) {
-            if let Some(mut message) = Message::of(&event.header) {
-                // A scheduled message in the conversation with oneself is a reminder.
-                let is_own = |user: &mut UserId| GroupId::direct(user, user) == event.group;
-                if event.header.scheduled {
-                    message.sender.take_if(is_own);
-                }
+            if let Some(message) = Message::of(&event.header) {
                 gathered.add(event.group, message, Instant::now());
             }
         }

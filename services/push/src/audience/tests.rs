@@ -15,6 +15,7 @@ fn messages() -> Vec<Message> {
         sender: Some(user(1)),
         mentions,
         mentions_all,
+        is_scheduled: false,
     };
     vec![
         message(5, Vec::new(), false),
@@ -98,6 +99,7 @@ fn notifies(case: &Value, usual: &Value, mutes_for_now: bool) -> bool {
         sender: Some(sender),
         mentions,
         mentions_all,
+        is_scheduled: false,
     };
     let choices = OwnChoices {
         mutes_for_now: is_muted && mutes_for_now,

@@ -12,6 +12,7 @@ fn message(seq: u64, mentions_all: bool) -> Message {
         sender: None,
         mentions: Vec::new(),
         mentions_all,
+        is_scheduled: false,
     }
 }
 
