@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { afterEdit, mentionAt, mentionedIn } = await appModule("composer/mentions.ts");
+const { afterEdit, mentionAt, mentionedIn, mentionsEverybody } = await appModule("composer/mentions.ts");
 const { contains, findIn, rankOf } = await appModule("matching.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
 const daniel = (user, at) => ({ user, nick: "Daniel", at });
@@ -56,4 +56,10 @@ test("an address ends before the signs of its sentence", async () => {
   const { linksIn } = await appModule("links/find.ts");
   const text = "(see https://a.example/Tea_(drink)). [b](http://b.example/?x=1), 看https://c.example。`https://code.example` https://a.example/Tea_(drink) http://...";
   assert.deepEqual(linksIn(text), ["https://a.example/Tea_(drink)", "http://b.example/?x=1", "https://c.example"]);
+});
+
+test("@all mentions everybody, but no longer name and no address does", () => {
+  const people = [...members, { user: "stars", nick: "All Stars" }];
+  for (const text of ["@all", "Hello @All, read this", "＠所有人请看"]) assert.ok(mentionsEverybody(text, people, []), text);
+  for (const text of ["@allen", "@All Stars", "me@all.org", "all"]) assert.ok(!mentionsEverybody(text, people, []), text);
 });
