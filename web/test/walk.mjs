@@ -62,7 +62,7 @@ test("a new user creates a group, invites two others, sends a photo, answers in 
 
   const post = async (sub, text, more = {}, into = group) => (await api("POST", `groups/${into}/messages?as=sub:${sub}`, { text, ...more })).seq;
   await mia.say("Welcome! Who is in for Saturday?");
-  await mia.press("Not now", ".notes").catch(() => {}); // only browsers that can notify ask
+  await mia.press("Not now", ".notes");
   await post("ben", "Me! The train leaves at 8:12 from platform 4.");
   const question = await post("ben", "Which route do we take?");
   await post("layla", "سأصل الساعة 8:05 ومعي 3 خرائط");

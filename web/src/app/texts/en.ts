@@ -73,7 +73,7 @@ export const en = {
   notYourself: "That is you.",
   newGroup: "New group",
   groupName: "Name of the group",
-  openGroup: "Anybody with the link can join",
+  openGroup: "People can join without an invitation",
   largeGroup: "Large group, for up to 100,000 members",
   create: "Create",
   nearby: "Nearby",

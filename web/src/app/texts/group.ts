@@ -19,7 +19,7 @@ export const groupEn = {
   admins: "Only admins",
   channelHelp: "Other members read, react, and answer in threads.",
   whoJoins: "Who can join?",
-  withId: "Anybody with the link",
+  withId: "Anybody who finds it",
   added: "Only who is added",
   whoAdds: "Who can add people?",
   editFor: "Members can edit their messages",
@@ -53,7 +53,7 @@ export const groupEn = {
   announced: (by: string) => `${by} changed the announcement`,
   didPin: (by: string) => `${by} pinned a message`,
   didUnpin: (by: string) => `${by} unpinned a message`,
-  opened: (by: string, isOpen: boolean) => (isOpen ? `${by} let anybody with the link join` : `${by} closed the group for new people`),
+  opened: (by: string, isOpen: boolean) => (isOpen ? `${by} let people join without an invitation` : `${by} closed the group for new people`),
   capped: (by: string, count: number) => `${by} limited the group to ${members(count)}`,
   ruled: (by: string, onlyAdmins: boolean) => `${by} changed the rules: ${onlyAdmins ? "only admins" : "all members"} can write`,
 };

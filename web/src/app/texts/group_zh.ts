@@ -19,7 +19,7 @@ export const groupZh: typeof groupEn = {
   admins: "仅管理员",
   channelHelp: "其他成员可以阅读、回应和在话题中回复。",
   whoJoins: "谁可以加入？",
-  withId: "有链接的人",
+  withId: "任何找到它的人",
   added: "仅被添加的人",
   whoAdds: "谁可以添加成员？",
   editFor: "成员可以编辑自己的消息",
@@ -52,7 +52,7 @@ export const groupZh: typeof groupEn = {
   announced: (by) => `${by} 更改了公告`,
   didPin: (by) => `${by} 置顶了一条消息`,
   didUnpin: (by) => `${by} 取消了一条置顶消息`,
-  opened: (by, isOpen) => (isOpen ? `${by} 允许有链接的人加入` : `${by} 关闭了自由加入`),
+  opened: (by, isOpen) => (isOpen ? `${by} 允许无需邀请即可加入` : `${by} 关闭了自由加入`),
   capped: (by, count) => `${by} 将成员上限设为 ${count.toLocaleString("zh")} 人`,
   ruled: (by, onlyAdmins) => `${by} 更改了规则：${onlyAdmins ? "仅管理员" : "所有成员"}可以发消息`,
 };

@@ -69,7 +69,7 @@ export const zh: Texts = {
   notYourself: "这是你自己。",
   newGroup: "创建群组",
   groupName: "群组名称",
-  openGroup: "有链接的人都可以加入",
+  openGroup: "无需邀请即可加入",
   largeGroup: "大型群组，最多 100,000 名成员",
   create: "创建",
   nearby: "面对面建群",
