@@ -11,7 +11,7 @@ use bytes::Bytes;
 use folkmoot_wire::entry::{Chain, chain_from};
 use folkmoot_wire::hiding::{cleared_to, is_hidden};
 use folkmoot_wire::proto::{Attachment, HiddenRange, Kind, LinkPreview, LogSlice};
-use folkmoot_wire::{GroupId, UserId, without};
+use folkmoot_wire::{GroupId, UserId, link_preview, without};
 
 use crate::app_data::{self, AppData};
 use crate::core::packets::RedPacket;
@@ -58,6 +58,11 @@ pub struct Message {
     pub last_reply: Option<u64>,
 }
 
+/// Nodes of older versions pass on the preview of any address, such as one of a script.
+fn is_of_page(preview: &LinkPreview) -> bool {
+    link_preview::check_url(&preview.url).is_ok()
+}
+
 /// The message as it was first sent, without later edits and reactions.
 impl From<Entry> for Message {
     fn from(entry: Entry) -> Self {
@@ -75,7 +80,7 @@ impl Message {
             poll: content.poll.as_ref().map(Poll::of),
             packet: content.packet.as_ref().map(RedPacket::of),
             attachments: content.attachments,
-            preview: content.preview,
+            preview: content.preview.filter(is_of_page),
             forwarded: content.forwarded,
             edited: None,
             recalled: entry.erased,
@@ -139,7 +144,7 @@ impl Message {
         let content = by.content().unwrap_or_default();
         self.content_kind = Some(content.kind).filter(|kind| !kind.is_empty());
         self.data = app_data::parse(&content.data);
-        self.preview = content.preview;
+        self.preview = content.preview.filter(is_of_page);
         // An edit without files of its own keeps those of the message.
         if !content.attachments.is_empty() {
             self.attachments = content.attachments;

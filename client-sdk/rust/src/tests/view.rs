@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use folkmoot_wire::proto::{
-    Attachment, Content, EntryHeader, Kind, MessageReactions, MessageResponses, OwnReactions,
-    Packet, PacketRules, PacketValue, PollValue, ReactionCount, Responses,
+    Attachment, Content, EntryHeader, Kind, LinkPreview, MessageReactions, MessageResponses,
+    OwnReactions, Packet, PacketRules, PacketValue, PollValue, ReactionCount, Responses,
 };
 use serde_json::{Value, json};
 
@@ -95,6 +95,10 @@ fn entry(mut entry: Fields) -> (EntryHeader, Content, bool) {
         fallback: entry.get("fallback"),
         attachments: files.into_iter().map(attachment).collect(),
         forwarded: entry.get("forwarded"),
+        preview: entry.object("preview").map(|mut preview| LinkPreview {
+            url: preview.get("url"),
+            ..LinkPreview::default()
+        }),
         poll: entry.poll(),
         packet: entry.object("packet").map(|mut packet| Packet {
             greeting: packet.get("greeting"),
@@ -174,6 +178,7 @@ fn shown_message(message: &Message) -> Value {
         "thread": message.thread(),
         "forwarded": message.forwarded,
         "files": files,
+        "preview": message.preview.as_ref().map(|preview| &preview.url),
         "reactions": message.reactions.iter().map(reaction).collect::<Value>(),
         "replies": message.replies,
         "lastReply": message.last_reply,

@@ -26,6 +26,7 @@ function shownOf(message: Message): Fields {
   return withoutEmpty({
     seq, text, contentKind, data, edited, recalled, replyTo, thread, forwarded, replies, lastReply,
     files: message.attachments.map(({ name }) => name),
+    preview: message.preview?.url,
     reactions: message.reactions.map(withoutEmpty),
     poll: poll && withoutEmpty({ ...poll, options: poll.options.map(withoutEmpty), closesAt: undefined, closesAtMs: poll.closesAt }),
     packet: packet && withoutEmpty({ ...packet, endsAt: undefined, endsAtMs: packet.endsAt }),
