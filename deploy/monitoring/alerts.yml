@@ -118,6 +118,20 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full within a week"
           runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#a-disk-that-fails'
+      - alert: FolkmootBackupBehind
+        expr: folkmoot_backup_age_seconds > 600
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The backup lacks the last {{ $value | humanizeDuration }} of {{ $labels.instance }}"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-backup-fails'
+      - alert: FolkmootBackupUnchecked
+        expr: max by (job) (folkmoot_backup_checked_age_seconds) > 35 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Nobody has checked the backup for {{ $value | humanizeDuration }}"
+          runbook_url: '{{ or $externalLabels.folkmoot_docs "file:///usr/share/doc/folkmoot" }}/operating/runbooks.md#the-backup-fails'
       - alert: FolkmootFewFilesLeft
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) folkmoot_build_info
         for: 5m
