@@ -34,6 +34,8 @@ export interface Outgoing extends Extras {
   readonly seq: number | undefined;
   /** Set when the message has failed. */
   readonly error: FolkmootError | undefined;
+  /** Why the server has last put the message off, such as a full disk. The client tries again while the state is "sending". */
+  readonly delayedBy?: FolkmootError;
   /** Resolves with the seq of the committed message, or with 0 if a bot got it as a command. Rejects if the message fails; `retry` sets a new promise. */
   readonly done: Promise<number>;
 }
@@ -278,6 +280,8 @@ export class Outbox {
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return; // the next session calls `kick`
           if (canSucceedLater(error) && !REFUSED.has(error.code)) {
+            item.delayedBy = error;
+            this.#hooks.changed();
             const wait = Math.max(error.retryAfterMs, fullJitter(attempt++, this.#hooks.random));
             await new Promise((resolve) => setTimeout(resolve, wait));
           } else {

@@ -31,6 +31,7 @@ test("if the server is busy, a message is sent again with the same id before the
   assert.deepEqual([await first.done, await second.done], [3, 4]);
   assert.equal(new Set(w.edge.sends.slice(0, 4)).size, 1);
   assert.equal(w.edge.sends.length, 5);
+  assert.deepEqual([first.delayedBy?.code, second.delayedBy], [Code.TooManyRequests, undefined]);
   w.close();
 });
 

@@ -114,6 +114,7 @@ export const en = {
   deliveredTo: (count: number) => `Delivered to ${people(count)}`,
   failed: "Not sent",
   failedWhy: (why: string) => `Not sent: ${why}`,
+  shortOfDisk: "The server is short of disk space. This goes out when there is room.",
   retry: "Send again",
   discard: "Discard",
   typing: (names: string[], more: number) =>

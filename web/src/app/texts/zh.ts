@@ -109,6 +109,7 @@ export const zh: Texts = {
   deliveredTo: (count) => `已送达 ${number(count)} 人`,
   failed: "未发送",
   failedWhy: (why) => `未发送：${why}`,
+  shortOfDisk: "服务器磁盘空间不足，恢复后会自动发送。",
   retry: "重新发送",
   discard: "放弃",
   typing: (names, more) => (more > 0 ? "多人正在输入…" : `${names.join("、")} 正在输入…`),

@@ -225,6 +225,9 @@ export function OutgoingRow({ group, outgoing, time, isContinued, quoted }: {
         <Attachments group={group} files={attachments} />
         {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
         {text !== "" && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
+        {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
+          <p className="failure" role="status"><Icon name="alert" size={16} />{t.shortOfDisk}</p>
+        )}
         {isFailed && (
           <p className="failure">
             <Icon name="alert" size={16} />{t.failedWhy(whyNotSent(group, error))}
