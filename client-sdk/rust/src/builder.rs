@@ -399,7 +399,9 @@ impl ClientBuilder {
         let (contacts, _) = broadcast::channel(EVENT_QUEUE);
         let archive = self.store.archive();
         let own = Arc::new(Own::new(archive.clone(), changed.clone()));
+        let expiry = Arc::default();
         let shared = Shared {
+            expiry: Arc::clone(&expiry),
             events,
             wakers: wakers.clone(),
             unsents: unsents.clone(),
@@ -451,6 +453,7 @@ impl ClientBuilder {
             notes,
             contacts,
             own,
+            expiry,
             archive,
             files,
             user,

@@ -14,6 +14,7 @@ use tokio::sync::{broadcast, mpsc, oneshot};
 use crate::commands::Command;
 use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
+use crate::expiry::Expiry;
 use crate::feed::Wakers;
 use crate::file_requests::FileRequests;
 use crate::own_state::Own;
@@ -41,6 +42,7 @@ pub(crate) struct Inner {
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
+    pub(crate) expiry: Arc<Expiry>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) files: FileRequests,
     pub(crate) user: UserId,
@@ -194,6 +196,10 @@ impl Client {
 
     pub(crate) fn commands(&self) -> mpsc::WeakSender<Command> {
         self.inner.commands.downgrade()
+    }
+
+    pub(crate) fn expiry(&self) -> &Expiry {
+        &self.inner.expiry
     }
 
     pub(crate) fn unsents(&self) -> &Arc<Unsents> {

@@ -181,7 +181,18 @@ impl Conversations {
             // A new connection makes the whole list stale, so asking before it asks twice.
             let is_due =
                 (self.all_stale || !self.stale.is_empty()) && self.client.files().has_edge();
+            let expires_ms = self.next_expiry_ms();
             tokio::select! {
+                () = self.client.expiry().wait_until(expires_ms) => {
+                    let before = self.list.clone();
+                    self.show();
+                    // An earlier message can be the last one now.
+                    let changed = before.iter().zip(&self.list).filter(|(was, is)| was != is);
+                    self.stale.extend(changed.map(|(_, is)| is.group));
+                    if self.list != before {
+                        return Some(());
+                    }
+                }
                 event = self.events.next() => self.note(event?),
                 group = self.changed.recv() => match group {
                     Ok(group) => drop(self.stale.insert(group)),
@@ -286,6 +297,24 @@ impl Conversations {
 
     fn show(&mut self) {
         self.list = in_order(&self.groups, &self.client.own().lock());
+        let now_ms = self.client.expiry().now_ms();
+        for conversation in &mut self.list {
+            conversation
+                .last
+                .take_if(|last| (1..=now_ms).contains(&last.erase_at_ms));
+        }
+    }
+
+    /// When the next last message disappears, in milliseconds since 1970.
+    fn next_expiry_ms(&self) -> Option<u64> {
+        let lasts = self
+            .list
+            .iter()
+            .filter_map(|conversation| conversation.last.as_ref());
+        lasts
+            .map(|last| last.erase_at_ms)
+            .filter(|ms| *ms > 0)
+            .min()
     }
 }
 

@@ -34,6 +34,7 @@ use crate::core::session::Session;
 use crate::core::timeline::Point;
 use crate::error::{ClientError, Result};
 use crate::event::Event;
+use crate::expiry::Expiry;
 use crate::feed::Wakers;
 use crate::own_state::Own;
 use crate::receipt::Sent;
@@ -83,6 +84,7 @@ pub(crate) struct Shared {
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
     pub(crate) own: Arc<Own>,
+    pub(crate) expiry: Arc<Expiry>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
 }
 
@@ -167,6 +169,7 @@ pub(crate) struct Engine {
     notes: broadcast::Sender<Notes>,
     contacts: broadcast::Sender<Contacts>,
     own: Arc<Own>,
+    expiry: Arc<Expiry>,
     archive: Option<Arc<dyn Archive>>,
     output: Output,
 }
@@ -189,6 +192,7 @@ impl Engine {
             notes,
             contacts,
             own,
+            expiry,
             archive,
         } = shared;
         let mut outbox = Outbox::new(options.outbox);
@@ -230,6 +234,7 @@ impl Engine {
             notes,
             contacts,
             own,
+            expiry,
             archive,
             output,
         }

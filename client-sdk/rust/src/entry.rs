@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::{Chain, EntryError, chain_from, holds};
-use folkmoot_wire::proto::{Content, EntryHeader, Kind, SealedEntry};
+use folkmoot_wire::proto::{Content, EntryHeader, Kind, ProfileBody, SealedEntry};
 use folkmoot_wire::{ClientMsgId, GroupId, MessageId, UserId};
 use prost::Message;
 
@@ -81,6 +81,19 @@ impl Entry {
     #[must_use]
     pub fn hlc(&self) -> Hlc {
         Hlc::from_u64(self.header.hlc)
+    }
+
+    /// When the timer of this message ends, in milliseconds since 1970. The period of its group
+    /// may end earlier.
+    #[must_use]
+    pub fn disappears_at_ms(&self) -> Option<u64> {
+        Some(self.header.erase_at_ms).filter(|ms| *ms > 0)
+    }
+
+    /// Whether this entry changes how long the group keeps its messages.
+    pub(crate) fn sets_period(&self) -> bool {
+        let body = || ProfileBody::decode(self.body.clone()).ok()?.settings;
+        self.kind() == Kind::Profile && body().is_some_and(|change| change.sets_period())
     }
 
     /// The text of a message, action, notice or edit. `None` for other kinds,

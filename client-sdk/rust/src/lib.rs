@@ -48,6 +48,7 @@ mod engine;
 mod entry;
 mod error;
 mod event;
+mod expiry;
 mod feed;
 mod file_requests;
 mod files;

@@ -80,6 +80,13 @@ impl Post {
         self
     }
 
+    /// Lets the message disappear this long after its commit: 1 second to 100 years.
+    pub fn keep_for(mut self, time: std::time::Duration) -> Self {
+        // 0 would be "for ever".
+        self.options.keep_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX).max(1);
+        self
+    }
+
     /// Mentions a user.
     pub fn mention(mut self, user: UserId) -> Self {
         self.options.mentions.push(user);

@@ -111,6 +111,10 @@ pub struct GroupSettings {
     pub applicants: u32,
     /// What members may do.
     pub rules: Rules,
+    /// The age at which the group deletes messages. The limits of the operator come first.
+    pub keep_for: Option<Duration>,
+    /// The group keeps only this many of its newest messages.
+    pub keep_messages: Option<u64>,
     /// The picture, for [`Group::download`]. Empty: none.
     pub picture: Bytes,
     /// The application's own data: [`Group::set_data`].
@@ -192,6 +196,20 @@ impl Settings {
         self
     }
 
+    /// Deletes messages of this age, also those that the group has now: 1 second to 100 years.
+    /// `None` keeps them. In a direct group, both members can set it.
+    pub fn keep_for(mut self, time: Option<Duration>) -> Self {
+        let ms = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX).max(1);
+        self.change.keep_ms = Some(time.map_or(0, ms));
+        self
+    }
+
+    /// Keeps only this many of the newest messages. `None` or 0: any number.
+    pub fn keep_messages(mut self, messages: Option<u64>) -> Self {
+        self.change.keep_messages = Some(messages.unwrap_or(0));
+        self
+    }
+
     /// Decides whether every user can join.
     pub fn open(mut self, open: bool) -> Self {
         self.change.open = Some(open);
@@ -240,6 +258,8 @@ impl Group {
             members: value.member_count,
             applicants: value.applicants,
             rules: value.rules.unwrap_or_default().into(),
+            keep_for: (value.keep_ms > 0).then(|| Duration::from_millis(value.keep_ms)),
+            keep_messages: (value.keep_messages > 0).then_some(value.keep_messages),
             direct,
             picture: value.picture,
             data: app_data::parse(&value.data),

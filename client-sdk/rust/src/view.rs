@@ -11,6 +11,7 @@ use crate::core::messages::{Change, Message, Messages};
 use crate::core::timeline::Point;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
+use crate::expiry;
 use crate::feed::Entries;
 use crate::group::{Group, Range};
 use crate::own_state::Notice;
@@ -54,6 +55,10 @@ pub struct View {
     /// Reports what the user keeps about groups.
     own: watch::Receiver<()>,
     notices: Vec<Notice>,
+    /// Reports what the group keeps, and the first time of the cluster.
+    kept: watch::Receiver<expiry::State>,
+    /// When the next message expires, in milliseconds since 1970.
+    next_expiry_ms: Option<u64>,
     /// Changes that `next` has yet to return.
     changes: VecDeque<Change>,
 }
@@ -82,6 +87,7 @@ impl Group {
             self.client.own().restored().await;
             let mut view = self.view_of(messages, end, false).await?;
             view.leave_out_hidden();
+            view.drop_expired();
             view.ask_for_responses();
             return Ok(view);
         }
@@ -106,6 +112,7 @@ impl Group {
         let mut view = self.view_of(messages, end, true).await?;
         view.leave_out_hidden();
         view.prepend(&page)?;
+        view.drop_expired();
         view.ask_for_responses();
         Ok(view)
     }
@@ -120,6 +127,8 @@ impl Group {
             responses: ResponseFeed::new(&self.client, self.id),
             own: self.client.own().changes(),
             notices: self.client.own().notices(&self.id),
+            kept: self.client.expiry().changes(),
+            next_expiry_ms: None,
             changes: VecDeque::new(),
             entries: self.entries_after(end, wait).await?,
             messages,
@@ -191,6 +200,19 @@ impl View {
                     }
                     continue;
                 }
+                () = async {
+                    let deadline = self.group.client.expiry().wait_until(self.next_expiry_ms);
+                    tokio::select! {
+                        biased;
+                        _ = self.kept.changed() => {}
+                        () = deadline => {}
+                    }
+                } => {
+                    if self.drop_expired() {
+                        return Some(Change::Expired);
+                    }
+                    continue;
+                }
                 news = self.responses.next() => {
                     let changed = match news {
                         News::Push(push) => self.messages.react(&push),
@@ -213,7 +235,17 @@ impl View {
             if let Some(archive) = self.group.client.archive() {
                 archive.keep(vec![entry.clone()]);
             }
-            let changes = self.messages.append(entry);
+            let can_expire = self.next_expiry_ms.is_some()
+                || entry.disappears_at_ms().is_some()
+                || self.group.client.expiry().of(&self.group.id).keep_ms > 0;
+            let mut changes = self.messages.append(entry);
+            if can_expire && self.drop_expired() {
+                changes.retain(|change| match change {
+                    Change::Added(seq) | Change::Edited(seq) => self.messages.get(*seq).is_some(),
+                    _ => true,
+                });
+                changes.push(Change::Expired);
+            }
             if changes.contains(&Change::Restarted) {
                 self.complete = false;
                 // The view has one entry now, and the others are still to come.
@@ -228,6 +260,15 @@ impl View {
     fn leave_out_hidden(&mut self) -> bool {
         let hidden = self.group.client.own().hidden(&self.group.id);
         self.messages.hide(hidden)
+    }
+
+    /// Returns whether messages have expired.
+    fn drop_expired(&mut self) -> bool {
+        let expiry = self.group.client.expiry();
+        let (kept, before) = (expiry.of(&self.group.id), self.messages.all().len());
+        self.next_expiry_ms =
+            (self.messages).drop_expired(kept.floor, kept.keep_ms, expiry.now_ms());
+        self.messages.all().len() < before
     }
 
     fn ask_for_responses(&self) {
@@ -252,6 +293,7 @@ impl View {
         }
         let before = self.messages.first();
         self.load_before(before, limit).await?;
+        self.drop_expired();
         if self.messages.first() < before {
             self.ask_up_to(before - 1);
         }

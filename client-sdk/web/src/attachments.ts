@@ -40,6 +40,8 @@ export interface Extras {
   readonly data?: AppData | undefined;
   /** The message mentions all members. */
   readonly mentionsAll?: boolean | undefined;
+  /** The timer of the message, in milliseconds. */
+  readonly keepFor?: number | undefined;
 }
 
 export const NO_EXTRAS: Extras & { readonly data: undefined } = { attachments: [], forwarded: 0, poll: undefined, preview: undefined, contentKind: undefined, data: undefined };

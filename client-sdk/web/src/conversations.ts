@@ -69,6 +69,8 @@ interface Known {
   readonly time: string;
   /** Number of entries that count as unread messages for a user who has read nothing. */
   readonly count: number;
+  /** When the last message disappears, in milliseconds since 1970; 0: never. */
+  readonly expires?: number;
 }
 
 function knownOf(summary: GroupSummary): Known {
@@ -85,6 +87,7 @@ function knownOf(summary: GroupSummary): Known {
     },
     time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
     count: Number(head?.count ?? 0),
+    expires: Number(last?.eraseAtMs ?? 0),
   };
 }
 
@@ -120,6 +123,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #running = false;
   #loaded = false;
   #answered: Promise<void> | undefined;
+  #expiry: ReturnType<typeof setTimeout> | undefined;
 
   /** `Folkmoot` makes it. */
   constructor(session: () => Session | undefined, store: Store | undefined, own: Own) {
@@ -294,12 +298,31 @@ export class Conversations extends Emitter<ConversationsEvents> {
       }
       const { last, picture, data, muted, notify, pinned, hidden } = known.shown;
       const kept = summary.head === undefined ? { last, picture, data, muted, notify, pinned, hidden } : { last };
-      this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time: last === undefined ? now.time : known.time });
+      this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time: last === undefined ? now.time : known.time, expires: known.expires ?? 0 });
     }
     this.#show();
   }
 
+  /** Drops the last messages that have expired, also from the store, and waits for the next one. */
+  #expire(): void {
+    const now = this.#own.now();
+    let [next, hasDropped] = [Infinity, false];
+    for (const [group, known] of this.#groups) {
+      if (!known.expires) continue;
+      if (known.expires > now) {
+        next = Math.min(next, known.expires - now, 60_000);
+        continue;
+      }
+      this.#groups.set(group, { ...known, expires: 0, shown: { ...known.shown, last: undefined } });
+      hasDropped = true;
+    }
+    if (hasDropped && this.#loaded) this.#keep();
+    clearTimeout(this.#expiry);
+    if (next < Infinity) ((this.#expiry = setTimeout(() => this.#show(), next)) as { unref?: () => void }).unref?.();
+  }
+
   #show(): void {
+    this.#expire();
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
       return conversationOf(known, this.#own, this.#read.get(known.shown.group)?.count ?? 0);
     });

@@ -122,6 +122,10 @@ export class Group extends Emitter<GroupEvents> {
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => (await this.#store?.page(this.id, before, limit)) ?? [],
       error: (error) => this.emit("error", error),
+      expiring: {
+        id: this.id, store: this.#store, now: () => this.#own.now(), entries: () => this.entries,
+        drop: (seqs) => (this.#timeline.drop(seqs), this.#view?.drop(seqs)),
+      },
       random: options.random,
     });
     this.#reading = new Reading(bytes, options.random);
@@ -136,11 +140,11 @@ export class Group extends Emitter<GroupEvents> {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
       },
-      keep: async (id, { text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }) => {
+      keep: async (id, { text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }) => {
         const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
         await this.#store?.keepMessage({
           id, group: this.id, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, clientMsgId, error: refused,
-          preview, contentKind, data: dataToWire(data),
+          preview, keepFor, contentKind, data: dataToWire(data),
         });
       },
       forget: (id) => void this.#store?.deleteMessage(id),
@@ -220,7 +224,7 @@ export class Group extends Emitter<GroupEvents> {
   /** Number of unread messages. */
   get unread(): number {
     const own = this.me === undefined ? undefined : this.#roster.cursors.get(this.me);
-    const read = own?.count ?? 0;
+    const read = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
     return Math.max(0, this.#head.count - read - hiddenUnread(this.#own.get(this.id), read));
   }
 
@@ -263,7 +267,7 @@ export class Group extends Emitter<GroupEvents> {
   async forward(seq: number, ...to: readonly Group[]): Promise<readonly Outgoing[]> {
     const message = await this.message(seq);
     if (message === undefined || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
-    if (message.packet !== undefined) throw new TypeError("a red packet cannot be forwarded");
+    if (message.packet ?? message.disappears) throw new TypeError("a red packet or a disappearing message cannot be forwarded");
     const most = message.forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
     if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
     const files = message.attachments.flatMap(({ object, thumbnail }) => (thumbnail === undefined ? [object] : [object, thumbnail]));
@@ -278,14 +282,14 @@ export class Group extends Emitter<GroupEvents> {
     });
   }
 
-  #post({ text = "", mentions = [], mentionsAll, replyTo, thread }: Post, extras: Extras = NO_EXTRAS): Outgoing {
+  #post({ text = "", mentions = [], mentionsAll, keepFor, replyTo, thread }: Post, extras: Extras = NO_EXTRAS): Outgoing {
     const { attachments, poll } = extras;
     if (text === "" && attachments.length === 0 && poll === undefined) throw new TypeError("a message needs a text, an attachment or a poll");
     if (poll !== undefined && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
       throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
     }
     if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
-    return this.#outbox.add(text, false, mentions, replyTo, thread, { ...extras, mentionsAll });
+    return this.#outbox.add(text, false, mentions, replyTo, thread, { ...extras, mentionsAll, keepFor });
   }
 
   /**
@@ -700,6 +704,7 @@ export class Group extends Emitter<GroupEvents> {
       body: toBinary(ContentSchema, contentOf(item.text, item)),
       mentions: item.mentions.map(userIdBytes),
       mentionsAll: item.mentionsAll ?? false,
+      keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
       replyTo: BigInt(item.replyTo ?? 0),
       thread: BigInt(item.thread ?? 0),
     });
@@ -736,6 +741,7 @@ export class Group extends Emitter<GroupEvents> {
 
   #prepended(entries: readonly Entry[]): void {
     this.#view?.prepend(entries);
+    this.#sync.expire(entries);
     const [first, last] = [entries[0], entries.at(-1)];
     if (this.#view !== undefined && first !== undefined && last !== undefined) this.#responses.ask(first.seq, last.seq);
   }
@@ -768,6 +774,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#outbox.covered(this.#timeline.tip);
     const begins = this.#view?.messages.length === 0;
     this.#view?.append(entries, this.#timeline.first);
+    this.#sync.expire(entries);
     if (begins) this.#askResponses();
     this.#changed();
     this.emit("entries", entries);

@@ -49,6 +49,10 @@ export interface GroupSettings {
   /** Number of users who wait for an answer of the admins: `group.invites.applicants` reads them. */
   readonly applicants: number;
   readonly rules: Rules;
+  /** The age at which the group deletes messages, in milliseconds; 0: at none. The limits of the operator come first. */
+  readonly keepFor?: number | undefined;
+  /** The group keeps only this many of its newest messages; 0: any number. */
+  readonly keepMessages?: number | undefined;
   /** Id of the picture's file, which `group.media` reads. */
   readonly picture: string | undefined;
   /** Your own data: `group.setData`. */
@@ -83,6 +87,10 @@ export interface SettingsChange {
   /** If the group has more members, they stay. */
   readonly memberCap?: number | undefined;
   readonly rules?: Rules | undefined;
+  /** Deletes messages of this age in milliseconds, also those that the group has now; 0: keeps them. In a direct group, both members set it. */
+  readonly keepFor?: number | undefined;
+  /** Keeps only this many of the newest messages; 0: any number. */
+  readonly keepMessages?: number | undefined;
 }
 
 const rulesOf = (rules: GroupRules | undefined): Rules => ({
@@ -92,13 +100,15 @@ const rulesOf = (rules: GroupRules | undefined): Rules => ({
   recallWithin: Number(rules?.recallWithinMs ?? 0n),
 });
 
-export function changeToWire({ since, pin, unpin, rules, picture, ...texts }: SettingsChange): WireChange {
+export function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }: SettingsChange): WireChange {
   const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined));
   return create(SettingsChangeSchema, {
     ...given,
     announcementVersion: since?.version ?? new Uint8Array(),
     pin: BigInt(pin ?? 0),
     unpin: BigInt(unpin ?? 0),
+    ...(keepFor !== undefined && { keepMs: BigInt(keepFor) }),
+    ...(keepMessages !== undefined && { keepMessages: BigInt(keepMessages) }),
     ...(picture !== undefined && { picture: picture === null ? create(AttachmentSchema) : toWire(picture) }),
     ...(rules && {
       rules: create(GroupRulesSchema, {
@@ -110,12 +120,14 @@ export function changeToWire({ since, pin, unpin, rules, picture, ...texts }: Se
 }
 
 /** The change in an entry. */
-export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture }: WireChange): SettingsChange {
+export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages }: WireChange): SettingsChange {
   return {
     name, topic, announcement, open, memberCap,
     pin: Number(pin) || undefined,
     unpin: Number(unpin) || undefined,
     rules: rules && rulesOf(rules),
+    ...(keepMs !== undefined && { keepFor: Number(keepMs) }),
+    ...(keepMessages !== undefined && { keepMessages: Number(keepMessages) }),
     picture: picture && (picture.object.length === 0 ? null : attachmentOf(picture)),
   };
 }
@@ -153,6 +165,8 @@ export class LiveSettings {
       members: value.memberCount,
       applicants: value.applicants,
       rules: rulesOf(value.rules),
+      keepFor: Number(value.keepMs),
+      keepMessages: Number(value.keepMessages),
       picture: value.picture.length === 0 ? undefined : objectIdText(value.picture),
       data: dataFromWire(value.data),
       dissolved: value.dissolved,

@@ -67,6 +67,8 @@ export interface Post {
   readonly mentions?: readonly string[];
   /** Mentions all members. Only admins can do this. */
   readonly mentionsAll?: boolean;
+  /** The message disappears this long after its commit, on the servers and on all devices: 1 second to 100 years, in milliseconds. */
+  readonly keepFor?: number | undefined;
   /** Seq of the message that this one answers. */
   readonly replyTo?: number;
   /** Seq of the first message of its thread. */

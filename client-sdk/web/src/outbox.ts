@@ -137,11 +137,11 @@ export class Outbox {
   }
 
   /** Takes over a message from an earlier visit, in their order. */
-  restore({ id, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data = "", clientMsgId, error }: KeptMessage): void {
+  restore({ id, text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data = "", clientMsgId, error }: KeptMessage): void {
     const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
     this.#items.splice(this.#restored++, 0, {
       key: this.#next++, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, id, clientMsgId,
-      preview, contentKind, data: dataFromWire(data),
+      preview, keepFor, contentKind, data: dataFromWire(data),
       state: refused === undefined ? "sending" : "failed", seq: undefined, error: refused, became: undefined, ...outcome(),
     });
     this.#hooks.changed();

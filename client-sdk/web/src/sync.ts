@@ -3,10 +3,11 @@ import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, protocolError } from "./errors.ts";
+import type { ExpiringGroup } from "./expiry.ts";
 import {
   ActivateSchema, HistorySchema, ResumeSchema, type Activated, type Deliver, type LogSlice, type Resume,
 } from "./gen/folkmoot/v1/client_pb.ts";
-import type { Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, PAGE, PUSHES_AHEAD } from "./limits.ts";
 import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
@@ -28,6 +29,8 @@ export interface SyncHooks {
   head(head: Head): void;
   error(error: FolkmootError): void;
   random(): number;
+  /** The group, for dropping the entries that expire. */
+  readonly expiring: ExpiringGroup;
 }
 
 const batchOf = (slice: LogSlice): Batch => ({
@@ -45,6 +48,11 @@ export class Sync {
   #target = 0;
   #visibleFrom = 1;
   #floor = 0;
+  /** The last entry that the server has deleted. */
+  deleted: Floor | undefined;
+  /** The age at which entries expire, in milliseconds; 0: at none. Undefined until a server has named it. */
+  #keepFor: number | undefined;
+  #canExpire = false;
   #fetching = false;
   #older: Promise<boolean> | undefined;
   #broken = 0;
@@ -101,11 +109,13 @@ export class Sync {
     if (activated.error !== undefined) return this.#hooks.error(FolkmootError.fromWire(activated.error));
     if (!activated.resumed && this.timeline.resume !== undefined) {
       this.#target = this.#floor = 0;
+      this.deleted = undefined;
       this.#ahead = [];
       this.#hooks.replaced();
       this.#reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
+    this.#keepFor = Number(activated.keepMs);
     this.#see(activated.head);
     this.#want(Number(activated.liveFrom));
   }
@@ -166,9 +176,19 @@ export class Sync {
     return !this.complete;
   }
 
+  /** Drops the entries that have expired, now and later. `added` are new in the timeline. */
+  expire(added: readonly Entry[]): void {
+    this.#canExpire ||= !!(this.#keepFor || this.deleted) || added.some(({ header }) => header.eraseAtMs > 0n);
+    if (!this.#canExpire) return;
+    // If the module cannot be loaded now, the next entry tries again.
+    import("./expiry.ts").then(({ expireGroup }) => expireGroup(this.#hooks.expiring, Number(this.deleted?.seq ?? 0), this.#keepFor), () => {});
+  }
+
   #see(head: Head | undefined): void {
     if (head === undefined) return;
-    if (head.floor !== undefined) this.#floor = Math.max(this.#floor, Number(head.floor.seq));
+    if (Number(head.floor?.seq) > Number(this.deleted?.seq ?? 0)) this.deleted = head.floor;
+    this.#floor = Math.max(this.#floor, Number(this.deleted?.seq ?? 0));
+    this.expire([]);
     this.#hooks.head(head);
   }
 
@@ -268,6 +288,8 @@ export class Sync {
     if (entries.length === 0) return;
     this.#hooks.keep(batch.entries);
     this.#hooks.appended(entries);
+    // Only the answer to an activation has the period within the limits of the operator.
+    if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== undefined)) void this.attach(this.#session);
   }
 
   async #history(

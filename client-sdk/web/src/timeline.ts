@@ -170,6 +170,11 @@ export class Timeline {
     this.#baseChain = this.#tipChain = this.#resume = undefined;
   }
 
+  /** Leaves out entries that have expired. The range of seqs stays. */
+  drop(seqs: ReadonlySet<number>): void {
+    this.#entries = this.#entries.filter(({ seq }) => !seqs.has(seq));
+  }
+
   #push(entries: readonly Entry[], to: number): void {
     for (const entry of entries) this.#entries.push(entry);
     const last = entries.at(-1);

@@ -39,6 +39,8 @@ export interface Message {
   /** Seq of the latest edit. */
   readonly edited: number | undefined;
   readonly recalled: boolean;
+  /** When the timer of the message ends, in milliseconds since 1970. The period of the group may end earlier. */
+  readonly disappears?: number | undefined;
   /** Seq of the message that this one answers. Read that message with `get`: it may have changed. */
   readonly replyTo: number | undefined;
   /** Seq of the first message of the thread. */
@@ -64,6 +66,8 @@ export type Change =
   | { readonly kind: "responses"; readonly seq: number }
   /** The user has deleted messages, on any device: the view no longer has them. */
   | { readonly kind: "hidden" }
+  /** Messages have expired: the view no longer has them. Applications with a store of their own delete them there too. */
+  | { readonly kind: "expired" }
   /** There are other unsent messages, or one of them has another state. */
   | { readonly kind: "unsent" }
   /** There are older messages at the start. */
@@ -89,7 +93,7 @@ function messageOf(entry: Entry): Message {
     seq: entry.seq, kind: entry.kind, sender: entry.sender, nick: entry.nick, time: entry.time, text: shown(entry),
     attachments: entry.attachments, forwarded: entry.forwarded, poll: entry.poll && pollOf(entry.poll), packet: entry.packet,
     contentKind: entry.contentKind, data: entry.data, preview: entry.preview, edited: undefined, recalled: entry.erased,
-    replyTo: set(entry.header.replyTo), thread: set(entry.header.thread),
+    replyTo: set(entry.header.replyTo), thread: set(entry.header.thread), disappears: set(entry.header.eraseAtMs),
     reactions: NO_REACTIONS, replies: 0, lastReply: undefined, entry,
   };
 }
@@ -108,8 +112,8 @@ function changed(message: Message, by: Entry): Message {
 const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";
 const isReply = (message: Message): message is Message & { readonly thread: number } =>
   message.thread !== undefined && (message.kind === "message" || message.kind === "action");
-/** Entries of newer kinds, and those for programs. */
-const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed";
+/** Entries of newer kinds, those for programs, and messages whose timer has ended. */
+const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || (entry.erased && entry.header.eraseAtMs > 0n);
 
 export class View extends Emitter<ViewEvents> {
   #messages: readonly Message[] = [];
@@ -152,6 +156,13 @@ export class View extends Emitter<ViewEvents> {
     this.#isHidden = isHidden;
     this.#shown = undefined;
     this.emit("change", [{ kind: "hidden" }]);
+  }
+
+  /** @internal Forgets entries that have expired. */
+  drop(seqs: ReadonlySet<number>): void {
+    this.#messages = this.#messages.filter(({ seq }) => !seqs.has(seq));
+    for (const seq of seqs) this.#changes.delete(seq);
+    this.emit("change", [{ kind: "expired" }]);
   }
 
   /** Returns the message with this seq, if the view has it. */

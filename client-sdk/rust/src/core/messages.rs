@@ -174,6 +174,9 @@ pub enum Change {
     /// This user has deleted messages, on any device: the view no longer has
     /// them.
     Hidden,
+    /// Messages have expired, by their timers or the period of the group: the view no longer has
+    /// them. Applications with a store of their own delete them there too.
+    Expired,
     /// There are other private notices.
     Notices,
 }
@@ -237,6 +240,31 @@ impl Messages {
 
     pub(crate) fn hides(&self, seq: u64) -> bool {
         is_hidden(&self.hidden, seq)
+    }
+
+    /// Drops the messages that have expired. Returns when the next one expires, in milliseconds
+    /// since 1970.
+    pub(crate) fn drop_expired(&mut self, floor: u64, keep_ms: u64, now_ms: u64) -> Option<u64> {
+        let deadline = |entry: &Entry| {
+            let by_period = (keep_ms > 0).then(|| entry.hlc().millis().saturating_add(keep_ms));
+            let by_cut = (entry.seq() <= floor).then_some(0);
+            [entry.disappears_at_ms(), by_period, by_cut]
+                .into_iter()
+                .flatten()
+                .min()
+        };
+        let stays = |entry: &Entry| deadline(entry).is_none_or(|ms| ms > now_ms);
+        // The recall at the end of a timer may arrive before this clock gets there.
+        self.messages.retain(|message| {
+            stays(&message.entry)
+                && !(message.recalled && message.entry.disappears_at_ms().is_some())
+        });
+        self.changes.retain(|_, changes| {
+            changes.retain(stays);
+            !changes.is_empty()
+        });
+        let entries = self.messages.iter().map(|message| &message.entry);
+        entries.filter_map(deadline).min()
     }
 
     /// Whether the user has deleted everything before the first entry.

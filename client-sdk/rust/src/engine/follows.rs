@@ -14,8 +14,10 @@ use tokio::sync::oneshot;
 use super::due::Due;
 use super::{Engine, Open};
 use crate::core::timeline::{Note, Output, Point, Start, Timeline};
+use crate::entry::Entry;
 use crate::error::{ClientError, Result, fault_of};
 use crate::event::Event;
+use crate::expiry::Kept;
 use crate::feed::Feed;
 use crate::store::Record;
 
@@ -172,6 +174,7 @@ impl Engine {
 
     fn drop_follow(&mut self, group: GroupId, reason: &ClientError) -> bool {
         self.watches.forget(&group);
+        self.expiry.set(group, Kept::default());
         self.follows.due.forget(&group);
         let follow = self.follows.groups.remove(&group);
         let was_there = follow.is_some();
@@ -200,6 +203,17 @@ impl Engine {
             let _ = waiter.send(Ok(answer.clone()));
         }
         self.pass_on(group, output);
+        let floor = answer.head.as_ref().map_or(0, Head::floor_seq);
+        let keep_ms = answer.keep_ms;
+        self.note_kept(group, Kept { floor, keep_ms });
+    }
+
+    /// Tells the view of a group and the archive which entries the group still has.
+    fn note_kept(&self, group: GroupId, kept: Kept) {
+        self.expiry.set(group, kept);
+        if let Some(archive) = &self.archive {
+            archive.expire(group, kept.floor, kept.keep_ms);
+        }
     }
 
     pub(super) fn activation_failed(&mut self, group: GroupId, fault: Fault, now: Duration) {
@@ -250,6 +264,11 @@ impl Engine {
             follow.failures = 0;
         } else {
             self.delay_fetch(group, Duration::ZERO, now);
+        }
+        let kept = self.expiry.of(&group);
+        let floor = slice.head.as_ref().map_or(0, Head::floor_seq);
+        if floor > kept.floor {
+            self.note_kept(group, Kept { floor, ..kept });
         }
         self.pass_on(group, output);
     }
@@ -344,6 +363,10 @@ impl Engine {
         let Some(follow) = self.follows.groups.get_mut(&group) else {
             return;
         };
+        if output.entries.iter().any(Entry::sets_period) {
+            // Only the answer to an activation has the period within the limits of the operator.
+            follow.timeline.disconnected();
+        }
         let Some(feed) = &follow.feed else {
             return;
         };

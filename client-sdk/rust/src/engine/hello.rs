@@ -71,6 +71,7 @@ impl Engine {
         // Do not use the highest stamp of all edges: after one edge with a
         // wrong clock, every other edge would refuse the client's messages.
         self.stamp = Hlc::from_u64(welcome.stamp);
+        self.expiry.set_time(self.stamp.millis());
         if let Some(session) = &mut self.session {
             session.welcomed(welcome.heartbeat_ms);
             session.align_heartbeat(self.options.keep_alive);
@@ -109,5 +110,6 @@ impl Engine {
     /// Within a session, stamps only rise.
     pub(super) fn note_stamp(&mut self, stamp: u64) {
         self.stamp = self.stamp.max(Hlc::from_u64(stamp));
+        self.expiry.set_time(self.stamp.millis());
     }
 }

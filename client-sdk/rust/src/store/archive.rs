@@ -22,6 +22,12 @@ pub trait Archive: Send + Sync {
     /// edge has another history. Returns at once. By default, deletes nothing.
     fn forget(&self, _group: GroupId) {}
 
+    /// Deletes the entries of a group up to `floor`, and from now on those that
+    /// are `keep_ms` old; 0: none because of their age. An archive also deletes
+    /// the texts of messages when their [timers](Entry::disappears_at_ms) end.
+    /// Returns at once. By default, deletes nothing.
+    fn expire(&self, _group: GroupId, _floor: u64, _keep_ms: u64) {}
+
     /// The last entries before `before`, or the newest ones. They are in order,
     /// and none is missing between them or before `before`.
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry>;

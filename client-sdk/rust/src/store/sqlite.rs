@@ -2,12 +2,13 @@
 //! the user has seen.
 
 mod database;
+mod expiry;
 mod log;
 mod seal;
 mod search;
 
 use std::path::{Path, PathBuf};
-use std::sync::mpsc::{Sender, channel};
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -64,9 +65,16 @@ impl SqliteStore {
     pub fn new(path: impl AsRef<Path>) -> Self {
         let (jobs, waiting) = channel::<Job>();
         let work = move || {
-            let mut database = None;
-            while let Ok(job) = waiting.recv() {
-                job(&mut database);
+            let mut database: Option<Database> = None;
+            loop {
+                let wait = database.as_ref().and_then(Database::until_next_expiry);
+                match waiting.recv_timeout(wait.unwrap_or(Duration::MAX)) {
+                    Ok(job) => job(&mut database),
+                    Err(RecvTimeoutError::Timeout) => {
+                        database.iter_mut().for_each(Database::delete_expired)
+                    }
+                    Err(RecvTimeoutError::Disconnected) => return,
+                }
             }
         };
         let thread = std::thread::Builder::new().name("folkmoot-store".into());
@@ -262,6 +270,16 @@ impl Archive for Shelf {
         }));
     }
 
+    fn expire(&self, group: GroupId, floor: u64, keep_ms: u64) {
+        self.post(Box::new(move |database| {
+            if let Some(database) = database
+                && let Err(error) = database.set_kept(&group, floor, keep_ms)
+            {
+                warn!(%error, "the local store cannot delete expired messages");
+            }
+        }));
+    }
+
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry> {
         self.read(move |database| database.page(group, before, limit))
             .await
@@ -276,6 +294,7 @@ impl Archive for Shelf {
     fn keep_groups(&self, groups: Vec<GroupSummary>) {
         self.post(Box::new(move |database| {
             if let Some(database) = database {
+                database.expect_last_messages(&groups);
                 database.keep_groups(groups);
             }
         }));
@@ -348,6 +367,7 @@ fn with_file<T>(
     if let Some(Err(error)) = database.as_mut().map(Database::reopen) {
         set(problem, Some(error));
     }
+    database.iter_mut().for_each(Database::delete_expired);
     let result = work(database);
     if let Some(Err(error)) = database.as_mut().map(Database::close_if_paused) {
         warn!(%error, "the local store cannot close its file for the pause");

@@ -108,6 +108,10 @@ function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
 
     entries: (group, from, to) => result(read("entries").getAll(seqs(group, from, to))),
     changes: (group, from, to) => result(read("entries").index("target").getAll(seqs(group, from, to))),
+    async firstSeq(group) {
+      const cursor = await result(read("entries").openKeyCursor(seqs(group)));
+      return (cursor?.primaryKey as [string, number] | undefined)?.[1] ?? 0;
+    },
     async lastSeq(group) {
       const cursor = await result(read("entries").openKeyCursor(seqs(group), "prev"));
       return (cursor?.primaryKey as [string, number] | undefined)?.[1] ?? 0;
@@ -130,7 +134,7 @@ function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
       return (sample.reduce((sum, row) => sum + row.bytes.length + 100, 0) / Math.max(1, sample.length)) * count;
     },
     putEntries: (rows) => write("entries", (table) => rows.forEach((row) => table.put(row))),
-    deleteEntries: (group) => write("entries", (table) => void table.delete(seqs(group))),
+    deleteEntries: (group, to) => write("entries", (table) => void table.delete(seqs(group, 0, to))),
     deleteBefore: (time) => write("entries", (table) => {
       const request = table.index("time").openCursor(IDBKeyRange.upperBound(time, true));
       request.onsuccess = () => {

@@ -184,6 +184,10 @@ class SqliteTables implements Tables {
     return this.#entries("group_id = ? AND target BETWEEN ? AND ? ORDER BY target, seq", group, from, to);
   }
 
+  firstSeq(group: string): Promise<number> {
+    return this.#number("SELECT min(seq) FROM entries WHERE group_id = ?", group);
+  }
+
   lastSeq(group: string): Promise<number> {
     return this.#number("SELECT max(seq) FROM entries WHERE group_id = ?", group);
   }
@@ -207,8 +211,8 @@ class SqliteTables implements Tables {
     }
   }
 
-  deleteEntries(group: string): Promise<void> {
-    return this.#run("DELETE FROM entries WHERE group_id = ?", group);
+  deleteEntries(group: string, to = Number.MAX_SAFE_INTEGER): Promise<void> {
+    return this.#run("DELETE FROM entries WHERE group_id = ? AND seq <= ?", group, to);
   }
 
   deleteBefore(time: number): Promise<void> {

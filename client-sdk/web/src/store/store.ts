@@ -128,6 +128,10 @@ export abstract class Store {
     const opened = check === undefined ? KEY_CHECK : await this.#unseal(check).catch(() => undefined);
     if (opened === undefined || !sameBytes(opened, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
     await this.#checkOwner(db);
+    if ((await db.values("expiry ")).length > 0) {
+      // Before the first read, so that nobody sees what has expired while the app was closed.
+      await import("../expiry.ts").then(({ expireStore }) => expireStore(this, db, (row) => this.#withoutText(row))).catch(() => {});
+    }
     this.#lastOldOrder ??= (await db.messages()).reduce((last, row) => Math.max(last, row.order), 0);
   }
 
@@ -165,7 +169,7 @@ export abstract class Store {
   }
 
   async #keep(db: Tables, group: string, entries: readonly SealedEntry[]): Promise<void> {
-    const rows = await Promise.all(entries.map((sealed) => this.#row(group, sealed)));
+    const rows = await Promise.all(entries.map((sealed) => this.#row(db, group, sealed)));
     if (rows.length === 0) return;
     const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
     const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
@@ -199,6 +203,11 @@ export abstract class Store {
       await db.deleteEntries(group);
     };
     return this.#database.write({ name: `entries ${group}`, deletes: true, run });
+  }
+
+  /** @internal Runs a write of `expiry.ts`. */
+  change(run: (db: Tables, erase: (row: EntryRow) => Promise<EntryRow>) => Promise<void>): Promise<void> {
+    return this.#database.write({ run: (db) => run(db, (row) => this.#withoutText(row)) });
   }
 
   /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
@@ -364,8 +373,10 @@ export abstract class Store {
     if ((await db.size()) > (this.#limits.maxBytes ?? STORE_BYTES)) await db.deleteShare(0.1);
   }
 
-  async #row(group: string, sealed: SealedEntry): Promise<EntryRow> {
+  /** Also notes the timer of the entry, as `expiry.ts` reads it. */
+  async #row(db: Tables, group: string, sealed: SealedEntry): Promise<EntryRow> {
     const { kind, seq, time, header } = readEntry(sealed);
+    if (header.eraseAtMs > 0n) await db.setValue(`expiry ${group} ${seq}`, new TextEncoder().encode(`${header.eraseAtMs}`));
     const bytes = await this.#seal(toBinary(SealedEntrySchema, sealed));
     const row = { group, seq, time, bytes };
     if (kind !== "edit" && kind !== "recall") return row;

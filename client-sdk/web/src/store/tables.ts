@@ -35,6 +35,8 @@ export interface Tables {
   entries(group: string, from: number, to: number): Promise<EntryRow[]>;
   /** Returns the edits and recalls of the messages with these seqs, ordered by message and then by seq. */
   changes(group: string, from: number, to: number): Promise<EntryRow[]>;
+  /** Returns the lowest seq of a group, or 0. */
+  firstSeq(group: string): Promise<number>;
   /** Returns the highest seq of a group, or 0. */
   lastSeq(group: string): Promise<number>;
   /** Returns the `count` newest entries of all groups from before this time, and all others of the last one's time. */
@@ -43,7 +45,8 @@ export interface Tables {
   size(): Promise<number>;
   /** If the program ends meanwhile, the database has no row without the rows before it. */
   putEntries(rows: readonly EntryRow[]): Promise<void>;
-  deleteEntries(group: string): Promise<void>;
+  /** Deletes the entries of a group, or those up to a seq. */
+  deleteEntries(group: string, to?: number): Promise<void>;
   deleteBefore(time: number): Promise<void>;
   /** Deletes this share of the entries, the oldest ones. Returns false if there were none. */
   deleteShare(share: number): Promise<boolean>;

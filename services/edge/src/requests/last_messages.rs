@@ -50,15 +50,6 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
             note_delivery(session, group, details.members, last.seq);
         }
         summary.last = details.last;
-        if let Some(head) = &mut summary.head
-            && details.emptied_after_ms > 0
-        {
-            // Lists sort a group without messages by this time. It must not rise to the top
-            // because its last message has expired.
-            let active_ms = Hlc::from_u64(head.hlc).millis();
-            let active_ms = active_ms.saturating_sub(details.emptied_after_ms);
-            head.hlc = Hlc::from_parts(active_ms, 0).as_u64();
-        }
         summary.applicants = details.applicants;
         let own = details.own;
         (summary.muted, summary.pinned, summary.hidden) = (own.muted, own.pinned, own.hidden);
@@ -83,8 +74,6 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
 #[derive(Default)]
 struct Details {
     last: Option<LastMessage>,
-    /// The period of the group, if its log has only the recall of its last message; otherwise 0.
-    emptied_after_ms: u64,
     own: MemberSelf,
     members: u32,
     /// The current name of an ordinary group, its picture and its data.
@@ -136,10 +125,9 @@ async fn read(session: &Session, group: Bytes) -> Details {
     let value = value.unwrap_or_default();
     let period = session.period(id, &value, &page.slice.head.clone().unwrap_or_default());
     let now_ms = session.core.cluster_port.wall_ms();
-    let is_emptied = matches!(entries[..], [only] if only.kind() == Kind::Recall);
+    let last = last_message(entries.iter().rev().copied(), &hidden, &period, now_ms);
     Details {
-        emptied_after_ms: if is_emptied { period.keep_ms() } else { 0 },
-        last: last_message(entries.into_iter().rev(), &hidden, &period, now_ms),
+        last: last.or_else(|| expired_message(&entries, page.slice.gone, &period)),
         own: member.self_.unwrap_or_default(),
         members: value.member_count,
         name,
@@ -237,6 +225,33 @@ fn last_message<'a>(
         }
     }
     None
+}
+
+/// Stands for the last message of a group if it has expired. Without it, a client would keep the
+/// text that it has, as it does while the home is unreachable.
+fn expired_message(entries: &[&SealedEntry], is_cut: bool, period: &Period) -> Option<LastMessage> {
+    let has_expired = |entry: &&&SealedEntry| {
+        entry.is_erased() && (period.is_limited() || entry.erase_at_ms().is_some())
+    };
+    let expired = entries.iter().rev().find(has_expired);
+    let header = expired.or(entries.last().filter(|_| is_cut))?;
+    let header = header.decode_header().ok()?;
+    // The group must not rise to the top of the list because a recall has replaced the message.
+    let earlier_ms = match header.kind() {
+        Kind::Recall => period.keep_ms(),
+        _ => 0,
+    };
+    let sent_ms = Hlc::from_u64(header.hlc)
+        .millis()
+        .saturating_sub(earlier_ms);
+    Some(LastMessage {
+        seq: header.seq,
+        hlc: Hlc::from_parts(sent_ms, 0).as_u64(),
+        kind: Kind::Message as i32,
+        recalled: true,
+        erase_at_ms: 1,
+        ..LastMessage::default()
+    })
 }
 
 /// The beginning of the text.

@@ -2,6 +2,7 @@
 
 mod pause;
 
+use std::cell::Cell;
 use std::fs::OpenOptions;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -56,6 +57,15 @@ const TABLES: &str = "
     CREATE VIRTUAL TABLE words USING fts5(text, content='', contentless_delete=1, tokenize='trigram');
 ";
 
+/// The timers of messages, and the periods of groups, in milliseconds. Earlier versions ignore these
+/// tables, so they can still open the file.
+const DEADLINES: &str = "
+    CREATE TABLE IF NOT EXISTS timers (
+        at INTEGER, group_id BLOB, seq INTEGER, PRIMARY KEY (at, group_id, seq)
+    ) WITHOUT ROWID;
+    CREATE TABLE IF NOT EXISTS periods (group_id BLOB PRIMARY KEY, keep INTEGER NOT NULL) WITHOUT ROWID;
+";
+
 pub(super) struct Database {
     pub(super) db: Connection,
     pub(super) seal: Seal,
@@ -63,6 +73,8 @@ pub(super) struct Database {
     pub(super) max_age: Duration,
     /// Entries since the last look at the limits.
     pub(super) kept: usize,
+    /// Nothing expires before this time, in milliseconds since 1970.
+    pub(super) next_expiry_ms: Cell<Option<u64>>,
     /// Whether the index could not be rebuilt, so that searches do without it.
     pub(super) has_old_index: bool,
     /// Whether the file stays closed between its uses.
@@ -165,6 +177,9 @@ impl Database {
         if found == (0, 0) {
             create(&db).map_err(refuse)?;
         }
+        if let Err(error) = db.execute_batch(DEADLINES) {
+            warn!(%error, "the local store cannot add its tables for expiring messages");
+        }
         let mut database = Self::new(db, settings);
         database.check_key()?;
         database.saved = database.read_state().map_err(refuse)?;
@@ -215,6 +230,7 @@ impl Database {
             max_bytes: settings.max_bytes,
             max_age: settings.max_age,
             kept: 0,
+            next_expiry_ms: Cell::new(Some(0)),
             has_old_index: false,
             is_paused: false,
             is_closed: false,
@@ -502,6 +518,7 @@ impl Database {
 fn create(db: &Connection) -> rusqlite::Result<()> {
     let create = db.unchecked_transaction()?;
     create.execute_batch(TABLES)?;
+    create.execute_batch(DEADLINES)?;
     create.pragma_update(None, "application_id", APPLICATION)?;
     create.pragma_update(None, "user_version", VERSION)?;
     create.commit()

@@ -84,6 +84,7 @@ impl Database {
             time,
             self.sealed(entry)?
         ])?;
+        self.expect_expiry(entry)?;
         let changed = if target > 0 { target } else { seq };
         self.refresh(&group, changed)
     }
@@ -120,7 +121,7 @@ impl Database {
         }))
     }
 
-    fn entry(&self, group: &GroupId, seq: u64) -> rusqlite::Result<Option<Entry>> {
+    pub(super) fn entry(&self, group: &GroupId, seq: u64) -> rusqlite::Result<Option<Entry>> {
         let sql = "SELECT group_id, seq, entry FROM entries WHERE group_id = ?1 AND seq = ?2";
         let mut select = self.db.prepare_cached(sql)?;
         let values = params![&group.as_bytes()[..], seq.cast_signed()];
@@ -194,7 +195,7 @@ impl Database {
         Ok(())
     }
 
-    fn unindex(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
+    pub(super) fn unindex(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
         let delete = "DELETE FROM words WHERE rowid =
             (SELECT id FROM entries WHERE group_id = ?1 AND seq = ?2)";
         let values = params![&group.as_bytes()[..], seq.cast_signed()];
@@ -202,7 +203,7 @@ impl Database {
     }
 
     /// Deletes the body of an entry.
-    fn erase(&self, mut entry: Entry) -> rusqlite::Result<()> {
+    pub(super) fn erase(&self, mut entry: Entry) -> rusqlite::Result<()> {
         if entry.body.is_empty() {
             return Ok(());
         }

@@ -1,0 +1,195 @@
+//! Deletes messages when they expire, also without a connection. This relies on the clock of the
+//! device: if it is ahead, the client only has to fetch them again.
+
+use std::time::{Duration, SystemTime};
+
+use folkmoot_wire::GroupId;
+use folkmoot_wire::proto::GroupSummary;
+use rusqlite::{OptionalExtension, params};
+use tracing::warn;
+
+use super::database::Database;
+use crate::entry::Entry;
+
+/// Longest wait for a deadline: the clock can jump. Also the pause after an error.
+const WAIT_MAX_MS: u64 = 60_000;
+
+fn now_ms() -> u64 {
+    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);
+    now.map_or(0, |now| now.as_millis() as u64)
+}
+
+impl Database {
+    /// How long the thread of the store may sleep. `None`: until the next job.
+    pub(super) fn until_next_expiry(&self) -> Option<Duration> {
+        let at_ms = self.next_expiry_ms.get().filter(|_| !self.is_paused)?;
+        let left_ms = at_ms.saturating_sub(now_ms()).min(WAIT_MAX_MS);
+        Some(Duration::from_millis(left_ms))
+    }
+
+    fn expect_at(&self, at_ms: u64) {
+        let next = self.next_expiry_ms.get().map_or(at_ms, |ms| ms.min(at_ms));
+        self.next_expiry_ms.set(Some(next));
+    }
+
+    /// Notes when a new entry expires.
+    pub(super) fn expect_expiry(&self, entry: &Entry) -> rusqlite::Result<()> {
+        if let Some(at_ms) = entry.disappears_at_ms() {
+            let insert = "INSERT OR IGNORE INTO timers (at, group_id, seq) VALUES (?1, ?2, ?3)";
+            let (group, seq) = (&entry.group.as_bytes()[..], entry.seq().cast_signed());
+            self.db
+                .execute(insert, params![at_ms.cast_signed(), group, seq])?;
+            self.expect_at(at_ms);
+        }
+        if let Some(keep_ms) = self.period(&entry.group)? {
+            self.expect_at(entry.hlc().millis().saturating_add(keep_ms));
+        }
+        Ok(())
+    }
+
+    /// The same for the last messages in the list of groups.
+    pub(super) fn expect_last_messages(&self, groups: &[GroupSummary]) {
+        let lasts = groups.iter().filter_map(|summary| summary.last.as_ref());
+        for last in lasts.filter(|last| last.erase_at_ms > 1) {
+            self.expect_at(last.erase_at_ms);
+        }
+    }
+
+    fn period(&self, group: &GroupId) -> rusqlite::Result<Option<u64>> {
+        let mut select =
+            (self.db).prepare_cached("SELECT keep FROM periods WHERE group_id = ?1")?;
+        let keep = select.query_row([&group.as_bytes()[..]], |row| row.get::<_, i64>(0));
+        Ok(keep.optional()?.map(i64::cast_unsigned))
+    }
+
+    /// Deletes the entries up to the floor of a group, and remembers its period.
+    pub(super) fn set_kept(
+        &self,
+        group: &GroupId,
+        floor: u64,
+        keep_ms: u64,
+    ) -> rusqlite::Result<()> {
+        let id = &group.as_bytes()[..];
+        if self.period(group)?.unwrap_or(0) != keep_ms {
+            self.db
+                .execute("DELETE FROM periods WHERE group_id = ?1", [id])?;
+            let insert = "INSERT INTO periods (group_id, keep) SELECT ?1, ?2 WHERE ?2 > 0";
+            self.db
+                .execute(insert, params![id, keep_ms.cast_signed()])?;
+            self.expect_at(0);
+        }
+        if floor > 0 && self.delete_up_to(id, floor.cast_signed(), 0)? {
+            self.empty_log_file()?;
+        }
+        Ok(())
+    }
+
+    /// Deletes the entries of a group up to a seq, and up to a time. Returns whether there were any.
+    fn delete_up_to(&self, group: &[u8], seq: i64, time: i64) -> rusqlite::Result<bool> {
+        let old = "FROM entries WHERE group_id = ?1 AND (seq <= ?2 OR time <= ?3)";
+        let delete = self.db.unchecked_transaction()?;
+        let words = format!("DELETE FROM words WHERE rowid IN (SELECT id {old})");
+        delete.execute(&words, params![group, seq, time])?;
+        let deleted = delete.execute(&format!("DELETE {old}"), params![group, seq, time])?;
+        delete.commit()?;
+        Ok(deleted > 0)
+    }
+
+    /// The write-ahead log still has the former pages.
+    fn empty_log_file(&self) -> rusqlite::Result<()> {
+        self.db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")
+    }
+
+    /// Deletes what has expired by now, if anything has.
+    pub(super) fn delete_expired(&mut self) {
+        let now_ms = now_ms();
+        if self.next_expiry_ms.get().is_none_or(|ms| ms > now_ms) {
+            return;
+        }
+        self.next_expiry_ms.set(None);
+        if let Err(error) = self.delete_expired_at(now_ms) {
+            warn!(%error, "the local store cannot delete expired messages");
+            self.next_expiry_ms.set(Some(now_ms + WAIT_MAX_MS));
+        }
+    }
+
+    fn delete_expired_at(&self, now_ms: u64) -> rusqlite::Result<()> {
+        let now = now_ms.cast_signed();
+        let deleted = [
+            self.end_timers(now)?,
+            self.end_periods(now)?,
+            self.end_last_messages(now_ms),
+        ];
+        match deleted.contains(&true) {
+            true => self.empty_log_file(),
+            false => Ok(()),
+        }
+    }
+
+    /// The entries stay without their texts, so that pages have no gaps.
+    fn end_timers(&self, now: i64) -> rusqlite::Result<bool> {
+        let mut select = self
+            .db
+            .prepare("SELECT group_id, seq FROM timers WHERE at <= ?1")?;
+        let due = select.query_map([now], |row| Ok((row.get(0)?, row.get(1)?)))?;
+        let due: Vec<(Vec<u8>, i64)> = due.collect::<rusqlite::Result<_>>()?;
+        for (group, seq) in &due {
+            if let Ok(group) = GroupId::from_slice(group)
+                && let Some(entry) = self.entry(&group, seq.cast_unsigned())?
+                && entry.disappears_at_ms().is_some()
+            {
+                self.unindex(&group, entry.seq())?;
+                self.erase(entry)?;
+            }
+        }
+        if !due.is_empty() {
+            self.db
+                .execute("DELETE FROM timers WHERE at <= ?1", [now])?;
+        }
+        let next: Option<i64> =
+            (self.db).query_row("SELECT min(at) FROM timers", [], |row| row.get(0))?;
+        next.into_iter()
+            .for_each(|at| self.expect_at(at.cast_unsigned()));
+        Ok(!due.is_empty())
+    }
+
+    fn end_periods(&self, now: i64) -> rusqlite::Result<bool> {
+        let mut select = self.db.prepare("SELECT group_id, keep FROM periods")?;
+        let periods = select.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
+        let periods: Vec<(Vec<u8>, i64)> = periods.collect::<rusqlite::Result<_>>()?;
+        let mut has_deleted = false;
+        for (group, keep) in periods {
+            let oldest = || {
+                let sql = "SELECT time FROM entries WHERE group_id = ?1 ORDER BY seq LIMIT 1";
+                self.db
+                    .query_row(sql, [&group], |row| row.get::<_, i64>(0))
+                    .optional()
+            };
+            let until = now.saturating_sub(keep);
+            if oldest()?.is_some_and(|time| time <= until) {
+                has_deleted |= self.delete_up_to(&group, 0, until)?;
+            }
+            if let Some(time) = oldest()? {
+                self.expect_at(time.saturating_add(keep).cast_unsigned());
+            }
+        }
+        Ok(has_deleted)
+    }
+
+    fn end_last_messages(&self, now_ms: u64) -> bool {
+        let (mut groups, mut has_ended) = (self.groups(), false);
+        for last in groups
+            .iter_mut()
+            .filter_map(|summary| summary.last.as_mut())
+        {
+            if (2..=now_ms).contains(&last.erase_at_ms) {
+                (last.text, last.erase_at_ms, has_ended) = (String::new(), 1, true);
+            }
+        }
+        self.expect_last_messages(&groups);
+        if has_ended {
+            self.keep_groups(groups);
+        }
+        has_ended
+    }
+}
