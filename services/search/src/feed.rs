@@ -289,7 +289,7 @@ impl Feed {
         }
         let last = log::read_entry(&place.keyspace(&*self.store), &group, progress.seq)?;
         let is_other_history = progress.seq > progress.floor
-            && (last.as_ref()).is_some_and(|last| chain_start(&last.chain) != progress.chain);
+            && last.is_some_and(|last| chain_start(&last.chain) != progress.chain);
         if is_other_history || floor < progress.floor || floor > progress.seq {
             self.writer.delete_group(group)?;
             return Ok(nothing);
@@ -297,12 +297,6 @@ impl Feed {
         if floor > progress.floor {
             self.writer.delete_range(group, 1..=floor)?;
             progress.floor = floor;
-        }
-        // A cut leaves the newest entry, and only erases its text.
-        if last.is_some_and(|last| last.is_erased())
-            && self.writer.index.contains(group, progress.seq)?
-        {
-            self.writer.delete(group, progress.seq)?;
         }
         Ok(progress)
     }

@@ -189,13 +189,9 @@ impl Index {
         Ok(groups)
     }
 
-    pub(crate) fn contains(&self, group: GroupId, seq: u64) -> tantivy::Result<bool> {
-        Ok(self.address(&self.reader.searcher(), group, seq)?.is_some())
-    }
-
     fn progress(&self, group: GroupId) -> tantivy::Result<Option<Progress>> {
         let searcher = self.reader.searcher();
-        let Some(address) = self.address(&searcher, group, PROGRESS_SEQ)? else {
+        let Some(address) = self.progress_address(&searcher, group)? else {
             return Ok(None);
         };
         let document: TantivyDocument = searcher.doc(address)?;
@@ -209,13 +205,12 @@ impl Index {
         }
     }
 
-    fn address(
+    fn progress_address(
         &self,
         searcher: &Searcher,
         group: GroupId,
-        seq: u64,
     ) -> tantivy::Result<Option<DocAddress>> {
-        let term = self.fields.key_term(group, seq);
+        let term = self.fields.key_term(group, PROGRESS_SEQ);
         for (number, segment) in (0..).zip(searcher.segment_readers()) {
             let inverted = segment.inverted_index(self.fields.key)?;
             let Some(mut documents) = inverted.read_postings(&term, IndexRecordOption::Basic)?
