@@ -20,6 +20,7 @@ mod login;
 mod nodes;
 mod openapi;
 mod owner_link;
+mod packs;
 mod pending_laptops;
 mod providers;
 mod regions;

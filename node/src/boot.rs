@@ -11,6 +11,7 @@ mod joining;
 mod location_database;
 mod media;
 mod new_cluster;
+mod packs;
 mod push;
 pub(crate) mod restored_folder;
 mod running_file;
@@ -122,6 +123,8 @@ pub struct Running {
     pub hooks: Arc<Hooks>,
     /// Runs the commands of bots.
     pub commands: Arc<Commands>,
+    /// Imports and exports.
+    pub packs: Arc<folkmoot_packs::Packs>,
     /// The audit log.
     pub audit: Arc<AuditLog>,
     /// Hands over the entries that wait for the audit log.
@@ -402,8 +405,10 @@ async fn open(
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path()));
+    let sign_in = Arc::new(SignIn::new(node.cluster.cluster_port.clone(), accounts));
     let running = Running {
-        sign_in: Arc::new(SignIn::new(node.cluster.cluster_port.clone(), accounts)),
+        packs: packs::open(config, &at, &node, &sign_in, &issuer)?,
+        sign_in,
         oidc: sign_in::oidc(config, &at)?,
         console_origin: sign_in::console_origin(config)?,
         proxies: config.networks("proxies")?,

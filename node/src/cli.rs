@@ -7,8 +7,10 @@ mod chat;
 mod disk;
 mod doctor;
 mod dry_run;
+mod export;
 mod groups;
 mod hooks;
+mod import;
 mod keys;
 mod leave;
 mod log;
@@ -159,7 +161,9 @@ fn command() -> Command {
             "shard",
             "The shards of the cluster",
         )))
-        .subcommand(groups::command())
+        .subcommand(groups::command().subcommands([export::group_command(), import::group_command()]))
+        .subcommand(import::command())
+        .subcommand(export::user_command())
         .subcommand(search::command())
         .subcommand(retention::command())
         .subcommand(retention::hold_commands(listing("hold", "Holds that stop the deletion of expired messages")))
@@ -316,7 +320,13 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("region", args)) => regions::run(&api, args).await,
         Some(("shard", args)) => shards::run(&api, args).await,
         Some(("search", args)) => search::run(&api, args).await,
-        Some(("group", args)) => groups::run(&api, args).await,
+        Some(("group", args)) => match args.subcommand() {
+            Some(("export", args)) => export::group(&api, args).await,
+            Some(("import", args)) => import::group(&api, args).await,
+            _ => groups::run(&api, args).await,
+        },
+        Some(("import", args)) => import::run(&api, args).await,
+        Some(("user", args)) => export::user(&api, args).await,
         Some(("hook", args)) => hooks::run(&api, args).await,
         Some(("retention", args)) => retention::run(&api, args).await,
         Some(("hold", args)) => retention::run_hold(&api, args).await,

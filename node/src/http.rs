@@ -9,6 +9,7 @@ mod first_byte_timeout;
 mod http_sessions;
 mod idle_connections;
 mod media;
+mod own_export;
 mod routes;
 
 use std::io;

@@ -25,13 +25,13 @@ import {
 import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { Media, MediaKeys } from "./media.ts";
-import { mediaBase } from "./media_http.ts";
+import { mediaBase, mediaRequest } from "./media_http.ts";
 import { Meeting, type Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
 import { Own } from "./own.ts";
 import { People } from "./people.ts";
 import { browserPlatform } from "./platform/browser.ts";
-import type { Platform } from "./platform/platform.ts";
+import type { FileData, Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { search, type SearchOptions, type SearchPage } from "./search_pages.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
@@ -278,6 +278,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const session = this.#need();
     const { group, asked } = await joinBy(session, link, nick, reason);
     return asked ? undefined : this.#joined(session, group);
+  }
+
+  /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
+  async exportData(): Promise<FileData> {
+    return (await mediaRequest(this.#media.access, "/export", { method: "GET" })).file as FileData;
   }
 
   /** Reads files of a group that need not be open, such as its picture. */

@@ -1,5 +1,6 @@
 //! Client of a node's admin API.
 
+use std::io::Write;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
@@ -7,6 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use folkmoot_transport::{Trust, tls};
 use reqwest::Url;
+use reqwest::header::CONTENT_LENGTH;
 use reqwest::redirect::Policy;
 use serde_json::Value;
 
@@ -99,11 +101,7 @@ impl AdminClient {
     /// # Errors
     /// As [`AdminClient::get`].
     pub async fn get_with(&self, path: &str, query: &[(&str, &str)]) -> anyhow::Result<Value> {
-        let mut url: Url = format!("{}{path}", self.base).parse()?;
-        for (name, value) in query.iter().filter(|(_, value)| !value.is_empty()) {
-            url.query_pairs_mut().append_pair(name, value);
-        }
-        self.answer(self.http.get(url)).await
+        self.answer(self.http.get(self.url(path, query)?)).await
     }
 
     /// Sends a `POST` request with a JSON body and returns the JSON response.
@@ -113,6 +111,71 @@ impl AdminClient {
     pub async fn post(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
         self.answer(self.http.post(format!("{}{path}", self.base)).json(body))
             .await
+    }
+
+    /// Sends a `POST` request whose body is a file, and returns the JSON response.
+    ///
+    /// # Errors
+    /// As [`AdminClient::get`].
+    pub async fn upload(&self, path: &str, file: std::fs::File) -> anyhow::Result<Value> {
+        let request = self.http.post(format!("{}{path}", self.base));
+        let request = request.header(CONTENT_LENGTH, file.metadata()?.len());
+        let request = request.body(tokio::fs::File::from_std(file));
+        self.keyed().await?.answer(request).await
+    }
+
+    /// Sends a `GET` request, and writes the response into a file.
+    ///
+    /// # Errors
+    /// As [`AdminClient::get`], or when the response breaks off.
+    pub async fn download(
+        &self,
+        path: &str,
+        query: &[(&str, &str)],
+        file: &mut impl Write,
+    ) -> anyhow::Result<()> {
+        let mut request = self.http.get(self.url(path, query)?);
+        if let Some(secret) = self.keyed().await?.key {
+            request = request.bearer_auth(secret);
+        }
+        let mut response = request.send().await?;
+        if !response.status().is_success() {
+            bail!("{}", reason(&response.json().await.unwrap_or_default()));
+        }
+        let broken = "the node has not finished the file: its log says why";
+        while let Some(piece) = response.chunk().await.context(broken)? {
+            file.write_all(&piece)?;
+        }
+        Ok(())
+    }
+
+    /// This client with the key that the node demands, for requests that cannot be repeated.
+    async fn keyed(&self) -> anyhow::Result<Self> {
+        if self.key.is_some() {
+            return Ok(self.clone());
+        }
+        let request = self.http.get(format!("{}/v1/session", self.base));
+        let key = self.machine_key(&self.send(request).await?.1)?;
+        Ok(Self {
+            key,
+            ..self.clone()
+        })
+    }
+
+    /// The key in the file that a refusal names, if the node runs on this machine.
+    fn machine_key(&self, refusal: &Value) -> anyhow::Result<Option<String>> {
+        let addr = self.addr.filter(|addr| is_on_this_machine(*addr));
+        let file = addr.zip(refusal["key_file"].as_str());
+        file.map(|(addr, file)| admin_key::read(Path::new(file), addr))
+            .transpose()
+    }
+
+    fn url(&self, path: &str, query: &[(&str, &str)]) -> anyhow::Result<Url> {
+        let mut url: Url = format!("{}{path}", self.base).parse()?;
+        for (name, value) in query.iter().filter(|(_, value)| !value.is_empty()) {
+            url.query_pairs_mut().append_pair(name, value);
+        }
+        Ok(url)
     }
 
     /// Sends a request. Repeats it with the key if a node on this machine demands one.
@@ -126,19 +189,13 @@ impl AdminClient {
         };
         let (mut failed, mut body) = self.send(request).await?;
         if failed
-            && let Some(addr) = self.addr.filter(|addr| is_on_this_machine(*addr))
-            && let (Some(again), Some(file)) = (again, body["key_file"].as_str())
+            && let Some(again) = again
+            && let Some(key) = self.machine_key(&body)?
         {
-            let key = admin_key::read(Path::new(file), addr)?;
             (failed, body) = self.send(again.bearer_auth(key)).await?;
         }
         if failed {
-            bail!(
-                "{}",
-                body["error"]["message"]
-                    .as_str()
-                    .unwrap_or("the node refused the request without a reason")
-            );
+            bail!("{}", reason(&body));
         }
         Ok(body)
     }
@@ -168,6 +225,11 @@ impl AdminClient {
         })?;
         Ok((failed, body))
     }
+}
+
+fn reason(refusal: &Value) -> &str {
+    let message = refusal["error"]["message"].as_str();
+    message.unwrap_or("the node refused the request without a reason")
 }
 
 /// Whether a key would stay on this machine. A program can bind only addresses of its own.

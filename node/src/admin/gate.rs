@@ -55,7 +55,10 @@ impl Gate {
             return Ok(next.run(Request::from_parts(parts, body.into())).await);
         }
         let caller = callers::identify(&self.admin, self.port, &parts, address).await?;
-        let body = read_body(body).await?;
+        let (body, file) = match self.rule.takes_file {
+            true => (Bytes::new(), Some(body)),
+            false => (read_body(body).await?, None),
+        };
         let entry = match self.rule.action {
             Some(action) => Some(self.entry(&caller, action, &mut parts, &body).await),
             None => None,
@@ -76,7 +79,7 @@ impl Gate {
         let notes = Notes::default();
         parts.extensions.insert(caller);
         parts.extensions.insert(notes.clone());
-        let request = Request::from_parts(parts, body.into());
+        let request = Request::from_parts(parts, file.unwrap_or_else(|| body.into()));
         let is_read = self.rule.method == Method::GET;
         let Some(entry) = entry.filter(|entry| !(is_read && audit.is_recent_read(entry))) else {
             return Ok(next.run(request).await);

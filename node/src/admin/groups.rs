@@ -239,17 +239,7 @@ pub(super) async fn log(
     Query(query): Query<LogQuery>,
 ) -> Result<Json<Value>, Refusal> {
     let group = parse(&group)?;
-    // An operator on the node's machine can also read its disk.
-    if caller.way != Way::Machine {
-        if group.class() != folkmoot_wire::id::Class::Group || group.is_record() {
-            let detail = "no role may read direct chats or private groups";
-            return Err(Fault::new(Code::Forbidden, detail).into());
-        }
-        if query.reason.trim().is_empty() {
-            let detail = "say for the audit log why you read this group: add --reason, or `reason` in the query";
-            return Err(Fault::new(Code::Invalid, detail).into());
-        }
-    }
+    check_may_read(&caller, group, &query.reason)?;
     let slice = read_log(&admin, group, &query).await?;
     let entries: Vec<EntryLine> = slice.entries.iter().filter_map(EntryLine::of).collect();
     // A command that follows the log mostly gets empty pages.
@@ -262,6 +252,24 @@ pub(super) async fn log(
         "head": head.seq,
         "entries": entries,
     })))
+}
+
+/// Checks that a caller with the right to read groups may read this one.
+pub(super) fn check_may_read(caller: &Caller, group: GroupId, reason: &str) -> Result<(), Fault> {
+    // An operator on the node's machine can also read its disk.
+    if caller.way == Way::Machine {
+        return Ok(());
+    }
+    if group.class() != folkmoot_wire::id::Class::Group || group.is_record() {
+        let detail = "no role may read direct chats or private groups";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    if reason.trim().is_empty() {
+        let detail =
+            "say for the audit log why you read this group: add --reason, or `reason` in the query";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    Ok(())
 }
 
 async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<LogSlice, Fault> {

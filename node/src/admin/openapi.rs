@@ -56,7 +56,9 @@ fn operation(rule: &Rule) -> Value {
             json!({ "description": "The key is missing, expired or revoked" });
         operation["responses"]["403"] = json!({ "description": "The role lacks the right" });
     }
-    if rule.method == Method::POST {
+    if rule.takes_file {
+        operation["requestBody"] = json!({ "content": { "application/zip": {} } });
+    } else if rule.method == Method::POST {
         let reason = rule.action.map(|_| "reason");
         let fields = rule.body.iter().copied().chain(reason);
         let fields: Map<String, Value> = fields.map(|name| (name.to_owned(), json!({}))).collect();

@@ -26,6 +26,8 @@ pub(super) struct Rule {
     pub(super) hidden: &'static [&'static str],
     /// On the admin port, the route needs no key.
     pub(super) is_open_on_machine: bool,
+    /// The body is a file of any size, which the handler reads itself.
+    pub(super) takes_file: bool,
 }
 
 /// A rule with its handler.
@@ -52,6 +54,7 @@ impl Route {
             body: &[],
             hidden: &[],
             is_open_on_machine: false,
+            takes_file: false,
         };
         let handler = get(handler);
         Self { rule, handler }
@@ -111,6 +114,12 @@ impl Route {
     /// Keeps these fields out of the audit log, which names people only by their id.
     pub(super) fn hiding(mut self, names: &'static [&'static str]) -> Self {
         self.rule.hidden = names;
+        self
+    }
+
+    /// Lets the body be a ZIP archive instead of JSON.
+    pub(super) fn taking_file(mut self) -> Self {
+        self.rule.takes_file = true;
         self
     }
 

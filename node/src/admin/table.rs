@@ -3,7 +3,7 @@
 use super::console::{self, connections, map, now, people, previews, storage};
 use super::route::Route;
 use super::{
-    audit, backup, doctor, groups, holders, homes, hooks, keys, laptops, nodes, owner_link,
+    audit, backup, doctor, groups, holders, homes, hooks, keys, laptops, nodes, owner_link, packs,
     providers, regions, retention, roles, search_index, session, shards, views,
 };
 use crate::access::Right;
@@ -69,6 +69,11 @@ fn of_groups() -> Vec<Route> {
         Route::change("/groups", Right::OperateCluster, "group.create", "Creates a group", groups::create).body(&["name", "region", "owner", "nick", "open", "member_cap"]).hiding(&["owner", "nick"]),
         Route::read("/groups/{group}", Right::SeeGroups, "Shows a group", groups::show).query(&["node"]),
         Route::audited_read("/groups/{group}/log", Right::ReadGroups, "group.read", "Reads the log of a group", groups::log).query(&["after", "limit", "node", "reason"]),
+        Route::audited_read("/groups/{group}/export", Right::ReadGroups, "group.export", "Writes a group as a pack", packs::export_group).query(&["reason"]),
+        Route::audited_read("/people/{user}/export", Right::ReadGroups, "person.export", "Writes the data of a person as a ZIP archive. Only on the machine of a node", packs::export_person).query(&["conversations", "all_groups", "reason"]),
+        Route::read("/imports", Right::ManageAccess, "Shows the limits of imports, and how far the running one is", packs::status),
+        Route::ask("/imports/people", Right::ManageAccess, "Shows who the people of a pack would be", packs::try_people).taking_file(),
+        Route::change("/imports", Right::ManageAccess, "group.import", "Imports a pack", packs::import).taking_file(),
         Route::read("/groups/{group}/home", Right::SeeGroups, "Shows the home of a group", homes::show),
         Route::change("/groups/{group}/home", Right::OperateCluster, "group.move", "Moves a group to another region", previews::rehome).query(&["previewed"]).body(&["region"]),
     ]

@@ -8,7 +8,7 @@ use axum::http::header;
 use axum::http::request::Parts;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use folkmoot_api::{Application, Failure, Scope};
+use folkmoot_api::{Application, Failure, PersonExports, Scope};
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::{Code, GroupId};
@@ -40,6 +40,9 @@ pub(super) fn routes(running: &Running) -> Router {
     let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
     let operations = routes.operations;
     operations
+        .route_layer(Extension(
+            Arc::clone(&running.packs) as Arc<dyn PersonExports>
+        ))
         .route_layer(from_fn_with_state(noted, note_call))
         .route_layer(from_fn_with_state(gate, identify))
         .merge(routes.documentation)

@@ -24,6 +24,8 @@ use crate::node::Node;
 /// change that is missing here gets an entry with its method and path.
 const ACTIONS: &[(&str, &str)] = &[
     ("POST users", "person.create"),
+    ("GET users/{user}/export", "person.export"),
+    ("HEAD users/{user}/export", "person.export"),
     ("PATCH users/{user}", "person.change"),
     ("DELETE users/{user}/sessions", "person.sign_out"),
     ("PUT users/{user}/picture", "person.set_picture"),
@@ -77,7 +79,7 @@ pub(super) async fn watch(
     let path = path.map_or("", MatchedPath::as_str);
     let path = path.trim_start_matches("/v1/").to_owned();
     let variables = variables(&mut parts).await;
-    if parts.method.is_safe() {
+    if parts.method.is_safe() && path != "users/{user}/export" {
         let response = next.run(Request::from_parts(parts, body)).await;
         if let Some((_, group)) = variables.first()
             && READS.contains(&path.as_str())
@@ -129,8 +131,14 @@ impl Watcher {
         run: impl Future<Output = Response>,
     ) -> Result<Response, Failure> {
         let mut entry = self.audit.begin(entry).await?;
-        // The answers to changes are small, and already in memory.
         let (parts, body) = run.await.into_parts();
+        if parts.headers.contains_key(header::CONTENT_DISPOSITION) {
+            self.audit
+                .finish(entry.answered(parts.status, String::new()))
+                .await;
+            return Ok(Response::from_parts(parts, body));
+        }
+        // The other answers are small, and already in memory.
         let body = to_bytes(body, usize::MAX).await.unwrap_or_default();
         let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
         if let Some(id) = answer["id"].as_str().filter(|_| entry.target.is_empty()) {

@@ -14,14 +14,17 @@ use folkmoot_media::{Media, Refusal};
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{Code, Fault, UserId};
 
+use super::own_export;
 use crate::address_secrets::KEY_MS;
+use crate::boot::Running;
 use crate::node::Node;
 
 /// Length of the proof in a key, in hexadecimal digits.
 const PROOF: usize = 32;
 
 /// The routes of the media service, if this node has one.
-pub(super) fn routes(node: &Arc<Node>) -> Router {
+pub(super) fn routes(running: &Running) -> Router {
+    let node = &running.node;
     let Some((media, _)) = &node.media else {
         return Router::new();
     };
@@ -32,6 +35,7 @@ pub(super) fn routes(node: &Arc<Node>) -> Router {
                 .route("/key", post(new_key))
                 .with_state(Arc::clone(node)),
         )
+        .merge(own_export::routes(running))
         .layer(from_fn_with_state(Arc::clone(node), identify))
         .layer(from_fn_with_state(Arc::clone(media), Media::any_origin));
     Router::new().nest("/v1/media", routes)

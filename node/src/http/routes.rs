@@ -29,7 +29,7 @@ pub(super) fn routes(running: &Running) -> Router {
     Router::new()
         .merge(sessions(running))
         .merge(http_sessions::routes(Arc::clone(&running.node)))
-        .merge(media::routes(&running.node))
+        .merge(media::routes(running))
         .merge(joining(running))
         .merge(console_routes(running.web_files.as_deref()))
         .merge(api::routes(running))

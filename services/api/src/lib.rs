@@ -11,6 +11,7 @@ mod bots;
 mod commands;
 mod document;
 mod entries;
+mod export;
 mod files;
 mod groups;
 mod incoming;
@@ -41,7 +42,9 @@ use utoipa_axum::router::OpenApiRouter;
 
 pub use answer::{Failure, unknown_path};
 pub use commands::Commands;
+pub use export::{PersonExports, zip_response};
 use rate_limit::RateLimits;
+pub use slack::{emoji as slack_emoji, markdown as slack_markdown};
 
 /// Size of the largest request with JSON, in bytes.
 pub const REQUEST_MAX: usize = 256 * 1024;
@@ -197,6 +200,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(bots::routes());
     let users = users::routes()
         .merge(lists::user_routes())
+        .merge(export::routes())
         .merge(files::picture_routes());
     document::new()
         .merge(scoped(Scope::Users, users))

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::tool_error::ToolError;
 use marks::Converter;
+pub use marks::emoji;
 
 /// Length of the longest text, in bytes. The rest of the body of an entry is for its encoding.
 const TEXT_MAX: usize = limits::BODY_MAX - 16;
@@ -31,10 +32,7 @@ pub(crate) fn read(body: &[u8], is_partial: bool) -> Result<Posted, ToolError> {
     let payload = payload::read(body, is_partial).filter(Value::is_object);
     let payload = payload.ok_or(ToolError::NO_JSON)?;
     let mut converter = Converter::default();
-    let attachments = blocks::items(&payload["attachments"]);
-    let parts = std::iter::once(&payload).chain(&attachments);
-    let mut text = blocks::join(parts.map(|part| converter.attachment(part)), "\n");
-    text.truncate(text.trim_end().len());
+    let mut text = convert(&mut converter, &payload);
     if text.is_empty() {
         return Err(ToolError::NO_TEXT);
     }
@@ -47,6 +45,20 @@ pub(crate) fn read(body: &[u8], is_partial: bool) -> Result<Posted, ToolError> {
         name: name(&payload),
         mentions_all: converter.mentions_all,
     })
+}
+
+/// The text, the blocks and the attachments of a message of Slack's, in Markdown.
+#[must_use]
+pub fn markdown(message: &Value) -> String {
+    convert(&mut Converter::default(), message)
+}
+
+fn convert(converter: &mut Converter, message: &Value) -> String {
+    let attachments = blocks::items(&message["attachments"]);
+    let parts = std::iter::once(message).chain(&attachments);
+    let mut text = blocks::join(parts.map(|part| converter.attachment(part)), "\n");
+    text.truncate(text.trim_end().len());
+    text
 }
 
 fn name(payload: &Value) -> Option<String> {

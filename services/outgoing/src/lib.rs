@@ -109,6 +109,14 @@ impl Answer {
         Ok(body.into())
     }
 
+    /// Reads the next piece of a long body. `None`: the body has ended.
+    ///
+    /// # Errors
+    /// When the connection breaks, or the time of the call is over.
+    pub async fn piece(&mut self) -> Result<Option<Bytes>, CallError> {
+        self.0.chunk().await.map_err(http)
+    }
+
     /// How long to wait before the next call, if the answer says so.
     #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {

@@ -234,7 +234,12 @@ impl SignIn {
         Ok(user)
     }
 
-    async fn name_person(&self, user: UserId, held: PersonValue, nick: &str) -> Result<(), Fault> {
+    pub(crate) async fn name_person(
+        &self,
+        user: UserId,
+        held: PersonValue,
+        nick: &str,
+    ) -> Result<(), Fault> {
         if held.chosen || held.name == nick || nick.is_empty() {
             return Ok(());
         }

@@ -7,6 +7,7 @@
 mod accounts;
 mod device;
 mod guesses;
+mod imports;
 mod invitations;
 mod links;
 mod names;

@@ -172,7 +172,10 @@ impl SignIn {
     }
 
     /// Finds or creates a user, and waits for its self group, which is created a moment later.
-    pub(crate) async fn resolve(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
+    ///
+    /// # Errors
+    /// When the directory or the home of the user is unreachable.
+    pub async fn resolve(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let user = self.cluster_port.resolve_user(realm, subject).await?;
         for pause_ms in NEW_USER_MS {
             if self.row(user, RowKey::Group, Source::Home).await?.is_some() {

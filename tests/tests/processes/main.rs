@@ -45,6 +45,7 @@ mod offline;
 mod one_node;
 mod own;
 mod packets;
+mod packs;
 mod people;
 mod power_cut;
 mod presence;

@@ -2,6 +2,7 @@
 import { useState } from "react";
 import { AccountSettings } from "./accounts/settings.tsx";
 import { canNotify, setNotifications } from "./notifications.ts";
+import { DownloadData } from "./own/download.tsx";
 import { Confirm, Dialog } from "./parts/popover.tsx";
 import { OwnCard, ReceiptsSetting } from "./people/own.tsx";
 import { setPreferences, t, usePreferences, type Language, type Theme } from "./preferences.ts";
@@ -32,6 +33,7 @@ export function Settings({ onClose }: { onClose: () => void }) {
         <label className="check setting"><input type="checkbox" checked={notifications} onChange={(event) => void setNotifications(session, event.target.checked)} /><span>{t.notifications}<small>{notifications && isPushRefused ? t.notificationsOnlyOpen : t.notificationsHelp}</small></span></label>
       )}
       <ReceiptsSetting />
+      <DownloadData />
       {store.problem !== undefined && <p className="problem">{t.storeProblem}: {store.problem}</p>}
       <details className="shortcuts no-phone">
         <summary>{t.shortcuts}</summary>

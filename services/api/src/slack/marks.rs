@@ -238,7 +238,8 @@ fn emoji_at(text: &str, previous: Option<char>) -> Option<(String, &str)> {
 }
 
 /// The emoji with this name of Slack's. The table has GitHub's names, of which some are shorter.
-pub(super) fn emoji(name: &str) -> Option<String> {
+#[must_use]
+pub fn emoji(name: &str) -> Option<String> {
     if let Some(tone) = name.strip_prefix("skin-tone-") {
         let tone: usize = tone.parse().ok()?;
         let tones = ('\u{1f3fb}'..='\u{1f3ff}').nth(tone.checked_sub(2)?);

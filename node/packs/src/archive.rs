@@ -1,0 +1,195 @@
+//! The files of an archive as people save it: a ZIP, an unpacked folder, or a single file.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Read, Seek, SeekFrom};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context, bail};
+use folkmoot_wire::limits::packs::ARCHIVE_FILES;
+use icu_normalizer::ComposingNormalizerBorrowed;
+use zip::ZipArchive;
+
+/// Mattermost keeps attachments in this folder, beside its file of records.
+const BESIDE_SINGLE_FILE: &str = "data";
+
+enum Place {
+    InZip(usize),
+    OnDisk(PathBuf),
+}
+
+struct Item {
+    place: Place,
+    size: u64,
+}
+
+/// Only listed files can be read, so a path in a record never leads out of the archive.
+#[derive(Default)]
+pub(crate) struct Archive {
+    zip: Option<ZipArchive<SharedFile>>,
+    items: BTreeMap<String, Item>,
+}
+
+impl Archive {
+    pub(crate) fn open(path: &Path) -> anyhow::Result<Self> {
+        let mut archive = Self::default();
+        if fs::metadata(path)?.is_dir() {
+            archive.add_folder(path, "")?;
+            return Ok(archive);
+        }
+        let file = File::open(path)?;
+        let mut start = [0; 2];
+        match file.read_exact_at(&mut start, 0).map(|()| &start) {
+            Ok(b"PK") => return Self::of_zip(file),
+            Ok(b"\x1f\x8b") => {
+                bail!("the file is compressed with gzip: unpack it, and import the folder")
+            }
+            Ok(_) => {}
+            Err(_) => bail!("the file is empty"),
+        }
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        archive.add(
+            &name,
+            Place::OnDisk(path.to_owned()),
+            file.metadata()?.len(),
+        )?;
+        let beside = path.with_file_name(BESIDE_SINGLE_FILE);
+        if name.ends_with(".jsonl") && beside.is_dir() {
+            archive.add_folder(&beside, &format!("{BESIDE_SINGLE_FILE}/"))?;
+        }
+        Ok(archive)
+    }
+
+    pub(crate) fn of_zip(file: File) -> anyhow::Result<Self> {
+        let (file, position) = (Arc::new(file), 0);
+        let zip = ZipArchive::new(SharedFile { file, position });
+        let zip =
+            zip.context("the ZIP archive is cut off or damaged: download or copy it again")?;
+        let mut archive = Self::default();
+        for index in 0..zip.len() {
+            let entry = zip.by_index_data(index)?;
+            // Slack writes names in UTF-8 without saying so.
+            let name = match std::str::from_utf8(entry.name_raw()) {
+                Ok(name) => name.into(),
+                Err(_) => entry.name()?,
+            };
+            if entry.is_file() {
+                archive.add(&name, Place::InZip(index), entry.size())?;
+            }
+        }
+        archive.zip = Some(zip);
+        Ok(archive)
+    }
+
+    /// Follows no symbolic links: an unpacked archive could contain one to any file of this machine.
+    fn add_folder(&mut self, folder: &Path, prefix: &str) -> anyhow::Result<()> {
+        let entries = fs::read_dir(folder);
+        for entry in entries.with_context(|| format!("cannot read {}", folder.display()))? {
+            let entry = entry?;
+            let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
+            let about = entry.metadata()?;
+            if about.is_dir() {
+                self.add_folder(&entry.path(), &format!("{name}/"))?;
+            } else if about.is_file() {
+                self.add(&name, Place::OnDisk(entry.path()), about.len())?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, path: &str, place: Place, size: u64) -> anyhow::Result<()> {
+        if self.items.len() >= ARCHIVE_FILES {
+            bail!("the archive has more than {ARCHIVE_FILES} files: import it in parts");
+        }
+        let path = normalized(path);
+        let is_of_macos = |part: &str| part == "__MACOSX" || part.starts_with("._");
+        if !path.split('/').any(is_of_macos) {
+            self.items.insert(path, Item { place, size });
+        }
+        Ok(())
+    }
+
+    /// Makes the highest folder with a file whose name fits the top of the archive. Returns this name.
+    pub(crate) fn enter(&mut self, fits: impl Fn(&str) -> bool) -> Option<String> {
+        let name_of = |path: &str| path.rsplit('/').next().unwrap_or_default().to_owned();
+        let found = self.items.keys().filter(|path| fits(&name_of(path)));
+        let path = found.min_by_key(|path| path.matches('/').count())?.clone();
+        let name = name_of(&path);
+        let folder = &path[..path.len() - name.len()];
+        let items = std::mem::take(&mut self.items).into_iter();
+        let inside =
+            items.filter_map(|(path, item)| Some((path.strip_prefix(folder)?.to_owned(), item)));
+        self.items = inside.collect();
+        Some(name)
+    }
+
+    /// The paths that begin with `prefix`, in order.
+    pub(crate) fn paths(&self, prefix: &str) -> Vec<String> {
+        let prefix = normalized(prefix);
+        let later = self.items.range(prefix.clone()..).map(|(path, _)| path);
+        let found = later.take_while(|path| path.starts_with(&prefix));
+        found.cloned().collect()
+    }
+
+    /// The size of a file in bytes, if it exists.
+    pub(crate) fn size(&self, path: &str) -> Option<u64> {
+        self.items.get(&normalized(path)).map(|item| item.size)
+    }
+
+    /// Passes the content of a file to `read`, which may read other files meanwhile.
+    pub(crate) fn read<T>(
+        &self,
+        path: &str,
+        read: impl FnOnce(&mut dyn Read) -> anyhow::Result<T>,
+    ) -> anyhow::Result<T> {
+        let open = || {
+            let item = self.items.get(&normalized(path));
+            let item = item.context("the archive has no such file")?;
+            match &item.place {
+                Place::OnDisk(path) => read(&mut File::open(path)?),
+                Place::InZip(index) => {
+                    let mut zip = self.zip.clone().context("the archive is no ZIP")?;
+                    // A damaged archive may understate the size.
+                    let mut content = zip.by_index(*index)?.take(item.size.saturating_add(1));
+                    read(&mut content)
+                }
+            }
+        };
+        open().with_context(|| path.to_owned())
+    }
+}
+
+/// Windows writes backslashes, and macOS separates accents from their letters.
+fn normalized(path: &str) -> String {
+    let path = ComposingNormalizerBorrowed::new_nfc().normalize(path);
+    path.replace('\\', "/").trim_start_matches("./").to_owned()
+}
+
+/// An open file whose clones each have their own position.
+#[derive(Clone)]
+struct SharedFile {
+    file: Arc<File>,
+    position: u64,
+}
+
+impl Read for SharedFile {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.file.read_at(buffer, self.position)?;
+        self.position += count as u64;
+        Ok(count)
+    }
+}
+
+impl Seek for SharedFile {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        let position = match to {
+            SeekFrom::Start(position) => Some(position),
+            SeekFrom::Current(offset) => self.position.checked_add_signed(offset),
+            SeekFrom::End(offset) => self.file.metadata()?.len().checked_add_signed(offset),
+        };
+        self.position = position.ok_or(io::ErrorKind::InvalidInput)?;
+        Ok(self.position)
+    }
+}

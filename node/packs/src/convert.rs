@@ -1,0 +1,88 @@
+//! Turns the archives of other chats into packs. This reads the whole archive before a node gets any
+//! of it, so a damaged one changes nothing.
+
+mod draft;
+mod map;
+mod matrix;
+mod mattermost;
+mod slack;
+
+use std::path::Path;
+
+use anyhow::Context;
+
+use crate::archive::Archive;
+use crate::format::{self, Group, Manifest, Message, Person};
+use crate::json;
+use crate::report::Skipped;
+pub use draft::{Draft, Limits, Totals};
+
+/// The program that has written an archive.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Origin {
+    Folkmoot,
+    Slack,
+    Mattermost,
+    /// Element's export of rooms.
+    Matrix,
+}
+
+/// Reads an archive: a ZIP, its unpacked folder, or a single file. The draft keeps its messages in
+/// the folder for temporary files.
+///
+/// # Errors
+/// When the archive is of another kind, cut off or invalid. The error names the file in it.
+pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft> {
+    let read = || {
+        let mut archive = Archive::open(path)?;
+        let mut draft = Draft::new(limits)?;
+        match origin {
+            Origin::Folkmoot => read_pack(&mut archive, &mut draft)?,
+            Origin::Slack => slack::read(&mut archive, &mut draft)?,
+            Origin::Mattermost => mattermost::read(&mut archive, &mut draft)?,
+            Origin::Matrix => matrix::read(&archive, &mut draft)?,
+        }
+        draft.complete(archive);
+        anyhow::Ok(draft)
+    };
+    read().with_context(|| format!("cannot import {}", path.display()))
+}
+
+/// What the node has left out of an export. Fails unless the file is a complete one.
+///
+/// # Errors
+/// When the file is no ZIP archive.
+pub fn skipped_in_export(path: &Path) -> anyhow::Result<Skipped> {
+    let mut archive = Archive::open(path)?;
+    match archive.size(format::MANIFEST) {
+        Some(_) => Ok(Manifest::read(&mut archive)?.skipped),
+        // The export of a person lists this on its page.
+        None => Ok(Skipped::default()),
+    }
+}
+
+fn read_pack(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<()> {
+    draft.source = Manifest::read(archive)?.source;
+    for person in archive.read(format::PEOPLE, json::lines::<Person>)? {
+        // Only the operator says who a person is here.
+        let target = String::new();
+        draft.add_person(Person { target, ..person })?;
+    }
+    let groups = archive.read(format::GROUPS, json::lines::<Group>)?;
+    for (position, mut group) in groups.into_iter().enumerate() {
+        if let Some(picture) = &mut group.picture {
+            draft.attach(archive, picture);
+        }
+        let members = archive.read(&format::members_path(position), json::lines)?;
+        let group = draft.add_group(group, members)?;
+        archive.read(&format::messages_path(position), |file| {
+            json::each_line(file, |message: Message| {
+                draft.add_message(archive, group, message)
+            })
+        })?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

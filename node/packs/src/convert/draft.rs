@@ -1,0 +1,321 @@
+//! Collects people, groups and messages in any order, and writes them as a pack.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, BufWriter, Write};
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+
+use anyhow::{Context, bail};
+use folkmoot_wire::limits::packs::{ARCHIVE_MESSAGES, PACK_RECORDS};
+use serde::Serialize;
+
+use super::map;
+use crate::archive::Archive;
+use crate::format::{self, File, Group, Manifest, Member, Message, Person, Response};
+use crate::report::Skipped;
+use crate::zip_output::ZipOutput;
+
+/// What the node takes.
+#[derive(Debug, Clone, Copy)]
+pub struct Limits {
+    /// In bytes.
+    pub largest_file: u64,
+    /// Retention deletes what is older, in milliseconds since 1970.
+    pub kept_since_ms: u64,
+}
+
+/// What an archive contains.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct Totals {
+    pub people: usize,
+    pub groups: usize,
+    pub messages: u64,
+    /// Those of the messages that retention would delete at once.
+    pub expired: u64,
+}
+
+/// Where a message waits in the spool. The order of the fields is that of a pack.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Line {
+    group: usize,
+    time_ms: u64,
+    offset: u64,
+    length: usize,
+}
+
+/// The content of an archive, which becomes a pack.
+pub struct Draft {
+    /// The system within which the ids of people and groups are unique.
+    pub source: String,
+    /// What the archive has and the pack will not.
+    pub skipped: Skipped,
+    limits: Limits,
+    totals: Totals,
+    archive: Archive,
+    people: BTreeMap<String, Person>,
+    pub(super) groups: Vec<(Group, Vec<Member>)>,
+    spool: BufWriter<std::fs::File>,
+    spool_length: u64,
+    lines: Vec<Line>,
+    /// The paths of attachments in the archive. The pack has them below `files/`.
+    files: BTreeSet<String>,
+}
+
+/// Adds a reaction to those of its person.
+pub(super) fn add_reaction(responses: &mut Vec<Response>, person: &str, emoji: &str) {
+    match responses
+        .iter_mut()
+        .rev()
+        .find(|response| response.person == person)
+    {
+        Some(response) => response.emoji.push(emoji.to_owned()),
+        None => responses.push(Response {
+            person: person.to_owned(),
+            emoji: vec![emoji.to_owned()],
+            choices: Vec::new(),
+        }),
+    }
+}
+
+/// The emoji with a name of Slack or Mattermost. One that a team has made keeps its name.
+pub(super) fn emoji(name: &str) -> String {
+    let parts: Option<String> = name.split("::").map(folkmoot_api::slack_emoji).collect();
+    parts.unwrap_or_else(|| format!(":{name}:"))
+}
+
+impl Draft {
+    pub(super) fn new(limits: Limits) -> anyhow::Result<Self> {
+        let spool = tempfile::tempfile().context("cannot create a temporary file: set TMPDIR")?;
+        Ok(Self {
+            source: String::new(),
+            skipped: Skipped::default(),
+            limits,
+            totals: Totals::default(),
+            archive: Archive::default(),
+            people: BTreeMap::new(),
+            groups: Vec::new(),
+            spool: BufWriter::new(spool),
+            spool_length: 0,
+            lines: Vec::new(),
+            files: BTreeSet::new(),
+        })
+    }
+
+    pub(super) fn person(&self, id: &str) -> Option<&Person> {
+        self.people.get(id)
+    }
+
+    /// Adds a person, or replaces the one with this id.
+    pub(super) fn add_person(&mut self, person: Person) -> anyhow::Result<()> {
+        if self.people.len() >= PACK_RECORDS {
+            bail!("the archive has more than {PACK_RECORDS} people");
+        }
+        if !person.id.is_empty() {
+            self.people.insert(person.id.clone(), person);
+        }
+        Ok(())
+    }
+
+    /// Adds somebody whom the list of people lacks: a deleted user, or a guest from elsewhere.
+    pub(super) fn add_stranger(&mut self, id: &str, name: &str) -> anyhow::Result<()> {
+        if self.people.contains_key(id) {
+            return Ok(());
+        }
+        self.add_person(Person {
+            id: id.to_owned(),
+            name: if name.is_empty() { id } else { name }.to_owned(),
+            disabled: true,
+            ..Person::default()
+        })
+    }
+
+    /// Returns the position of the group.
+    pub(super) fn add_group(
+        &mut self,
+        group: Group,
+        members: Vec<Member>,
+    ) -> anyhow::Result<usize> {
+        if self.groups.len() >= PACK_RECORDS {
+            bail!("the archive has more than {PACK_RECORDS} groups");
+        }
+        self.groups.push((group, members));
+        Ok(self.groups.len() - 1)
+    }
+
+    /// Makes the pack contain a file whose paths name places in the archive.
+    pub(super) fn attach(&mut self, archive: &Archive, file: &mut File) {
+        if archive
+            .size(&file.path)
+            .is_some_and(|size| size > self.limits.largest_file)
+        {
+            file.url.clear();
+            "file that is larger than `media_file_mb`".clone_into(&mut file.missing);
+        }
+        for path in [&mut file.path, &mut file.cover] {
+            let in_archive = std::mem::take(path);
+            if archive
+                .size(&in_archive)
+                .is_some_and(|size| size <= self.limits.largest_file)
+            {
+                *path = format!("files/{in_archive}");
+                self.files.insert(in_archive);
+            }
+        }
+    }
+
+    pub(super) fn add_message(
+        &mut self,
+        archive: &Archive,
+        group: usize,
+        mut message: Message,
+    ) -> anyhow::Result<()> {
+        if self.lines.len() >= ARCHIVE_MESSAGES {
+            bail!("the archive has more than {ARCHIVE_MESSAGES} messages: import it in parts");
+        }
+        if message.edits.is_empty() {
+            self.totals.messages += 1;
+            self.totals.expired += u64::from(message.time_ms < self.limits.kept_since_ms);
+        }
+        for file in &mut message.files {
+            self.attach(archive, file);
+        }
+        for response in &message.responses {
+            self.add_stranger(&response.person, "")?;
+        }
+        self.add_stranger(&message.author, &message.name)?;
+        let mut line = serde_json::to_vec(&message)?;
+        line.push(b'\n');
+        self.spool
+            .write_all(&line)
+            .context("cannot write a temporary file: set TMPDIR")?;
+        self.lines.push(Line {
+            group,
+            time_ms: message.time_ms,
+            offset: self.spool_length,
+            length: line.len(),
+        });
+        self.spool_length += line.len() as u64;
+        Ok(())
+    }
+
+    /// Adds a message of which the archive has only the last version, and the time of that edit.
+    pub(super) fn add_edited(
+        &mut self,
+        archive: &Archive,
+        group: usize,
+        message: Message,
+        edited_ms: u64,
+    ) -> anyhow::Result<()> {
+        let edit = (edited_ms > 0).then(|| Message {
+            id: format!("{} edited {edited_ms}", message.id),
+            time_ms: edited_ms.max(message.time_ms),
+            edits: message.id.clone(),
+            thread: String::new(),
+            reply_to: String::new(),
+            responses: Vec::new(),
+            pinned: false,
+            ..message.clone()
+        });
+        self.add_message(archive, group, message)?;
+        edit.map_or(Ok(()), |edit| self.add_message(archive, group, edit))
+    }
+
+    /// Ends the reading. No group may begin after its first message, which then would come late.
+    pub(super) fn complete(&mut self, archive: Archive) {
+        self.archive = archive;
+        self.lines.sort_unstable();
+        for lines in self.lines.chunk_by(|a, b| a.group == b.group) {
+            let (group, first_ms) = (&mut self.groups[lines[0].group].0, lines[0].time_ms);
+            if !(1..first_ms).contains(&group.created_ms) {
+                group.created_ms = first_ms.saturating_sub(1);
+            }
+        }
+        let earliest_ms = self.lines.iter().map(|line| line.time_ms).min();
+        for (group, _) in self
+            .groups
+            .iter_mut()
+            .filter(|(group, _)| group.created_ms == 0)
+        {
+            group.created_ms = earliest_ms.unwrap_or(0);
+        }
+    }
+
+    #[must_use]
+    pub fn totals(&self) -> Totals {
+        Totals {
+            people: self.people.len(),
+            groups: self.groups.len(),
+            ..self.totals
+        }
+    }
+
+    /// Reads the file that says who people are in the cluster. Returns its names that fit nobody.
+    ///
+    /// # Errors
+    /// When the file is unreadable, or has an invalid line.
+    pub fn map(&mut self, path: &Path) -> anyhow::Result<Vec<String>> {
+        let read = || map::parse(&std::fs::read(path)?);
+        let targets = read().with_context(|| format!("--map {}", path.display()))?;
+        let mut unused: BTreeSet<&String> = targets.keys().collect();
+        for person in self.people.values_mut() {
+            let names = [&person.id, &person.email, &person.login].map(|name| name.to_lowercase());
+            if let Some((name, target)) = names.iter().find_map(|name| targets.get_key_value(name))
+            {
+                person.target.clone_from(target);
+                unused.remove(name);
+            }
+        }
+        Ok(unused.into_iter().cloned().collect())
+    }
+
+    /// Writes a pack that has only the people.
+    ///
+    /// # Errors
+    /// When the output fails.
+    pub fn write_people(&self, output: &mut dyn Write) -> anyhow::Result<()> {
+        self.finish(ZipOutput::new(output), &[])
+    }
+
+    /// Writes the pack.
+    ///
+    /// # Errors
+    /// When an attachment in the archive is damaged, or the output fails.
+    pub fn write(&mut self, output: &mut dyn Write) -> anyhow::Result<()> {
+        self.spool.flush()?;
+        let mut zip = ZipOutput::new(output);
+        let (mut rest, mut line) = (&self.lines[..], Vec::new());
+        for (position, (_, members)) in self.groups.iter().enumerate() {
+            zip.add_lines(&format::members_path(position), members)?;
+            let lines;
+            (lines, rest) = rest.split_at(rest.partition_point(|line| line.group == position));
+            let size = lines.iter().map(|line| line.length as u64).sum();
+            let file = zip.begin(&format::messages_path(position), size)?;
+            for place in lines {
+                line.resize(place.length, 0);
+                self.spool
+                    .get_ref()
+                    .read_exact_at(&mut line, place.offset)?;
+                file.write_all(&line)?;
+            }
+        }
+        for path in &self.files {
+            let file = zip.begin(
+                &format!("files/{path}"),
+                self.archive.size(path).unwrap_or(0),
+            )?;
+            self.archive
+                .read(path, |content| Ok(io::copy(content, file)?))?;
+        }
+        self.finish(zip, &self.groups)
+    }
+
+    fn finish(&self, mut zip: ZipOutput, groups: &[(Group, Vec<Member>)]) -> anyhow::Result<()> {
+        zip.add_lines(format::PEOPLE, self.people.values())?;
+        zip.add_lines(format::GROUPS, groups.iter().map(|(group, _)| group))?;
+        zip.add_lines(
+            format::MANIFEST,
+            [Manifest::new(self.source.clone(), Skipped::default())],
+        )?;
+        zip.finish()
+    }
+}

@@ -1,0 +1,64 @@
+//! Reads the file of `--map`: two columns, as people type them or as a spreadsheet saves them.
+
+use std::collections::BTreeMap;
+
+use anyhow::bail;
+use encoding_rs::{UTF_8, WINDOWS_1252};
+use folkmoot_wire::UserId;
+
+fn is_target(cell: &str) -> bool {
+    let kinds = ["account:", "sub:", "provider:"];
+    kinds.iter().any(|kind| cell.starts_with(kind)) || cell.parse::<UserId>().is_ok()
+}
+
+/// The cells of a line. Quotes protect separators, and two of them stand for one.
+fn cells(line: &str) -> Vec<String> {
+    let (mut cells, mut cell, mut is_quoted) = (Vec::new(), String::new(), false);
+    let mut characters = line.chars().peekable();
+    while let Some(character) = characters.next() {
+        match character {
+            '"' if is_quoted && characters.next_if_eq(&'"').is_some() => cell.push('"'),
+            '"' => is_quoted = !is_quoted,
+            ',' | ';' | '\t' if !is_quoted => cells.push(std::mem::take(&mut cell)),
+            _ => cell.push(character),
+        }
+    }
+    cells.push(cell);
+    let cells = cells.iter().map(|cell| cell.trim().to_owned());
+    cells.filter(|cell| !cell.is_empty()).collect()
+}
+
+/// The targets by the names of people, which are in lower case.
+pub(super) fn parse(bytes: &[u8]) -> anyhow::Result<BTreeMap<String, String>> {
+    // A byte order mark overrules the encoding.
+    let text = match UTF_8.decode(bytes) {
+        (text, _, false) => text,
+        _ => WINDOWS_1252.decode(bytes).0,
+    };
+    let mut targets = BTreeMap::new();
+    let text = text.replace("\r\n", "\n");
+    for (number, line) in (1..).zip(text.split(['\n', '\r'])) {
+        match &cells(line)[..] {
+            [] => {}
+            [first, ..] if first.starts_with('#') => {}
+            [name, target, ..] if is_target(target) => {
+                let before = targets.insert(name.to_lowercase(), target.clone());
+                if before.is_some_and(|before| before != *target) {
+                    bail!("line {number}: an earlier line says something else about {name}");
+                }
+            }
+            // The titles of the columns. A line with an address or an id was meant as a person.
+            _ if targets.is_empty()
+                && number == 1
+                && !line.contains(|c: char| c.is_ascii_digit() || "@:".contains(c)) => {}
+            _ => bail!(
+                "line {number} must have a person of the archive, a comma, and then account:NAME, \
+                 sub:SUB, provider:NAME:SUB or the id of a user"
+            ),
+        }
+    }
+    if targets.is_empty() {
+        bail!("the file names nobody: write lines such as ada@example.org,account:ada");
+    }
+    Ok(targets)
+}

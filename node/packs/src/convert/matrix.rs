@@ -1,0 +1,304 @@
+//! Reads rooms of Matrix as Element exports them in JSON: a file with the events of each room, and
+//! its attachments in folders beside it.
+
+use std::collections::BTreeMap;
+
+use anyhow::bail;
+use folkmoot_wire::limits::packs::PACK_RECORDS;
+use serde_json::Value;
+
+use super::draft::{Draft, add_reaction};
+use crate::archive::Archive;
+use crate::format::{File, Group, Member, Message, MessageKind, Person, Response, Role};
+use crate::json::{self, first_text, list, text};
+
+/// The folders for attachments, by the type of their messages.
+const FOLDERS: [(&str, &str); 5] = [
+    ("m.image", "images"),
+    ("m.video", "videos"),
+    ("m.audio", "audio"),
+    ("m.file", "files"),
+    ("m.sticker", "stickers"),
+];
+/// The power level from which a member of a room is a moderator.
+const MODERATOR: i64 = 50;
+
+pub(super) fn read(archive: &Archive, draft: &mut Draft) -> anyhow::Result<()> {
+    "matrix".clone_into(&mut draft.source);
+    let paths = archive.paths("");
+    let is_attachment = |path: &str| {
+        let mut folders = path.rsplit('/').skip(1);
+        folders.any(|folder| FOLDERS.iter().any(|(_, name)| *name == folder))
+    };
+    for path in paths
+        .iter()
+        .filter(|path| paths.len() == 1 || (path.ends_with(".json") && !is_attachment(path)))
+    {
+        read_room(archive, draft, path)?;
+    }
+    if draft.groups.is_empty() {
+        bail!(
+            "this is no export of Element with messages: choose the format JSON in \"Export chat\""
+        );
+    }
+    Ok(())
+}
+
+/// The state of a room after its events.
+#[derive(Default)]
+struct Room {
+    id: String,
+    creator: String,
+    is_direct: bool,
+    is_public: bool,
+    hides_history: bool,
+    power_levels: Value,
+    pins: Value,
+    people: BTreeMap<String, Presence>,
+    /// By the id of their message.
+    reactions: BTreeMap<String, Vec<Response>>,
+}
+
+#[derive(Default)]
+struct Presence {
+    name: String,
+    /// Empty: the export begins after the person's join.
+    membership: String,
+    joined_ms: u64,
+}
+
+/// Older versions of Element wrap an event that was encrypted.
+fn decrypted(event: &Value) -> &Value {
+    event.get("decrypted").unwrap_or(event)
+}
+
+impl Room {
+    fn note(&mut self, event: &Value) -> anyhow::Result<()> {
+        let (sender, content) = (text(&event["sender"]), &event["content"]);
+        if self.people.len().max(self.reactions.len()) >= PACK_RECORDS {
+            bail!("the room has more than {PACK_RECORDS} people, or messages with reactions");
+        }
+        if self.id.is_empty() {
+            text(&event["room_id"]).clone_into(&mut self.id);
+        }
+        self.people.entry(sender.to_owned()).or_default();
+        match text(&event["type"]) {
+            "m.room.create" => sender.clone_into(&mut self.creator),
+            "m.room.join_rules" => self.is_public = content["join_rule"] == "public",
+            "m.room.power_levels" => self.power_levels = content["users"].clone(),
+            "m.room.pinned_events" => self.pins = content["pinned"].clone(),
+            "m.room.history_visibility" => {
+                self.hides_history =
+                    matches!(text(&content["history_visibility"]), "joined" | "invited");
+            }
+            "m.room.member" => {
+                self.is_direct |= content["is_direct"] == true;
+                let presence = self
+                    .people
+                    .entry(text(&event["state_key"]).to_owned())
+                    .or_default();
+                let membership = text(&content["membership"]);
+                let is_new = presence.membership != "join"
+                    && event["unsigned"]["prev_content"]["membership"] != "join";
+                if membership == "join" && is_new && self.hides_history {
+                    presence.joined_ms = event["origin_server_ts"].as_u64().unwrap_or(0);
+                }
+                membership.clone_into(&mut presence.membership);
+                if let Some(name) = content["displayname"].as_str() {
+                    name.clone_into(&mut presence.name);
+                }
+            }
+            "m.reaction" if content["m.relates_to"]["key"].is_string() => {
+                let relation = &content["m.relates_to"];
+                let responses = self.reactions.entry(text(&relation["event_id"]).to_owned());
+                add_reaction(responses.or_default(), sender, text(&relation["key"]));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn members(&self, is_direct: bool) -> Vec<Member> {
+        let members = self.people.iter().filter_map(|(id, presence)| {
+            let role = match presence.membership.as_str() {
+                _ if is_direct => Role::Member,
+                "ban" => Role::Banned,
+                "leave" | "invite" | "knock" => return None,
+                _ if *id == self.creator => Role::Owner,
+                _ if self.power_levels[id].as_i64() >= Some(MODERATOR) => Role::Admin,
+                _ => Role::Member,
+            };
+            Some(Member {
+                hidden_until_ms: presence.joined_ms,
+                ..Member::new(id, role)
+            })
+        });
+        members.collect()
+    }
+}
+
+fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result<()> {
+    let mut room = Room::default();
+    let about = archive.read(path, |file| {
+        json::each_item(file, |event| room.note(decrypted(&event)))
+    })?;
+    room.people.remove("");
+    if room.id.is_empty() {
+        draft.skipped.add("file without the events of a room", path);
+        return Ok(());
+    }
+    for (id, presence) in &room.people {
+        let full = id.trim_start_matches('@');
+        let local = full.split(':').next().unwrap_or_default();
+        let known = draft.person(id).map(|person| person.name.as_str());
+        let names = [presence.name.as_str(), known.unwrap_or_default(), local];
+        draft.add_person(Person {
+            id: id.clone(),
+            name: names
+                .into_iter()
+                .find(|name| !name.is_empty())
+                .unwrap_or(id)
+                .to_owned(),
+            // With the server, because two of them can have people of the same name.
+            login: full.to_owned(),
+            ..Person::default()
+        })?;
+    }
+    let direct = room.is_direct && room.people.len() == 2;
+    let group = Group {
+        id: room.id.clone(),
+        direct,
+        name: first_text(&[&about["room_name"], &room.id.as_str().into()]).to_owned(),
+        open: room.is_public,
+        history_from_join: room.hides_history,
+        topic: text(&about["topic"]).to_owned(),
+        ..Group::default()
+    };
+    let group = draft.add_group(group, room.members(direct))?;
+    let folder = &path[..path.rfind('/').map_or(0, |slash| slash + 1)];
+    archive.read(path, |file| {
+        json::each_item(file, |event| {
+            let event = decrypted(&event);
+            let kind = text(&event["type"]);
+            let content = &event["content"];
+            if kind == "m.room.encrypted" || content["msgtype"] == "m.bad.encrypted" {
+                draft
+                    .skipped
+                    .add("message that Element could not decrypt", "");
+            } else if !matches!(kind, "m.room.message" | "m.sticker") {
+                if event["state_key"].is_null()
+                    && !matches!(kind, "m.reaction" | "m.room.redaction")
+                {
+                    draft.skipped.add("event that is no message", kind);
+                }
+            } else if content["body"].is_string() {
+                let mut message = message(archive, folder, event);
+                message.responses = room.reactions.remove(&message.id).unwrap_or_default();
+                message.pinned = list(&room.pins)
+                    .iter()
+                    .any(|pin| *pin == message.id.as_str());
+                let edit = &event["unsigned"]["m.relations"]["m.replace"];
+                draft.add_edited(
+                    archive,
+                    group,
+                    message,
+                    edit["origin_server_ts"].as_u64().unwrap_or(0),
+                )?;
+            }
+            Ok(())
+        })
+    })?;
+    Ok(())
+}
+
+fn message(archive: &Archive, folder: &str, event: &Value) -> Message {
+    let relation = &event["content"]["m.relates_to"];
+    let related = |kind: &str| match relation["rel_type"] == kind {
+        true => text(&relation["event_id"]).to_owned(),
+        false => String::new(),
+    };
+    // An edit has the new content, and the server adds the latest one to the message itself.
+    let latest = &event["unsigned"]["m.relations"]["m.replace"];
+    let is_own = latest["sender"] == event["sender"];
+    let contents = [
+        &event["content"]["m.new_content"],
+        if is_own {
+            &latest["content"]["m.new_content"]
+        } else {
+            &Value::Null
+        },
+    ];
+    let content = contents
+        .into_iter()
+        .find(|content| content.is_object())
+        .unwrap_or(&event["content"]);
+    let kind = first_text(&[&content["msgtype"], &event["type"]]);
+    let answered = text(&relation["m.in_reply_to"]["event_id"]);
+    let mut body = text(&content["body"]);
+    // Older clients put a quote of the answered message first.
+    if !answered.is_empty() && body.starts_with("> ") {
+        body = body.split_once("\n\n").map_or(body, |(_, answer)| answer);
+    }
+    let place = FOLDERS.iter().find(|(of, _)| *of == kind);
+    let file = place.map(|(_, name)| attachment(archive, &format!("{folder}{name}/"), content));
+    let is_caption = file.as_ref().is_none_or(|file| file.name != body);
+    Message {
+        id: text(&event["event_id"]).to_owned(),
+        time_ms: event["origin_server_ts"].as_u64().unwrap_or(0),
+        kind: if kind == "m.emote" {
+            MessageKind::Action
+        } else {
+            MessageKind::Message
+        },
+        author: text(&event["sender"]).to_owned(),
+        text: if is_caption { body } else { "" }.to_owned(),
+        edits: related("m.replace"),
+        thread: related("m.thread"),
+        reply_to: if relation["is_falling_back"] == true {
+            ""
+        } else {
+            answered
+        }
+        .to_owned(),
+        mentions: list(&content["m.mentions"]["user_ids"])
+            .iter()
+            .map(|id| text(id).to_owned())
+            .collect(),
+        files: file.into_iter().collect(),
+        ..Message::default()
+    }
+}
+
+/// Element puts the time into the name of a file, in the language of its user. So the beginning of
+/// the name and the size have to find it.
+fn attachment(archive: &Archive, folder: &str, content: &Value) -> File {
+    let (body, info) = (text(&content["body"]), &content["info"]);
+    let name = first_text(&[&content["filename"], &content["body"]]);
+    let named = |name: &str| {
+        let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
+        archive.paths(&format!("{folder}{stem}-"))
+    };
+    let mut paths = [body, name].map(named).concat();
+    paths.dedup();
+    let path = match info["size"].as_u64() {
+        Some(size) => paths
+            .into_iter()
+            .find(|path| archive.size(path) == Some(size)),
+        None => paths.pop().filter(|_| paths.is_empty()),
+    };
+    let number = |field: &str| {
+        info[field]
+            .as_u64()
+            .and_then(|number| number.try_into().ok())
+            .unwrap_or(0)
+    };
+    File {
+        name: name.to_owned(),
+        media_type: text(&info["mimetype"]).to_owned(),
+        path: path.unwrap_or_default(),
+        width: number("w"),
+        height: number("h"),
+        duration_ms: number("duration"),
+        ..File::default()
+    }
+}

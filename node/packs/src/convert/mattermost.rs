@@ -1,0 +1,274 @@
+//! Reads the bulk export of Mattermost: a file with one record in each line, and attachments in the
+//! folder `data`. Its records have no ids, so names and times take their place.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::{Context, bail};
+use serde_json::{Value, json};
+
+use super::draft::{Draft, add_reaction, emoji};
+use crate::archive::Archive;
+use crate::format::{File, Group, Member, Message, MessageKind, Person, Role, Rules, key_of};
+use crate::json::{self, first_text, list, text};
+
+struct Reader<'a> {
+    archive: &'a Archive,
+    draft: &'a mut Draft,
+    /// The positions of the groups, by their ids.
+    groups: BTreeMap<String, usize>,
+    /// Mattermost names the channels of each user, before or after these.
+    members: BTreeMap<String, Vec<Member>>,
+    teams: BTreeSet<String>,
+    /// The groups and keys of the posts so far.
+    posts: BTreeSet<(usize, u64)>,
+}
+
+pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<()> {
+    let only = archive.paths("").len() == 1;
+    let path = archive.enter(|name| only || name.ends_with(".jsonl"));
+    let path =
+        path.context("this is no export of Mattermost: it has no file that ends in .jsonl")?;
+    "mattermost".clone_into(&mut draft.source);
+    let mut reader = Reader {
+        archive,
+        draft,
+        groups: BTreeMap::new(),
+        members: BTreeMap::new(),
+        teams: BTreeSet::new(),
+        posts: BTreeSet::new(),
+    };
+    let archive = reader.archive;
+    // People first, because messages need their names.
+    archive.read(&path, |file| {
+        json::each_line(file, |line: Value| reader.read_structure(&line))
+    })?;
+    if reader.groups.is_empty() && reader.draft.totals().people == 0 {
+        bail!("this is no export of Mattermost: {path} has neither users nor channels");
+    }
+    archive.read(&path, |file| {
+        json::each_line(file, |line: Value| reader.read_content(&line))
+    })?;
+    for (id, position) in &reader.groups {
+        let (group, members) = &mut reader.draft.groups[*position];
+        members.extend(reader.members.remove(id).unwrap_or_default());
+        if reader.teams.len() > 1
+            && let Some((team, _)) = id.split_once('/')
+        {
+            group.name = format!("{} ({team})", group.name);
+        }
+    }
+    Ok(())
+}
+
+fn channel_id(team: &Value, channel: &Value) -> String {
+    format!("{}/{}", text(team), text(channel))
+}
+
+impl Reader<'_> {
+    fn read_structure(&mut self, line: &Value) -> anyhow::Result<()> {
+        let kind = text(&line["type"]);
+        let record = &line[kind];
+        match kind {
+            "channel" => self.read_channel(record),
+            "user" | "bot" => self.read_user(record, kind == "bot"),
+            _ => Ok(()),
+        }
+    }
+
+    fn read_channel(&mut self, channel: &Value) -> anyhow::Result<()> {
+        let id = channel_id(&channel["team"], &channel["name"]);
+        let group = Group {
+            id: id.clone(),
+            name: first_text(&[&channel["display_name"], &channel["name"]]).to_owned(),
+            open: channel["type"] == "O",
+            topic: text(&channel["header"]).to_owned(),
+            announcement: text(&channel["purpose"]).to_owned(),
+            rules: Rules {
+                admins_post: channel["deleted_at"].as_u64() > Some(0),
+                members_add: true,
+                ..Rules::default()
+            },
+            ..Group::default()
+        };
+        self.teams.insert(text(&channel["team"]).to_owned());
+        if !self.groups.contains_key(&id) {
+            self.groups
+                .insert(id, self.draft.add_group(group, Vec::new())?);
+        }
+        Ok(())
+    }
+
+    fn read_user(&mut self, user: &Value, is_bot: bool) -> anyhow::Result<()> {
+        let login = text(&user["username"]);
+        for team in list(&user["teams"]) {
+            for channel in list(&team["channels"]) {
+                let is_admin = text(&channel["roles"]).contains("channel_admin");
+                let member = Member::new(login, if is_admin { Role::Admin } else { Role::Member });
+                let members = self
+                    .members
+                    .entry(channel_id(&team["name"], &channel["name"]));
+                members.or_default().push(member);
+            }
+        }
+        let full_name = Value::from(format!(
+            "{} {}",
+            text(&user["first_name"]),
+            text(&user["last_name"])
+        ));
+        self.draft.add_person(Person {
+            id: login.to_owned(),
+            name: first_text(&[
+                &full_name,
+                &user["nickname"],
+                &user["display_name"],
+                &user["username"],
+            ])
+            .to_owned(),
+            login: login.to_owned(),
+            email: text(&user["email"]).to_owned(),
+            disabled: is_bot || user["delete_at"].as_u64() > Some(0),
+            ..Person::default()
+        })
+    }
+
+    fn read_content(&mut self, line: &Value) -> anyhow::Result<()> {
+        let kind = text(&line["type"]);
+        let post = &line[kind];
+        let group = match kind {
+            "direct_post" => self.direct_group(list(&post["channel_members"]))?,
+            "post" => {
+                let id = channel_id(&post["team"], &post["channel"]);
+                let Some(group) = self.groups.get(&id) else {
+                    self.draft
+                        .skipped
+                        .add("message in a channel that the archive lacks", &id);
+                    return Ok(());
+                };
+                *group
+            }
+            "emoji" => {
+                self.draft
+                    .skipped
+                    .add("emoji of the team", text(&post["name"]));
+                return Ok(());
+            }
+            _ => return Ok(()),
+        };
+        let first = self.read_post(group, post, "")?;
+        for reply in list(&post["replies"]) {
+            self.read_post(group, reply, &first)?;
+        }
+        Ok(())
+    }
+
+    /// The chat of these people. Mattermost also lists those in which nobody has written.
+    fn direct_group(&mut self, people: &[Value]) -> anyhow::Result<usize> {
+        let people: BTreeSet<&str> = people.iter().map(text).collect();
+        let id = people.iter().copied().collect::<Vec<_>>().join(" ");
+        if let Some(group) = self.groups.get(&id) {
+            return Ok(*group);
+        }
+        let mut names = Vec::new();
+        for person in &people {
+            self.draft.add_stranger(person, "")?;
+            names.extend(self.draft.person(person).map(|person| person.name.clone()));
+        }
+        let direct = people.len() <= 2;
+        let group = Group {
+            id: id.clone(),
+            direct,
+            name: if direct {
+                String::new()
+            } else {
+                names.join(", ")
+            },
+            ..Group::default()
+        };
+        let members = people
+            .iter()
+            .map(|person| Member::new(person, Role::Member));
+        let group = self.draft.add_group(group, members.collect())?;
+        self.groups.insert(id, group);
+        Ok(group)
+    }
+
+    /// Returns the id of the post.
+    fn read_post(&mut self, group: usize, post: &Value, thread: &str) -> anyhow::Result<String> {
+        let (author, time_ms) = (text(&post["user"]), post["create_at"].as_u64().unwrap_or(0));
+        let mut id = format!("{time_ms} {author}");
+        // Bots and earlier imports write several posts in one millisecond.
+        for number in 2_u64.. {
+            if self.posts.insert((group, key_of(&id))) {
+                break;
+            }
+            id = format!("{time_ms} {author} {number}");
+        }
+        let kind = text(&post["type"]);
+        if kind.starts_with("system_") {
+            self.draft
+                .skipped
+                .add("note of Mattermost about a change", kind);
+            return Ok(id);
+        }
+        let mut responses = Vec::new();
+        for reaction in list(&post["reactions"]) {
+            add_reaction(
+                &mut responses,
+                text(&reaction["user"]),
+                &emoji(text(&reaction["emoji_name"])),
+            );
+        }
+        let props = &post["props"];
+        let cards = folkmoot_api::slack_markdown(&json!({ "attachments": props["attachments"] }));
+        let written = format!("{}\n{cards}", text(&post["message"]));
+        let words = written.split(|c: char| !c.is_alphanumeric() && !"@._-".contains(c));
+        let names = words
+            .filter_map(|word| word.strip_prefix('@'))
+            .map(|name| name.trim_end_matches('.'));
+        let mentioned = names.filter_map(|name| self.draft.person(name));
+        let is_of_webhook = props["from_webhook"] == "true";
+        let message = Message {
+            id: id.clone(),
+            time_ms,
+            kind: if kind == "me" {
+                MessageKind::Action
+            } else {
+                MessageKind::Message
+            },
+            author: if is_of_webhook { "" } else { author }.to_owned(),
+            name: match is_of_webhook {
+                true => first_text(&[&props["override_username"], &post["user"]]).to_owned(),
+                false => String::new(),
+            },
+            mentions: mentioned.map(|person| person.id.clone()).collect(),
+            text: written.trim_end().to_owned(),
+            thread: thread.to_owned(),
+            files: list(&post["attachments"])
+                .iter()
+                .map(|file| self.attachment(text(&file["path"])))
+                .collect(),
+            responses,
+            pinned: post["is_pinned"] == true,
+            ..Message::default()
+        };
+        self.draft.add_edited(
+            self.archive,
+            group,
+            message,
+            post["edit_at"].as_u64().unwrap_or(0),
+        )?;
+        Ok(id)
+    }
+
+    fn attachment(&self, path: &str) -> File {
+        let places = [format!("data/{path}"), path.to_owned()];
+        let found = places
+            .into_iter()
+            .find(|place| self.archive.size(place).is_some());
+        File {
+            name: path.rsplit('/').next().unwrap_or_default().to_owned(),
+            path: found.unwrap_or_default(),
+            ..File::default()
+        }
+    }
+}

@@ -1,0 +1,220 @@
+//! Writes a group as a pack.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::iter::Peekable;
+
+use anyhow::{Context, bail};
+use folkmoot_crdt::profile::Profile;
+use folkmoot_wire::id::Class;
+use folkmoot_wire::limits::packs::GROUP_MESSAGES;
+use folkmoot_wire::proto::{self, GroupValue, Kind, MemberStatus, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Fault, GroupId, UserId, limits};
+use futures_util::stream::{self, StreamExt, TryStreamExt};
+
+use super::messages::{Exporter, response};
+use crate::format::{self, Group, Manifest, Member, Message, Person, Response, Role, Rules};
+use crate::json;
+use crate::services::{Rows, Services, key_of_entry, wait};
+use crate::zip_output::ZipOutput;
+
+/// People whose rows the node reads at the same time.
+const PEOPLE_AT_ONCE: usize = 16;
+
+pub(crate) fn write(services: &Services, zip: &mut ZipOutput, id: GroupId) -> anyhow::Result<()> {
+    let value = services.group(id)?.context("there is no such group")?;
+    let profile = match services.row(id, RowKey::Profile)? {
+        Some(row::Value::Profile(bytes)) => Profile::load(&bytes, 2 * limits::PROFILE_MAX)?,
+        _ => Profile::new(),
+    };
+    let mut exporter = Exporter::new(services, zip);
+    let log = write_messages(&mut exporter, id, &profile.pins())?;
+    // After the log, so that nobody who was removed meanwhile gets the newest messages.
+    let members = members(services, id, &log)?;
+    let group = Group {
+        created_ms: log.first_ms,
+        picture: exporter.file(id, &value.picture)?,
+        ..describe(id, value, &profile)
+    };
+    let mut ids = log.people;
+    ids.extend(members.iter().map(|member| member.person.clone()));
+    let users = ids.iter().filter_map(|id| id.parse().ok());
+    let people = stream::iter(users).map(|user| person(services, user));
+    let people: Vec<Person> = wait(people.buffered(PEOPLE_AT_ONCE).try_collect())?;
+    let manifest = Manifest::new(services.source(), exporter.skipped);
+    zip.add_lines(&format::members_path(0), members)?;
+    zip.add_lines(format::PEOPLE, people)?;
+    zip.add_lines(format::GROUPS, [group])?;
+    zip.add_lines(format::MANIFEST, [manifest])
+}
+
+fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
+    let rules = value.rules.unwrap_or_default();
+    Group {
+        id: id.to_string(),
+        direct: id.class() == Class::Direct,
+        // Older nodes stored a new name only in the profile.
+        name: Some(profile.name())
+            .filter(|name| !name.is_empty())
+            .unwrap_or(value.name),
+        open: value.open,
+        member_cap: value.member_cap,
+        history_from_join: value.history_from_join,
+        topic: profile.topic(),
+        announcement: profile.announcement(),
+        rules: Rules {
+            admins_post: rules.admins_post,
+            members_add: rules.members_add,
+            edit_within_ms: rules.edit_within_ms,
+            recall_within_ms: rules.recall_within_ms,
+        },
+        slow_ms: value.slow_ms,
+        keep_ms: value.keep_ms,
+        keep_messages: value.keep_messages,
+        data: value.data,
+        ..Group::default()
+    }
+}
+
+/// What the log has shown.
+#[derive(Default)]
+struct Log {
+    first_ms: u64,
+    /// The exported messages by their seq, each with its key and the latest time so far.
+    messages: BTreeMap<u64, (u64, u64)>,
+    people: BTreeSet<String>,
+}
+
+impl Log {
+    fn id(&self, seq: u64) -> String {
+        let message = self.messages.get(&seq);
+        message
+            .map(|(key, _)| format!("{key:016x}"))
+            .unwrap_or_default()
+    }
+
+    /// The latest time of the messages before an entry.
+    fn time_before(&self, seq: u64) -> u64 {
+        let before = self.messages.range(..seq).next_back();
+        before.map_or(0, |(_, (_, time_ms))| *time_ms)
+    }
+}
+
+fn write_messages(exporter: &mut Exporter, id: GroupId, pins: &[u64]) -> anyhow::Result<Log> {
+    let services = exporter.services;
+    let (mut spool, mut log) = (services.spool()?, Log::default());
+    let mut responses = services.rows(id, RowKind::Reaction).peekable();
+    services.each_entry(id, 0, |header, entry| {
+        if log.first_ms == 0 {
+            log.first_ms = header.time_ms();
+        }
+        let is_edit = header.kind() == Kind::Edit;
+        if is_edit && !log.messages.contains_key(&header.target) {
+            return Ok(());
+        }
+        // A copy in a pack would outlast the time that its author has chosen.
+        if header.erase_at_ms > 0 && !entry.is_erased() {
+            exporter.skipped.add("message with a timer", "");
+            return Ok(());
+        }
+        let Some(mut message) = exporter.message(id, header, entry)? else {
+            return Ok(());
+        };
+        if log.messages.len() >= GROUP_MESSAGES {
+            bail!("the group has more than {GROUP_MESSAGES} messages");
+        }
+        if let Some(poll) = &mut message.poll
+            && let Some(row::Value::Reactions(all)) =
+                services.row(id, RowKey::Reactions(header.seq))?
+        {
+            poll.closed = all.poll.is_some_and(|poll| poll.closed);
+        }
+        let latest_ms = message.time_ms.max(log.time_before(header.seq));
+        log.messages
+            .insert(header.seq, (key_of_entry(header), latest_ms));
+        let message = Message {
+            id: log.id(header.seq),
+            edits: if is_edit {
+                log.id(header.target)
+            } else {
+                String::new()
+            },
+            thread: match log.id(header.thread) {
+                // The replies stay together, although their beginning is gone.
+                root if root.is_empty() && header.thread > 0 => format!("entry {}", header.thread),
+                root => root,
+            },
+            reply_to: log.id(header.reply_to),
+            responses: responses_to(&mut responses, header.seq)?,
+            pinned: pins.contains(&header.seq),
+            ..message
+        };
+        let responders = message.responses.iter().map(|response| &response.person);
+        let people = responders.chain(&message.mentions).chain([&message.author]);
+        log.people.extend(people.cloned());
+        json::write_line(&mut spool, &message)
+    })?;
+    exporter.zip.add_spool(&format::messages_path(0), spool)?;
+    Ok(log)
+}
+
+/// Takes the rows up to those of the message `seq`. They have the same order as the log.
+fn responses_to(rows: &mut Peekable<Rows>, seq: u64) -> Result<Vec<Response>, Fault> {
+    let mut responses = Vec::new();
+    while let Some(row) =
+        rows.next_if(|row| !matches!(row, Ok((RowKey::Reaction(of, _), _)) if *of > seq))
+    {
+        if let (RowKey::Reaction(of, user), row::Value::Reaction(value)) = row?
+            && of == seq
+        {
+            responses.extend(response(user, value));
+        }
+    }
+    Ok(responses)
+}
+
+fn members(services: &Services, id: GroupId, log: &Log) -> Result<Vec<Member>, Fault> {
+    let mut members = Vec::new();
+    for row in services.rows(id, RowKind::Member) {
+        let (RowKey::Member(user), row::Value::Member(value)) = row? else {
+            continue;
+        };
+        let authority = value.authority.unwrap_or_default();
+        let role = match (authority.status(), authority.role()) {
+            (MemberStatus::None | MemberStatus::Left, _) => continue,
+            (MemberStatus::Banned, _) => Role::Banned,
+            (_, proto::Role::Owner) => Role::Owner,
+            (_, proto::Role::Admin) => Role::Admin,
+            (_, proto::Role::Member) => Role::Member,
+            (_, proto::Role::ReadOnly | proto::Role::None) => Role::ReadOnly,
+        };
+        members.push(Member {
+            person: user.to_string(),
+            nick: value.self_.unwrap_or_default().nick,
+            role,
+            muted_until_ms: authority.muted_until_ms,
+            hidden_until_ms: log.time_before(authority.visible_from),
+        });
+    }
+    Ok(members)
+}
+
+async fn person(services: &Services, user: UserId) -> Result<Person, Fault> {
+    let mut person = Person {
+        id: user.to_string(),
+        ..Person::default()
+    };
+    if let Some(row::Value::Person(value)) =
+        services.read_row(user.self_group(), RowKey::Person).await?
+    {
+        (person.name, person.sub, person.disabled) = (value.name, value.sub, value.disabled);
+    }
+    let credentials = services
+        .read_row(user.self_group(), RowKey::Credentials)
+        .await?;
+    if let Some(row::Value::Credentials(account)) = credentials {
+        (person.login, person.email) = (account.name, account.email);
+        (person.issuer, person.sub) = (account.issuer, account.sub);
+    }
+    Ok(person)
+}

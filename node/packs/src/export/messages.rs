@@ -1,0 +1,160 @@
+//! Turns entries into the records of an export, and copies their files.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_wire::proto::{
+    Attachment, Cipher, Content, EntryHeader, Kind, ReactionValue, SealedEntry,
+};
+use folkmoot_wire::{GroupId, ObjectId, UserId};
+use futures_util::StreamExt;
+use prost::Message as _;
+
+use crate::format::{File, Message, MessageKind, Poll, Response};
+use crate::report::Skipped;
+use crate::services::{Services, wait};
+use crate::zip_output::ZipOutput;
+
+/// The id of a user; empty for an application.
+pub(super) fn user_text(user: &[u8]) -> String {
+    let user = UserId::from_slice(user);
+    user.map(|user| user.to_string()).unwrap_or_default()
+}
+
+/// The reactions and the vote in a row; `None`: the member has withdrawn all.
+pub(super) fn response(user: UserId, value: ReactionValue) -> Option<Response> {
+    let present = value
+        .reactions
+        .into_iter()
+        .filter(|reaction| !reaction.removed);
+    let emoji: Vec<String> = present.map(|reaction| reaction.emoji).collect();
+    (!emoji.is_empty() || !value.choices.is_empty()).then(|| Response {
+        person: user.to_string(),
+        emoji,
+        choices: value.choices,
+    })
+}
+
+pub(super) struct Exporter<'a, 'z> {
+    pub(super) services: &'a Services,
+    pub(super) zip: &'a mut ZipOutput<'z>,
+    pub(super) skipped: Skipped,
+    /// The files that the archive has: an edit names those of its message again.
+    copied: BTreeMap<ObjectId, File>,
+}
+
+impl<'a, 'z> Exporter<'a, 'z> {
+    pub(super) fn new(services: &'a Services, zip: &'a mut ZipOutput<'z>) -> Self {
+        Self {
+            services,
+            zip,
+            skipped: Skipped::default(),
+            copied: BTreeMap::new(),
+        }
+    }
+
+    /// The record of a message or an edit, without the ids of messages. `None` for other entries, and
+    /// for what was recalled or has expired.
+    pub(super) fn message(
+        &mut self,
+        group: GroupId,
+        header: &EntryHeader,
+        entry: &SealedEntry,
+    ) -> anyhow::Result<Option<Message>> {
+        let kind = match header.kind() {
+            _ if entry.is_erased() => return Ok(None),
+            Kind::Message | Kind::Edit => MessageKind::Message,
+            Kind::Action => MessageKind::Action,
+            Kind::Notice => MessageKind::Notice,
+            _ => return Ok(None),
+        };
+        let content = Content::decode(entry.body.clone()).ok();
+        let Some(content) = content.filter(|_| header.cipher() == Cipher::None) else {
+            self.skipped.add("message that the node cannot read", "");
+            return Ok(None);
+        };
+        let files = content
+            .attachments
+            .iter()
+            .map(|file| self.attachment(group, file));
+        let files = files.collect::<anyhow::Result<Vec<File>>>()?;
+        // An import derives such a text again. That of a red packet is all that remains of it.
+        let is_derived = content.fallback && (!files.is_empty() || content.poll.is_some());
+        Ok(Some(Message {
+            time_ms: header.time_ms(),
+            kind,
+            author: user_text(&header.sender),
+            name: header.nick.clone(),
+            text: if is_derived {
+                String::new()
+            } else {
+                content.text
+            },
+            mentions: header.mentions.iter().map(|user| user_text(user)).collect(),
+            files,
+            poll: content.poll.map(|poll| Poll {
+                question: poll.question,
+                options: poll.options,
+                several: poll.several,
+                anonymous: poll.anonymous,
+                closes_at_ms: poll.closes_at_ms,
+                closed: false,
+            }),
+            forwarded: content.forwarded,
+            app_kind: content.kind,
+            app_data: content.data,
+            ..Message::default()
+        }))
+    }
+
+    fn attachment(&mut self, group: GroupId, attachment: &Attachment) -> anyhow::Result<File> {
+        let copy = self.file(group, &attachment.object)?.unwrap_or_default();
+        // Nodes make the previews of pictures themselves.
+        let cover = match attachment.r#type.starts_with("image/") {
+            true => None,
+            false => self.file(group, &attachment.thumbnail)?,
+        };
+        Ok(File {
+            name: attachment.name.clone(),
+            media_type: attachment.r#type.clone(),
+            width: attachment.width,
+            height: attachment.height,
+            duration_ms: attachment.duration_ms,
+            waveform: attachment.waveform.to_vec(),
+            cover: cover.unwrap_or_default().path,
+            ..copy
+        })
+    }
+
+    /// Copies a file of a group into the archive. `None`: `object` is empty.
+    pub(super) fn file(&mut self, group: GroupId, object: &Bytes) -> anyhow::Result<Option<File>> {
+        let (Ok(id), Some(media)) = (ObjectId::from_slice(object), &self.services.media) else {
+            return Ok(None);
+        };
+        if let Some(copy) = self.copied.get(&id) {
+            return Ok(Some(copy.clone()));
+        }
+        // A node that is gone for ever must not prevent the export of everything else.
+        let Ok((about, mut bytes)) = wait(media.download(group, id)) else {
+            let missing = "file that is deleted, or whose node does not answer".to_owned();
+            self.skipped.add(&missing, &id.to_string());
+            return Ok(Some(File {
+                missing,
+                ..File::default()
+            }));
+        };
+        let path = self.zip.attachment_path(&about.name);
+        let output = self.zip.begin(&path, about.size)?;
+        while let Some(piece) = wait(bytes.next()) {
+            output.write_all(&piece?)?;
+        }
+        let copy = File {
+            name: about.name,
+            media_type: about.r#type,
+            path,
+            ..File::default()
+        };
+        self.copied.insert(id, copy.clone());
+        Ok(Some(copy))
+    }
+}

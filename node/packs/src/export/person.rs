@@ -1,0 +1,341 @@
+//! Writes the data of a person: `data.json` for programs, `index.html` for people, and the files.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::{BufWriter, Write};
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::{GroupsWanted, member_of};
+use folkmoot_wire::id::Class;
+use folkmoot_wire::proto::{Kind, Row, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{GroupId, UserId, limits};
+use serde_json::{Value, json};
+
+use super::messages::{Exporter, response};
+use super::page;
+use crate::format::Message;
+use crate::services::{Services, patiently, wait};
+use crate::zip_output::ZipOutput;
+
+/// What an operator can add to the export of a person.
+#[derive(Debug, Clone, Copy, Default, serde::Deserialize)]
+#[serde(default)]
+pub struct PersonOptions {
+    /// What others wrote and the person can read.
+    pub conversations: bool,
+    /// Reads every group of the cluster, to find those that the person left before nodes noted it.
+    pub all_groups: bool,
+}
+
+/// What the person's own rows say about a group.
+#[derive(Default)]
+struct Known {
+    /// Its name when the person left it. A later name is none of their business.
+    name: String,
+    left_ms: Option<u64>,
+    draft: String,
+}
+
+struct Writer<'a, 'z> {
+    exporter: Exporter<'a, 'z>,
+    user: UserId,
+    options: PersonOptions,
+    data: BufWriter<File>,
+    page: BufWriter<File>,
+    has_groups: bool,
+}
+
+pub(crate) fn write(
+    services: &Services,
+    zip: &mut ZipOutput,
+    user: UserId,
+    options: PersonOptions,
+) -> anyhow::Result<()> {
+    let mut writer = Writer {
+        exporter: Exporter::new(services, zip),
+        user,
+        options,
+        data: services.spool()?,
+        page: services.spool()?,
+        has_groups: false,
+    };
+    let (profile, contacts) = (writer.profile()?, contacts(services, user)?);
+    let now_ms = services.cluster_port.wall_ms();
+    page::begin(&mut writer.page, &profile, &contacts, now_ms)?;
+    let contacts = Value::from(contacts);
+    write!(
+        writer.data,
+        r#"{{"exported_ms":{now_ms},"profile":{profile},"contacts":{contacts},"groups":["#
+    )?;
+    let known = known_groups(services, user)?;
+    for (group, known) in &known {
+        writer.group(*group, Some(known))?;
+    }
+    writer.group(user.self_group(), None)?;
+    if options.all_groups {
+        each_group(services, |group| match known.contains_key(&group) {
+            true => Ok(()),
+            false => writer.group(group, None),
+        })?;
+    }
+    let skipped = &writer.exporter.skipped;
+    writeln!(writer.data, r#"],"skipped":{}}}"#, json!(skipped))?;
+    page::end(&mut writer.page, &skipped.lines())?;
+    let Writer { data, page, .. } = writer;
+    zip.add_spool("data.json", data)?;
+    zip.add_spool("index.html", page)
+}
+
+fn known_groups(services: &Services, user: UserId) -> anyhow::Result<BTreeMap<GroupId, Known>> {
+    let mut groups: BTreeMap<GroupId, Known> = BTreeMap::new();
+    let rows = |kind| services.rows(user.self_group(), kind);
+    for row in rows(RowKind::Listed)
+        .chain(rows(RowKind::Departure))
+        .chain(rows(RowKind::Own))
+    {
+        match row? {
+            (RowKey::Listed(group), row::Value::Listed(listed)) => {
+                groups.entry(group).or_default().name = listed.name;
+            }
+            (RowKey::Departure(group), row::Value::Departure(departure)) => {
+                let known = groups.entry(group).or_default();
+                (known.name, known.left_ms) = (departure.name, Some(departure.left_ms));
+            }
+            (RowKey::Own(group), row::Value::Own(own)) => {
+                groups.entry(group).or_default().draft = own.draft;
+            }
+            _ => {}
+        }
+    }
+    groups.remove(&user.self_group());
+    Ok(groups)
+}
+
+fn each_group(
+    services: &Services,
+    mut each: impl FnMut(GroupId) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let mut wanted = GroupsWanted {
+        users: false,
+        search: String::new(),
+        from: Bytes::new(),
+        limit: limits::PAGE_ROWS,
+    };
+    loop {
+        let page = wait(patiently(|| services.cluster_port.scan_groups(&wanted)))?;
+        for found in page.groups {
+            each(GroupId::from_slice(&found.group)?)?;
+        }
+        if page.next.is_empty() {
+            return Ok(());
+        }
+        wanted.from = page.next;
+    }
+}
+
+fn name_of(services: &Services, user: UserId) -> anyhow::Result<String> {
+    Ok(match services.row(user.self_group(), RowKey::Person)? {
+        Some(row::Value::Person(person)) => person.name,
+        _ => String::new(),
+    })
+}
+
+/// What the person has decided about others.
+fn contacts(services: &Services, user: UserId) -> anyhow::Result<Vec<Value>> {
+    let mut contacts = Vec::new();
+    for row in services.rows(user.self_group(), RowKind::Contact) {
+        let (RowKey::Contact(other), row::Value::Contact(contact)) = row? else {
+            continue;
+        };
+        let (mine, theirs) = (
+            contact.mine.unwrap_or_default(),
+            contact.theirs.unwrap_or_default(),
+        );
+        if mine.wants || contact.blocked || !contact.remark.is_empty() {
+            contacts.push(json!({
+                "id": other.to_string(),
+                "name": name_of(services, other)?,
+                "remark": contact.remark,
+                "friend": mine.wants && theirs.wants,
+                "asked_ms": mine.wants.then(|| Hlc::from_u64(mine.hlc).millis()),
+                "greeting": mine.text,
+                "blocked": contact.blocked,
+            }));
+        }
+    }
+    Ok(contacts)
+}
+
+impl Writer<'_, '_> {
+    /// Leaves out hashes of passwords, and everything else with which somebody could sign in.
+    fn profile(&mut self) -> anyhow::Result<Value> {
+        let (services, own) = (self.exporter.services, self.user.self_group());
+        let mut profile = json!({ "id": self.user.to_string() });
+        if let Some(row::Value::Person(person)) = services.row(own, RowKey::Person)? {
+            profile["picture"] = json!(self.exporter.file(own, &person.picture)?);
+            profile["name"] = person.name.into();
+            profile["status"] = person.status.into();
+            profile["sub"] = person.sub.into();
+            profile["data"] = person.data.into();
+        }
+        if let Some(row::Value::Credentials(account)) = services.row(own, RowKey::Credentials)? {
+            let passkeys = account.passkeys.into_iter().map(|passkey| passkey.label);
+            profile["passkeys"] = passkeys.collect();
+            profile["sign_in_name"] = account.name.into();
+            profile["email"] = account.email.into();
+            profile["provider"] = account.issuer.into();
+            profile["created_ms"] = account.created_ms.into();
+        }
+        if let Some(row::Value::Sessions(all)) = services.row(own, RowKey::Sessions)? {
+            let devices = all.sessions.into_iter().map(|session| {
+                json!({ "device": session.device, "created_ms": session.created_ms, "used_ms": session.used_ms })
+            });
+            profile["devices"] = devices.collect();
+        }
+        Ok(profile)
+    }
+
+    /// Writes a group if the person is a member, or has left something in it.
+    fn group(&mut self, id: GroupId, known: Option<&Known>) -> anyhow::Result<()> {
+        let services = self.exporter.services;
+        let Some(value) = services.group(id)? else {
+            return Ok(());
+        };
+        let row = Row {
+            key: Bytes::new(),
+            value: services.row(id, RowKey::Member(self.user))?,
+        };
+        let member = member_of(Some(row)).ok();
+        let authority = member.as_ref().and_then(|member| member.authority);
+        let name = match (id.class(), known) {
+            (Class::Direct, _) => self.peer_name(id)?,
+            (Class::SelfGroup, _) => "Only for yourself".to_owned(),
+            (_, Some(known)) if member.is_none() => known.name.clone(),
+            _ => value.name,
+        };
+        let mut about = Some(json!({
+            "id": id.to_string(),
+            "name": name,
+            "direct": id.class() == Class::Direct,
+            "member": member.is_some(),
+            "nick": member.and_then(|member| member.self_).map(|own| own.nick),
+            "left_ms": known.and_then(|known| known.left_ms).filter(|_| authority.is_none()),
+            "draft": known.map(|known| &known.draft),
+        }));
+        if known.is_some_and(|known| authority.is_some() || known.left_ms.is_some()) {
+            self.begin_group(&mut about)?;
+        }
+        let others_from = authority.filter(|_| self.options.conversations);
+        let joined_ms = self.messages(id, others_from.map(|own| own.visible_from), &mut about)?;
+        let mut separator = "";
+        let mut has_responses = false;
+        for row in services.rows(id, RowKind::Reaction) {
+            if let (RowKey::Reaction(seq, user), row::Value::Reaction(value)) = row?
+                && user == self.user
+                && let Some(own) = response(user, value)
+            {
+                self.begin_group(&mut about)?;
+                if !std::mem::replace(&mut has_responses, true) {
+                    write!(self.data, r#"],"responses":["#)?;
+                }
+                let record = json!({ "message": seq.to_string(), "emoji": own.emoji, "choices": own.choices });
+                write!(
+                    self.data,
+                    "{}{record}",
+                    std::mem::replace(&mut separator, ",")
+                )?;
+                page::response(&mut self.page, seq, &own)?;
+            }
+        }
+        if about.is_none() {
+            let responses = if has_responses {
+                ""
+            } else {
+                r#"],"responses":["#
+            };
+            write!(
+                self.data,
+                r#"{responses}],"joined_ms":{}}}"#,
+                json!(joined_ms)
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Begins a group, unless that has happened.
+    fn begin_group(&mut self, about: &mut Option<Value>) -> anyhow::Result<()> {
+        let Some(about) = about.take() else {
+            return Ok(());
+        };
+        let separator = if std::mem::replace(&mut self.has_groups, true) {
+            ","
+        } else {
+            ""
+        };
+        write!(self.data, "{separator}\n{{\"group\":{about},\"messages\":[")?;
+        Ok(page::group(&mut self.page, &about)?)
+    }
+
+    /// Writes the person's messages, and those of others from the entry `others_from` on. Returns
+    /// when the person last joined, if the log says so.
+    fn messages(
+        &mut self,
+        id: GroupId,
+        others_from: Option<u64>,
+        about: &mut Option<Value>,
+    ) -> anyhow::Result<Option<u64>> {
+        let (services, own) = (self.exporter.services, self.user.to_bytes());
+        let (mut written, mut joined_ms) = (BTreeSet::new(), None);
+        let seq_text = |seq: u64| {
+            if seq == 0 {
+                String::new()
+            } else {
+                seq.to_string()
+            }
+        };
+        services.each_entry(id, 0, |header, entry| {
+            let subject = if header.subject.is_empty() {
+                &header.sender
+            } else {
+                &header.subject
+            };
+            if matches!(header.kind(), Kind::Create | Kind::Join) && *subject == own {
+                joined_ms = Some(header.time_ms());
+            }
+            let is_wanted = match header.kind() {
+                Kind::Edit => written.contains(&header.target),
+                _ => header.sender == own || others_from.is_some_and(|first| header.seq >= first),
+            };
+            if is_wanted && let Some(message) = self.exporter.message(id, header, entry)? {
+                let message = Message {
+                    id: seq_text(header.seq),
+                    edits: seq_text(header.target),
+                    thread: seq_text(header.thread),
+                    reply_to: seq_text(header.reply_to),
+                    ..message
+                };
+                self.begin_group(about)?;
+                let separator = if written.is_empty() { "" } else { "," };
+                write!(self.data, "{separator}\n{}", json!(message))?;
+                page::message(&mut self.page, &message)?;
+                written.insert(header.seq);
+            }
+            Ok(())
+        })?;
+        Ok(joined_ms)
+    }
+
+    fn peer_name(&self, direct: GroupId) -> anyhow::Result<String> {
+        let services = self.exporter.services;
+        for row in services.rows(direct, RowKind::Member) {
+            if let (RowKey::Member(other), _) = row?
+                && other != self.user
+            {
+                return name_of(services, other);
+            }
+        }
+        name_of(services, self.user)
+    }
+}

@@ -1,0 +1,246 @@
+//! The records in a pack. Readers ignore fields and files that they do not know, so a later version
+//! can add some. Times are in milliseconds since 1970.
+
+use anyhow::{Context, bail};
+use serde::{Deserialize, Serialize};
+
+use crate::archive::Archive;
+use crate::json;
+use crate::report::Skipped;
+
+/// Written last, so that an unfinished pack has none.
+pub(crate) const MANIFEST: &str = "pack.json";
+pub(crate) const PEOPLE: &str = "people.jsonl";
+pub(crate) const GROUPS: &str = "groups.jsonl";
+const FORMAT: &str = "folkmoot-pack";
+const VERSION: u32 = 1;
+
+/// The file with the members of the group at this position in [`GROUPS`], from 0 on.
+pub(crate) fn members_path(position: usize) -> String {
+    format!("groups/{}/members.jsonl", position + 1)
+}
+
+/// The same for its messages.
+pub(crate) fn messages_path(position: usize) -> String {
+    format!("groups/{}/messages.jsonl", position + 1)
+}
+
+/// The number by which a group recognises the message with this id. An exported message has its
+/// number as id, and so keeps it through any number of exports and imports.
+pub(crate) fn key_of(id: &str) -> u64 {
+    if let Some(key) = u64::from_str_radix(id, 16).ok().filter(|_| id.len() == 16) {
+        return key;
+    }
+    let mut key = [0; 8];
+    key.copy_from_slice(&blake3::hash(id.as_bytes()).as_bytes()[..8]);
+    u64::from_be_bytes(key)
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// Declares a record whose fields are all optional, and left out when they are empty.
+macro_rules! record {
+    ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+        #[serde(default)]
+        pub(crate) struct $name {
+            $($(#[$field_doc])* #[serde(skip_serializing_if = "is_default")] pub(crate) $field: $type,)*
+        }
+    };
+}
+
+record! {
+    Manifest {
+        format: String,
+        version: u32,
+        /// The system within which the ids of people and groups are unique.
+        source: String,
+        /// What the writer has left out.
+        skipped: Skipped,
+    }
+}
+
+impl Manifest {
+    pub(crate) fn new(source: String, skipped: Skipped) -> Self {
+        Self {
+            format: FORMAT.to_owned(),
+            version: VERSION,
+            source,
+            skipped,
+        }
+    }
+
+    /// Finds the pack in an archive, and checks its version.
+    pub(crate) fn read(archive: &mut Archive) -> anyhow::Result<Self> {
+        let found = archive.enter(|name| name == MANIFEST);
+        found.context(
+            "this is not a complete pack of `folkmoot group export`: it has no pack.json",
+        )?;
+        let manifest: Self = archive.read(MANIFEST, json::document)?;
+        if manifest.format != FORMAT || manifest.source.is_empty() {
+            bail!("{MANIFEST} does not describe a pack of Folkmoot");
+        }
+        if manifest.version > VERSION {
+            let version = manifest.version;
+            bail!("this pack has version {version}, and needs a newer Folkmoot");
+        }
+        Ok(manifest)
+    }
+}
+
+record! {
+    Person {
+        id: String,
+        name: String,
+        /// The name with which the person signed in.
+        login: String,
+        email: String,
+        /// The id of the person in the tokens of an application, or at the provider `issuer`.
+        sub: String,
+        issuer: String,
+        disabled: bool,
+        /// Who the person is in the cluster, if the operator has said so.
+        target: String,
+    }
+}
+
+record! {
+    Group {
+        id: String,
+        /// A chat of one or two people, which has no name and no settings.
+        direct: bool,
+        name: String,
+        created_ms: u64,
+        open: bool,
+        member_cap: u32,
+        history_from_join: bool,
+        topic: String,
+        announcement: String,
+        picture: Option<File>,
+        rules: Rules,
+        slow_ms: u64,
+        keep_ms: u64,
+        keep_messages: u64,
+        data: String,
+    }
+}
+
+record! {
+    Rules {
+        admins_post: bool,
+        members_add: bool,
+        edit_within_ms: u64,
+        recall_within_ms: u64,
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Role {
+    Owner,
+    Admin,
+    #[default]
+    Member,
+    ReadOnly,
+    Banned,
+}
+
+record! {
+    Member {
+        person: String,
+        nick: String,
+        role: Role,
+        muted_until_ms: u64,
+        /// The member may not see the messages up to this time.
+        hidden_until_ms: u64,
+    }
+}
+
+impl Member {
+    pub(crate) fn new(person: &str, role: Role) -> Self {
+        Self {
+            person: person.to_owned(),
+            role,
+            ..Self::default()
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum MessageKind {
+    #[default]
+    Message,
+    Action,
+    Notice,
+}
+
+record! {
+    /// A message, or a new version of one. It follows the messages that it names.
+    Message {
+        id: String,
+        time_ms: u64,
+        kind: MessageKind,
+        /// Empty: a bot or an application.
+        author: String,
+        /// The name of the author at that time. Empty: the name of the person.
+        name: String,
+        /// In Markdown.
+        text: String,
+        /// The message whose content this one replaces.
+        edits: String,
+        /// The first message of its thread.
+        thread: String,
+        reply_to: String,
+        mentions: Vec<String>,
+        files: Vec<File>,
+        poll: Option<Poll>,
+        responses: Vec<Response>,
+        pinned: bool,
+        forwarded: u32,
+        app_kind: String,
+        app_data: String,
+    }
+}
+
+record! {
+    File {
+        name: String,
+        media_type: String,
+        /// Its place in the pack.
+        path: String,
+        /// Where the node can download it, if the pack lacks it.
+        url: String,
+        /// Why it has neither.
+        missing: String,
+        width: u32,
+        height: u32,
+        duration_ms: u32,
+        waveform: Vec<u8>,
+        /// The place of a picture that stands for a video.
+        cover: String,
+    }
+}
+
+record! {
+    Poll {
+        question: String,
+        options: Vec<String>,
+        several: bool,
+        anonymous: bool,
+        closes_at_ms: u64,
+        closed: bool,
+    }
+}
+
+record! {
+    /// The reactions of a person to a message, and their vote.
+    Response {
+        person: String,
+        emoji: Vec<String>,
+        choices: Vec<u32>,
+    }
+}

@@ -1,0 +1,104 @@
+//! Imports a pack. Every step first looks at what the cluster has, so a second run, also after an
+//! interruption, adds only the rest.
+
+mod content;
+mod group;
+mod log;
+mod messages;
+mod people;
+
+use std::fs::File;
+
+use anyhow::Context;
+use folkmoot_wire::{Code, Fault};
+use parking_lot::Mutex;
+
+use crate::archive::Archive;
+use crate::format::{self, Group, Manifest, Person};
+use crate::json;
+use crate::report::{Report, Skipped};
+use crate::services::{Services, wait};
+use people::People;
+
+/// How much of its pack an import has read.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Progress {
+    pub(crate) groups: u64,
+    pub(crate) messages: u64,
+}
+
+/// What all groups of an import share.
+struct Import<'a> {
+    services: &'a Services,
+    pack: Archive,
+    source: String,
+    people: People,
+    skipped: Mutex<Skipped>,
+    progress: &'a Mutex<Progress>,
+}
+
+impl Import<'_> {
+    fn skip(&self, reason: &str, example: &str) {
+        self.skipped.lock().add(reason, example);
+    }
+}
+
+/// The time before which retention deletes the messages of a group with the period `keep_ms`, in
+/// milliseconds since 1970; 0: it deletes none.
+pub(crate) fn kept_since_ms(services: &Services, keep_ms: u64) -> u64 {
+    let periods = [services.keep_ms(), keep_ms].into_iter();
+    let shortest = periods.filter(|period| *period > 0).min();
+    shortest.map_or(0, |period| {
+        services.cluster_port.wall_ms().saturating_sub(period)
+    })
+}
+
+pub(crate) fn run(
+    services: &Services,
+    pack: File,
+    is_trial: bool,
+    progress: &Mutex<Progress>,
+) -> anyhow::Result<Report> {
+    let mut pack = Archive::of_zip(pack)?;
+    let source = Manifest::read(&mut pack)?.source;
+    let people: Vec<Person> = pack.read(format::PEOPLE, json::lines)?;
+    let groups: Vec<Group> = pack.read(format::GROUPS, json::lines)?;
+    let mut report = Report::default();
+    let mut plans = wait(people::plan(services, &source, people))?;
+    if is_trial {
+        report.people = plans.iter().map(people::Plan::report).collect();
+        return Ok(report);
+    }
+    wait(people::create(services, &mut plans))?;
+    report.people = plans.iter().map(people::Plan::report).collect();
+    let import = Import {
+        services,
+        pack,
+        source,
+        people: People::new(plans),
+        skipped: Mutex::default(),
+        progress,
+    };
+    for (position, group) in groups.iter().enumerate() {
+        let imported = group::import(&import, position, group);
+        let fault = imported
+            .as_ref()
+            .err()
+            .and_then(|error| error.downcast_ref::<Fault>());
+        match fault.map(|fault| fault.code) {
+            Some(Code::Dissolved) => {
+                import.skip("group that was dissolved after its import", &group.name)
+            }
+            Some(Code::Forbidden) => import.skip("group whose id another group has", &group.name),
+            _ => report.groups.extend(imported.with_context(|| {
+                format!(
+                    "the import has stopped in group {}: run it again to add the rest",
+                    group.id
+                )
+            })?),
+        }
+        progress.lock().groups += 1;
+    }
+    report.skipped = import.skipped.into_inner();
+    Ok(report)
+}

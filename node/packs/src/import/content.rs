@@ -1,0 +1,255 @@
+//! Builds the content of an imported message, and stores its files.
+
+use std::io::{self, Read, Seek, Write};
+
+use anyhow::{Context, bail};
+use bytes::Bytes;
+use folkmoot_outgoing::Answer;
+use folkmoot_outgoing::reqwest::Method;
+use folkmoot_outgoing::reqwest::header::{CONTENT_TYPE, HeaderName, LOCATION};
+use folkmoot_ports::media::NewFile;
+use folkmoot_wire::content::files_in_words;
+use folkmoot_wire::limits::packs::PATIENCE;
+use folkmoot_wire::proto::{self, Attachment, Content};
+use folkmoot_wire::{Code, Fault, GroupId, limits, text};
+use futures_util::stream::{self, StreamExt};
+use prost::Message as _;
+use tokio::io::AsyncReadExt;
+use tokio::time::timeout;
+
+use super::Import;
+use crate::format::{File, Message};
+use crate::services::wait;
+
+/// Begins the line that stands for a file which the import has left out.
+const MISSING: &str = "[missing file: ";
+const CUT: &str = "\n\n… (cut: the message was too long)";
+const REDIRECTS: usize = 5;
+
+/// Whether the import has left a file out of the message with this body.
+pub(super) fn lacks_file(body: &Bytes) -> bool {
+    Content::decode(body.clone()).is_ok_and(|content| content.text.contains(MISSING))
+}
+
+/// Stores the files of one group.
+pub(super) struct Contents<'a> {
+    import: &'a Import<'a>,
+    group: GroupId,
+    /// The latest files and what became of them: an edit names those of its message again.
+    recent: Vec<(File, Option<Attachment>)>,
+}
+
+impl<'a> Contents<'a> {
+    const RECENT: usize = 1_000;
+
+    pub(super) fn new(import: &'a Import<'a>, group: GroupId) -> Self {
+        let recent = Vec::new();
+        Self {
+            import,
+            group,
+            recent,
+        }
+    }
+
+    /// The content of a message. A line in its text stands for each file that is missing.
+    pub(super) fn content(&mut self, message: &Message) -> anyhow::Result<Content> {
+        let mut content = Content {
+            text: message.text.clone(),
+            forwarded: message.forwarded,
+            ..Content::default()
+        };
+        if message.app_kind.len() <= limits::CONTENT_KIND_MAX
+            && message.app_data.len() <= limits::MESSAGE_DATA_MAX
+        {
+            (content.kind, content.data) = (message.app_kind.clone(), message.app_data.clone());
+        }
+        for file in &message.files {
+            let attachment = match content.attachments.len() < limits::ATTACHMENTS_MAX {
+                true => self.attachment(file)?,
+                false => self.leave_out(file, "file beyond the limit of a message"),
+            };
+            match attachment {
+                Some(attachment) => content.attachments.push(attachment),
+                None => {
+                    let separator = if content.text.is_empty() { "" } else { "\n" };
+                    let name = text::clean_name(&file.name);
+                    content.text += &format!(
+                        "{separator}{MISSING}{}]",
+                        text::cut(&name, limits::NAME_MAX)
+                    );
+                }
+            }
+        }
+        let poll = message.poll.as_ref().filter(|_| message.edits.is_empty());
+        let poll = poll.filter(|poll| limits::POLL_OPTIONS.contains(&poll.options.len()));
+        content.poll = poll.map(|poll| proto::Poll {
+            question: text::cut(&poll.question, limits::POLL_QUESTION_MAX).to_owned(),
+            options: (poll.options.iter())
+                .map(|option| text::cut(option, limits::POLL_OPTION_MAX).to_owned())
+                .collect(),
+            several: poll.several,
+            anonymous: poll.anonymous,
+            closes_at_ms: poll.closes_at_ms,
+        });
+        if content.text.trim().is_empty() {
+            content.fallback = true;
+            content.text = match &content.poll {
+                Some(poll) => format!("📊 {}\n• {}", poll.question, poll.options.join("\n• ")),
+                None => files_in_words(&content.attachments),
+            };
+        }
+        if let Some(excess) = content.encoded_len().checked_sub(limits::BODY_MAX + 1) {
+            let room = content.text.len().saturating_sub(excess + 1 + CUT.len());
+            content
+                .text
+                .truncate(content.text.floor_char_boundary(room));
+            content.text.push_str(CUT);
+            self.import
+                .skip("end of a message of more than 64 KiB", &message.id);
+        }
+        Ok(content)
+    }
+
+    fn leave_out(&self, file: &File, reason: &str) -> Option<Attachment> {
+        self.import.skip(reason, &file.name);
+        None
+    }
+
+    /// Stores a file. `None`: the report says why that is impossible.
+    pub(super) fn attachment(&mut self, file: &File) -> anyhow::Result<Option<Attachment>> {
+        if let Some((_, attachment)) = self.recent.iter().rev().find(|(known, _)| known == file) {
+            return Ok(attachment.clone());
+        }
+        let mut attachment = self.store(file)?;
+        if let Some(attachment) = attachment
+            .as_mut()
+            .filter(|stored| !stored.r#type.starts_with("image/"))
+        {
+            (attachment.width, attachment.height) = (file.width, file.height);
+            attachment.duration_ms = file.duration_ms;
+            attachment.waveform = file
+                .waveform
+                .iter()
+                .copied()
+                .take(limits::WAVEFORM_MAX)
+                .collect();
+            if !file.cover.is_empty() {
+                let cover = File {
+                    name: "cover".to_owned(),
+                    path: file.cover.clone(),
+                    ..File::default()
+                };
+                let cover = self
+                    .store(&cover)?
+                    .filter(|cover| cover.width > 0)
+                    .unwrap_or_default();
+                (attachment.thumbnail, attachment.thumbhash) = (cover.object, cover.thumbhash);
+            }
+        }
+        if self.recent.len() >= Self::RECENT {
+            self.recent.drain(..Self::RECENT / 2);
+        }
+        self.recent.push((file.clone(), attachment.clone()));
+        Ok(attachment)
+    }
+
+    fn store(&self, file: &File) -> anyhow::Result<Option<Attachment>> {
+        let services = self.import.services;
+        let Some(media) = &services.media else {
+            return Ok(self.leave_out(file, "file, because this node keeps none"));
+        };
+        let mut copy = services.temporary_file()?;
+        if let Err(error) = self.fetch(file, &mut copy) {
+            return Ok(self.leave_out(file, &format!("{error:#}")));
+        }
+        let size = copy.stream_position()?;
+        copy.rewind()?;
+        let pieces = stream::try_unfold(tokio::fs::File::from_std(copy), |mut copy| async move {
+            let mut piece = Vec::with_capacity(limits::MEDIA_PART);
+            let read = copy.read_buf(&mut piece).await;
+            let count = read.map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
+            Ok::<_, Fault>((count > 0).then(|| (Bytes::from(piece), copy)))
+        });
+        let new = NewFile {
+            name: file.name.clone(),
+            media_type: file.media_type.clone(),
+            size,
+            bytes: pieces.boxed(),
+        };
+        match wait(media.store(self.group, new)) {
+            Err(fault) if fault.code == Code::Invalid => {
+                Ok(self.leave_out(file, "file that is damaged"))
+            }
+            // A full disk or bucket stops the import, so that another run can add the file.
+            stored => Ok(Some(stored.context("cannot store a file")?)),
+        }
+    }
+
+    /// Copies a file out of the pack, or downloads it. The error is the reason in the report.
+    fn fetch(&self, file: &File, copy: &mut std::fs::File) -> anyhow::Result<()> {
+        let (pack, largest) = (&self.import.pack, self.import.services.largest_file);
+        let too_large = "file that is larger than `media_file_mb`";
+        match pack.size(&file.path) {
+            Some(size) if size > largest => bail!(too_large),
+            Some(size) => pack.read(&file.path, |content| {
+                io::copy(&mut content.take(size), copy)?;
+                Ok(())
+            }),
+            None if !file.url.is_empty() => {
+                let failed = "file that the node cannot download";
+                let mut answer = wait(self.request(file)).context(failed)?;
+                let mut size = 0;
+                while let Some(piece) = wait(async { timeout(PATIENCE, answer.piece()).await })
+                    .context(failed)?
+                    .context(failed)?
+                {
+                    size += piece.len() as u64;
+                    if size > largest {
+                        bail!(too_large);
+                    }
+                    copy.write_all(&piece)?;
+                }
+                Ok(())
+            }
+            None if file.missing.is_empty() => bail!("file that the archive lacks"),
+            None => bail!("{}", file.missing),
+        }
+    }
+
+    /// Asks for a file. The caller checks each address, also those of redirects. No error contains
+    /// one, because they have tokens.
+    async fn request(&self, file: &File) -> anyhow::Result<Answer> {
+        let caller = &self.import.services.caller;
+        let mut url = caller.check(&file.url)?;
+        for _ in 0..=REDIRECTS {
+            let sent = timeout(
+                PATIENCE,
+                caller.send(caller.request(Method::GET, url.clone())),
+            );
+            let answer = sent.await??;
+            let header = |name: HeaderName| {
+                let value = answer
+                    .headers()
+                    .get(name)
+                    .and_then(|value| value.to_str().ok());
+                value.unwrap_or_default()
+            };
+            if answer.status().is_redirection() {
+                url = url.join(header(LOCATION))?;
+                continue;
+            }
+            if !answer.status().is_success() {
+                bail!("the server answers {}", answer.status());
+            }
+            // Slack answers an expired link with its sign-in page.
+            if header(CONTENT_TYPE).starts_with("text/html")
+                && !file.media_type.contains("html")
+                && !file.name.contains(".htm")
+            {
+                bail!("its link has expired");
+            }
+            return Ok(answer);
+        }
+        bail!("its link redirects too often")
+    }
+}

@@ -1,0 +1,259 @@
+//! What the log of a group already has, and how an import adds to it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::bail;
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::entry::SALT_LEN;
+use folkmoot_wire::limits::packs::GROUP_MESSAGES;
+use folkmoot_wire::proto::{
+    AddHistory, Append, EntryHeader, Kind, PastEntry, SealedEntry, command,
+};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
+
+use super::content;
+use crate::format::key_of;
+use crate::services::{Services, key_of_entry, patiently, wait};
+
+/// How often members may write between reading the log and adding to it.
+const ATTEMPTS: usize = 100;
+
+/// An entry that names others by their keys, because their seqs are not certain before the commit.
+#[derive(Default)]
+pub(super) struct NewEntry {
+    pub(super) key: u64,
+    pub(super) said_ms: u64,
+    pub(super) append: Append,
+    pub(super) thread: Option<u64>,
+    pub(super) reply_to: Option<u64>,
+    pub(super) target: Option<u64>,
+    pub(super) is_poll_closed: bool,
+}
+
+#[derive(Clone, Copy)]
+struct Known {
+    seq: u64,
+    time_ms: u64,
+    /// The end of the sender's id.
+    sender: u64,
+}
+
+fn short(sender: &[u8]) -> u64 {
+    sender
+        .last_chunk()
+        .map_or(0, |end| u64::from_be_bytes(*end))
+}
+
+pub(super) struct Log<'a> {
+    services: &'a Services,
+    pub(super) group: GroupId,
+    /// The seq of the newest entry that this has seen.
+    pub(super) last: u64,
+    pub(super) latest_ms: u64,
+    /// Retention has deleted the entries up to this time.
+    pub(super) cut_ms: u64,
+    by_key: BTreeMap<u64, Known>,
+    recalled: BTreeSet<u64>,
+    /// Messages whose newest version lacks a file: their seq, and the key of that version.
+    incomplete: BTreeMap<u64, u64>,
+    /// Users who left the group or were removed, and whose row may be gone.
+    pub(super) departed: BTreeSet<UserId>,
+}
+
+fn key_of_change(name: &str) -> u64 {
+    key_of(&format!("change {name}"))
+}
+
+impl<'a> Log<'a> {
+    pub(super) fn read(services: &'a Services, group: GroupId) -> anyhow::Result<Self> {
+        let mut log = Self {
+            services,
+            group,
+            last: 0,
+            latest_ms: 0,
+            cut_ms: 0,
+            by_key: BTreeMap::new(),
+            recalled: BTreeSet::new(),
+            incomplete: BTreeMap::new(),
+            departed: BTreeSet::new(),
+        };
+        log.catch_up()?;
+        Ok(log)
+    }
+
+    fn catch_up(&mut self) -> anyhow::Result<()> {
+        let services = self.services;
+        self.last = services.each_entry(self.group, self.last, |header, entry| {
+            self.note(header, entry)
+        })?;
+        Ok(())
+    }
+
+    fn note(&mut self, header: &EntryHeader, entry: &SealedEntry) -> anyhow::Result<()> {
+        let (seq, key) = (header.seq, key_of_entry(header));
+        if seq > self.last + 1 {
+            self.cut_ms = Hlc::from_u64(header.hlc).millis();
+        }
+        self.remember(key, seq, header.time_ms(), &header.sender)?;
+        let message = match header.kind() {
+            Kind::Edit | Kind::Recall => header.target,
+            _ => seq,
+        };
+        self.incomplete.remove(&message);
+        if header.said_ms > 0 && content::lacks_file(&entry.body) {
+            self.incomplete.insert(message, key);
+        }
+        if header.kind() == Kind::Recall {
+            self.recalled.insert(message);
+        }
+        self.departed
+            .extend(folkmoot_ports::removed_user(header).map(|(user, _)| user));
+        Ok(())
+    }
+
+    fn remember(&mut self, key: u64, seq: u64, time_ms: u64, sender: &[u8]) -> anyhow::Result<()> {
+        if self.by_key.len() >= GROUP_MESSAGES {
+            bail!("the group has more than {GROUP_MESSAGES} messages");
+        }
+        let sender = short(sender);
+        self.by_key.insert(
+            key,
+            Known {
+                seq,
+                time_ms,
+                sender,
+            },
+        );
+        (self.last, self.latest_ms) = (seq, self.latest_ms.max(time_ms));
+        Ok(())
+    }
+
+    pub(super) fn seq(&self, key: u64) -> Option<u64> {
+        self.by_key.get(&key).map(|known| known.seq)
+    }
+
+    pub(super) fn has_change(&self, name: &str) -> bool {
+        self.seq(key_of_change(name)).is_some()
+    }
+
+    /// Whether the log has this message of this sender, and nobody has recalled it.
+    pub(super) fn may_edit(&self, key: u64, sender: &[u8]) -> bool {
+        let known = self.by_key.get(&key);
+        known.is_some_and(|known| {
+            known.sender == short(sender) && !self.recalled.contains(&known.seq)
+        })
+    }
+
+    /// Whether `version` is the newest one of the message, and lacks a file.
+    pub(super) fn is_incomplete(&self, message: u64, version: u64) -> bool {
+        self.seq(message).and_then(|seq| self.incomplete.get(&seq)) == Some(&version)
+    }
+
+    /// For each of these times, the first entry behind all that were said until then.
+    pub(super) fn first_seqs_after(&self, times_ms: BTreeSet<u64>) -> BTreeMap<u64, u64> {
+        let mut firsts: BTreeMap<u64, u64> = times_ms.into_iter().map(|ms| (ms, 1)).collect();
+        for known in self.by_key.values() {
+            if let Some((_, first)) = firsts.range_mut(known.time_ms..).next() {
+                *first = (*first).max(known.seq + 1);
+            }
+        }
+        let mut highest = 1;
+        for first in firsts.values_mut() {
+            highest = highest.max(*first);
+            *first = highest;
+        }
+        firsts
+    }
+
+    /// Adds those of the messages that the log lacks.
+    pub(super) fn append(&mut self, entries: &[NewEntry]) -> anyhow::Result<()> {
+        for entry in self.commit(entries)? {
+            self.remember(
+                entry.key,
+                self.last + 1,
+                entry.said_ms,
+                &entry.append.sender,
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Creates the group or changes a setting, unless an earlier import has made the change `name`.
+    pub(super) fn change(
+        &mut self,
+        name: &str,
+        said_ms: u64,
+        append: Append,
+    ) -> anyhow::Result<()> {
+        let entry = NewEntry {
+            key: key_of_change(name),
+            said_ms,
+            append,
+            ..NewEntry::default()
+        };
+        // A change to the current value makes no entry, so only the log knows the outcome.
+        match self.commit(&[entry])?.is_empty() {
+            true => Ok(()),
+            false => self.catch_up(),
+        }
+    }
+
+    /// Returns the entries that follow the last known one now.
+    fn commit<'e>(&mut self, entries: &'e [NewEntry]) -> anyhow::Result<Vec<&'e NewEntry>> {
+        for _ in 0..ATTEMPTS {
+            let lacking = entries.iter().filter(|entry| self.seq(entry.key).is_none());
+            let lacking: Vec<&NewEntry> = lacking.collect();
+            if lacking.is_empty() {
+                return Ok(lacking);
+            }
+            let history = AddHistory {
+                after: self.last,
+                entries: self.placed(&lacking)?,
+                ..AddHistory::default()
+            };
+            match self.propose(history) {
+                Err(fault) if fault.code == Code::Conflict => self.catch_up()?,
+                outcome => return Ok(outcome.map(|()| lacking)?),
+            }
+        }
+        bail!("members write into the group without a pause")
+    }
+
+    fn placed(&self, entries: &[&NewEntry]) -> Result<Vec<PastEntry>, Fault> {
+        let port = &self.services.cluster_port;
+        let keys = entries.iter().map(|entry| entry.key);
+        let new: BTreeMap<u64, u64> = keys.zip(self.last + 1..).collect();
+        let seq = |key: Option<u64>| key.and_then(|key| self.seq(key).or(new.get(&key).copied()));
+        let (hlc, node) = (port.stamp()?, port.node());
+        let place = |entry: &&NewEntry| {
+            let mut salt = [0; SALT_LEN];
+            port.random(&mut salt);
+            let append = Append {
+                id: MessageId { hlc, node }.to_bytes(),
+                client_msg_id: ClientMsgId::new(Hlc::from_parts(entry.said_ms, 0), entry.key)
+                    .to_bytes(),
+                salt: Bytes::copy_from_slice(&salt),
+                thread: seq(entry.thread).unwrap_or(0),
+                reply_to: seq(entry.reply_to).unwrap_or(0),
+                target: seq(entry.target).unwrap_or(0),
+                ..entry.append.clone()
+            };
+            PastEntry {
+                append: Some(append),
+                // An entry without a time would count as new, and none is from the future.
+                said_ms: entry.said_ms.min(hlc.millis()).max(1),
+                poll_closed: entry.is_poll_closed,
+            }
+        };
+        Ok(entries.iter().map(place).collect())
+    }
+
+    pub(super) fn propose(&self, history: AddHistory) -> Result<(), Fault> {
+        let (port, op) = (
+            &self.services.cluster_port,
+            command::Op::AddHistory(history),
+        );
+        wait(patiently(|| port.propose(self.group, op.clone()))).map(drop)
+    }
+}

@@ -1,0 +1,278 @@
+//! Adds the messages of one group, with their threads, edits and reactions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use folkmoot_ports::media::files;
+use folkmoot_wire::entry::APPEND_POLL;
+use folkmoot_wire::proto::{AddHistory, Append, Content, Kind, PastResponse, PollRules};
+use folkmoot_wire::{ObjectId, UserId, content, limits, text};
+use prost::Message as _;
+
+use super::Import;
+use super::content::{Contents, lacks_file};
+use super::log::{Log, NewEntry};
+use super::people::nick;
+use crate::format::{Message, MessageKind, key_of};
+
+/// Entries in one command, and their bytes. Other groups of the shard wait while it is applied.
+const BATCH: usize = 250;
+const BATCH_BYTES: usize = 256 * 1024;
+
+/// What the messages of a group have shown.
+#[derive(Default)]
+pub(super) struct Summary {
+    pub(super) added: u64,
+    pub(super) existing: u64,
+    /// Everybody who has written or reacted.
+    pub(super) participants: BTreeSet<UserId>,
+    /// The keys of the pinned messages.
+    pub(super) pins: Vec<u64>,
+}
+
+pub(super) struct Messages<'a, 'l> {
+    import: &'a Import<'a>,
+    log: &'l mut Log<'a>,
+    contents: Contents<'a>,
+    /// Retention would delete what is older, in milliseconds since 1970.
+    kept_since_ms: u64,
+    /// For each thread without a beginning, its first reply, which takes that place.
+    stand_ins: BTreeMap<u64, u64>,
+    waiting: Vec<NewEntry>,
+    waiting_bytes: usize,
+    waiting_files: Vec<(u64, Vec<ObjectId>)>,
+    waiting_responses: Vec<(u64, PastResponse)>,
+    summary: Summary,
+}
+
+fn key_if_any(id: &str) -> Option<u64> {
+    (!id.is_empty()).then(|| key_of(id))
+}
+
+impl<'a, 'l> Messages<'a, 'l> {
+    pub(super) fn new(import: &'a Import<'a>, log: &'l mut Log<'a>, kept_since_ms: u64) -> Self {
+        Self {
+            import,
+            contents: Contents::new(import, log.group),
+            // What retention has deleted must not return, also if the period is longer now.
+            kept_since_ms: kept_since_ms.max(log.cut_ms),
+            log,
+            stand_ins: BTreeMap::new(),
+            waiting: Vec::new(),
+            waiting_bytes: 0,
+            waiting_files: Vec::new(),
+            waiting_responses: Vec::new(),
+            summary: Summary::default(),
+        }
+    }
+
+    fn has(&self, key: u64) -> bool {
+        self.log.seq(key).is_some() || self.waiting.iter().any(|entry| entry.key == key)
+    }
+
+    /// In Matrix everybody can send an edit of any message, and readers ignore those of others.
+    fn may_edit(&self, key: u64, author: &str) -> bool {
+        let sender = self.import.people.user(author).map(|user| user.to_bytes());
+        let sender = sender.unwrap_or_default();
+        let is_it = |entry: &NewEntry| entry.key == key && entry.append.sender == sender;
+        self.log.may_edit(key, &sender) || self.waiting.iter().any(is_it)
+    }
+
+    pub(super) fn add(&mut self, message: &Message) -> anyhow::Result<()> {
+        self.import.progress.lock().messages += 1;
+        let (key, target) = (key_of(&message.id), key_if_any(&message.edits));
+        let counts = u64::from(target.is_none());
+        if message.id.is_empty() || message.time_ms == 0 {
+            self.import
+                .skip("message without an id or a time", &message.id);
+            return Ok(());
+        }
+        if self.has(key) {
+            self.summary.existing += counts;
+            self.thread_of(message, key);
+            self.add_missing_files(message, target.unwrap_or(key), key)?;
+        } else if target.is_some_and(|target| !self.may_edit(target, &message.author)) {
+            return Ok(());
+        } else if message.time_ms < self.kept_since_ms {
+            self.import
+                .skip("message that is older than retention allows", "");
+            return Ok(());
+        } else {
+            let content = self.contents.content(message)?;
+            if content.text.is_empty() {
+                self.import.skip("message without content", &message.id);
+                return Ok(());
+            }
+            let thread = self.thread_of(message, key);
+            if thread.is_none() && !message.thread.is_empty() && target.is_none() {
+                self.import.skip(
+                    "beginning of a thread: its first reply takes that place",
+                    &message.thread,
+                );
+            }
+            self.queue(message, (key, thread, target), &content);
+            self.summary.added += counts;
+        }
+        self.summary
+            .participants
+            .extend(self.import.people.user(&message.author));
+        if message.pinned {
+            self.summary.pins.push(key);
+        }
+        self.queue_responses(message, key);
+        if self.waiting.len().max(self.waiting_responses.len()) >= BATCH
+            || self.waiting_bytes >= BATCH_BYTES
+        {
+            self.flush()?;
+        }
+        Ok(())
+    }
+
+    /// The first message of the thread of a message; `None`: it begins one, or is in none.
+    fn thread_of(&mut self, message: &Message, key: u64) -> Option<u64> {
+        let named = key_if_any(&message.thread).filter(|_| message.edits.is_empty())?;
+        let first = match self.has(named) {
+            true => named,
+            false => *self.stand_ins.entry(named).or_insert(key),
+        };
+        (first != key).then_some(first)
+    }
+
+    /// Edits a message that an earlier import left without a file, if all its files arrive now.
+    fn add_missing_files(
+        &mut self,
+        version: &Message,
+        message: u64,
+        key: u64,
+    ) -> anyhow::Result<()> {
+        let repair = key_of(&format!("files of {}", version.id));
+        if !self.log.is_incomplete(message, key) || version.files.is_empty() || self.has(repair) {
+            return Ok(());
+        }
+        let content = self.contents.content(version)?;
+        if !lacks_file(&content.encode_to_vec().into()) {
+            self.queue(version, (repair, None, Some(message)), &content);
+        }
+        Ok(())
+    }
+
+    fn queue(
+        &mut self,
+        message: &Message,
+        (key, thread, target): (u64, Option<u64>, Option<u64>),
+        content: &Content,
+    ) {
+        let people = &self.import.people;
+        let author = people.get(&message.author);
+        let mentions = message.mentions.iter().filter_map(|id| people.user(id));
+        let append = Append {
+            kind: match message.kind {
+                _ if target.is_some() => Kind::Edit as i32,
+                _ if content.poll.is_some() => APPEND_POLL,
+                MessageKind::Message => Kind::Message as i32,
+                MessageKind::Action => Kind::Action as i32,
+                MessageKind::Notice => Kind::Notice as i32,
+            },
+            sender: author
+                .map(|author| author.user.to_bytes())
+                .unwrap_or_default(),
+            sender_name: match author {
+                Some(author) if message.name.is_empty() => author.nick.clone(),
+                _ => nick(&message.name),
+            },
+            body: content.encode_to_vec().into(),
+            mentions: mentions
+                .take(limits::MENTIONS_MAX)
+                .map(|user| user.to_bytes())
+                .collect(),
+            holds: content::holds(content),
+            poll: content.poll.as_ref().map(|poll| PollRules {
+                options: poll.options.len() as u32,
+                several: poll.several,
+                anonymous: poll.anonymous,
+                closes_at_ms: poll.closes_at_ms,
+            }),
+            ..Append::default()
+        };
+        self.waiting_bytes += append.encoded_len();
+        if !content.attachments.is_empty() {
+            self.waiting_files.push((key, files(&content.attachments)));
+        }
+        let reply_to =
+            key_if_any(&message.reply_to).filter(|key| target.is_none() && self.has(*key));
+        self.waiting.push(NewEntry {
+            key,
+            said_ms: message.time_ms,
+            append,
+            thread,
+            reply_to,
+            target,
+            is_poll_closed: message.poll.as_ref().is_some_and(|poll| poll.closed),
+        });
+    }
+
+    fn queue_responses(&mut self, message: &Message, key: u64) {
+        let mut different = BTreeSet::new();
+        for response in &message.responses {
+            let Some(user) = self.import.people.user(&response.person) else {
+                self.import
+                    .skip("reaction of an unknown person", &response.person);
+                continue;
+            };
+            let mut emoji = Vec::new();
+            for wanted in &response.emoji {
+                let clean = text::clean_name(wanted);
+                let fits = (1..=limits::EMOJI_MAX).contains(&clean.len())
+                    && emoji.len() < limits::REACTIONS_OF_MEMBER
+                    && (different.len() < limits::REACTIONS_OF_MESSAGE
+                        || different.contains(&clean));
+                if fits {
+                    different.insert(clean.clone());
+                    emoji.push(clean);
+                } else {
+                    self.import
+                        .skip("reaction beyond the limits of a message", wanted);
+                }
+            }
+            let choices = response
+                .choices
+                .iter()
+                .copied()
+                .take(*limits::POLL_OPTIONS.end());
+            let past = PastResponse {
+                seq: 0,
+                user: user.to_bytes(),
+                emoji,
+                choices: choices.collect(),
+            };
+            self.summary.participants.insert(user);
+            self.waiting_responses.push((key, past));
+        }
+    }
+
+    fn flush(&mut self) -> anyhow::Result<()> {
+        self.log.append(&std::mem::take(&mut self.waiting))?;
+        self.waiting_bytes = 0;
+        for (key, files) in self.waiting_files.drain(..) {
+            if let (Some(media), Some(seq)) = (&self.import.services.media, self.log.seq(key)) {
+                media.named(seq, files);
+            }
+        }
+        let responses = std::mem::take(&mut self.waiting_responses).into_iter();
+        let placed = responses.filter_map(|(key, response)| {
+            let seq = self.log.seq(key)?;
+            Some(PastResponse { seq, ..response })
+        });
+        for responses in placed.collect::<Vec<_>>().chunks(BATCH) {
+            self.log.propose(AddHistory {
+                responses: responses.to_vec(),
+                ..AddHistory::default()
+            })?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn finish(mut self) -> anyhow::Result<Summary> {
+        self.flush()?;
+        Ok(self.summary)
+    }
+}

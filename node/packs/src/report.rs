@@ -1,0 +1,99 @@
+//! What an import has done, and what it has left out.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+/// Examples that a report keeps for each reason.
+const EXAMPLES: usize = 5;
+/// Most reasons. Some come from the archive, and further ones count as one.
+const REASONS: usize = 50;
+/// Most characters of a reason or an example.
+const TEXT_MAX: usize = 200;
+
+/// What was left out, by the reason.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Skipped(BTreeMap<String, Cases>);
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+struct Cases {
+    count: u64,
+    examples: Vec<String>,
+}
+
+impl Skipped {
+    /// Counts one case. `example` may be empty.
+    pub(crate) fn add(&mut self, reason: &str, example: &str) {
+        self.add_cases(reason, 1, &[example.to_owned()]);
+    }
+
+    /// Adds the cases of another step.
+    pub fn merge(&mut self, other: &Self) {
+        for (reason, cases) in &other.0 {
+            self.add_cases(reason, cases.count, &cases.examples);
+        }
+    }
+
+    fn add_cases(&mut self, reason: &str, count: u64, examples: &[String]) {
+        let short = |text: &str| text.chars().take(TEXT_MAX).collect::<String>();
+        let mut reason = short(reason);
+        if self.0.len() >= REASONS && !self.0.contains_key(&reason) {
+            reason = "for other reasons".to_owned();
+        }
+        let cases = self.0.entry(reason).or_default();
+        cases.count = cases.count.saturating_add(count);
+        for example in examples.iter().map(|example| short(example)) {
+            let is_new = !example.is_empty() && !cases.examples.contains(&example);
+            if is_new && cases.examples.len() < EXAMPLES {
+                cases.examples.push(example);
+            }
+        }
+    }
+
+    /// One line for each reason.
+    #[must_use]
+    pub fn lines(&self) -> Vec<String> {
+        let line = |(reason, cases): (&String, &Cases)| match cases.examples.join(", ") {
+            examples if examples.is_empty() => format!("{} × {reason}", cases.count),
+            examples => format!("{} × {reason} ({examples})", cases.count),
+        };
+        self.0.iter().map(line).collect()
+    }
+}
+
+/// The result of an import.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Report {
+    pub people: Vec<PersonReport>,
+    pub groups: Vec<GroupReport>,
+    pub skipped: Skipped,
+}
+
+/// Who a person of the pack is in the cluster.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct PersonReport {
+    /// The id in the pack.
+    pub source: String,
+    pub name: String,
+    pub email: String,
+    /// `None`: only a real import creates this user.
+    pub user: Option<String>,
+    /// `account:NAME`, `sub:SUB`, `provider:ISSUER:SUB` or `nobody`. Empty: as before the import.
+    pub signs_in_as: String,
+    pub is_new: bool,
+    /// An import has created the account, and it has no password yet.
+    pub needs_password: bool,
+}
+
+/// What a group has received.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct GroupReport {
+    /// The id in the pack.
+    pub source: String,
+    pub id: String,
+    pub name: String,
+    /// Messages that this import has added.
+    pub added: u64,
+    /// Messages that the group already had.
+    pub existing: u64,
+}

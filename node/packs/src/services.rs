@@ -1,0 +1,194 @@
+//! The parts of a node that imports and exports use, for code that blocks.
+
+use std::fs::File;
+use std::io::BufWriter;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use bytes::Bytes;
+use folkmoot_outgoing::Caller;
+use folkmoot_ports::{ClusterPort, LogRange, MediaService};
+use folkmoot_sign_in::SignIn;
+use folkmoot_wire::limits::packs::PATIENCE;
+use folkmoot_wire::proto::{EntryHeader, GroupValue, SealedEntry, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+use tokio::runtime::Handle;
+use tokio::time::{Instant, sleep};
+
+use crate::format::key_of;
+
+const PAUSE: Duration = Duration::from_millis(200);
+
+/// The parts of a node that imports and exports use.
+pub struct Services {
+    pub cluster_port: Arc<dyn ClusterPort>,
+    pub media: Option<Arc<dyn MediaService>>,
+    pub sign_in: Arc<SignIn>,
+    /// Downloads the files that an archive names.
+    pub caller: Caller,
+    /// The issuer of the application's tokens.
+    pub realm: String,
+    /// The folder for temporary files, which have no name and end with the process.
+    pub folder: PathBuf,
+    /// Size of the largest file that the node takes, in bytes.
+    pub largest_file: u64,
+}
+
+/// Repeats a call while it fails for a passing reason. A new cluster, too, refuses new commands for
+/// some seconds.
+pub(crate) async fn patiently<T, F>(call: impl Fn() -> F) -> Result<T, Fault>
+where
+    F: Future<Output = Result<T, Fault>>,
+{
+    let end = Instant::now() + PATIENCE;
+    loop {
+        match call().await {
+            Err(fault) if is_passing(fault.code) && Instant::now() < end => sleep(PAUSE).await,
+            result => return result,
+        }
+    }
+}
+
+fn is_passing(code: Code) -> bool {
+    code.temporary() || code == Code::UnknownRequest
+}
+
+/// Waits for a future on a thread of `spawn_blocking`.
+pub(crate) fn wait<T>(future: impl Future<Output = T>) -> T {
+    Handle::current().block_on(future)
+}
+
+/// The number by which a group recognises a message: see [`key_of`].
+pub(crate) fn key_of_entry(header: &EntryHeader) -> u64 {
+    match header.client_msg_id.last_chunk() {
+        Some(key) if header.said_ms > 0 => u64::from_be_bytes(*key),
+        _ => key_of(&format!("entry {:x}", header.id)),
+    }
+}
+
+impl Services {
+    /// The source in the packs of this cluster. A restored cluster has the same one.
+    pub(crate) fn source(&self) -> String {
+        format!("folkmoot:{}", self.cluster_port.cluster())
+    }
+
+    /// How long the operator lets groups keep messages, in milliseconds; 0: for ever.
+    pub(crate) fn keep_ms(&self) -> u64 {
+        self.cluster_port.placement().retention_limits().keep_ms
+    }
+
+    pub(crate) fn temporary_file(&self) -> anyhow::Result<File> {
+        tempfile::tempfile_in(&self.folder).context("cannot create a file in the data folder")
+    }
+
+    pub(crate) fn spool(&self) -> anyhow::Result<BufWriter<File>> {
+        self.temporary_file().map(BufWriter::new)
+    }
+
+    pub(crate) async fn read_row(
+        &self,
+        group: GroupId,
+        key: RowKey,
+    ) -> Result<Option<row::Value>, Fault> {
+        match patiently(|| self.cluster_port.row_at_home(group, key)).await {
+            Err(fault) if fault.code == Code::NotFound => Ok(None),
+            read => Ok(read?.and_then(|row| row.value)),
+        }
+    }
+
+    pub(crate) fn row(&self, group: GroupId, key: RowKey) -> Result<Option<row::Value>, Fault> {
+        wait(self.read_row(group, key))
+    }
+
+    pub(crate) fn group(&self, group: GroupId) -> Result<Option<GroupValue>, Fault> {
+        Ok(match self.row(group, RowKey::Group)? {
+            Some(row::Value::Group(value)) => Some(value),
+            _ => None,
+        })
+    }
+
+    /// The rows of one kind, in the order of their keys.
+    pub(crate) fn rows(&self, group: GroupId, kind: RowKind) -> Rows<'_> {
+        Rows {
+            services: self,
+            group,
+            kind,
+            page: Vec::new().into_iter(),
+            next: Some(Bytes::new()),
+        }
+    }
+
+    /// Passes the entries behind `after` to `each`, without what has expired. Returns the seq of the
+    /// newest entry at the time of the call.
+    pub(crate) fn each_entry(
+        &self,
+        group: GroupId,
+        mut after: u64,
+        mut each: impl FnMut(&EntryHeader, &SealedEntry) -> anyhow::Result<()>,
+    ) -> anyhow::Result<u64> {
+        let head = wait(patiently(|| self.cluster_port.confirmed_head(group)))?;
+        let last = head.map_or(0, |head| head.seq);
+        while after < last {
+            let range = LogRange {
+                after,
+                before: last + 1,
+                limit: limits::PAGE_ENTRIES,
+                max_bytes: limits::PAGE_BYTES,
+                backward: false,
+                reader: None,
+            };
+            let (page, end) = wait(patiently(|| async move {
+                let page = self.cluster_port.log(group, range).await?;
+                match page.slice.covers.map(|covers| covers.to) {
+                    Some(end) if end > range.after => Ok((page, end)),
+                    _ => Err(Fault::new(
+                        Code::Unavailable,
+                        "this copy of the log is behind the home",
+                    )),
+                }
+            }))?;
+            for entry in page.entries() {
+                each(&entry.decode_header()?, entry)?;
+            }
+            after = end;
+        }
+        Ok(last)
+    }
+}
+
+/// Reads rows page by page.
+pub(crate) struct Rows<'a> {
+    services: &'a Services,
+    group: GroupId,
+    kind: RowKind,
+    page: std::vec::IntoIter<(RowKey, row::Value)>,
+    /// `None` after the last page.
+    next: Option<Bytes>,
+}
+
+impl Iterator for Rows<'_> {
+    type Item = Result<(RowKey, row::Value), Fault>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        loop {
+            if let Some(row) = self.page.next() {
+                return Some(Ok(row));
+            }
+            let after = self.next.take()?;
+            let (port, group, kind) = (&self.services.cluster_port, self.group, self.kind);
+            let read = || port.rows(group, Some(kind), after.clone(), limits::PAGE_ROWS);
+            let (rows, next) = match wait(patiently(read)) {
+                Ok(page) => page,
+                Err(fault) => return Some(Err(fault)),
+            };
+            let rows = rows.into_iter();
+            let rows =
+                rows.filter_map(|row| Some((RowKey::from_slice(&row.key).ok()?, row.value?)));
+            self.page = rows.collect::<Vec<_>>().into_iter();
+            self.next = (!next.is_empty()).then_some(next);
+        }
+    }
+}

@@ -1,0 +1,262 @@
+//! `import` and `group import`: turn an archive into a pack, and give it to a node.
+
+use std::fs::File;
+use std::io::{BufWriter, Seek, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
+use folkmoot_ops::AdminClient;
+use folkmoot_packs::convert::{self, Draft, Limits, Origin};
+use folkmoot_packs::{ImportStatus, Report};
+use serde_json::{Value, json};
+use tokio::task::block_in_place;
+use tokio::time::sleep;
+
+use super::output::{json_lines, note, out, printable};
+use super::table::{self, Column};
+
+const ORIGINS: [(&str, Origin, &str); 3] = [
+    (
+        "slack",
+        Origin::Slack,
+        "Import the export of a Slack workspace",
+    ),
+    (
+        "mattermost",
+        Origin::Mattermost,
+        "Import the bulk export of Mattermost",
+    ),
+    (
+        "matrix",
+        Origin::Matrix,
+        "Import rooms that Element has exported as JSON",
+    ),
+];
+const PEOPLE: &[Column] = &[
+    ("in the archive", "source"),
+    ("name", "name"),
+    ("e-mail", "email"),
+    ("signs in as", "signs_in_as"),
+    ("new", "is_new"),
+];
+/// How often to ask whether another import has ended, and how far this one is.
+const POLL: Duration = Duration::from_secs(1);
+const PROGRESS_EVERY: Duration = Duration::from_secs(10);
+
+fn with_archive(command: Command) -> Command {
+    let path = |name: &'static str| {
+        Arg::new(name)
+            .value_name("FILE")
+            .value_parser(value_parser!(PathBuf))
+    };
+    command
+        .arg(
+            path("file")
+                .required(true)
+                .help("The archive, or its unpacked folder"),
+        )
+        .arg(
+            path("map")
+                .long("map")
+                .help("Who people are here: lines such as ada@example.org,account:ada"),
+        )
+        .arg(path("links").long("links").help(
+            "Write a password link for each imported account without a password into this CSV file",
+        ))
+        .arg(Arg::new("source").long("source").value_name("NAME").help(
+            "Keep this archive apart from imports with another name, although their ids are equal",
+        ))
+        .arg(
+            Arg::new("dry_run")
+                .long("dry-run")
+                .action(ArgAction::SetTrue)
+                .help("Check the archive, show who its people would be, and change nothing"),
+        )
+}
+
+pub(super) fn command() -> Command {
+    let origins = ORIGINS.map(|(name, _, about)| with_archive(Command::new(name).about(about)));
+    Command::new("import")
+        .about("Import people, groups and messages from another chat. A second run adds only what is new")
+        .subcommand_required(true)
+        .subcommands(origins)
+}
+
+pub(super) fn group_command() -> Command {
+    with_archive(Command::new("import").about("Import a pack of `group export`, under a new id"))
+}
+
+pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let (name, args) = args.subcommand().context("unknown command")?;
+    let Some((_, origin, _)) = ORIGINS.iter().find(|(known, ..)| *known == name) else {
+        bail!("unknown command");
+    };
+    import(api, *origin, args).await
+}
+
+pub(super) async fn group(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    import(api, Origin::Folkmoot, args).await
+}
+
+async fn status(api: &AdminClient) -> anyhow::Result<ImportStatus> {
+    Ok(serde_json::from_value(api.get("/v1/imports").await?)?)
+}
+
+async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow::Result<()> {
+    let node = status(api).await?;
+    let mut draft = block_in_place(|| read(origin, args, &node))?;
+    let totals = draft.totals();
+    note!(
+        "the archive has {} people, {} groups and {} messages",
+        totals.people,
+        totals.groups,
+        totals.messages
+    );
+    if totals.expired > 0 {
+        note!(
+            "retention would delete {} of these messages at once, so the import leaves them out: see `folkmoot retention`",
+            totals.expired
+        );
+    }
+    // Questions about people come up before the long upload.
+    let mut report = send(
+        api,
+        "/v1/imports/people",
+        spool(|file| draft.write_people(file))?,
+    )
+    .await?;
+    let is_real = !args.get_flag("dry_run");
+    if is_real {
+        let pack = spool(|file| draft.write(file))?;
+        report = tokio::select! {
+            report = send(api, "/v1/imports", pack) => report?,
+            never = show_progress(api, totals.groups) => match never {},
+        };
+    }
+    report.skipped.merge(&draft.skipped);
+    let links = args.get_one::<PathBuf>("links").filter(|_| is_real);
+    if api.json {
+        let mut answer = json!(report);
+        answer["archive"] = json!(totals);
+        json_lines(&answer)?;
+    } else {
+        print(&report, is_real, links.is_some())?;
+    }
+    match links {
+        Some(path) => write_links(api, &report, path)
+            .await
+            .with_context(|| format!("--links {}", path.display())),
+        None => Ok(()),
+    }
+}
+
+fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Result<Draft> {
+    let limits = Limits {
+        largest_file: node.largest_file,
+        kept_since_ms: node.kept_since_ms,
+    };
+    let file = args
+        .get_one::<PathBuf>("file")
+        .context("name the archive")?;
+    let mut draft = convert::read(origin, file, limits)?;
+    if let Some(name) = args.get_one::<String>("source") {
+        draft.source += &format!("/{name}");
+    }
+    if let Some(map) = args.get_one::<PathBuf>("map") {
+        for name in draft.map(map)? {
+            note!("--map: the archive has no {name}");
+        }
+    }
+    Ok(draft)
+}
+
+fn spool(write: impl FnOnce(&mut dyn Write) -> anyhow::Result<()>) -> anyhow::Result<File> {
+    let mut file = tempfile::tempfile().context("cannot create a temporary file: set TMPDIR")?;
+    block_in_place(|| write(&mut BufWriter::new(&file)))?;
+    file.rewind()?;
+    Ok(file)
+}
+
+async fn send(api: &AdminClient, path: &str, pack: File) -> anyhow::Result<Report> {
+    // A node finishes an import whose command was interrupted.
+    if status(api).await?.is_running {
+        note!("the node still runs another import: waiting for its end");
+        while status(api).await?.is_running {
+            sleep(POLL).await;
+        }
+    }
+    Ok(serde_json::from_value(api.upload(path, pack).await?)?)
+}
+
+async fn show_progress(api: &AdminClient, groups: usize) -> std::convert::Infallible {
+    loop {
+        sleep(PROGRESS_EVERY).await;
+        if let Ok(now) = status(api).await {
+            note!(
+                "{} of {groups} groups, {} messages",
+                now.groups,
+                now.messages
+            );
+        }
+    }
+}
+
+fn print(report: &Report, is_real: bool, has_links: bool) -> anyhow::Result<()> {
+    if !is_real {
+        let people: Vec<Value> = report.people.iter().map(|person| json!(person)).collect();
+        table::print(PEOPLE, &people)?;
+    }
+    for group in &report.groups {
+        let (source, name) = (printable(&group.source), printable(&group.name));
+        let name = if name.is_empty() {
+            "a direct chat"
+        } else {
+            &name
+        };
+        let (id, added, existing) = (&group.id, group.added, group.existing);
+        out!("group {source} is now {id} ({name}): {added} new messages, {existing} were there")?;
+    }
+    for line in report.skipped.lines() {
+        out!("left out: {}", printable(&line))?;
+    }
+    let waiting = report
+        .people
+        .iter()
+        .filter(|person| person.needs_password)
+        .count();
+    if is_real && waiting > 0 && !has_links {
+        out!(
+            "{waiting} people need a password link: run the command again with --links FILE, or use the console"
+        )?;
+    }
+    Ok(())
+}
+
+async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow::Result<()> {
+    let mut options = File::options();
+    let mut file = options
+        .write(true)
+        .create(true)
+        .truncate(true)
+        .mode(0o600)
+        .open(path)?;
+    writeln!(file, "name,email,account,link")?;
+    for person in report.people.iter().filter(|person| person.needs_password) {
+        let user = person.user.as_deref().unwrap_or_default();
+        let made = api
+            .post(&format!("/v1/people/{user}/password-link"), &json!({}))
+            .await?;
+        let account = person.signs_in_as.trim_start_matches("account:");
+        let link = made["link"].as_str().unwrap_or_default();
+        let cells = [person.name.as_str(), &person.email, account, link].map(|cell| {
+            // A spreadsheet would run a name that begins like a formula.
+            let cell = printable(cell.trim_start_matches(['=', '+', '-', '@', '\t']));
+            format!("\"{}\"", cell.replace('"', "\"\""))
+        });
+        writeln!(file, "{}", cells.join(","))?;
+    }
+    Ok(())
+}

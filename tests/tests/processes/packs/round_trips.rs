@@ -1,0 +1,224 @@
+//! A group goes to another cluster, and people get their data.
+
+use std::fs;
+
+use folkmoot_client::{Carrier, NewGroup, NewPoll, Post};
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::{ALL, audited, download, messages, path, refusal, text, unzip};
+use crate::api::{App, PIXEL, answer};
+use crate::node::Node;
+use crate::people::{connect, runtime, until};
+
+/// What stays of messages in another cluster.
+fn content(messages: &[Value]) -> Vec<Value> {
+    let position = |seq: &Value| messages.iter().position(|message| message["seq"] == *seq);
+    let kept = messages
+        .iter()
+        .filter(|message| message["recalled"] == false);
+    let fields = kept.map(|message| {
+        let fields = ["time_ms", "sub", "name", "text", "edited"].map(|field| &message[field]);
+        json!([
+            fields,
+            position(&message["thread"]),
+            message["files"][0]["name"]
+        ])
+    });
+    fields.collect()
+}
+
+#[test]
+fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let [old, new] = ["old", "new"].map(|name| Node::start(&folder.path().join(name), &[], &[]));
+    let [pack, copy, export] =
+        ["pack.zip", "copy.zip", "bob.zip"].map(|name| folder.path().join(name));
+    runtime().block_on(async {
+        let app = App::new(&old, "shop", ALL);
+        let (ann, bob) = (
+            connect(&old, "ann", Carrier::Quic).await,
+            connect(&old, "bob", Carrier::Quic).await,
+        );
+        for (sub, name) in [("ann", "Ann"), ("bob", "Bob"), ("cy", "Cy")] {
+            app.user(sub, name).await;
+        }
+        let wanted = NewGroup {
+            name: "Tea".into(),
+            nick: "Ann".into(),
+            open: true,
+            history_from_join: true,
+            ..NewGroup::default()
+        };
+        let anns = ann.create_group(wanted).await.expect("made");
+        let (group, bobs) = (anns.id().to_string(), bob.group(anns.id()));
+        bobs.join("Bob").await.expect("open");
+        let first = anns.send("only Ann's words").await.expect("committed").seq;
+        let list = format!("/v1/groups/{group}/messages");
+        let upload = app.request(
+            Method::POST,
+            &format!("/v1/groups/{group}/files?name=dot.gif"),
+        );
+        let (_, file) = answer(upload.body(PIXEL)).await;
+        let as_bob = format!("{list}?as=sub:bob");
+        let (_, posted) = app
+            .post(
+                &as_bob,
+                json!({ "text": "<b>draft", "thread": first, "files": [file["id"]] }),
+            )
+            .await;
+        let edit = app
+            .patch(
+                &format!("{list}/{}?as=sub:bob", posted["seq"]),
+                json!({ "text": "<b>final" }),
+            )
+            .await;
+        assert!(edit.0 < 300, "{edit:?}");
+        let poll = anns
+            .post(Post::poll(NewPoll::new("When?", ["four", "five"])))
+            .await
+            .expect("committed")
+            .seq;
+        bobs.vote(poll, &[1]).await.expect("voted");
+        bobs.react(first, "👍", true).await.expect("reacted");
+        let regret = bobs.send("a regret").await.expect("committed").seq;
+        bobs.recall(regret).await.expect("recalled");
+        bobs.leave().await.expect("left");
+        let cy = connect(&old, "cy", Carrier::Quic).await;
+        cy.group(anns.id()).join("Cy").await.expect("open");
+
+        old.json(&["group", "export", "Tea", path(&pack)]);
+        let packed = unzip(&fs::read(&pack).expect("a pack"));
+        assert!(!String::from_utf8_lossy(&packed["groups/1/messages.jsonl"]).contains("regret"));
+        let report = new.json(&["group", "import", path(&pack)]);
+        let moved = text(&report["groups"][0]["id"]);
+        assert_eq!(
+            (&report["groups"][0]["added"], &report["skipped"]),
+            (&json!(3), &json!({})),
+            "{report}"
+        );
+        let there = App::new(&new, "shop", ALL);
+        let arrived = messages(&there, moved).await;
+        assert_eq!(content(&arrived), content(&messages(&app, &group).await));
+        // Another export has the same messages with the same ids, reactions and votes.
+        new.json(&["group", "export", moved, path(&copy)]);
+        let records = |pack: &std::collections::BTreeMap<String, Vec<u8>>| {
+            let lines = serde_json::Deserializer::from_slice(&pack["groups/1/messages.jsonl"])
+                .into_iter::<Value>();
+            let fields = lines.map(|line| {
+                let line = line.expect("JSON");
+                let response = &line["responses"][0];
+                json!([
+                    line["id"],
+                    line["edits"],
+                    line["poll"],
+                    line["files"],
+                    response["emoji"],
+                    response["choices"]
+                ])
+            });
+            fields.collect::<Vec<_>>()
+        };
+        let copied = unzip(&fs::read(&copy).expect("a pack"));
+        assert_eq!(records(&copied), records(&packed));
+        assert_eq!(copied["files/1-dot.gif"], packed["files/1-dot.gif"]);
+        let id = moved.parse().expect("an id");
+        let seq = arrived[0]["seq"].as_u64().expect("a seq");
+        for (sub, is_member, sees) in [
+            ("ann", true, true),
+            ("cy", true, false),
+            ("bob", false, false),
+        ] {
+            let client = connect(&new, sub, Carrier::Quic).await;
+            let message = client.group(id).message(seq).await;
+            assert_eq!(
+                (message.is_ok(), matches!(message, Ok(Some(_)))),
+                (is_member, sees),
+                "{sub}"
+            );
+        }
+
+        // Bob has left the group, and his export has it nevertheless, in both clusters.
+        for app in [&app, &there] {
+            let data = until("the group in Bob's export", || async {
+                let files = unzip(&download(app, "/v1/users/sub:bob/export").await);
+                let data: Value = serde_json::from_slice(&files["data.json"]).expect("JSON");
+                data["groups"][0]["group"]["left_ms"]
+                    .is_u64()
+                    .then_some((data, files))
+            });
+            let (data, files) = data.await;
+            let left = &data["groups"][0];
+            assert_eq!(
+                (text(&data["profile"]["name"]), text(&left["group"]["name"])),
+                ("Bob", "Tea")
+            );
+            assert_eq!(left["messages"][1]["text"], "<b>final", "{data}");
+            assert_eq!(
+                (
+                    &left["responses"][0]["emoji"],
+                    &left["responses"][1]["choices"]
+                ),
+                (&json!(["👍"]), &json!([1]))
+            );
+            assert!(
+                files.contains_key(text(&left["messages"][0]["files"][0]["path"])),
+                "{data}"
+            );
+            let page = String::from_utf8_lossy(&files["index.html"]);
+            assert!(page.contains("&lt;b&gt;final"), "{page}");
+            assert!(
+                !["Ann's words", "regret"]
+                    .iter()
+                    .any(|words| page.contains(words)),
+                "{page}"
+            );
+        }
+        let without_direct = App::new(&old, "directory", "users,read");
+        assert_eq!(without_direct.get("/v1/users/sub:bob/export").await.0, 403);
+
+        let own = App::with_key(&old, &old.at.token("ann"));
+        let page = unzip(&download(&own, "/v1/media/export").await).remove("index.html");
+        let page = String::from_utf8(page.expect("a page")).expect("UTF-8");
+        assert!(
+            page.contains("Ann's words") && !page.contains("final"),
+            "{page}"
+        );
+        let key = own
+            .request(Method::POST, "/v1/media/key")
+            .send()
+            .await
+            .expect("an answer");
+        let with_key = format!("/v1/media/export?key={}", key.text().await.expect("a key"));
+        assert_eq!(answer(own.without_key(Method::GET, &with_key)).await.0, 401);
+
+        for (sub, sees_others) in [("sub:ann", true), ("sub:cy", false), ("sub:bob", false)] {
+            old.json(&[
+                "user",
+                "export",
+                sub,
+                path(&export),
+                "--conversations",
+                "--all-groups",
+            ]);
+            let data = unzip(&fs::read(&export).expect("an export")).remove("data.json");
+            let data = String::from_utf8(data.expect("data")).expect("UTF-8");
+            assert_eq!(
+                data.contains("final") && data.contains("Ann's words"),
+                sees_others,
+                "{data}"
+            );
+            fs::remove_file(&export).expect("removed");
+        }
+        assert!(
+            refusal(&old, &["user", "export", "sub:nobody", path(&export)])
+                .contains("no such person")
+        );
+        assert!(!export.exists());
+    });
+    assert_eq!(
+        audited(&old, "person.export"),
+        ["app", "application", "machine"]
+    );
+    assert_eq!(audited(&old, "group.export"), ["machine"]);
+}
