@@ -50,13 +50,14 @@ test("a new user creates a group, invites two others, sends a photo, answers in 
   await mia.press("Invite people", ".above");
   await mia.sees("document.querySelector('.panel .button')", "the invitation");
   await shot("invite");
-  await mia.press("Back", ".panel");
-  await mia.click(".conversation-title");
-  for (const [sub, name] of [["ben", "Ben"], ["layla", "ليلى"]]) {
+  for (const [sub, count] of [["ben", 2], ["layla", 3]]) {
     await mia.write(sub, ".panel .inline-form .field");
     await mia.press("Add", ".panel");
-    await mia.reads(name, ".member-list");
+    await mia.sees(`document.querySelector(".conversation-head").textContent.includes("${count} members")`, "the new member");
   }
+  await mia.press("Back", ".panel");
+  await mia.click(".conversation-title");
+  await mia.reads("Ben", ".member-list");
   await shot("members");
   await mia.press("Back", ".panel");
 

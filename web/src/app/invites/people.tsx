@@ -9,6 +9,7 @@ import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, copy, tell } from "../parts/popover.tsx";
+import { AddMember } from "../people/add_member.tsx";
 import { useKnownPeople } from "../people/known.ts";
 import { words as peopleWords } from "../people/texts.ts";
 import { day, reason, short, t } from "../preferences.ts";
@@ -45,7 +46,7 @@ export function InvitePeople({ group }: { group: Group }) {
             </section>
           )}
           <Links group={group} isOpen={isOpen} links={invitations?.filter((one) => one.link !== undefined) ?? []} onChange={again} />
-          <Friends group={group} invited={new Set(invitations?.flatMap((one) => one.user ?? []))} onChange={again} />
+          <Friends group={group} mayAdd={isAdmin || settings?.rules.membersAdd === true} invited={new Set(invitations?.flatMap((one) => one.user ?? []))} onChange={again} />
         </>
       )}
     </div>
@@ -160,7 +161,7 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
   );
 }
 
-function Friends({ group, invited, onChange }: { group: Group; invited: ReadonlySet<string>; onChange: () => void }) {
+function Friends({ group, mayAdd, invited, onChange }: { group: Group; mayAdd: boolean; invited: ReadonlySet<string>; onChange: () => void }) {
   const { client } = useChat();
   const w = words();
   const [text, setText] = useState("");
@@ -173,6 +174,8 @@ function Friends({ group, invited, onChange }: { group: Group; invited: Readonly
     await group.invites.withdraw({ link: undefined, user });
     onChange();
   });
+  // A new user knows nobody yet, but may know names.
+  if (mayAdd && friends.length === 0 && text === "") return <section><h3>{t.addMember}</h3><p className="quiet">{t.addMemberHelp}</p><AddMember group={group} /></section>;
   return (
     <section>
       <h3>{peopleWords().known}</h3>
