@@ -627,6 +627,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (body.case === "bumps") return body.value.bumps.forEach((value) => this.#push({ case: "bump", value }));
     this.#background.checkTime();
     this.#tabs?.push(body);
+    if (body.case === "notesChanged") return this.emit("notes", body.value);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes = (body.value as { group?: Uint8Array }).group;
     if (bytes === undefined) return;

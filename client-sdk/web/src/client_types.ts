@@ -3,6 +3,7 @@ import type { Carrier } from "./carriers.ts";
 import type { ClusterName } from "./edges.ts";
 import type { FolkmootError } from "./errors.ts";
 import type { EdgeInfo, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
+import type { Notes } from "./gen/folkmoot/v1/notes_pb.ts";
 import type { Platform } from "./platform/platform.ts";
 import type { SocketConstructor } from "./session.ts";
 import type { Store } from "./store/store.ts";
@@ -83,6 +84,8 @@ export type ClientEvents = {
   edges: readonly EdgeInfo[];
   /** At most one event a second for a group, but a mention of this user is reported at once. */
   bump: Bumped;
+  /** Notes of an open group have changed. `Notebook` listens to this. */
+  notes: Notes;
   /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */
   opened: string;
   error: FolkmootError;

@@ -763,7 +763,7 @@ export class Group extends Emitter<GroupEvents> {
       const own = entry.sender !== "" && entry.sender === this.me;
       if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
       // A sender has read everything before the message. The server sends no cursor for this.
-      if (entry.header.countable && (own || this.#roster.cursors.has(entry.sender))) {
+      if (entry.header.countable && !entry.header.scheduled && (own || this.#roster.cursors.has(entry.sender))) {
         read = this.#roster.cursor(entry.sender, entry) || read;
       }
     }

@@ -30,6 +30,11 @@ export type {
 export type { Attendee, Meeting, MeetingEvents, Place } from "./meetings.ts";
 export type { ThreadPage, ThreadQuery } from "./messages.ts";
 export type { BanPage, Moderation } from "./moderation.ts";
+export type { Automerge } from "./notes/automerge.ts";
+export type { Note, NoteEvents, NoteStatus } from "./notes/note.ts";
+export { Notebook, type NotebookEvents } from "./notes/notebook.ts";
+export { moved, spliceBetween, type Splice } from "./notes/splice.ts";
+export type { NoteSummary, NoteWriter } from "./notes/summary.ts";
 export type { Outgoing, SendState } from "./outbox.ts";
 export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";
@@ -40,8 +45,10 @@ export type { PhonePushSettings, Push, PushRegistration, PushSettings, PushToken
 export { newPushKey, openPush, type OpenedPush, type PushClearing, type PushNotification } from "./push_key.ts";
 export type { Reaction } from "./responses.ts";
 export type { Cursor, Member } from "./roster.ts";
+export { Scheduled, type ScheduledMessage } from "./scheduled.ts";
 export type { SearchHit, SearchOptions, SearchPage } from "./search_pages.ts";
 export type { NotifyAbout, OwnSettings } from "./settings.ts";
+export { Stickers, stickerPost, type Sticker } from "./stickers.ts";
 export { Upload, type UploadEvents, type UploadOptions, type UploadState } from "./upload.ts";
 export type { Change, Message, View, ViewEvents } from "./view.ts";
 export { BrowserStore, type StoreOptions } from "./store/browser.ts";

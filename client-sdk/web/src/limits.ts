@@ -114,6 +114,11 @@ export const FORWARDS = 5;
 export const FORWARDED_OFTEN = 5;
 /** Attachments of a message. */
 export const ATTACHMENTS_MAX = 10;
+/** The kind of a message whose only attachment is a sticker. */
+export const STICKER_KIND = "folkmoot.sticker";
+/** Maximum size of a sticker in bytes, and of its sides in pixels. */
+export const STICKER_MAX = 1_048_576;
+export const STICKER_PIXELS = 1_024;
 /** Options of a poll. */
 export const POLL_OPTIONS_MIN = 2;
 export const POLL_OPTIONS_MAX = 12;

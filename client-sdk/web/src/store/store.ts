@@ -33,6 +33,8 @@ export interface Owner {
 const DRAFT = "draft ";
 /** The same for reactions. */
 const RESPONSES = "responses ";
+/** The same for notes. */
+const NOTE = "note ";
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
 
@@ -262,6 +264,20 @@ export abstract class Store {
     }, new Map<string, string>());
   }
 
+  /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
+  keepNote(key: string, text: string | undefined): Promise<void> {
+    return this.#keepText(NOTE + key, text);
+  }
+  /** @internal Returns those whose keys begin like this. */
+  async notes(prefix: string): Promise<ReadonlyMap<string, string>> {
+    await this.written;
+    return this.#database.read(async (db) => {
+      const notes = new Map<string, string>();
+      for (const [key, bytes] of await db.values(NOTE + prefix)) notes.set(key.slice(NOTE.length), new TextDecoder().decode(await this.#unseal(bytes)));
+      return notes;
+    }, new Map<string, string>());
+  }
+
   /** @internal Keeps a message, or its new state. */
   keepMessage(message: KeptMessage): Promise<void> {
     if (!this.#orders.has(message.id)) this.#newMessages.add(message.id);
@@ -427,7 +443,7 @@ export abstract class Store {
     const run = async (db: Tables): Promise<void> => {
       await db.setValue(key, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: key.startsWith(DRAFT), deletes: text === undefined, run };
+    return { name: key, isOnlyCopy: key.startsWith(DRAFT) || key.startsWith(`${NOTE}unsent`), deletes: text === undefined, run };
   }
 
   #keepText(key: string, text: string | undefined): Promise<void> {
