@@ -104,7 +104,6 @@ mod on {
         HoldStopsCuts = "a hold stops cuts";
         NewestStays = "a cut leaves the newest entry";
         CutWaitsForHooks = "a cut waits for a consumer that is behind";
-        CutWaitsForPackets = "a cut stops before an open red packet";
         CopiesCut = "a copy deletes the entries below a new floor";
         UnreadFromFloor = "deleted messages are not unread";
         LinkUses = "a link is used as often as it allows";

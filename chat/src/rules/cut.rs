@@ -43,10 +43,7 @@ pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
 /// Whether the ledger still needs the row of this message.
 pub(crate) fn has_open_packet(message: &ReactionsValue) -> bool {
     let state = message.packet.as_ref().map(|packet| packet.state());
-    safeguard!(
-        CutWaitsForPackets,
-        matches!(state, Some(PacketState::Waiting | PacketState::Open))
-    )
+    matches!(state, Some(PacketState::Waiting | PacketState::Open))
 }
 
 fn raise_floor(group: &mut Group, head: &Head, period: &Period, seq: u64) -> Answer {

@@ -244,10 +244,10 @@ export class Group extends Emitter<GroupEvents> {
    * or too many messages wait, the result has the state `failed`.
    */
   send(
-    text: string, options: { action?: boolean; mentions?: readonly string[]; mentionsAll?: boolean; replyTo?: number; thread?: number } = {},
+    text: string, options: { action?: boolean; mentions?: readonly string[]; mentionsAll?: boolean; replyTo?: number; thread?: number; keepFor?: number | undefined } = {},
   ): Outgoing {
-    const { action = false, mentions = [], mentionsAll, replyTo, thread } = options;
-    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll });
+    const { action = false, mentions = [], mentionsAll, replyTo, thread, keepFor } = options;
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll, keepFor });
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands(): Promise<readonly SlashCommand[]> {

@@ -156,6 +156,7 @@ impl Store for Disk {
         self.oracle.trace.write(self.machine, &kept);
         self.oracle.appenders.look(self.machine, &kept);
         self.oracle.texts.look(&kept);
+        self.oracle.retention.look(self.machine, &kept);
         let raft = |op: &Op| {
             matches!(
                 op,

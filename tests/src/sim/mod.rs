@@ -25,6 +25,7 @@ pub mod clock;
 mod counted;
 pub mod disk;
 pub mod draw;
+pub mod expiring;
 pub mod failure;
 pub mod faults;
 pub mod findings;

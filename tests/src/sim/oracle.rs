@@ -8,6 +8,7 @@ use super::invariants::appenders::Appenders;
 use super::invariants::cursors::Cursors;
 use super::invariants::events::Events;
 use super::invariants::leases::Leases;
+use super::invariants::retention::Retention;
 use super::plan::Plan;
 use super::sometimes::Sometimes;
 use super::texts::Texts;
@@ -24,6 +25,7 @@ pub struct Oracle {
     pub cursors: Arc<Cursors>,
     pub events: Arc<Events>,
     pub leases: Arc<Leases>,
+    pub retention: Arc<Retention>,
     pub texts: Arc<Texts>,
 }
 
@@ -51,6 +53,10 @@ impl Oracle {
             leases: Arc::new(Leases::new(
                 plan,
                 findings.under("leases"),
+                sometimes.clone(),
+            )),
+            retention: Arc::new(Retention::new(
+                findings.under("retention"),
                 sometimes.clone(),
             )),
             texts: Arc::default(),

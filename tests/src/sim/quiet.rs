@@ -19,6 +19,7 @@ use tokio::time::{Instant, sleep};
 
 use super::book::Book;
 use super::counted;
+use super::invariants::retention::Purpose;
 use super::machine::Machine;
 use super::person::Person;
 use super::present;
@@ -294,10 +295,18 @@ pub struct Home {
     pub head: Head,
 }
 
+/// The homes of the groups that keep their whole logs.
+#[must_use]
+pub fn homes(world: &World) -> Vec<(GroupId, Home)> {
+    let mut homes = all_homes(world);
+    homes.retain(|(group, _)| Purpose::of(group).is_none());
+    homes
+}
+
 /// The home of every group, according to the voter that has applied most. A group with
 /// two homes is in the list twice.
 #[must_use]
-pub fn homes(world: &World) -> Vec<(GroupId, Home)> {
+pub fn all_homes(world: &World) -> Vec<(GroupId, Home)> {
     let placement = placement(world).unwrap_or_default();
     let mut homes = Vec::new();
     for shard in placement.shards() {

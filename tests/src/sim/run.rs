@@ -14,6 +14,7 @@ use tokio::runtime::{Builder, RngSeed};
 use tokio::time::{Instant, timeout};
 
 use super::book::Outcome;
+use super::expiring::Expiring;
 use super::findings::Finding;
 use super::invariants::End;
 use super::oracle::Oracle;
@@ -151,13 +152,15 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     let Crowd { people, groups } = workload::gather(plan, &world, oracle)
         .await
         .context("the people")?;
+    let expiring = Expiring::start(plan.seed, &world, &oracle.retention).await;
+    let expiring = expiring.context("the expiring groups")?;
     let watchers = Watchers::start(&world, &people);
     let crowd = Crowd {
         people,
         groups: Arc::clone(&groups),
     };
     let busy = workload::start(crowd, plan.steps, &world.weather);
-    let suffering = Suffering::new(&mut world, oracle, &groups);
+    let suffering = Suffering::new(&mut world, oracle, &groups, expiring);
     suffering.all(&plan.faults).await.context("the faults")?;
     let mut people = Vec::new();
     for person in busy {
@@ -176,6 +179,7 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     End::new(&world, oracle, &groups).check();
     let findings = oracle.findings.under("bumps");
     watchers.check(&world, &mut people, &findings).await;
+    oracle.retention.all_expire(&world).await;
     Ok(())
 }
 

@@ -37,6 +37,10 @@ states! {
     Lied = "a disk changed what was written";
     /// ...and a node found and repaired it.
     LieMended = "a changed value was found and repaired";
+    /// Entries expired, and a node deleted them.
+    LogCut = "a log was cut";
+    /// A leader recalled a message because of its timer.
+    TimerEnded = "a timer ended";
     /// A group had a new home at the end.
     Rehomed = "a group moved";
     /// A client's device lost records that need no sync.

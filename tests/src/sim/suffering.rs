@@ -7,8 +7,9 @@ use std::time::Duration;
 
 use anyhow::Context;
 use folkmoot_storage::Crash;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until};
 
+use super::expiring::{self, Expiring};
 use super::faults::{Fault, Planned};
 use super::invariants::bounds;
 use super::lies::Lie;
@@ -27,6 +28,7 @@ pub struct Suffering<'a> {
     world: &'a mut World,
     oracle: &'a Oracle,
     operator: Operator<'a>,
+    expiring: Option<Expiring>,
     /// Faults that have begun and not ended.
     now: Vec<Fault>,
     /// Machines with a failing disk.
@@ -43,11 +45,17 @@ pub struct Suffering<'a> {
 
 impl<'a> Suffering<'a> {
     /// Without any fault.
-    pub fn new(world: &'a mut World, oracle: &'a Oracle, groups: &'a [Made]) -> Self {
+    pub fn new(
+        world: &'a mut World,
+        oracle: &'a Oracle,
+        groups: &'a [Made],
+        expiring: Option<Expiring>,
+    ) -> Self {
         Self {
             world,
             oracle,
             operator: Operator::new(oracle, groups),
+            expiring,
             now: Vec::new(),
             disks: BTreeSet::new(),
             cut: BTreeSet::new(),
@@ -74,6 +82,7 @@ impl<'a> Suffering<'a> {
                 false => self.end(fault).await,
             };
             done.with_context(|| fault.to_string())?;
+            self.step_expiring();
             self.operate().await?;
         }
         let over = Instant::now();
@@ -132,10 +141,20 @@ impl<'a> Suffering<'a> {
                 biased;
                 () = sleep_until(at) => return,
                 failed = self.world.failed.recv() => failed,
+                () = sleep(expiring::STEP), if self.expiring.is_some() => {
+                    self.step_expiring();
+                    continue;
+                }
             };
             if let Some(failed) = failed {
                 self.ended(failed).await;
             }
+        }
+    }
+
+    fn step_expiring(&mut self) {
+        if let Some(expiring) = &mut self.expiring {
+            expiring.step(self.world);
         }
     }
 

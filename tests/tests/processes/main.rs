@@ -54,6 +54,7 @@ mod raw;
 mod recalls;
 mod released;
 mod replay;
+mod retention;
 mod roaming;
 mod roles;
 mod rows;

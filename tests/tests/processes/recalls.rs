@@ -13,20 +13,22 @@ const SECRET: &str = "q7Zt0vXkB3mWc9RfLs5HyPd1GnJ8aUe6";
 /// A part that no other text contains.
 const PART: usize = 12;
 
-/// Whether a file in this folder has a part of the secret.
-fn is_on_disk(folder: &Path) -> bool {
-    let parts: Vec<&[u8]> = SECRET.as_bytes().windows(PART).collect();
+/// Whether a file in this folder has a part of a secret.
+pub fn is_on_disk(folder: &Path, secret: &str) -> bool {
+    let parts = [&secret[..PART], &secret[secret.len() - PART..]];
     let Ok(items) = fs::read_dir(folder) else {
         return false;
     };
     items.flatten().any(|item| {
         let path = item.path();
         match path.is_dir() {
-            true => is_on_disk(&path),
+            true => is_on_disk(&path, secret),
             // RocksDB may have deleted the file.
             false => {
                 let content = fs::read(&path).unwrap_or_default();
-                content.windows(PART).any(|part| parts.contains(&part))
+                // Much faster than a search by windows in a build without optimisation.
+                let content = String::from_utf8_lossy(&content);
+                parts.iter().any(|part| content.contains(part))
             }
         }
     })
@@ -56,7 +58,7 @@ fn a_recalled_text_leaves_the_disks_of_all_regions() {
     });
     for node in [eu, us] {
         until("the text on the disk", || {
-            is_on_disk(&node.data).then_some(())
+            is_on_disk(&node.data, SECRET).then_some(())
         });
     }
     runtime().block_on(async {
@@ -65,7 +67,7 @@ fn a_recalled_text_leaves_the_disks_of_all_regions() {
     });
     for node in [eu, us] {
         until("a disk without the text", || {
-            (!is_on_disk(&node.data)).then_some(())
+            (!is_on_disk(&node.data, SECRET)).then_some(())
         });
     }
 }

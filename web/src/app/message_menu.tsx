@@ -80,7 +80,7 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
       items={[
         { icon: "reply", text: t.reply, run: () => actions.reply(message) },
         { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) },
-        packet === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
+        packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
         text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
         messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
         actions.select !== undefined && thread === undefined && { icon: "select", text: t.select, run: () => actions.select?.(message) },

@@ -96,6 +96,15 @@ impl Consumer for Events {
         true
     }
 
+    async fn lost(&self, group: &GroupId, up_to: u64) -> Result<(), Fault> {
+        // No history lasts as long as a cut waits for a consumer.
+        let heard = self.heard.lock().get(group).map_or(0, Vec::len);
+        let what =
+            || format!("events of {group} up to {up_to} were deleted, after {heard} arrived");
+        self.findings.check(heard as u64 >= up_to, what);
+        Ok(())
+    }
+
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {
         let (wait, fails_at) = {
             let mut draw = self.draw.lock();

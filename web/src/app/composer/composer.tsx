@@ -1,9 +1,9 @@
 /** Where the user writes: with Markdown, emoji, mentions, and a draft that survives a reload. */
 import { Suspense, useEffect, useImperativeHandle, useLayoutEffect, useRef, useState, type KeyboardEvent, type Ref } from "react";
 import { useChat } from "../chat.ts";
-import { useMayMentionAll } from "../group/live.ts";
+import { useMayMentionAll, useSettings } from "../group/live.ts";
 import { useMute } from "../group/muted.ts";
-import { useSlowMode } from "../group/slow.ts";
+import { lengthInWords, useSlowMode } from "../group/slow.ts";
 import { hasScreenKeyboard, TOUCH, useEvents, useMedia } from "../hooks.ts";
 import { hasFocus, isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
@@ -24,6 +24,7 @@ import { afterEdit, mentionedIn, mentionsEverybody } from "./mentions.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
+const ExpiryDialog = lazyPart(() => import("../group/expiry.tsx"), "ExpiryDialog");
 const LinkDraft = lazyPart(() => import("../links/card.tsx"), "LinkDraft");
 const NewPacketDialog = lazyPart(() => import("../packets/new_packet.tsx"), "NewPacketDialog");
 const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
@@ -56,6 +57,10 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const { client, drafts, hasFiles, names, uploads } = chat;
   const mute = useMute(group);
   const slow = useSlowMode(group);
+  const period = useSettings(group)?.keepFor ?? 0;
+  /** Of the next message, in milliseconds; 0: it has none. */
+  const [timer, setTimer] = useState(0);
+  const [isTiming, setTiming] = useState(false);
   const mayMentionAll = useMayMentionAll(group);
   useEvents(uploads, "change", "progress");
   const hasTouch = useMedia(TOUCH);
@@ -171,6 +176,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     drafts.update(key, { picked: picked.slice(-MENTIONS_MOST) });
   };
   const sent = (): void => {
+    setTimer(0);
     onAbout(undefined);
     onSent();
     chat.onSent();
@@ -198,6 +204,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     const members = [...group.members.values()].flatMap(({ user, nick }) => [{ user, nick }, { user, nick: names.known(user) ?? "" }]);
     const isAction = wanted.startsWith("/me ");
     const more = {
+      keepFor: timer,
       mentions: mentionedIn(text, members, drafts.get(key)?.picked ?? []).slice(0, MENTIONS_MOST),
       mentionsAll: mayMentionAll && mentionsEverybody(text, members, drafts.get(key)?.picked ?? []),
       ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }),
@@ -219,7 +226,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
 
   const ask = (poll: NewPoll): void => {
-    group.post({ poll, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
+    group.post({ poll, keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
     sent();
   };
   const endRecording = (): void => {
@@ -229,7 +236,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const sendVoice = (file: File, options: UploadOptions): void => {
     endRecording();
     uploads.add(group, thread, [file], options);
-    uploads.send(group, { ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
+    uploads.send(group, { keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
     sent();
   };
 
@@ -268,6 +275,9 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); void send(); }}>
       {mute !== undefined && <p className="composer-muted" role="status"><Icon name="clock" size={16} />{mute}</p>}
       {mute === undefined && slow !== undefined && <p className="composer-muted"><Icon name="clock" size={16} />{slow.words}</p>}
+      {timer + period > 0 && (
+        <p className="composer-muted is-expiry" role="status"><Icon name="clock" size={16} />{timer > 0 ? t.nextDisappears(lengthInWords(timer)) : t.allDisappear(lengthInWords(period))}</p>
+      )}
       {about !== undefined && (
         <div className="about">
           <Icon name={isEdit ? "edit" : "reply"} size={18} />
@@ -326,11 +336,13 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           items={[
             hasFiles && { icon: "clip", text: t.attach, run: () => picker.current?.click() },
             { icon: "poll", text: t.newPoll, run: () => setAsking(true) },
+            { icon: "clock", text: t.disappearing, run: () => setTiming(true) },
             thread === undefined && { icon: "packet", text: t.newPacket, run: () => setGiving(true) },
           ]}
         />
       )}
       {isGiving && <Suspense><NewPacketDialog group={group} onSent={onSent} onClose={() => setGiving(false)} /></Suspense>}
+      {isTiming && <Suspense><ExpiryDialog group={group} timer={timer} onTimer={setTimer} onClose={() => setTiming(false)} /></Suspense>}
       {isAsking && <Suspense><NewPollDialog place={key} onPost={ask} onClose={() => setAsking(false)} /></Suspense>}
       {emoji !== undefined && <EmojiPopover anchor={emoji} onPick={(one) => { setEmoji(undefined); insert(one); }} onClose={() => setEmoji(undefined)} />}
     </form>

@@ -1,9 +1,10 @@
 /** Says what somebody has changed in a group. */
 import { t } from "../preferences.ts";
 import type { SettingsChange } from "../sdk.ts";
+import { lengthInWords } from "./slow.ts";
 
 export function changeInWords(by: string, change: SettingsChange | undefined): string {
-  const { name, topic, announcement, pin, unpin, open, memberCap, rules, picture } = change ?? {};
+  const { name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepFor } = change ?? {};
   const parts = [
     name !== undefined && t.group.named(by, name),
     topic !== undefined && t.group.newTopic(by, topic),
@@ -13,6 +14,7 @@ export function changeInWords(by: string, change: SettingsChange | undefined): s
     unpin !== undefined && t.group.didUnpin(by),
     open !== undefined && t.group.opened(by, open),
     memberCap !== undefined && t.group.capped(by, memberCap),
+    keepFor !== undefined && t.events.period(by, keepFor > 0 ? lengthInWords(keepFor) : undefined),
     rules !== undefined && t.group.ruled(by, rules.adminsPost),
   ].filter((part) => part !== false);
   return parts.length === 0 ? t.events.profile(by) : parts.join(" · ");

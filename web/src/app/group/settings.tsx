@@ -8,6 +8,7 @@ import { reason, t } from "../preferences.ts";
 import { Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { WebhooksAndBots } from "./bots.tsx";
+import { PeriodChoice } from "./expiry.tsx";
 import { useRole, useSettings } from "./live.ts";
 import { Moderation } from "./moderation.tsx";
 
@@ -47,6 +48,7 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
       {isAdmin && <WebhooksAndBots group={group} />}
       {isAdmin && !isOwner && <p className="quiet">{t.group.onlyOwner}</p>}
       <WhoMay settings={settings} isOwner={isOwner} set={set} />
+      <PeriodChoice group={group} />
       <button className="group-id" onClick={() => void copy(group.id)} title={t.copyId}><span>{t.groupIdLabel}</span><code>{group.id}</code></button>
       {isOwner && <button className="button is-quiet is-bad" onClick={() => setAsks(true)}>{t.group.dissolve}</button>}
       {asks && <Confirm title={t.group.dissolveSure(title)} help={t.group.dissolveHelp} action={t.group.dissolve} onClose={() => setAsks(false)} onConfirm={dissolve} />}

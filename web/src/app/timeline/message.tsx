@@ -18,7 +18,7 @@ import { Icon, type IconName } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { anchorOf } from "../parts/popover.tsx";
 import { PollCard } from "../polls/poll.tsx";
-import { clock, moment, short, t } from "../preferences.ts";
+import { clock, dayAndTime, moment, short, t } from "../preferences.ts";
 import { pollOf, type Entry, type Group, type Message, type Outgoing } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
 import { receiversOf } from "./readers.ts";
@@ -101,6 +101,7 @@ function ShownMessage(props: MessageProps) {
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
         {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
+        {message.disappears !== undefined && <p className="forwarded is-timer"><Icon name="clock" size={16} />{t.disappearsAt(dayAndTime(message.disappears))}</p>}
         {forwarded > 0 && <Forwarded />}
         <Attachments group={group} files={attachments} message={message} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
