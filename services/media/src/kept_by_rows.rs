@@ -1,5 +1,5 @@
-//! Files that stay although no entry names them: the picture of a user, the stickers of a group, and
-//! the attachments of scheduled messages.
+//! Files that stay although no entry names them: the picture of a user, the picture and the stickers
+//! of a group, and the attachments of scheduled messages.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -30,6 +30,8 @@ impl Media {
         let mut kept = self.sticker_files(group).await?;
         if group.self_user().is_some() {
             kept.extend(self.picture_of_user(group).await?);
+        } else {
+            kept.extend(self.picture_of_group(group).await?);
         }
         let uploaders = found.iter().map(|(_, record)| &record.user);
         let uploaders = uploaders.filter_map(|user| UserId::from_slice(user).ok());
@@ -39,6 +41,15 @@ impl Media {
         }
         found.retain(|(file, _)| !kept.contains(file));
         Ok(found)
+    }
+
+    /// The entry that set the picture may have expired.
+    async fn picture_of_group(&self, group: GroupId) -> Result<Option<ObjectId>, Fault> {
+        let row = self.cluster_port.row_at_home(group, RowKey::Group).await?;
+        Ok(match row.and_then(|row| row.value) {
+            Some(row::Value::Group(value)) => ObjectId::from_slice(&value.picture).ok(),
+            _ => None,
+        })
     }
 
     pub(crate) async fn sticker_files(&self, group: GroupId) -> Result<Vec<ObjectId>, Fault> {
