@@ -7,6 +7,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { notices } from "../client-sdk/web/scripts/notices.mjs";
+import { copyAutomerge } from "./automerge.mjs";
 import { writeEmoji } from "./emoji.mjs";
 import { buildConsole } from "./build_console.mjs";
 
@@ -46,6 +47,7 @@ for (const file of needed) {
 const start = [...needed, join(app, "style.css"), "src/app/public/index.html"].reduce((sum, file) => sum + compressed(file), 0);
 if (start > START_MOST) throw new Error(`the app loads ${start} bytes at its start, but at most ${START_MOST} are allowed`);
 console.log(`The app loads ${start} bytes at its start.`);
+copyAutomerge(app);
 for (const file of writeEmoji(app)) made.metafile.inputs[file] = {};
 for (const name of readdirSync("src/app/public")) copyFileSync(join("src/app/public", name), join(app, name));
 writeFileSync(join(app, "licenses.txt"), notices(root, made.metafile).replace(/^\/\*!\n|\*\/\n$/g, ""));

@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { notices } from "../client-sdk/web/scripts/notices.mjs";
+import { copyAutomerge } from "./automerge.mjs";
 import { writeEmoji } from "./emoji.mjs";
 
 const root = dirname(fileURLToPath(import.meta.url));
@@ -31,6 +32,7 @@ const { metafile } = await build({
 for (const file of ["route.ts", "session.ts", "appearance.ts"]) {
   if (`src/app/${file}` in metafile.inputs) throw new Error(`a component imports ${file}, which only the app may use: see host.ts`);
 }
+copyAutomerge(out);
 for (const file of writeEmoji(out)) metafile.inputs[file] = {};
 writeFileSync(join(out, "licenses.txt"), notices(root, metafile).replace(/^\/\*!\n|\*\/\n$/g, ""));
 

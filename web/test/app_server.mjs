@@ -9,7 +9,7 @@ import { dist, realNode } from "./bundle.mjs";
 
 const TYPES = {
   ".html": "text/html; charset=utf-8", ".js": "text/javascript", ".css": "text/css", ".json": "application/json", ".svg": "image/svg+xml",
-  ".png": "image/png", ".txt": "text/plain; charset=utf-8", ".webmanifest": "application/manifest+json",
+  ".png": "image/png", ".wasm": "application/wasm", ".txt": "text/plain; charset=utf-8", ".webmanifest": "application/manifest+json",
 };
 
 export class AppServer {
@@ -18,11 +18,8 @@ export class AppServer {
 
   /** `options` are those of the node. With `accounts`, the node's `url` is that of this server. */
   static async start({ accounts = false, flags = [], ...options } = {}, port = 0) {
-    const server = new AppServer();
     const { RealNode } = await realNode();
-    server.http = createServer((request, response) => server.#answer(request, response));
-    server.http.on("upgrade", (request, socket, head) => server.#pass(request, socket, head));
-    await new Promise((resolve) => server.http.listen(port, "127.0.0.1", resolve));
+    const server = await AppServer.#listen(port);
     // Passkeys need a name.
     const origin = `http://${accounts ? "localhost" : "127.0.0.1"}:${server.http.address().port}`;
     server.url = `${origin}/`;
@@ -32,9 +29,29 @@ export class AppServer {
       server.http.close();
       throw error;
     }
-    // The files must load under the node's own policy.
-    server.policy = (await fetch(`http://${server.node.local}/`)).headers.get("content-security-policy");
+    return server.#takePolicy();
+  }
+
+  /** Serves the app for a node that already runs, with this port for plain HTTP. */
+  static async before(port) {
+    const server = await AppServer.#listen(0);
+    server.url = `http://127.0.0.1:${server.http.address().port}/`;
+    server.node = { local: `127.0.0.1:${port}`, stop() {} };
+    return server.#takePolicy();
+  }
+
+  static async #listen(port) {
+    const server = new AppServer();
+    server.http = createServer((request, response) => server.#answer(request, response));
+    server.http.on("upgrade", (request, socket, head) => server.#pass(request, socket, head));
+    await new Promise((resolve) => server.http.listen(port, "127.0.0.1", resolve));
     return server;
+  }
+
+  /** The files must load under the node's own policy. */
+  async #takePolicy() {
+    this.policy = (await fetch(`http://${this.node.local}/`)).headers.get("content-security-policy");
+    return this;
   }
 
   #answer(request, response) {

@@ -44,7 +44,7 @@ export class Scheduled {
    * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
    * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
    */
-  async add(post: Omit<Post, "poll" | "preview">, time: number, id: bigint = newDevice()): Promise<bigint> {
+  async add(post: Omit<Post, "poll" | "preview" | "keepFor">, time: number, id: bigint = newDevice()): Promise<bigint> {
     const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0 } = post;
     const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: undefined, contentKind: kind, data }));
     const message = { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread) };

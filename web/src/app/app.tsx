@@ -8,6 +8,7 @@ import { useWatchedFriends } from "./friends/contacts.ts";
 import { PHONE } from "./hooks.ts";
 import { useParser } from "./markup.ts";
 import { useNotifications } from "./notifications.ts";
+import { useUnsentNotes } from "./notes/resume.ts";
 import { Boundary } from "./parts/boundary.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { lazyPart } from "./parts/lazy.ts";
@@ -34,6 +35,7 @@ export function App() {
   useParser();
   useNotifications();
   useRemovals();
+  useUnsentNotes();
   useTypingAnywhere();
   useWatchedFriends("conversations", conversations.flatMap(({ peer }) => peer ?? []));
 

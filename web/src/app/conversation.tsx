@@ -150,6 +150,7 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
       </button>
       <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />
       <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />
+      <IconButton icon="note" label={t.notes} aria-pressed={route.panel?.startsWith("note") === true} onClick={() => toggle("notes")} />
       <IconButton icon="people" className="no-phone" label={t.members} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />
       {conversation !== undefined && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}
       {menu.shown}

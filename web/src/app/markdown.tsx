@@ -5,6 +5,8 @@
 import { createElement, Fragment, memo, type ReactNode } from "react";
 import { mayHaveMarkup, useParser } from "./markup.ts";
 import type { Token } from "./markup_parser.ts";
+import type { Group } from "./sdk.ts";
+import { withOwnEmoji } from "./stickers/emoji.tsx";
 
 const TAGS = new Set([
   "p", "strong", "em", "s", "ul", "ol", "blockquote", "table", "thead", "tbody", "tr", "th", "td", "pre", "code",
@@ -91,7 +93,9 @@ function elements(tokens: readonly Token[], text: (content: string) => ReactNode
 
 const lines = (text: string): string[] => text.split("\n").filter((line) => line !== "");
 
-export const Markdown = memo(function Markdown({ text, names, own }: {
+export const Markdown = memo(function Markdown({ group, text, names, own }: {
+  /** It may have its own emoji. */
+  group: Group;
   text: string;
   /** The names of the mentioned people, one in each line. */
   names: string;
@@ -99,7 +103,7 @@ export const Markdown = memo(function Markdown({ text, names, own }: {
   own: string;
 }) {
   const parser = useParser();
-  const shown = (content: string): ReactNode => withMentions(content, lines(names), lines(own.toLowerCase()));
+  const shown = (content: string): ReactNode => withOwnEmoji(group, content, (part) => withMentions(part, lines(names), lines(own.toLowerCase())));
   if (ONLY_EMOJI.test(text.trim())) return <p className="only-emoji">{text.trim()}</p>;
   if (!mayHaveMarkup(text)) return <p dir="auto">{shown(text)}</p>;
   if (parser === undefined) return <p dir="auto" className="as-written">{shown(text)}</p>;

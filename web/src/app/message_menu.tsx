@@ -3,6 +3,7 @@ import { Suspense } from "react";
 import { EmojiPopover } from "./composer/emoji.tsx";
 import { isInTime, useRole, useSettings } from "./group/live.ts";
 import { useHost } from "./host.ts";
+import { isSticker } from "./media/attachments.tsx";
 import { useMe } from "./names.ts";
 import { IconButton } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
@@ -16,12 +17,13 @@ import { QUICK_REACTIONS } from "./timeline/message.tsx";
 const OpenPacket = lazyPart(() => import("./packets/opened.tsx"), "OpenPacket");
 const Readers = lazyPart(() => import("./message_people.tsx"), "Readers");
 const Reactors = lazyPart(() => import("./message_people.tsx"), "Reactors");
+const Remind = lazyPart(() => import("./later/remind.tsx"), "Remind");
 const Voters = lazyPart(() => import("./message_people.tsx"), "Voters");
 const DeleteForMe = lazyPart(() => import("./own/dialogs.tsx"), "DeleteForMe");
 const Forward = lazyPart(() => import("./media/forward.tsx"), "Forward");
 
 /** What is open for a message. */
-export type Opened = "menu" | "reactions" | "readers" | "reactors" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide";
+export type Opened = "menu" | "reactions" | "readers" | "reactors" | "remind" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide";
 
 export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: {
   group: Group; message: Message; anchor: Anchor; shows: Opened; onClose: () => void; onOpen: (what: Opened) => void;
@@ -54,9 +56,10 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
     group.closePoll(seq).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
   };
   switch (shows) {
-    case "reactions": return <EmojiPopover anchor={anchor} onPick={react} onClose={onClose} />;
+    case "reactions": return <EmojiPopover group={group} anchor={anchor} onPick={react} onClose={onClose} />;
     case "readers": return <Dialog title={t.whoRead} onClose={onClose}><Suspense><Readers group={group} seq={seq} /></Suspense></Dialog>;
     case "reactors": return <Dialog title={t.reactions} onClose={onClose}><Suspense><Reactors group={group} seq={seq} /></Suspense></Dialog>;
+    case "remind": return <Suspense><Remind group={group} message={message} onClose={onClose} /></Suspense>;
     case "voters": return <Dialog title={t.whoVoted} onClose={onClose}><Suspense><Voters group={group} message={message} /></Suspense></Dialog>;
     case "closePoll": return <Confirm title={t.closePollSure} action={t.closePoll} onClose={onClose} onConfirm={closePoll} />;
     case "packet": return <Suspense><OpenPacket group={group} message={message} onClose={onClose} /></Suspense>;
@@ -81,11 +84,12 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
         { icon: "reply", text: t.reply, run: () => actions.reply(message) },
         { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) },
         packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
+        { icon: "clock", text: t.remindMe, run: () => onOpen("remind") },
         text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
         messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
         actions.select !== undefined && thread === undefined && { icon: "select", text: t.select, run: () => actions.select?.(message) },
         mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
-        isOwn && entry.kind === "message" && poll === undefined && packet === undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
+        isOwn && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
         { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
         isOwn && message.preview !== undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "close", text: t.removePreview, run: removePreview },
         reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },

@@ -1,14 +1,15 @@
 /** Who has read a message, voted in its poll, or reacted to it. */
-import { useEffect, useState } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { useLoaded } from "./hooks.ts";
 import { useMe, useNames, useNamesIn } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
 import { words } from "./people/texts.ts";
 import { reason, t } from "./preferences.ts";
 import type { Group, Message, Reactor } from "./sdk.ts";
+import { withOwnEmoji } from "./stickers/emoji.tsx";
 import { LISTED_MOST, receiversOf } from "./timeline/readers.ts";
 
-function Person({ id, name, right }: { id: string; name: string; right?: string }) {
+function Person({ id, name, right }: { id: string; name: string; right?: ReactNode }) {
   return <li className="person"><Avatar id={id} name={name} size={36} /><span className="grow" dir="auto">{name}</span>{right}</li>;
 }
 
@@ -80,7 +81,7 @@ export function Reactors({ group, seq }: { group: Group; seq: number }) {
   if (value === undefined) return <p className="quiet">{t.loading}</p>;
   return (
     <ul className="people">
-      {value.reactors.filter(({ emoji }) => emoji.length > 0).map(({ user, emoji }) => <Person key={user} id={user} name={nameOf(user)} right={emoji.join(" ")} />)}
+      {value.reactors.filter(({ emoji }) => emoji.length > 0).map(({ user, emoji }) => <Person key={user} id={user} name={nameOf(user)} right={withOwnEmoji(group, emoji.join(" "))} />)}
     </ul>
   );
 }

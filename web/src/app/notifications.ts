@@ -71,7 +71,8 @@ async function renew(session: Session): Promise<boolean> {
 /** Notifies about the newest message of a conversation, if the rule wants it. `before`: what the page knew until now. */
 async function notifyAbout({ client, me }: Chat, now: Conversation, last: LastLine, before: Seen | undefined): Promise<void> {
   const { group, name, peer, notify, muted } = now;
-  const sender = last.sender === me ? "user" : client.people.contacts.get(last.sender).blocked ? "blocked" : "member";
+  // An unread message in the notes to oneself is a reminder.
+  const sender = last.sender === me && now.data?.["folkmoot.toSelf"] !== true ? "user" : client.people.contacts.get(last.sender).blocked ? "blocked" : "member";
   const wants = (members: number, mentions: "user" | "all" | "nobody"): boolean => notifies({ members, notify, muted, sender, mentions });
   const isMentioned = now.mentions > (before?.mentions ?? 0);
   // Ask the server only if its answer can matter.

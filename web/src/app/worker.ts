@@ -39,13 +39,16 @@ const worker = globalThis as unknown as Worker;
 const CACHE = `folkmoot ${VERSION}`;
 /** Longest time that the worker waits for a node, in milliseconds. Browsers end workers after half a minute. */
 const RENEW_MS = 20_000;
-/** Only loaded when the user opens the emoji. */
-const isLarge = (name: string): boolean => name.startsWith("emoji-") || name === "licenses.txt";
+const AUTOMERGE = "automerge.wasm";
+/** Only loaded when the user opens the emoji or a note. */
+const isLarge = (name: string): boolean => name.startsWith("emoji-") || name === "licenses.txt" || name === AUTOMERGE;
 
 worker.addEventListener("install", (event) => {
   const load = async (): Promise<void> => {
     const cache = await caches.open(CACHE);
-    await cache.addAll(FILES.filter((name) => !isLarge(name)).map((name) => new Request(name, { cache: "no-cache" })));
+    // Who has opened notes before can also open them without a connection after an update.
+    const usesNotes = (await caches.match(AUTOMERGE)) !== undefined;
+    await cache.addAll(FILES.filter((name) => !isLarge(name) || (usesNotes && name === AUTOMERGE)).map((name) => new Request(name, { cache: "no-cache" })));
   };
   event.waitUntil(load());
 });

@@ -16,7 +16,7 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { anchorOf, Menu, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import type { Group, LinkPreview, Message, NewPoll, UploadOptions } from "../sdk.ts";
+import type { Group, LinkPreview, Message, Post, UploadOptions } from "../sdk.ts";
 import type { About } from "./about.ts";
 import { draftKey } from "./drafts.ts";
 import { EmojiPopover } from "./emoji.tsx";
@@ -27,6 +27,8 @@ import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx"
 const ExpiryDialog = lazyPart(() => import("../group/expiry.tsx"), "ExpiryDialog");
 const LinkDraft = lazyPart(() => import("../links/card.tsx"), "LinkDraft");
 const NewPacketDialog = lazyPart(() => import("../packets/new_packet.tsx"), "NewPacketDialog");
+const SendLater = lazyPart(() => import("../later/send_later.tsx"), "SendLater");
+const WaitingMessages = lazyPart(() => import("../later/waiting.tsx"), "WaitingMessages");
 const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
 
 /** Others see "typing" for six seconds. */
@@ -96,6 +98,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const [adding, setAdding] = useState<Anchor>();
   const [isAsking, setAsking] = useState(false);
   const [isGiving, setGiving] = useState(false);
+  const [isScheduling, setScheduling] = useState(false);
 
   useImperativeHandle(ref, () => ({ focus: () => area.current?.focus() }), []);
   useEffect(() => {
@@ -182,6 +185,19 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     chat.onSent();
   };
 
+  const placed = { keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) };
+  /** Whom the text mentions, and what it answers. */
+  const addressed = () => {
+    const members = [...group.members.values()].flatMap(({ user, nick }) => [{ user, nick }, { user, nick: names.known(user) ?? "" }]);
+    const picked = drafts.get(key)?.picked ?? [];
+    return { mentions: mentionedIn(text, members, picked).slice(0, MENTIONS_MOST), mentionsAll: mayMentionAll && mentionsEverybody(text, members, picked), ...placed };
+  };
+  const clear = (): void => {
+    drafts.update(key, { picked: undefined });
+    reportStopped();
+    write("", 0);
+  };
+
   const send = async (): Promise<void> => {
     const wanted = text.trim();
     if ((wanted === "" && files.length === 0) || isSaving) return;
@@ -201,14 +217,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       return;
     }
     if (slow?.mustWait === true) return tell(slow.words);
-    const members = [...group.members.values()].flatMap(({ user, nick }) => [{ user, nick }, { user, nick: names.known(user) ?? "" }]);
     const isAction = wanted.startsWith("/me ");
-    const more = {
-      keepFor: timer,
-      mentions: mentionedIn(text, members, drafts.get(key)?.picked ?? []).slice(0, MENTIONS_MOST),
-      mentionsAll: mayMentionAll && mentionsEverybody(text, members, drafts.get(key)?.picked ?? []),
-      ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }),
-    };
+    const more = addressed();
     try {
       if (files.length > 0) uploads.send(group, { text: wanted, ...more });
       else if (wantsPreview && !isAction) {
@@ -218,15 +228,13 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     } catch (error) {
       return tell(t.somethingFailed(reason(error)));
     }
-    drafts.update(key, { picked: undefined });
-    reportStopped();
-    write("", 0);
+    clear();
     if (wanted !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
 
-  const ask = (poll: NewPoll): void => {
-    group.post({ poll, keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
+  const postAlone = (post: Post): void => {
+    group.post({ ...post, ...placed });
     sent();
   };
   const endRecording = (): void => {
@@ -236,7 +244,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const sendVoice = (file: File, options: UploadOptions): void => {
     endRecording();
     uploads.add(group, thread, [file], options);
-    uploads.send(group, { keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) });
+    uploads.send(group, placed);
     sent();
   };
 
@@ -273,6 +281,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
 
   return (
     <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); void send(); }}>
+      {thread === undefined && <Suspense><WaitingMessages group={group} /></Suspense>}
       {mute !== undefined && <p className="composer-muted" role="status"><Icon name="clock" size={16} />{mute}</p>}
       {mute === undefined && slow !== undefined && <p className="composer-muted"><Icon name="clock" size={16} />{slow.words}</p>}
       {timer + period > 0 && (
@@ -338,13 +347,24 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
             { icon: "poll", text: t.newPoll, run: () => setAsking(true) },
             { icon: "clock", text: t.disappearing, run: () => setTiming(true) },
             thread === undefined && { icon: "packet", text: t.newPacket, run: () => setGiving(true) },
+            timer === 0 && { icon: "clock", text: t.sendLater, run: () => setScheduling(true) },
           ]}
         />
       )}
       {isGiving && <Suspense><NewPacketDialog group={group} onSent={onSent} onClose={() => setGiving(false)} /></Suspense>}
       {isTiming && <Suspense><ExpiryDialog group={group} timer={timer} onTimer={setTimer} onClose={() => setTiming(false)} /></Suspense>}
-      {isAsking && <Suspense><NewPollDialog place={key} onPost={ask} onClose={() => setAsking(false)} /></Suspense>}
-      {emoji !== undefined && <EmojiPopover anchor={emoji} onPick={(one) => { setEmoji(undefined); insert(one); }} onClose={() => setEmoji(undefined)} />}
+      {isAsking && <Suspense><NewPollDialog place={key} onPost={(poll) => postAlone({ poll })} onClose={() => setAsking(false)} /></Suspense>}
+      {isScheduling && (
+        <Suspense>
+          <SendLater group={group} post={{ text: text.trim(), ...addressed() }} onDone={() => { clear(); onAbout(undefined); }} onClose={() => setScheduling(false)} />
+        </Suspense>
+      )}
+      {emoji !== undefined && (
+        <EmojiPopover
+          group={group} anchor={emoji} onPick={(one) => { setEmoji(undefined); insert(one); }} onClose={() => setEmoji(undefined)}
+          onSticker={isEdit ? undefined : (post) => { setEmoji(undefined); postAlone(post); }}
+        />
+      )}
     </form>
   );
 }

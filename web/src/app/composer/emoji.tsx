@@ -1,10 +1,17 @@
 /** All emoji, with a search. The picker and its data are loaded when it opens for the first time. */
-import { useEffect, useRef } from "react";
+import { Suspense, useEffect, useRef, useState } from "react";
 import { hasScreenKeyboard } from "../hooks.ts";
+import { lazyPart } from "../parts/lazy.ts";
 import { Popover, type Anchor } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
+import type { Group, Post } from "../sdk.ts";
 
-export function EmojiPopover({ anchor, onPick, onClose }: { anchor: Anchor; onPick: (emoji: string) => void; onClose: () => void }) {
+const StickerPicker = lazyPart(() => import("../stickers/picker.tsx"), "StickerPicker");
+
+export function EmojiPopover({ group, anchor, onPick, onSticker, onClose }: {
+  group: Group; anchor: Anchor; onPick: (emoji: string) => void; onSticker?: ((post: Post) => void) | undefined; onClose: () => void;
+}) {
+  const [showsOwn, setShowsOwn] = useState(false);
   const place = useRef<HTMLDivElement>(null);
   const pick = useRef(onPick);
   pick.current = onPick;
@@ -21,7 +28,12 @@ export function EmojiPopover({ anchor, onPick, onClose }: { anchor: Anchor; onPi
   }, []);
   return (
     <Popover anchor={anchor} onClose={onClose} className="emoji" label={t.emoji}>
-      <div ref={place} className="emoji-place">{t.loading}</div>
+      <div className="choices emoji-tabs" role="radiogroup" aria-label={t.emoji}>
+        <button type="button" role="radio" aria-checked={!showsOwn} onClick={() => setShowsOwn(false)}>{t.emoji}</button>
+        <button type="button" role="radio" aria-checked={showsOwn} onClick={() => setShowsOwn(true)}>{t.ofGroup}</button>
+      </div>
+      <div ref={place} className="emoji-place" hidden={showsOwn}>{t.loading}</div>
+      {showsOwn && <Suspense fallback={<div className="emoji-place" />}><StickerPicker group={group} onEmoji={onPick} onSticker={onSticker} /></Suspense>}
     </Popover>
   );
 }

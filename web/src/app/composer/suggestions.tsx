@@ -1,12 +1,15 @@
 /** Completes what the user is writing: names after an @, emoji after a colon, and commands after a slash. */
 import { useEffect, useState, type ReactNode } from "react";
+import { useChat } from "../chat.ts";
 import { useMayMentionAll } from "../group/live.ts";
+import { useLoaded } from "../hooks.ts";
 import { rankOf } from "../matching.ts";
 import { useAllNames, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Member, SlashCommand } from "../sdk.ts";
+import { withOwnEmoji } from "../stickers/emoji.tsx";
 import { ALL_NAMES, mentionAt } from "./mentions.ts";
 
 export interface Suggestion {
@@ -68,6 +71,13 @@ function useEmoji(word: string | undefined): readonly { unicode: string; name: s
   return word !== undefined && found !== undefined ? found.emoji.slice(0, EMOJI_SHOWN) : [];
 }
 
+/** The names of the group's own emoji that contain the word. */
+function useOwnEmoji(group: Group, word: string | undefined): readonly string[] {
+  const { client } = useChat();
+  const find = async () => (word === undefined ? [] : (await import("../stickers/known.ts")).findOwnEmoji(client, group, word));
+  return useLoaded(find, word).value?.slice(0, EMOJI_SHOWN) ?? [];
+}
+
 /** The commands of the group's bots, if the text begins with a slash and the caret follows the first word. */
 function useCommands(group: Group, text: string, caret: number): readonly SlashCommand[] {
   const [commands, setCommands] = useState<readonly SlashCommand[]>([]);
@@ -87,6 +97,7 @@ export function useSuggestions(group: Group, text: string, caret: number, me: st
   const members = useMembers(group, mention?.prefix, me);
   const emoji = emojiWord(text, caret);
   const found = useEmoji(emoji?.word);
+  const ownEmoji = useOwnEmoji(group, emoji?.word);
   const commands = useCommands(group, text, caret);
   const offersAll = useMayMentionAll(group) && mention !== undefined && ALL_NAMES.some((name) => name.startsWith(mention.prefix.toLowerCase()));
   if (commands.length > 0) {
@@ -104,8 +115,8 @@ export function useSuggestions(group: Group, text: string, caret: number, me: st
     })).concat(all);
   }
   if (emoji === undefined) return [];
-  return found.map(({ unicode, name }) => (
-    { key: unicode, picture: <span className="emoji-picture">{unicode}</span>, text: name, insert: `${unicode} `, start: emoji.start }
+  return [...ownEmoji.map((name) => ({ unicode: `:${name}:`, name })), ...found].map(({ unicode, name }) => (
+    { key: unicode, picture: <span className="emoji-picture">{withOwnEmoji(group, unicode)}</span>, text: name, insert: `${unicode} `, start: emoji.start }
   ));
 }
 

@@ -9,7 +9,6 @@ import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
-import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
@@ -48,7 +47,6 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   const isAdmin = useRole(group) >= Role.ADMIN && settings?.dissolved === false && !isOnlyForOwner(settings);
   const [closed, close] = useClosed(`closed announcement of ${group.id}`);
   const [closedTeam, closeTeam] = useClosed(`closed invitation of ${group.id}`);
-  const [isRead, setRead] = useState(false);
   const text = settings?.announcement.trim() ?? "";
   const last = settings?.pins.at(-1);
   const invite = (label: string) => (
@@ -66,14 +64,13 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
       {applicants > 0 && invite(t.group.applicants(applicants))}
       {text !== "" && text !== closed && (
         <div className="above">
-          <button className="above-text" onClick={() => setRead(true)}>
+          <button className="above-text" onClick={() => go({ group: group.id, panel: "note-announcement" })}>
             <Icon name="announcement" size={18} /><span className="unseen">{t.group.announcement}: </span><span className="above-line" dir="auto">{plain(text)}</span>
           </button>
           <IconButton icon="close" label={t.group.closeAnnouncement} onClick={() => close(text)} />
         </div>
       )}
       {last !== undefined && <Pinned group={group} seq={last} count={settings?.pins.length ?? 0} />}
-      {isRead && <Dialog title={t.group.announcement} onClose={() => setRead(false)}><p className="announcement" dir="auto">{text}</p></Dialog>}
     </>
   );
 }

@@ -1,19 +1,35 @@
 /** The files of a message in the timeline. All have their place before they are loaded, so nothing jumps. */
-import { useMemo, useState } from "react";
+import { Suspense, useMemo, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { Icon } from "../parts/icon.tsx";
 import { tell } from "../parts/popover.tsx";
 import { bytes, length, reason, t } from "../preferences.ts";
-import type { Attachment, Group, Message } from "../sdk.ts";
+import { STICKER_KIND, type Attachment, type Extras, type Group, type Message } from "../sdk.ts";
+import { StickerPicture } from "../stickers/emoji.tsx";
 import { useActions } from "../timeline/actions.ts";
 import { download } from "./files.ts";
 import { isPicture, placeholder, sizeInTimeline } from "./pictures.ts";
+import { Voice } from "./voice.tsx";
+
+/** Larger GIFs play only when the user opens them. */
+const GIF_PLAYS_BYTES = 4_000_000;
+
+export const isSticker = ({ contentKind, attachments }: Pick<Extras, "contentKind" | "attachments">): boolean =>
+  contentKind === STICKER_KIND && attachments.length === 1 && attachments.every(isPicture);
+
+/** The preview of a large GIF is its first picture, so the timeline shows the file itself. */
+const playsByItself = ({ type, size }: Attachment): boolean =>
+  type === "image/gif" && size <= GIF_PLAYS_BYTES && !matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 /** `message` is undefined for messages that are not in the log yet. */
-export function Attachments({ group, files, message }: { group: Group; files: readonly Attachment[]; message?: Message }) {
+export function Attachments({ group, files, message, asSticker = false }: { group: Group; files: readonly Attachment[]; message?: Message; asSticker?: boolean }) {
   const actions = useActions();
   const pictures = files.filter(isPicture);
+  const [first] = pictures;
+  if (asSticker && first !== undefined) {
+    return <div className="bare"><Suspense fallback={<span className="sticker" />}><StickerPicture group={group} file={first} label={first.name} className="sticker" /></Suspense></div>;
+  }
   return (
     <>
       {pictures.length > 0 && (
@@ -26,7 +42,8 @@ export function Attachments({ group, files, message }: { group: Group; files: re
                 style={pictures.length === 1 ? { width, aspectRatio: `${width} / ${height}` } : undefined}
                 onClick={() => message !== undefined && actions.openPicture(message, file.object)}
               >
-                <Preview group={group} file={file} />
+                <Preview group={group} file={playsByItself(file) ? { ...file, thumbnail: undefined } : file} />
+                {file.type === "image/gif" && <span className="duration">GIF</span>}
               </button>
             );
           })}
@@ -34,8 +51,9 @@ export function Attachments({ group, files, message }: { group: Group; files: re
       )}
       {files.map((file) => {
         if (isPicture(file)) return null;
+        if (file.waveform !== undefined) return <Voice key={file.object} group={group} file={file} />;
         const isVideo = file.type.startsWith("video/") && file.width !== undefined;
-        return isVideo || file.waveform !== undefined || file.type.startsWith("audio/")
+        return isVideo || file.type.startsWith("audio/")
           ? <Player key={file.object} group={group} file={file} isVideo={isVideo} />
           : <FileRow key={file.object} group={group} file={file} />;
       })}
@@ -77,7 +95,7 @@ function Player({ group, file, isVideo }: { group: Group; file: Attachment; isVi
     setAddress(undefined);
     tell(t.cannotPlay);
   };
-  const label = `${t.play}: ${file.waveform === undefined ? file.name : t.voice}`;
+  const label = `${t.play}: ${file.name}`;
   const time = file.duration === undefined ? "" : length(file.duration);
   if (isVideo) {
     const { width, height } = sizeInTimeline(file);
@@ -98,15 +116,11 @@ function Player({ group, file, isVideo }: { group: Group; file: Attachment; isVi
       {address !== undefined ? <audio src={address} controls autoPlay aria-label={file.name} onError={failed} /> : (
         <>
           <button type="button" className="file-icon" disabled={isLoading} aria-label={label} title={t.play} onClick={() => void play()}><Icon name="play" /></button>
-          <span className="two-lines">{file.waveform === undefined ? <strong dir="auto">{file.name}</strong> : <Waves loudness={file.waveform} />}<small>{time || bytes(file.size)}</small></span>
+          <span className="two-lines"><strong dir="auto">{file.name}</strong><small>{time || bytes(file.size)}</small></span>
         </>
       )}
     </div>
   );
-}
-
-function Waves({ loudness }: { loudness: Uint8Array }) {
-  return <span className="waves" aria-hidden="true">{[...loudness.slice(0, 64)].map((one, at) => <i key={at} style={{ height: `${(100 * one) / 255}%` }} />)}</span>;
 }
 
 function FileRow({ group, file }: { group: Group; file: Attachment }) {

@@ -11,7 +11,7 @@ const MARK = "folkmoot.toSelf";
 
 const title = (): string => (t.language === "zh" ? "写给自己" : "Notes to self");
 
-async function findOrCreate(chat: Chat): Promise<string> {
+export async function findOrCreate(chat: Chat): Promise<string> {
   const { client, names, me, subject } = chat;
   if (!client.conversations.loaded) throw new Error(t.needsConnection);
   for (const { group: id } of client.conversations.list.filter(({ data, name }) => data?.[MARK] === true || name === title())) {

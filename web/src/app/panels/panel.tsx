@@ -9,6 +9,9 @@ import { Thread } from "./thread.tsx";
 
 // The app loads these only when somebody opens them.
 const InvitePeople = lazyPart(() => import("../invites/people.tsx"), "InvitePeople");
+const NoteList = lazyPart(() => import("../notes/list.tsx"), "NoteList");
+const NotePage = lazyPart(() => import("../notes/page.tsx"), "NotePage");
+const Announcement = lazyPart(() => import("../notes/announcement.tsx"), "Announcement");
 const Members = lazyPart(() => import("./members.tsx"), "Members");
 const Shared = lazyPart(() => import("../gallery/shared.tsx"), "Shared");
 const Search = lazyPart(() => import("./search.tsx"), "Search");
@@ -38,6 +41,10 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
   if (route.panel === "pins") return frame(t.group.pinned, <Pins group={group} />);
   if (route.panel === "threads") return frame(t.threads, <Threads group={group} />);
   if (route.panel === "invite") return frame(t.group.invite, <InvitePeople group={group} />);
+  if (route.panel === "notes") return frame(t.notes, <NoteList group={group} />);
+  if (route.panel === "note-announcement") return frame(t.group.announcement, <Announcement group={group} />);
+  const note = /^note-(new|[0-9a-f]{16})$/.exec(route.panel ?? "")?.[1];
+  if (note !== undefined) return frame(t.notes, <NotePage key={group.id} group={group} id={note} />);
   if (route.panel === "settings") return frame(t.group.settings, <GroupSettingsForm group={group} title={title} />);
   return null;
 }

@@ -6,7 +6,7 @@ import { Collapsed, useIsCollapsed, whyNotSent } from "../friends/blocked.tsx";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { Markdown } from "../markdown.tsx";
 import { plain, useParser } from "../markup.ts";
-import { Attachments } from "../media/attachments.tsx";
+import { Attachments, isSticker } from "../media/attachments.tsx";
 import { ChosenFiles } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
 import type { Waiting } from "../media/uploads.ts";
@@ -21,6 +21,7 @@ import { PollCard } from "../polls/poll.tsx";
 import { clock, dayAndTime, moment, short, t } from "../preferences.ts";
 import { pollOf, type Entry, type Group, type Message, type Outgoing } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
+import { ReactionButton } from "./reaction.tsx";
 import { receiversOf } from "./readers.ts";
 import { useTouches } from "./touch.ts";
 
@@ -103,10 +104,10 @@ function ShownMessage(props: MessageProps) {
         {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
         {message.disappears !== undefined && <p className="forwarded is-timer"><Icon name="clock" size={16} />{t.disappearsAt(dayAndTime(message.disappears))}</p>}
         {forwarded > 0 && <Forwarded />}
-        <Attachments group={group} files={attachments} message={message} />
+        <Attachments group={group} files={attachments} message={message} asSticker={isSticker(message)} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
         {packet !== undefined && <PacketCard group={group} packet={packet} message={message} />}
-        {recalled ? <p className="is-recalled">{t.recalled}</p> : (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
+        {recalled ? <p className="is-recalled">{t.recalled}</p> : !isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
           <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
             {entry.kind === "action" && <span className="actor">{nick} </span>}
             <Text group={group} text={text} mentions={entry.mentions} mentionsAll={entry.mentionsAll} />
@@ -116,10 +117,8 @@ function ShownMessage(props: MessageProps) {
         {preview !== undefined && <Suspense><LinkCard preview={preview} /></Suspense>}
         {reactions.length > 0 && (
           <div className="reactions" role="group" aria-label={t.reactions}>
-            {reactions.map(({ emoji, count, own }) => (
-              <button key={emoji} className={own ? "reaction is-own" : "reaction"} aria-pressed={own} aria-label={t.reactedWith(emoji, count)} onClick={() => actions.react(message, emoji)}>
-                <span>{emoji}</span>{count.toLocaleString()}
-              </button>
+            {reactions.map((reaction) => (
+              <ReactionButton key={reaction.emoji} group={group} seq={seq} reaction={reaction} onToggle={() => actions.react(message, reaction.emoji)} />
             ))}
             <IconButton icon="smile" size={16} label={t.moreReactions} className="reaction" onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />
           </div>
@@ -170,7 +169,7 @@ function Text({ group, text, mentions, mentionsAll = false }: { group: Group; te
   const names = mentions.flatMap((user) => [known.known(user) ?? nameOf(user), group.members.get(user)?.nick ?? ""]).filter((name) => name !== "");
   const own = me !== undefined && mentions.includes(me) ? [nameOf(me), group.members.get(me)?.nick ?? ""] : [];
   if (mentionsAll) for (const list of [names, own]) list.push(...ALL_NAMES);
-  return <Markdown text={text} names={names.join("\n")} own={own.join("\n")} />;
+  return <Markdown group={group} text={text} names={names.join("\n")} own={own.join("\n")} />;
 }
 
 function Status({ icon, label, isGood = false, count = 0 }: { icon: IconName; label: string; isGood?: boolean; count?: number }) {
@@ -223,9 +222,9 @@ export function OutgoingRow({ group, outgoing, time, isContinued, quoted }: {
         {!isContinued && <Head id={me} name={nick} time={time} />}
         {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
         {forwarded > 0 && <Forwarded />}
-        <Attachments group={group} files={attachments} />
+        <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
         {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
-        {text !== "" && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
+        {text !== "" && !isSticker(outgoing) && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
         {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
           <p className="failure" role="status"><Icon name="alert" size={16} />{t.shortOfDisk}</p>
         )}

@@ -1,0 +1,10 @@
+/** Who may write into notes and add stickers. */
+import { Role, type Group } from "../sdk.ts";
+import { useRole, useSettings } from "./live.ts";
+
+/** The same members who may post. Without a connection the role is unknown, and the server decides later. */
+export function useMayWrite(group: Group): boolean {
+  const [role, settings] = [useRole(group), useSettings(group)];
+  const least = settings?.rules.adminsPost === true ? Role.ADMIN : Role.MEMBER;
+  return settings?.dissolved !== true && group.lost === undefined && (role === Role.NONE || role >= least);
+}

@@ -1,0 +1,53 @@
+/** The texts about scheduled messages and reminders, in both languages. */
+import { t } from "../preferences.ts";
+
+const en = {
+  inMinutes: (count: number) => `In ${count} minutes`,
+  inAnHour: "In an hour",
+  tomorrow: "Tomorrow morning",
+  monday: "Monday morning",
+  otherTime: "Another time",
+  set: "Set",
+  inThePast: "Choose a time within the next year.",
+  sendHelp: "The message is sent at this time, also if all your devices are off.",
+  writeFirst: "Write the message first. Then choose when it is sent.",
+  willSend: (time: string) => `Scheduled for ${time}`,
+  remindHelp: "The reminder arrives in your notes to self, with a notification.",
+  willRemind: (time: string) => `Reminder set for ${time}`,
+  waiting: (count: number, time: string) => (count === 1 ? `1 scheduled message: ${time}` : `${count} scheduled messages, the next one ${time}`),
+  refused: "A scheduled message was not sent",
+  notSent: (why: string) => `Not sent. ${why}`,
+  title: "Scheduled messages",
+  sendNow: "Send now",
+  changeTime: "Change the time",
+  remove: "Delete",
+  tooMuch: "Too much is scheduled in this conversation, or the message is too long.",
+  alreadySent: "This message is already sent.",
+};
+
+const zh: typeof en = {
+  inMinutes: (count) => `${count} 分钟后`,
+  inAnHour: "1 小时后",
+  tomorrow: "明天早上",
+  monday: "周一早上",
+  otherTime: "其他时间",
+  set: "设定",
+  inThePast: "请选择未来一年内的时间。",
+  sendHelp: "消息会在该时间发送，即使你的所有设备都已关闭。",
+  writeFirst: "请先写好消息，再选择发送时间。",
+  willSend: (time) => `将于 ${time} 发送`,
+  remindHelp: "提醒会发送到“写给自己”，并附带通知。",
+  willRemind: (time) => `将于 ${time} 提醒你`,
+  waiting: (count, time) => `${count} 条定时消息，最近一条：${time}`,
+  refused: "有定时消息未能发送",
+  notSent: (why) => `未发送。${why}`,
+  title: "定时消息",
+  sendNow: "立即发送",
+  changeTime: "更改时间",
+  remove: "删除",
+  tooMuch: "此会话中的定时消息太多，或消息太长。",
+  alreadySent: "这条消息已经发送。",
+};
+
+/** The texts in the language of the user. */
+export const words = (): typeof en => (t.language === "zh" ? zh : en);

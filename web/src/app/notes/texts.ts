@@ -1,0 +1,61 @@
+/** The texts about notes, in both languages. */
+import { t } from "../preferences.ts";
+
+const en = {
+  newNote: "New note",
+  none: "Write an agenda, a shopping list or a plan together. Everybody sees each change, and notes work offline too.",
+  untitled: "Without a title",
+  note: "Note",
+  placeholder: "The first line is the title",
+  noAnnouncement: "No announcement yet",
+  onlyAdmins: "Only admins change the announcement.",
+  publish: "Publish",
+  published: "The announcement is published.",
+  writes: (names: readonly string[]) => (names.length === 1 ? `${names[0]} is writing` : `${names.slice(0, 2).join(", ")}${names.length > 2 ? " and others" : ""} are writing`),
+  saved: "Saved",
+  saving: "Saving …",
+  waiting: "Saved on this device",
+  waitingHelp: "The others get your changes as soon as the connection is back.",
+  notHere: "This note is not on this device yet. It opens when the connection is back.",
+  tooLong: "This note is too long, so the others do not get your changes. Shorten it.",
+  deleted: "This note was deleted.",
+  readOnly: "You can read this note, but not change it.",
+  refused: (why: string) => `Your changes are only on this device. ${why}`,
+  tooMany: (count: number) => `A group can have ${count} notes. Delete one first.`,
+  discard: "Discard my changes",
+  write: "Write",
+  read: "Read",
+  remove: "Delete note",
+  removeSure: "Delete this note for everybody?",
+};
+
+const zh: typeof en = {
+  newNote: "新建笔记",
+  none: "一起写议程、购物清单或计划。每个人都能看到每处改动，离线时也能使用。",
+  untitled: "无标题",
+  note: "笔记",
+  placeholder: "第一行是标题",
+  noAnnouncement: "暂无公告",
+  onlyAdmins: "只有管理员可以修改公告。",
+  publish: "发布",
+  published: "公告已发布。",
+  writes: (names) => `${names.slice(0, 2).join("、")}${names.length > 2 ? "等人" : ""}正在编辑`,
+  saved: "已保存",
+  saving: "正在保存…",
+  waiting: "已保存在此设备",
+  waitingHelp: "连接恢复后，其他人会收到你的修改。",
+  notHere: "此设备上还没有这篇笔记。连接恢复后会自动打开。",
+  tooLong: "这篇笔记太长，其他人收不到你的修改。请删减内容。",
+  deleted: "这篇笔记已被删除。",
+  readOnly: "你可以阅读这篇笔记，但不能修改。",
+  refused: (why) => `你的修改只在此设备上。${why}`,
+  tooMany: (count) => `一个群组最多有 ${count} 篇笔记。请先删除一篇。`,
+  discard: "放弃我的修改",
+  write: "编辑",
+  read: "阅读",
+  remove: "删除笔记",
+  removeSure: "要为所有人删除这篇笔记吗？",
+};
+
+/** The texts in the language of the user. */
+export const words = (): typeof en => (t.language === "zh" ? zh : en);

@@ -1,0 +1,71 @@
+/** Makes a sticker or an emoji of a file. */
+import { useEffect, useState, type FormEvent } from "react";
+import { useChat } from "../chat.ts";
+import { hasScreenKeyboard, useLoaded } from "../hooks.ts";
+import { Dialog } from "../parts/popover.tsx";
+import { reason, t } from "../preferences.ts";
+import { Code, FolkmootError, type Group } from "../sdk.ts";
+import { stickersOf } from "./known.ts";
+import { shrink } from "./shrink.ts";
+import { words } from "./texts.ts";
+
+/** A name has at most 32 characters and 62 bytes. */
+function nameOf(text: string): string {
+  const letters = [...text.toLowerCase().replace(/[^\p{L}\p{N}_-]+/gu, "_")].slice(0, 32);
+  while (new TextEncoder().encode(letters.join("")).length > 62) letters.pop();
+  return letters.join("");
+}
+
+export function AddSticker({ group, file, wantsEmoji, onClose }: { group: Group; file: File; wantsEmoji: boolean; onClose: () => void }) {
+  const stickers = stickersOf(useChat().client, group);
+  const [typed, setTyped] = useState(nameOf(file.name.replace(/\.\w+$/, "")));
+  const [isEmoji, setEmoji] = useState(wantsEmoji);
+  const [isBusy, setBusy] = useState(false);
+  const [problem, setProblem] = useState<string>();
+  const [address, setAddress] = useState<string>();
+  const { value: small, error } = useLoaded(() => shrink(file, isEmoji), isEmoji);
+  const name = nameOf(typed.trim());
+  useEffect(() => {
+    if (small === undefined) return;
+    const made = URL.createObjectURL(small);
+    setAddress(made);
+    return () => URL.revokeObjectURL(made);
+  }, [small]);
+  const add = async (event: FormEvent): Promise<void> => {
+    event.preventDefault();
+    event.stopPropagation(); // React would also submit the message that the user is writing
+    if (small === undefined) return;
+    setBusy(true);
+    try {
+      await stickers.requests.add({ name, isEmoji, file: await group.media.upload(small).done });
+      await stickers.refresh();
+      onClose();
+    } catch (failure) {
+      setProblem(failure instanceof FolkmootError && failure.code === Code.AlreadyExists ? words().taken : reason(failure));
+      setBusy(false);
+    }
+  };
+  return (
+    <Dialog title={words().addTitle} onClose={onClose} focusField={!hasScreenKeyboard()}>
+      <form className="form" onSubmit={(event) => void add(event)}>
+        {error === undefined && (
+          <>
+            <div className="sticker-sample">{address !== undefined && <img className={isEmoji ? "is-emoji" : undefined} src={address} alt="" />}</div>
+            <div className="choices" role="radiogroup" aria-label={words().kind}>
+              {[false, true].map((choice) => (
+                <button key={String(choice)} type="button" role="radio" aria-checked={choice === isEmoji} onClick={() => setEmoji(choice)}>{choice ? words().emoji : words().sticker}</button>
+              ))}
+            </div>
+            <label>{words().name}<input className="field" value={typed} dir="auto" autoCapitalize="none" onChange={({ target }) => setTyped(target.value)} /></label>
+            <small className="quiet">{isEmoji ? words().emojiHelp(name) : words().stickerHelp}</small>
+          </>
+        )}
+        {(error ?? problem) !== undefined && <p className="problem" role="alert">{error?.message ?? problem}</p>}
+        <div className="dialog-buttons">
+          <button type="button" className="button is-quiet" onClick={onClose}>{t.cancel}</button>
+          <button className="button" disabled={small === undefined || name === "" || isBusy}>{words().add}</button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,48 @@
+/** The emoji and stickers of the open groups. No push reports new ones: the app asks when it meets an unknown name. */
+import { Emitter, Stickers, type Folkmoot, type Group, type Sticker } from "../sdk.ts";
+
+/** A timeline full of unknown names causes one request in this time. */
+const ASK_EVERY_MS = 2_000;
+
+export class KnownStickers extends Emitter<{ change: undefined }> {
+  readonly requests: Stickers;
+  /** Undefined until the first answer. */
+  all: readonly Sticker[] | undefined;
+  #askedAt = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(client: Folkmoot, group: Group) {
+    super();
+    this.requests = new Stickers(client, group.id);
+  }
+
+  async refresh(): Promise<void> {
+    this.#askedAt = Date.now();
+    this.all = await this.requests.list();
+    this.emit("change", undefined);
+  }
+
+  /** Without an answer, names show as texts. */
+  refreshSoon(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.refresh().catch(() => {});
+    }, this.#askedAt + ASK_EVERY_MS - Date.now());
+  }
+}
+
+const known = new WeakMap<Group, KnownStickers>();
+
+export function stickersOf(client: Folkmoot, group: Group): KnownStickers {
+  const stickers = known.get(group) ?? new KnownStickers(client, group);
+  known.set(group, stickers);
+  return stickers;
+}
+
+/** The emoji of the group whose names contain this word. */
+export async function findOwnEmoji(client: Folkmoot, group: Group, word: string): Promise<readonly string[]> {
+  const stickers = stickersOf(client, group);
+  if (stickers.all === undefined) await stickers.refresh();
+  else stickers.refreshSoon();
+  return (stickers.all ?? []).filter(({ isEmoji, name }) => isEmoji && name.includes(word.toLowerCase())).map(({ name }) => name);
+}

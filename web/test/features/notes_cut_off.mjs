@@ -1,0 +1,53 @@
+// A note in two regions of the demo that are cut off from each other. FOLKMOOT is the path of the program.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import test from "node:test";
+import { AppServer } from "../app_server.mjs";
+import { Browser } from "../browser.mjs";
+import { Firefox } from "../firefox.mjs";
+import { FIELD, newNote, typeInNote } from "../note_editor.mjs";
+import { Demo } from "../program.mjs";
+import { User } from "../user.mjs";
+
+test("two people write a note in regions that are cut off, and both get one text with everything", { timeout: 600_000 }, async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "folkmoot-notes-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const log = join(folder, "team.txt");
+  writeFileSync(log, readFileSync(new URL("../../../node/demo/irc/2010-03-08.txt", import.meta.url), "utf8").split("\n").slice(0, 60).join("\n"));
+  const demo = await Demo.start("--replay", log, "--shards", "1", "--port", "0");
+  t.after(() => demo.stop());
+  const { panes, groups: [group] } = await (await fetch(new URL("demo.json", demo.address))).json();
+  const [home, away] = [panes.findIndex((pane) => pane.home), panes.findLastIndex((pane) => !pane.home)];
+  const enter = async (region, Kind, width) => {
+    const server = await AppServer.before(new URL(panes[region].app).port);
+    t.after(() => server.stop());
+    const user = await User.start(t, Kind, `${server.url}#token=${panes[region].token}`, width, 780);
+    await user.choose(".sidebar a, .sidebar button", group.name);
+    return user;
+  };
+  const [ann, bob] = await Promise.all([enter(home, Browser, 1280), enter(away, Firefox, 390)]);
+  const set = async (state) => assert.ok((await fetch(new URL(`regions/${away}/${state}`, demo.address), { method: "POST" })).ok);
+
+  await newNote(ann, "Agenda\nbudget\nparty\n");
+  await bob.press("Notes", ".conversation-head");
+  await bob.choose(".page-card", "Agenda");
+  await bob.holds("Agenda\nbudget\nparty\n", FIELD);
+
+  await set("cut");
+  await typeInNote(bob, "budget", " for 2027");
+  await typeInNote(ann, "budget\n", "new office\n");
+  await bob.reads("Saved on this device", ".page-bar");
+  await ann.sees(`document.querySelector(".page-status").innerText === "Saved"`, "that the home has the line");
+  await typeInNote(bob, "party\n", "茶歇");
+  await typeInNote(ann, "Agenda", " for Monday");
+  await ann.holds("Agenda for Monday\nbudget\nnew office\nparty\n", FIELD);
+  await bob.holds("Agenda\nbudget for 2027\nparty\n茶歇", FIELD);
+  await bob.shot("note-cut-off");
+
+  await set("heal");
+  const all = JSON.stringify("Agenda for Monday\nbudget for 2027\nnew office\nparty\n茶歇");
+  for (const user of [ann, bob]) await user.browser.until(`document.querySelector("${FIELD}").value === ${all}`, "one text with all edits", 120);
+  assert.deepEqual([...ann.faults, ...bob.faults], []);
+});
