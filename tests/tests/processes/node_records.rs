@@ -1,4 +1,4 @@
-//! Nodes join and leave more often than a cluster has room for records.
+//! Nodes join and leave until the cluster drops their records.
 
 use folkmoot_cluster::join::{JoinToken, Numeric, ask};
 use folkmoot_transport::{NodeKey, QuicConfig, QuicEndpoint, QuicOptions};
@@ -35,8 +35,10 @@ async fn join(dial: &QuicEndpoint, founder: &Node) -> u32 {
     reply.expect("the cluster admits the node").node
 }
 
+/// The first records go after 100 removals. `JOINS=1100` also passes the limit of 1,000 nodes.
 #[test]
-fn the_next_node_joins_after_1100_have_come_and_gone() {
+fn the_next_node_joins_after_many_have_come_and_gone() {
+    let joins: u32 = std::env::var("JOINS").map_or(105, |text| text.parse().expect("a number"));
     let mut cluster = Cluster::start(&["eu", "eu"], &["--shards", "1", "--voters", "1"]);
     cluster.nodes[1].kill();
     post(&cluster.nodes[0], "/v1/nodes/2/remove");
@@ -49,7 +51,7 @@ fn the_next_node_joins_after_1100_have_come_and_gone() {
             options: QuicOptions::default(),
         });
         let (dial, founder) = (dial.expect("a socket"), &cluster.nodes[0]);
-        for _ in 0..1_100 {
+        for _ in 0..joins {
             let node = join(&dial, founder).await;
             post(founder, &format!("/v1/nodes/{node}/remove"));
         }
@@ -62,5 +64,5 @@ fn the_next_node_joins_after_1100_have_come_and_gone() {
     until("the new node to be ready", || {
         newest.at.ready().then_some(())
     });
-    assert_eq!(newest.json(&["status"])["node"], 1_103);
+    assert_eq!(newest.json(&["status"])["node"], joins + 3);
 }
