@@ -154,6 +154,7 @@ record! {
         nick: String,
         role: Role,
         muted_until_ms: u64,
+        banned_until_ms: u64,
         /// The member may not see the messages up to this time.
         hidden_until_ms: u64,
     }

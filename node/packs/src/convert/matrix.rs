@@ -152,13 +152,11 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
         let local = full.split(':').next().unwrap_or_default();
         let known = draft.person(id).map(|person| person.name.as_str());
         let names = [presence.name.as_str(), known.unwrap_or_default(), local];
+        let name = names.into_iter().find(|name| !name.is_empty());
+        let name = name.unwrap_or(id).to_owned();
         draft.add_person(Person {
             id: id.clone(),
-            name: names
-                .into_iter()
-                .find(|name| !name.is_empty())
-                .unwrap_or(id)
-                .to_owned(),
+            name,
             // With the server, because two of them can have people of the same name.
             login: full.to_owned(),
             ..Person::default()

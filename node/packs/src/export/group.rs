@@ -193,6 +193,7 @@ fn members(services: &Services, id: GroupId, log: &Log) -> Result<Vec<Member>, F
             nick: value.self_.unwrap_or_default().nick,
             role,
             muted_until_ms: authority.muted_until_ms,
+            banned_until_ms: authority.banned_until_ms,
             hidden_until_ms: log.time_before(authority.visible_from),
         });
     }

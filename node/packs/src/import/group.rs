@@ -250,6 +250,7 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
     if group.slow_ms > 0 {
         let body = SlowBody {
             interval_ms: group.slow_ms,
+            ..SlowBody::default()
         };
         try_change(
             import,
@@ -295,6 +296,7 @@ fn add_members(log: &Log, members: &Members, mut others: BTreeSet<UserId>) -> an
                 status: status as i32,
                 role: role as i32,
                 muted_until_ms: member.muted_until_ms,
+                banned_until_ms: member.banned_until_ms,
                 visible_from: first_seqs
                     .get(&member.hidden_until_ms)
                     .copied()
