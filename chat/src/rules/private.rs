@@ -12,6 +12,10 @@ use super::contacts;
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
+/// A folder takes the room of this many hidden ranges, so that a page of full rows fits into a
+/// frame.
+const RANGES_OF_FOLDER: usize = 8;
+
 /// Changes what the user of this self group keeps about another group.
 pub(crate) fn set(group: &mut Group, set: SetOwn) -> Answer {
     let (Some(_), Ok(about)) = (group.id().self_user(), GroupId::from_slice(&set.group)) else {
@@ -52,7 +56,15 @@ fn changed(group: &Group, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
         }
         hiding::hide(&mut own.hidden, range);
     }
-    if own.hidden.len() > limits::HIDDEN_RANGES {
+    if group.supports(version::APPLY_FOLDERS) {
+        if let Some(folder) = set.folder {
+            check_length("folder", &folder, limits::FOLDER_MAX)?;
+            own.folder = folder;
+        }
+        own.marked_unread = set.marked_unread.unwrap_or(own.marked_unread);
+    }
+    let for_folder = usize::from(!own.folder.is_empty()) * RANGES_OF_FOLDER;
+    if own.hidden.len() + for_folder > limits::HIDDEN_RANGES {
         let detail = "too many deleted messages in this conversation: clear it to delete more";
         return refuse(Code::TooLarge, detail);
     }
@@ -61,13 +73,6 @@ fn changed(group: &Group, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
     {
         group.check_timestamp(set.hlc, "setting")?;
         (own.muted_until_ms, own.muted_hlc) = (until, set.hlc);
-    }
-    if group.supports(version::APPLY_FOLDERS) {
-        if let Some(folder) = set.folder {
-            check_length("folder", &folder, limits::FOLDER_MAX)?;
-            own.folder = folder;
-        }
-        own.marked_unread = set.marked_unread.unwrap_or(own.marked_unread);
     }
     Ok(own)
 }

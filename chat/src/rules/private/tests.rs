@@ -272,7 +272,7 @@ fn a_page_of_full_rows_fits_into_a_frame() {
         until_ms: u64::from(u32::MAX) << 9,
         ..PrivateNotice::default()
     };
-    let full = OwnValue {
+    let mut full = OwnValue {
         changed: 1,
         draft: "x".repeat(limits::DRAFT_MAX),
         drafted: 1,
@@ -280,9 +280,12 @@ fn a_page_of_full_rows_fits_into_a_frame() {
         notices: vec![notice; limits::NOTICES],
         muted_until_ms: 1,
         muted_hlc: 1,
-        folder: "😀".repeat(limits::FOLDER_MAX),
+        folder: String::new(),
         marked_unread: true,
     };
     let rows = limits::PAGE_ROWS as usize;
+    assert!(full.encoded_len() * rows < limits::NODE_FRAME_MAX);
+    full.folder = "😀".repeat(limits::FOLDER_MAX);
+    full.hidden.drain(..super::RANGES_OF_FOLDER);
     assert!(full.encoded_len() * rows < limits::NODE_FRAME_MAX);
 }

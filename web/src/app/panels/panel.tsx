@@ -1,5 +1,6 @@
 /** What stands beside a conversation: a thread, the members, a search, or the settings of the group. */
 import { Suspense, type ReactNode } from "react";
+import { PHONE, useMedia } from "../hooks.ts";
 import { useHost, type Route } from "../host.ts";
 import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
@@ -21,16 +22,18 @@ const Threads = lazyPart(() => import("./threads.tsx"), "Threads");
 const GroupSettingsForm = lazyPart(() => import("../group/settings.tsx"), "GroupSettingsForm");
 
 export function Panel({ group, route, conversation, title }: { group: Group; route: Route; conversation: Conversation | undefined; title: string }) {
-  const { back } = useHost();
+  const { back, ownsPage } = useHost();
+  // On phones, it covers the conversation.
+  const isPage = useMedia(PHONE) && ownsPage;
   const frame = (name: string, children: ReactNode) => (
-    <aside className="panel" aria-label={name}>
+    <div role={isPage ? "main" : "complementary"} className="panel" aria-label={name}>
       <header className="panel-head">
         <IconButton icon="back" label={t.back} className="only-phone" onClick={() => back({ group: group.id })} />
-        <h2>{name}</h2>
+        {isPage ? <h1>{name}</h1> : <h2>{name}</h2>}
         <IconButton icon="close" label={t.close} className="no-phone" onClick={() => back({ group: group.id })} />
       </header>
       <Suspense fallback={<p className="panel-help">{t.loading}</p>}>{children}</Suspense>
-    </aside>
+    </div>
   );
   if (route.panel === "thread" && route.thread !== undefined) return frame(t.thread, <Thread key={route.thread} group={group} root={route.thread} />);
   if (route.panel === "members") return frame(conversation?.peer === undefined ? t.members : t.profile, <Members group={group} conversation={conversation} title={title} />);
