@@ -140,8 +140,10 @@ impl Client {
             // The server's version comes first, and so remains: it has the latest edit.
             found.splice(..0, exact.map(|hit| hit.message));
         }
-        found
-            .sort_by_key(|found| Reverse((found.entry.header.hlc, found.entry.group, found.seq())));
+        found.sort_by_key(|found| {
+            let entry = &found.entry;
+            Reverse((entry.header.time_ms(), entry.group, entry.seq()))
+        });
         found.dedup_by_key(|found| (found.entry.group, found.seq()));
         found.truncate(limit);
         found

@@ -245,7 +245,7 @@ fn hit_of(wanted: &Wanted, position: &Position, found: &Messages) -> Option<Sear
     let (entry, change) = find_in(found, position.seq)?;
     let document = Document::of(entry, change)?;
     // After a repair of the cluster, the log may have another message at this seq.
-    if document.time_ms() != position.time_ms {
+    if document.header.time_ms() != position.time_ms {
         return None;
     }
     Some(SearchHit {

@@ -1,6 +1,5 @@
 //! What a search can find in a message.
 
-use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::content::holds;
 use folkmoot_wire::proto::{Cipher, Content, EntryHeader, Kind, Messages, SealedEntry};
 use folkmoot_wire::words::search_form;
@@ -47,10 +46,6 @@ impl Document {
             holds: holds(&content) | (header.holds & folkmoot_wire::entry::holds::PACKET),
             header,
         })
-    }
-
-    pub(crate) fn time_ms(&self) -> u64 {
-        Hlc::from_u64(self.header.hlc).millis()
     }
 }
 

@@ -1,7 +1,6 @@
 //! The order of hits.
 
 use bytes::{Buf, Bytes};
-use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::SearchHit;
 use folkmoot_wire::{Code, Fault, GroupId};
 
@@ -17,7 +16,7 @@ impl Position {
     pub(crate) fn of(hit: &SearchHit) -> Option<Self> {
         let header = hit.entry.as_ref()?.decode_header().ok()?;
         Some(Self {
-            time_ms: Hlc::from_u64(header.hlc).millis(),
+            time_ms: header.time_ms(),
             group: GroupId::from_slice(&hit.group).ok()?,
             seq: header.seq,
         })

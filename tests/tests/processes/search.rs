@@ -6,7 +6,6 @@ use std::fs;
 use folkmoot_client::{
     Carrier, Client, ClientError, Code, Group, GroupId, Hit, Message, NewGroup, Post, Search,
 };
-use folkmoot_crdt::hlc::Hlc;
 use folkmoot_demo::irc::{self, Event};
 use futures_util::future::join_all;
 
@@ -100,7 +99,7 @@ async fn assert_same_as_scan(client: &Client, history: &[Message]) {
             query.split(' ').all(|word| words.contains(word))
         };
         let place = |message: &Message| {
-            let time = Hlc::from_u64(message.entry.header.hlc).millis();
+            let time = message.entry.header.time_ms();
             (time, message.entry.group, message.seq())
         };
         let mut scanned: Vec<_> = history.iter().filter(has_words).map(place).collect();

@@ -90,7 +90,7 @@ impl Writer {
         document.add_bytes(fields.key, &key(group, header.seq));
         document.add_bytes(fields.group, group.as_bytes());
         document.add_u64(fields.seq, header.seq);
-        document.add_u64(fields.time, message.time_ms());
+        document.add_u64(fields.time, header.time_ms());
         document.add_text(fields.words, words);
         document.add_text(fields.name, terms(&search_form(&header.nick)));
         document.add_text(fields.tags, tags.join(" "));
