@@ -43,7 +43,7 @@ fn allowing(networks: &str) -> Previews {
 /// A picture of noise, which is hard to compress.
 fn png(width: u32, height: u32) -> Vec<u8> {
     let noise = |x: u32, y: u32| {
-        let [r, g, b, _] = (x * 7_919 + y * y * 104_729)
+        let [r, g, b, _] = (x * x * 7_919 + y * y * 10_007)
             .wrapping_mul(0x9e37_79b1)
             .to_be_bytes();
         Rgb([r, g, b])
