@@ -85,7 +85,8 @@ test("people have faces, receipts, previews and shared files", { timeout: 400_00
 
   await inBothBrowsers("Finding", async (actor, other, group) => {
     await actor.write("@terga");
-    await actor.choose(".suggestion", "Zoë Østergård");
+    await actor.reads("Zoë Østergård", ".suggestion");
+    await actor.browser.press("Tab");
     await actor.holds("@Zoë Østergård ");
     await actor.write("");
     await post(group, "sara", "12 cups");
