@@ -29,7 +29,8 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
     <div role={isPage ? "main" : "complementary"} className="panel" aria-label={name}>
       <header className="panel-head">
         <IconButton icon="back" label={t.back} className="only-phone" onClick={() => back({ group: group.id })} />
-        {isPage ? <h1>{name}</h1> : <h2>{name}</h2>}
+        {isPage && <h1 className="unseen">{title}</h1>}
+        <h2>{name}</h2>
         <IconButton icon="close" label={t.close} className="no-phone" onClick={() => back({ group: group.id })} />
       </header>
       <Suspense fallback={<p className="panel-help">{t.loading}</p>}>{children}</Suspense>
