@@ -1,5 +1,5 @@
 use automerge::transaction::Transactable;
-use automerge::{ObjType, ROOT};
+use automerge::{ObjType, ROOT, ScalarValue};
 use proptest::prelude::{ProptestConfig, any, proptest};
 
 use super::{History, Limits, Note, NoteError, accept};
@@ -69,19 +69,20 @@ fn hostile_changes_are_refused() {
     let second_text = Note::default().set_text(b"b", "tea").unwrap().unwrap();
     assert!(matches!(judge(second_text), NoteError::Malformed(_)));
 
-    // A few bytes of a run-length encoded column stand for all these values.
-    for (values, key) in [(1, "other"), (5_000, "text")] {
+    let with_list = |values: usize| {
         let mut doc = note.doc.fork();
         let mut tx = doc.transaction();
-        let list = tx.put_object(ROOT, key, ObjType::List).unwrap();
-        for at in 0..values {
-            tx.insert(&list, at, ()).unwrap();
-        }
+        let list = tx.put_object(ROOT, "other", ObjType::List).unwrap();
+        tx.splice(&list, 0, 0, vec![ScalarValue::Null; values])
+            .unwrap();
         tx.commit();
-        let change = doc.get_last_local_change().unwrap().raw_bytes().to_vec();
-        assert!(change.len() < LIMITS.write);
-        assert!(matches!(judge(change), NoteError::Malformed(_)), "{key}");
-    }
+        doc.get_last_local_change().unwrap().raw_bytes().to_vec()
+    };
+    assert!(matches!(judge(with_list(1)), NoteError::Malformed(_)));
+    // A few bytes of a run-length encoded column stand for all these values.
+    let many = with_list(601);
+    assert!(many.len() < 200);
+    assert_eq!(judge(many), NoteError::TooManyChanges(600));
 }
 
 proptest! {

@@ -25,13 +25,15 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
   const { back, ownsPage } = useHost();
   // On phones, it covers the conversation.
   const isPage = useMedia(PHONE) && ownsPage;
+  /** A page of the notes leads back to their list, on all screens. */
+  const isNote = route.panel?.startsWith("note-") === true;
   const frame = (name: string, children: ReactNode) => (
     <div role={isPage ? "main" : "complementary"} className="panel" aria-label={name}>
       <header className="panel-head">
-        <IconButton icon="back" label={t.back} className="only-phone" onClick={() => back({ group: group.id })} />
+        <IconButton icon="back" label={t.back} className={isNote ? "" : "only-phone"} onClick={() => back({ group: group.id, panel: isNote ? "notes" : undefined })} />
         {isPage && <h1 className="unseen">{title}</h1>}
         <h2>{name}</h2>
-        <IconButton icon="close" label={t.close} className="no-phone" onClick={() => back({ group: group.id })} />
+        {!isNote && <IconButton icon="close" label={t.close} className="no-phone" onClick={() => back({ group: group.id })} />}
       </header>
       <Suspense fallback={<p className="panel-help">{t.loading}</p>}>{children}</Suspense>
     </div>

@@ -36,7 +36,7 @@ export function StickerPicker({ group, onEmoji, onSticker }: { group: Group; onE
   };
   const section = (isEmoji: boolean, title: string) => all?.some((sticker) => sticker.isEmoji === isEmoji) && (
     <section>
-      <h3>{title}</h3>
+      <h2>{title}</h2>
       <div className={isEmoji ? "sticker-grid is-emoji" : "sticker-grid"}>
         {all.filter((sticker) => sticker.isEmoji === isEmoji).map((sticker) => (
           <button
