@@ -186,19 +186,22 @@ impl Backups {
             .collect()
     }
 
-    /// Gives each shard that this node leads a writer. Returns whether one is new.
-    fn update_writers(&self, series: Series) -> bool {
+    /// Gives each shard that this node leads a writer. Returns whether one is new, and the writers
+    /// of the shards that it no longer leads.
+    fn update_writers(&self, series: Series) -> (bool, Vec<Arc<ShardWriter>>) {
         let cluster = &self.node.cluster;
         let (mut writers, mut has_new) = (self.writers.lock(), false);
-        let mut former = std::mem::take(&mut *writers);
+        let (mut former, mut ended) = (std::mem::take(&mut *writers), Vec::new());
         for shard in cluster.view.placement().all_shards() {
             let Some(raft) = replica_of(&cluster.local_replicas, &cluster.meta, shard.id) else {
                 continue;
             };
             let status = raft.status();
             let (leads, term) = (status.leader == Some(cluster.peers.me()), status.term);
-            let kept = former.remove(&shard.id).filter(|(its_term, writer)| {
-                leads && *its_term == term && Arc::ptr_eq(&writer.raft, &raft)
+            let mut kept = former.remove(&shard.id);
+            ended.extend(kept.take_if(|_| !leads).map(|(_, writer)| writer));
+            kept.take_if(|(its_term, writer)| {
+                *its_term != term || !Arc::ptr_eq(&writer.raft, &raft)
             });
             if kept.is_none() {
                 raft.keep_log_after(None);
@@ -209,7 +212,23 @@ impl Backups {
                 writers.insert(shard.id, kept.unwrap_or_else(|| (term, new())));
             }
         }
-        has_new
+        (has_new, ended)
+    }
+
+    /// A failure here is no failure of the backup: the next leader has the entries or saves a state.
+    async fn save_rests(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
+        let saved = async {
+            let (repository, journal) = (settings.open().await?, &self.node.cluster.journal);
+            for writer in ended {
+                writer
+                    .save_rest(&repository, journal, self.now_ms())
+                    .await?;
+            }
+            anyhow::Ok(())
+        };
+        if let Err(error) = saved.await {
+            tracing::info!("the backup did not get the rest of a former leader's log: {error:#}");
+        }
     }
 
     async fn save_logs(&self, settings: &Settings, series: Series, rounds: watch::Sender<Round>) {
@@ -217,7 +236,10 @@ impl Backups {
         let mut answered = 0;
         loop {
             let requests = *incoming.borrow_and_update();
-            let has_new = self.update_writers(series);
+            let (has_new, ended) = self.update_writers(series);
+            if !ended.is_empty() {
+                self.save_rests(settings, &ended).await;
+            }
             let is_urgent = self.writers().iter().any(|writer| writer.is_urgent());
             let began = Instant::now();
             if has_new || is_urgent || requests.all > answered || began >= due {

@@ -142,20 +142,56 @@ impl ShardWriter {
         };
         self.note_saved(saved);
         while saved < committed {
-            let (shard, journal) = (self.shard, Arc::clone(journal));
-            let read = move || read_log(shard, &*journal, (saved, committed), PIECE_BYTES);
-            let part = spawn_blocking(read).await??;
-            if part.after > saved {
-                self.note_gap(part.after);
+            let piece = self.save_piece(repository, journal, week, (saved, committed));
+            let (after, last) = piece.await?;
+            if after > saved {
+                self.note_gap(after);
             }
-            saved = part.last;
-            if part.after < part.last {
-                let label = week.log_piece(shard, part.after, part.last);
-                repository.put_sealed(&label, encoded(part)).await?;
-            }
+            saved = last;
             self.note_saved(saved);
         }
         self.mark(repository, week, saved, now_ms).await
+    }
+
+    /// Saves the rest of the log when this node no longer leads. The next leader may not have these
+    /// entries, because it began with a snapshot.
+    ///
+    /// # Errors
+    /// When the journal or the repository fails.
+    pub async fn save_rest(
+        &self,
+        repository: &Repository,
+        journal: &Arc<dyn Store>,
+        now_ms: u64,
+    ) -> anyhow::Result<()> {
+        let week = Week::of(self.series, now_ms);
+        let applied = self.raft.status().last_applied;
+        let mut saved = self.progress.lock().saved.unwrap_or(applied);
+        while saved < applied {
+            let piece = self.save_piece(repository, journal, week, (saved, applied));
+            (_, saved) = piece.await?;
+        }
+        Ok(())
+    }
+
+    /// Saves the first of these entries that the journal has. Returns the index before them, and
+    /// the last one.
+    async fn save_piece(
+        &self,
+        repository: &Repository,
+        journal: &Arc<dyn Store>,
+        week: Week,
+        entries: (u64, u64),
+    ) -> anyhow::Result<(u64, u64)> {
+        let (shard, journal) = (self.shard, Arc::clone(journal));
+        let read = move || read_log(shard, &*journal, entries, PIECE_BYTES);
+        let part = spawn_blocking(read).await??;
+        let (after, last) = (part.after, part.last);
+        if after < last {
+            let label = week.log_piece(shard, after, last);
+            repository.put_sealed(&label, encoded(part)).await?;
+        }
+        Ok((after, last))
     }
 
     /// Finds what earlier leaders have saved. Returns the last entry.

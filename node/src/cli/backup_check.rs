@@ -100,12 +100,14 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     )?;
     if let Some(at_ms) = result["restored_ms"].as_u64() {
         out!(
-            "A restore to {} gives {} groups with {} entries, and all their chains and digests hold. {} shards match what the running cluster had",
+            "A restore to {} gives {} groups with {} entries, and all their chains and digests hold",
             second(at_ms),
             result["groups"],
-            result["entries"],
-            result["compared_shards"]
+            result["entries"]
         )?;
+    }
+    if let Some(shards @ 1..) = result["compared_shards"].as_u64() {
+        out!("{shards} shards match what the running cluster had")?;
     }
     Ok(())
 }

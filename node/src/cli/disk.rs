@@ -20,7 +20,7 @@ const NODES: &[Column] = &[
     ("reserve reached", "full"),
 ];
 const GROUPS: &[Column] = &[
-    ("largest groups", "group"),
+    ("largest groups", "id"),
     ("name", "name"),
     ("entries", "entries"),
     ("size", "size"),

@@ -137,7 +137,7 @@ fn a_disk_that_fills_stops_new_messages_until_there_is_room_again() {
     let disk = SmallDisk::mount(&folder.path().join("node"), "200m");
     let flags = ["--shards=1", "--reserve-mb=40"];
     let mut node = Node::spawn(disk.command(), &disk.path, &flags, &[]);
-    let ((lounge, _), runtime) = (make_group(&node, "lounge", "local"), runtime());
+    let ((lounge, id), runtime) = (make_group(&node, "lounge", "local"), runtime());
     let ann = runtime.block_on(connect(&node, "ann", Carrier::Quic));
     let say = |text: &str| runtime.block_on(ann.group(lounge).send(text));
     let seqs = ["first", "second"].map(|text| say(text).expect("committed").seq);
@@ -161,7 +161,7 @@ fn a_disk_that_fills_stops_new_messages_until_there_is_room_again() {
         .args(["--at-admin", &node.at.admin, "disk"])
         .output();
     let shown = shown.expect("the command runs").stdout;
-    assert!(has(&shown, "new messages wait") && has(&shown, "lounge"));
+    assert!(has(&shown, "new messages wait") && has(&shown, &id));
 
     // Another program takes the reserve too, while the node is down.
     node.kill();
