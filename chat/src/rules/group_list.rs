@@ -1,7 +1,7 @@
 //! The list of a user's groups: one row for each group, in the user's self group.
 
 use folkmoot_wire::proto::outbox_delivery::Effect;
-use folkmoot_wire::proto::{DepartureValue, ListedBody, ListedEffect, ListedValue};
+use folkmoot_wire::proto::{DepartureValue, ListedBody, ListedEffect, ListedValue, MemberStatus};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, version};
 
@@ -32,10 +32,13 @@ fn send(
     listed: bool,
     peer: Option<UserId>,
 ) -> Result<(), ApplyError> {
-    // Otherwise strangers could fill the self group, by adding and removing its user.
-    let notes_departure = !listed
-        && group.supports(version::APPLY_IMPORTS)
-        && !group.member(user)?.authority.only_added;
+    let value = group.value()?.unwrap_or_default();
+    let member = group.member(user)?;
+    // Retention removes a dissolved group with all that its members wrote.
+    let is_removed = value.dissolved && member.status() == MemberStatus::None;
+    // Strangers must not fill the self group, by adding and removing its user.
+    let has_traces = !is_removed && !member.authority.only_added;
+    let notes_departure = !listed && has_traces && group.supports(version::APPLY_IMPORTS);
     let effect = ListedEffect {
         user: user.to_bytes(),
         listed: Some(ListedBody {
@@ -43,7 +46,7 @@ fn send(
             listed,
             source_seq: age.seq,
             source_quiet: age.quiet,
-            name: group.value()?.unwrap_or_default().name,
+            name: value.name,
             peer: peer.map(|peer| peer.to_bytes()).unwrap_or_default(),
             left_ms: match notes_departure {
                 true => group.proposed().millis(),

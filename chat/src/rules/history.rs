@@ -222,6 +222,7 @@ fn put_member(
         status: wanted.status,
         role: role as i32,
         muted_until_ms: wanted.muted_until_ms,
+        banned_until_ms: wanted.banned_until_ms,
         visible_from: wanted.visible_from.clamp(1, age.seq + 1),
         cursor_base: age.seq,
         ..MemberAuthority::default()

@@ -97,7 +97,7 @@ fn slack() -> Files {
                 { "ts": "20.000200", "user": "U7", "user_profile": { "real_name": "Guest" }, "text": "*hi* <@U1> &amp; :fire:", "thread_ts": "10.5" },
                 { "ts": "10.5", "user": "U1", "text": "", "thread_ts": "10.5", "edited": { "ts": "30.000000" },
                   "files": [{ "id": "F1", "name": "a.txt" }, { "id": "F2", "name": "big.iso", "url_private": "https://files.example.org/F2" }],
-                  "reactions": [{ "name": "+1::skin-tone-3", "users": ["U1"] }, { "name": "parrot", "users": ["U1"] }] },
+                  "reactions": [{ "name": "+1::skin-tone-3", "users": ["U1"] }, { "name": "our_logo", "users": ["U1"] }] },
                 { "ts": "11.0", "user": "U1", "subtype": "channel_join", "text": "joined" },
             ]),
         ),
@@ -126,7 +126,7 @@ fn slack_gives_messages_in_the_order_of_their_times() {
         ("**hi** @Ada L & 🔥", "U1")
     );
     assert_eq!((&*edit.edits, edit.time_ms), ("10.5", 30_000));
-    assert_eq!(first.responses[0].emoji, ["👍🏼", ":parrot:"]);
+    assert_eq!(first.responses[0].emoji, ["👍🏼", ":our_logo:"]);
     assert_eq!(pack.files, [first.files[0].path.clone()]);
     assert!(first.files[1].missing.contains("larger") && first.files[1].url.is_empty());
     assert_eq!(

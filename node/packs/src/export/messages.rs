@@ -73,6 +73,18 @@ impl<'a, 'z> Exporter<'a, 'z> {
             self.skipped.add("message that the node cannot read", "");
             return Ok(None);
         };
+        Ok(Some(Message {
+            time_ms: header.time_ms(),
+            kind,
+            author: user_text(&header.sender),
+            name: header.nick.clone(),
+            mentions: header.mentions.iter().map(|user| user_text(user)).collect(),
+            ..self.content(group, content)?
+        }))
+    }
+
+    /// A record with nothing but this content.
+    pub(super) fn content(&mut self, group: GroupId, content: Content) -> anyhow::Result<Message> {
         let files = content
             .attachments
             .iter()
@@ -80,17 +92,12 @@ impl<'a, 'z> Exporter<'a, 'z> {
         let files = files.collect::<anyhow::Result<Vec<File>>>()?;
         // An import derives such a text again. That of a red packet is all that remains of it.
         let is_derived = content.fallback && (!files.is_empty() || content.poll.is_some());
-        Ok(Some(Message {
-            time_ms: header.time_ms(),
-            kind,
-            author: user_text(&header.sender),
-            name: header.nick.clone(),
+        Ok(Message {
             text: if is_derived {
                 String::new()
             } else {
                 content.text
             },
-            mentions: header.mentions.iter().map(|user| user_text(user)).collect(),
             files,
             poll: content.poll.map(|poll| Poll {
                 question: poll.question,
@@ -104,7 +111,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
             app_kind: content.kind,
             app_data: content.data,
             ..Message::default()
-        }))
+        })
     }
 
     fn attachment(&mut self, group: GroupId, attachment: &Attachment) -> anyhow::Result<File> {

@@ -127,6 +127,16 @@ pub(super) fn group(page: &mut dyn Write, about: &Value) -> io::Result<()> {
             since.unwrap_or_default()
         )?;
     }
+    for waiting in list(&about["scheduled"]) {
+        let (at, text) = (
+            time(waiting["time_ms"].as_u64().unwrap_or(0)),
+            escaped(text(&waiting["text"])),
+        );
+        writeln!(
+            page,
+            "<article><small>Scheduled for {at}</small><p>{text}</p></article>"
+        )?;
+    }
     match text(&about["draft"]) {
         "" => Ok(()),
         draft => writeln!(

@@ -8,9 +8,10 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::{GroupsWanted, member_of};
 use folkmoot_wire::id::Class;
-use folkmoot_wire::proto::{Kind, Row, row};
+use folkmoot_wire::proto::{Content, Kind, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, UserId, limits};
+use prost::Message as _;
 use serde_json::{Value, json};
 
 use super::messages::{Exporter, response};
@@ -215,6 +216,8 @@ impl Writer<'_, '_> {
             (_, Some(known)) if member.is_none() => known.name.clone(),
             _ => value.name,
         };
+        let scheduled = self.scheduled(id)?;
+        let has_scheduled = !scheduled.is_empty();
         let mut about = Some(json!({
             "id": id.to_string(),
             "name": name,
@@ -223,8 +226,11 @@ impl Writer<'_, '_> {
             "nick": member.and_then(|member| member.self_).map(|own| own.nick),
             "left_ms": known.and_then(|known| known.left_ms).filter(|_| authority.is_none()),
             "draft": known.map(|known| &known.draft),
+            "scheduled": scheduled,
         }));
-        if known.is_some_and(|known| authority.is_some() || known.left_ms.is_some()) {
+        if has_scheduled
+            || known.is_some_and(|known| authority.is_some() || known.left_ms.is_some())
+        {
             self.begin_group(&mut about)?;
         }
         let others_from = authority.filter(|_| self.options.conversations);
@@ -262,6 +268,26 @@ impl Writer<'_, '_> {
             )?;
         }
         Ok(())
+    }
+
+    /// The messages and reminders that wait for their time.
+    fn scheduled(&mut self, id: GroupId) -> anyhow::Result<Vec<Message>> {
+        let row = self
+            .exporter
+            .services
+            .row(id, RowKey::Scheduled(self.user))?;
+        let Some(row::Value::Scheduled(value)) = row else {
+            return Ok(Vec::new());
+        };
+        let mut messages = Vec::new();
+        for waiting in value.messages {
+            let content = Content::decode(waiting.body).unwrap_or_default();
+            messages.push(Message {
+                time_ms: waiting.at_ms,
+                ..self.exporter.content(id, content)?
+            });
+        }
+        Ok(messages)
     }
 
     /// Begins a group, unless that has happened.

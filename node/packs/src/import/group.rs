@@ -283,7 +283,7 @@ fn add_members(log: &Log, members: &Members, mut others: BTreeSet<UserId>) -> an
     for pair @ (member, resident) in members {
         others.remove(&resident.user);
         let (status, role) = match member.role {
-            _ if log.departed.contains(&resident.user) => continue,
+            _ if log.has_left(resident.user)? => continue,
             Role::Owner | Role::Admin => (MemberStatus::Member, proto::Role::Admin),
             Role::Member => (MemberStatus::Member, proto::Role::Member),
             Role::ReadOnly => (MemberStatus::Member, proto::Role::ReadOnly),

@@ -10,6 +10,7 @@ use folkmoot_wire::limits::packs::GROUP_MESSAGES;
 use folkmoot_wire::proto::{
     AddHistory, Append, EntryHeader, Kind, PastEntry, SealedEntry, command,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
 
 use super::content;
@@ -131,6 +132,16 @@ impl<'a> Log<'a> {
 
     pub(super) fn seq(&self, key: u64) -> Option<u64> {
         self.by_key.get(&key).map(|known| known.seq)
+    }
+
+    /// Whether a user has left the group, or was removed.
+    pub(super) fn has_left(&self, user: UserId) -> Result<bool, Fault> {
+        if self.departed.contains(&user) {
+            return Ok(true);
+        }
+        // Retention may have deleted the entry that says so.
+        let departure = RowKey::Departure(self.group);
+        Ok(self.cut_ms > 0 && self.services.row(user.self_group(), departure)?.is_some())
     }
 
     pub(super) fn has_change(&self, name: &str) -> bool {

@@ -177,6 +177,9 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
         let without_direct = App::new(&old, "directory", "users,read");
         assert_eq!(without_direct.get("/v1/users/sub:bob/export").await.0, 403);
 
+        let now_ms = arrived[0]["time_ms"].as_u64().expect("a time");
+        let reminder = anns.schedule(Post::text("water the plants"), now_ms + 3_600_000);
+        reminder.await.expect("scheduled");
         let own = App::with_key(&old, &old.at.token("ann"));
         let page = unzip(&download(&own, "/v1/media/export").await).remove("index.html");
         let page = String::from_utf8(page.expect("a page")).expect("UTF-8");
@@ -184,6 +187,7 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
             page.contains("Ann's words") && !page.contains("final"),
             "{page}"
         );
+        assert!(page.contains("water the plants"), "{page}");
         let key = own
             .request(Method::POST, "/v1/media/key")
             .send()

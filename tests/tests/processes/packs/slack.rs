@@ -235,12 +235,10 @@ fn an_export_that_is_imported_twice_gives_one_copy_with_its_times_authors_and_th
         let channel = bo.group(general.parse().expect("an id"));
         let settings = channel.settings().await.expect("a member");
         assert_eq!((settings.topic.as_str(), settings.pins.len()), ("Tea", 1));
-        let welcome = channel.message(thread(0).as_u64().expect("a seq")).await;
-        let reactions = format!("{:?}", welcome.expect("read").expect("a message").reactions);
-        assert!(
-            reactions.contains('🎉') && reactions.contains("count: 2"),
-            "{reactions}"
-        );
+        let welcome = thread(0).as_u64().expect("a seq");
+        let reactors = channel.reactors(welcome, Default::default()).await;
+        let emoji = reactors.expect("a member").reactors.into_iter();
+        assert_eq!(emoji.map(|by| by.emoji).collect::<Vec<_>>(), [["🎉"]; 2]);
 
         // A newer export arrives after people have begun to use the groups.
         let ada = ada.connect(&node).await;
