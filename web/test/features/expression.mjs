@@ -80,7 +80,9 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
       await other.browser.press("Escape");
       await other.lacks("[role=tooltip]");
     }
-    await other.browser.value(`void document.querySelector(".reaction").focus({ focusVisible: true })`);
+    await other.browser.value(`void document.querySelector(".message:has(.reaction)").focus()`);
+    await other.browser.press("Tab");
+    await other.hasFocus(".reaction");
     await other.reads(actor.name, "[role=tooltip]");
     await other.shot(`reaction-${other.sub}`);
 

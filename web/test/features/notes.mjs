@@ -5,7 +5,7 @@ import { FIELD, newNote, typeInNote } from "../note_editor.mjs";
 import { twoRegions } from "../regions.mjs";
 
 test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
-  const { ann, inBothBrowsers, api } = await twoRegions(t);
+  const { inBothBrowsers, api } = await twoRegions(t);
   const hasAutomerge = `performance.getEntriesByType("resource").some(({ name }) => name.endsWith(".wasm"))`;
   let isFirst = true;
 
@@ -16,7 +16,7 @@ test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
     await other.reads(`${actor.name} is writing`, ".page-card");
     if (isFirst) assert.equal(await other.browser.value(hasAutomerge), false, "the list needs no automerge");
     isFirst = false;
-    if (other === ann) await ann.audit("the list of notes");
+    await other.audit("the list of notes");
     await other.shot(`notes-list-${other.sub}`);
     await other.choose(".page-card", "Shopping");
     await other.holds("Shopping\nmilk\n🍞\n", FIELD);
@@ -34,7 +34,7 @@ test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
       return String(range);
     })()`;
     await actor.sees(`${beforeCaret}.endsWith("tea!")`, "the caret of the other one");
-    if (actor === ann) await ann.audit("a note");
+    await actor.audit("a note");
     await actor.shot(`note-${actor.sub}`);
 
     // Without a connection, and across a reload.
