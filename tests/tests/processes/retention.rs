@@ -159,7 +159,7 @@ fn expired_texts_leave_devices_api_search_and_disks_unless_a_hold_keeps_them() {
             leaves(&node.data, secret);
         }
     }
-    let log = eu.ask(&["--json", "log", &case_id]);
+    let log = eu.ask(&["log", &case_id]);
     assert!(
         String::from_utf8_lossy(&log.stdout).contains(HELD),
         "{log:?}"
@@ -254,7 +254,7 @@ fn limits_of_the_operator_first_only_report_and_then_free_the_disk() {
             (groups.iter().filter(|group| group.listed).count() == 1).then_some(())
         },
     ));
-    let audit = String::from_utf8(node.ask(&["--json", "audit"]).stdout).expect("UTF-8");
+    let audit = String::from_utf8(node.ask(&["audit"]).stdout).expect("UTF-8");
     assert!(
         audit.contains("retention.propose") && audit.contains("retention.enforce"),
         "{audit}"
