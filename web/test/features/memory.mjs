@@ -75,7 +75,7 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
 
     // The mark and the folder survive a reload.
     await actor.reads("See ", ".text");
-    await actor.sees(`document.querySelector('${entry}:not(.is-unread)')`, "that all is read");
+    for (const user of [actor, other]) await user.sees(`!document.title.startsWith("(")`, "that all is read");
     await toList(actor);
     await actor.menu(entry, "Order");
     await actor.press("Mark as unread", ".popover");

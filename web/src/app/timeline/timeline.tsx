@@ -117,7 +117,8 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     setSearch("loaded");
   };
   useEffect(() => {
-    if (head.current !== undefined || all.length === 0 || read === undefined) return;
+    // The newest entries may all be replies, which have no rows.
+    if (head.current !== undefined || group.entries.length === 0 || read === undefined) return;
     head.current = group.head.seq;
     void seek(read, isReplay ? 0 : UNREAD_PAGES);
   }, [group, all, read]);
