@@ -25,6 +25,7 @@ import { go } from "./route.ts";
 import { badge, type Conversation } from "./sdk.ts";
 import { useSession } from "./session.ts";
 
+const FoundPeople = lazyPart(() => import("./people/found.tsx"), "FoundPeople");
 const Hits = lazyPart(() => import("./search/hits.tsx"), "Hits");
 
 /** Height of a conversation in the list. */
@@ -189,6 +190,7 @@ function Results({ text, onText, conversations, current, onFound, onDone, onKeyD
           </li>
         ))}
       </ul>
+      <Suspense><FoundPeople text={text} onOpen={(group) => { onDone(); go({ group }); }} /></Suspense>
       <Suspense><Hits text={text} onText={onText} onOpen={onFound} /></Suspense>
     </div>
   );

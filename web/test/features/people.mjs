@@ -30,8 +30,8 @@ async function startSite(t) {
 const ticks = (user, label) => user.sees(`[...document.querySelectorAll(".timeline .status")].at(-1)?.ariaLabel === ${JSON.stringify(label)}`, label);
 const look = async (user, name) => {
   await user.shot(`people-${name}-${user.sub}`);
-  // One browser is enough for this slow check.
-  if (user.sub === "ann") await user.audit(name);
+  // The check is slow: one browser and the new controls are enough.
+  if (user.sub === "ann" && ["crop", "new-group", "link", "photos"].includes(name)) await user.audit(name);
 };
 
 async function showList(user) {
@@ -91,7 +91,12 @@ test("people have faces, receipts, previews and shared files", { timeout: 400_00
     await actor.write("");
     await post(group, "sara", "12 cups");
     await showList(actor);
-    await actor.reads("\u2068שרה\u2069: 12 cups", ".sidebar");
+    await actor.sees(`[...document.querySelectorAll(".sidebar .last")].some(({ children: [name, text] }) =>
+      text?.innerText === "12 cups" && name.getBoundingClientRect().right < text.getBoundingClientRect().left)`, "the name before the number");
+    await actor.write("רה", ".sidebar .search-box input");
+    await actor.reads("שרה 7", ".sidebar .known-people");
+    await look(actor, "search");
+    await actor.write("", ".sidebar .search-box input");
     await actor.press("New conversation", ".sidebar");
     await actor.reads("שרה 7", ".known-people");
     await look(actor, "direct");
@@ -161,7 +166,7 @@ test("people have faces, receipts, previews and shared files", { timeout: 400_00
   });
 
   const archive = await newGroup("Archive");
-  const authorization = `Bearer ${await server.node.key("messages")}`;
+  const authorization = `Bearer ${(await server.node.post("/v1/keys", { name: "files", scopes: ["messages"] })).key}`;
   const upload = async (name, body) =>
     (await (await fetch(`http://${server.node.local}/v1/groups/${archive}/files?name=${name}`, { method: "POST", headers: { authorization }, body })).json()).id;
   await post(archive, "zoe", "", { files: [await upload("one.png", readFileSync(PICTURE)), await upload("two.png", readFileSync(PICTURE))] });

@@ -1,0 +1,16 @@
+/** In the results of a search: known people with whom the user has no direct chat yet. */
+import { useChat, useConversations } from "../chat.ts";
+import { openDirect } from "../friends/contacts.ts";
+import { tell } from "../parts/popover.tsx";
+import { reason } from "../preferences.ts";
+import { useKnownPeople } from "./known.ts";
+import { PeopleList } from "./list.tsx";
+
+const SHOWN_MOST = 4;
+
+export function FoundPeople({ text, onOpen }: { text: string; onOpen: (group: string) => void }) {
+  const { client } = useChat();
+  const peers = new Set(useConversations().map(({ peer }) => peer));
+  const people = useKnownPeople(text).filter(({ user }) => !peers.has(user)).slice(0, SHOWN_MOST);
+  return <PeopleList people={people} onPick={({ user }) => void openDirect(client, user).then(onOpen, (error: unknown) => tell(reason(error)))} />;
+}
