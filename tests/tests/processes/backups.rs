@@ -259,7 +259,7 @@ fn one_empty_machine_brings_back_a_cluster_whose_machines_are_all_destroyed() {
 
 #[test]
 fn no_time_is_lost_when_new_nodes_take_the_lead() {
-    let flags = ["--shards=3"];
+    let flags = ["--shards=4"];
     let mut cluster = Cluster::start(&["eu"], &flags);
     let (founder, runtime) = (&cluster.nodes[0], runtime());
     let backup = Backup::begin(founder);
