@@ -37,7 +37,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
   const [gif, hugeGif] = [join(folder, "Party Time.gif"), join(folder, "huge.gif")];
   writeFileSync(gif, GIF);
   writeFileSync(hugeGif, Buffer.concat([GIF, Buffer.alloc(20_000_000)]));
-  const { inBothBrowsers, api } = await twoRegions(t);
+  const { inBothBrowsers } = await twoRegions(t);
 
   await inBothBrowsers("Stickers", async (actor, other) => {
     await actor.press("Emoji", ".composer");
@@ -100,7 +100,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await other.audit("a voice message and a sticker");
   });
 
-  await inBothBrowsers("Later", async (actor, other, group) => {
+  await inBothBrowsers("Later", async (actor, other) => {
     const sendLater = async (text) => {
       await actor.write(text);
       await actor.click(".composer-row .icon-button");
@@ -131,7 +131,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await actor.shot(`reminder-${actor.sub}`);
     await actor.choose(".message a", `Later of ${actor.name}`);
     await actor.reads("Please pay the rent", ".message.is-marked");
-    const { messages } = await api("GET", `groups/${group}/messages`);
-    assert.deepEqual(messages.map(({ text }) => text).filter(Boolean).sort(), ["Good morning", "Please pay the rent"]);
+    const texts = await other.browser.value(`[...document.querySelectorAll(".message .text")].map((text) => text.innerText)`);
+    assert.deepEqual(texts, ["Please pay the rent", "Good morning"]);
   });
 });

@@ -62,14 +62,16 @@ test("many people write into one note while it begins new generations, and a tex
   }
   await until(() => copies.every(({ status }) => status === "saved"));
 
-  // Each long line that comes and goes takes a third of the history.
+  // The writers miss a generation: each long line that comes and goes takes a third of the history.
+  for (const copy of copies) copy.hold(true);
   for (let round = 0; round < 4; round++) {
-    for (const text of [`Names\n${"茶".repeat(5_000)}`, "Names\n"]) {
+    for (const text of [`Names\n${"🍵".repeat(3_200)}`, "Names\n"]) {
       note.setText(text);
       await until(() => note.isSaved);
     }
   }
   copies.forEach((copy, number) => copy.edit({ at: 6, deleted: 0, inserted: `${names[number]}\n` }));
+  for (const copy of copies) copy.hold(false);
   await until(() => copies.every(({ isSaved }) => isSaved) && note.text.split("\n").length >= names.length + 2);
   assert.deepEqual(note.text.split("\n").slice(1, -1).sort(), names.toSorted());
   await until(() => copies.every(({ text }) => text === note.text));

@@ -34,7 +34,7 @@ export function ReactionButton({ group, seq, reaction, onToggle }: { group: Grou
       }}
       // The names stay after a long press, because the finger may have covered them.
       onPointerLeave={() => (press.isFinger ? cancel() : hide())} onBlur={hide}
-      onFocus={({ currentTarget }) => currentTarget.matches(":focus-visible") && showSoon(currentTarget)}
+      onKeyUp={({ key, currentTarget }) => key === "Tab" && showSoon(currentTarget)}
       onContextMenu={(event) => press.isFinger && event.preventDefault()}
       onClick={() => (press.isFinger && anchor !== undefined) || onToggle()}
     >
