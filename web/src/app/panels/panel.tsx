@@ -25,10 +25,11 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
   const { back, ownsPage } = useHost();
   // On phones, it covers the conversation.
   const isPage = useMedia(PHONE) && ownsPage;
+  const Frame = isPage ? "main" : "aside";
   /** A page of the notes leads back to their list, on all screens. */
   const isNote = route.panel?.startsWith("note-") === true;
   const frame = (name: string, children: ReactNode) => (
-    <div role={isPage ? "main" : "complementary"} className="panel" aria-label={name}>
+    <Frame className="panel" aria-label={name}>
       <header className="panel-head">
         <IconButton icon="back" label={t.back} className={isNote ? "" : "only-phone"} onClick={() => back({ group: group.id, panel: isNote ? "notes" : undefined })} />
         {isPage && <h1 className="unseen">{title}</h1>}
@@ -36,7 +37,7 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
         {!isNote && <IconButton icon="close" label={t.close} className="no-phone" onClick={() => back({ group: group.id })} />}
       </header>
       <Suspense fallback={<p className="panel-help">{t.loading}</p>}>{children}</Suspense>
-    </div>
+    </Frame>
   );
   if (route.panel === "thread" && route.thread !== undefined) return frame(t.thread, <Thread key={route.thread} group={group} root={route.thread} />);
   if (route.panel === "members") return frame(conversation?.peer === undefined ? t.members : t.profile, <Members group={group} conversation={conversation} title={title} />);
