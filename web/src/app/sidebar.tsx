@@ -61,11 +61,11 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
   /** The keys of the search field and of what it has found. */
   const searchKeys = (event: KeyEvent): void => {
     if (isComposing(event) || search.current === null) return;
-    const entries = [...(sidebar.current?.querySelectorAll<HTMLElement>(".entry") ?? [])];
+    const entries = [...(sidebar.current?.querySelectorAll<HTMLElement>(".entry, .known-person") ?? [])];
     moveFocus(event, [search.current, ...entries]);
     if (event.key === "Enter" && event.target === search.current && text.trim() !== "") {
       event.preventDefault(); // the composer gets the focus, and must not get this key
-      entries[0]?.click();
+      entries.find((entry) => entry.matches(".entry"))?.click(); // a person would get a new chat by accident
     } else if (event.key === "Escape") {
       setText("");
       search.current.focus();

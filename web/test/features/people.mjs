@@ -52,6 +52,18 @@ test("people have faces, receipts, previews and shared files", { timeout: 400_00
   const flags = ["--link-previews", "on", "--outgoing-networks", "127.0.0.1"];
   const { inBothBrowsers, newGroup, post, server } = await twoRegions(t, { others: { zoe: "Zoë Østergård", sara: "שרה 7" }, flags });
 
+  // First, so that the index has all this when the last part asks for it.
+  const archive = await newGroup("Archive");
+  const authorization = `Bearer ${(await server.node.post("/v1/keys", { name: "files", scopes: ["messages"] })).key}`;
+  const upload = async (name, body) =>
+    (await (await fetch(`http://${server.node.local}/v1/groups/${archive}/files?name=${name}`, { method: "POST", headers: { authorization }, body })).json()).id;
+  await post(archive, "zoe", "", { files: [await upload("one.png", readFileSync(PICTURE)), await upload("two.png", readFileSync(PICTURE))] });
+  await post(archive, "sara", "the recipe", { files: [await upload("recipe.txt", "tea")] });
+  await post(archive, "zoe", `(see ${site}/old)`);
+  await Promise.all(Array.from({ length: OLDER_THAN_A_PAGE }, (_, at) => post(archive, "ann", `line ${at}`)));
+  // Bob has read everything, so that his device loads only the newest page too.
+  await post(archive, "bob", "the end");
+
   await inBothBrowsers("Faces", async (actor, other, group) => {
     await showList(actor);
     await actor.press("Settings", ".sidebar");
@@ -165,16 +177,6 @@ test("people have faces, receipts, previews and shared files", { timeout: 400_00
     assert.deepEqual(agents.filter((agent) => !agent.includes("FolkmootBot")), [], "no browser contacts the page");
   });
 
-  const archive = await newGroup("Archive");
-  const authorization = `Bearer ${(await server.node.post("/v1/keys", { name: "files", scopes: ["messages"] })).key}`;
-  const upload = async (name, body) =>
-    (await (await fetch(`http://${server.node.local}/v1/groups/${archive}/files?name=${name}`, { method: "POST", headers: { authorization }, body })).json()).id;
-  await post(archive, "zoe", "", { files: [await upload("one.png", readFileSync(PICTURE)), await upload("two.png", readFileSync(PICTURE))] });
-  await post(archive, "sara", "the recipe", { files: [await upload("recipe.txt", "tea")] });
-  await post(archive, "zoe", `(see ${site}/old)`);
-  await Promise.all(Array.from({ length: OLDER_THAN_A_PAGE }, (_, at) => post(archive, "ann", `line ${at}`)));
-  // Bob has read everything, so that his device loads only the newest page too.
-  await post(archive, "bob", "the end");
   await inBothBrowsers("Shared", async (actor) => {
     await actor.open(archive);
     await actor.reads("the end", ".timeline");

@@ -30,12 +30,12 @@ export function Panel({ group, route, conversation, title }: { group: Group; rou
   const isNote = route.panel?.startsWith("note-") === true;
   const frame = (name: string, children: ReactNode) => (
     <Frame className="panel" aria-label={name}>
-      <header className="panel-head">
+      <div className="panel-head">
         <IconButton icon="back" label={t.back} className={isNote ? "" : "only-phone"} onClick={() => back({ group: group.id, panel: isNote ? "notes" : undefined })} />
         {isPage && <h1 className="unseen">{title}</h1>}
         <h2>{name}</h2>
         {!isNote && <IconButton icon="close" label={t.close} className="no-phone" onClick={() => back({ group: group.id })} />}
-      </header>
+      </div>
       <Suspense fallback={<p className="panel-help">{t.loading}</p>}>{children}</Suspense>
     </Frame>
   );
