@@ -258,29 +258,23 @@ fn one_empty_machine_brings_back_a_cluster_whose_machines_are_all_destroyed() {
 }
 
 #[test]
-fn no_time_is_lost_when_new_nodes_take_the_lead() {
-    let flags = ["--shards=4"];
-    let mut cluster = Cluster::start(&["eu"], &flags);
-    let (founder, runtime) = (&cluster.nodes[0], runtime());
-    let backup = Backup::begin(founder);
-    let (lounge, id) = make_group(founder, "lounge", "eu");
-    let ann = runtime.block_on(connect(founder, "ann", Carrier::Quic));
+fn no_time_is_lost_when_a_new_node_takes_the_lead() {
+    let flags = ["--shards=1", "--voters=1"];
+    let mut cluster = Cluster::start(&["eu", "us"], &flags);
+    let (us, runtime) = (&cluster.nodes[1], runtime());
+    let backup = Backup::begin(us);
+    let (lounge, id) = make_group(us, "lounge", "us");
+    let ann = runtime.block_on(connect(us, "ann", Carrier::Quic));
     let sent = runtime.block_on(ann.group(lounge).send("not saved yet"));
     sent.expect("committed");
-    let alone = moment();
+    let before = moment();
 
-    cluster.join("eu", &flags);
-    cluster.join("eu", &flags);
-    for node in &cluster.nodes[1..] {
-        until("a new leader", || {
-            (node.at.get("/v1/status")?["shards_led"].as_u64()? > 0).then_some(())
-        });
-    }
+    cluster.join("us", &flags).json(&["node", "drain", "2"]);
     until("the backup", || {
         let saved = cluster.nodes[0].ask(&["backup", "now"]);
         saved.status.success().then_some(())
     });
-    json(&backup.restore("restored", &[&alone]));
+    json(&backup.restore("restored", &[&before]));
     assert_eq!(texts_in(&backup.data("restored"), &id), ["not saved yet"]);
 }
 
