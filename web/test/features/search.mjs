@@ -11,7 +11,8 @@ const UNLIMITED = ["--sends-per-second", "5000", "--sends-burst", "10000"];
 
 test("people find messages that their device never had", { timeout: 180_000 }, async (t) => {
   const { server, far, api, ann, bob, newGroup, post } = await twoRegions(t, { others: { cat: "Cat" }, flags: UNLIMITED });
-  const [platform, archive] = [await newGroup("Platform", "cat"), await newGroup("Archive", "cat")];
+  const platform = await newGroup("Platform", "cat");
+  const archive = (await api("POST", "groups", { name: "Archive", owner: "sub:cat" })).id;
   const cat = Folkmoot.connect({ urls: [`ws://${server.node.local}/v1/ws`], token: await server.node.token("cat") });
   t.after(() => cat.close());
   await cat.ready;
@@ -29,14 +30,15 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
   await post(archive, "cat", "我家在上海东边");
   await post(platform, "cat", "We move to Kubernetes on Friday");
   await post(platform, "cat", "The plan: https://example.org/plan");
-  await Promise.all([chatter(platform, 300), chatter(archive, 6_200)]);
+  await Promise.all([chatter(platform, 300), chatter(archive, 4_200)]);
+  await api("POST", `groups/${archive}/members`, { members: ["sub:ann", "sub:bob"] });
   await post(archive, "cat", "The last word");
   const isIndexed = async () => (await api("GET", "search?q=last+word&as=sub:ann")).hits.length === 1;
   while (!(await isIndexed())) await new Promise((resolve) => setTimeout(resolve, 200));
 
   await step("the SDK pages through the hits", async () => {
-    const first = await cat.search("chatter 29", { group: platform, limit: 1 });
-    assert.deepEqual([first.hits.map(({ text }) => text), first.next, first.isLocal], [["chatter 29"], undefined, false]);
+    const only = await cat.search("chatter 29", { group: platform, limit: 1 });
+    assert.deepEqual([only.hits.map(({ text }) => text), only.next, only.isLocal], [["chatter 29"], undefined, false]);
     const page = await cat.search("chatter", { group: platform, limit: 2 });
     const next = await cat.search("chatter", { group: platform, limit: 2, page: page.next });
     assert.deepEqual([...page.hits, ...next.hits].map(({ text }) => text), ["chatter 299", "chatter 298", "chatter 297", "chatter 296"]);
@@ -86,6 +88,6 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
     await Promise.all([server.stop(), far.stop()]);
     await ann.write("friday", SEARCH);
     await ann.reads("Older messages may be missing", ".hits");
-    await ann.reads("We move to Kubernetes", ".hit");
+    await ann.reads("Kubernetes on Friday", ".hit");
   });
 });

@@ -22,6 +22,14 @@ function placeOf(line: string, word: string): readonly [number, number] | undefi
   }
 }
 
+/** Where the excerpt begins: with a whole word, or at least not with half of an emoji. */
+function startBefore(line: string, first: number): number {
+  const start = first - BEFORE;
+  if (start <= 0) return 0;
+  const space = line.indexOf(" ", start);
+  return space >= 0 && space < first ? space + 1 : start - Number(/[\udc00-\udfff]/.test(line[start] ?? ""));
+}
+
 export function Excerpt({ hit }: { hit: SearchHit }) {
   const isIn = (text: string): boolean => hit.words.some((word) => contains(text, word));
   const whole = inWords(hit);
@@ -29,8 +37,7 @@ export function Excerpt({ hit }: { hit: SearchHit }) {
   const line = [plain(whole), whole, ...hit.attachments.map(({ name }) => name)].find(isIn) ?? plain(whole);
   const places = hit.words.map((word) => placeOf(line, word)).filter((place) => place !== undefined).sort((a, b) => a[0] - b[0]);
   const first = places[0]?.[0] ?? 0;
-  // Half of an emoji is no character.
-  const from = Math.max(0, first - BEFORE - Number(/[\udc00-\udfff]/.test(line[first - BEFORE] ?? "")));
+  const from = startBefore(line, first);
   const parts: ReactNode[] = [from > 0 && "…"];
   let at = from;
   for (const [start, end] of places) {
