@@ -82,12 +82,19 @@ fn millis(time: &Value) -> u64 {
     format!("{seconds}{fraction}").parse().unwrap_or(0)
 }
 
-fn read_conversation(
+/// A conversation with messages.
+struct Conversation {
+    group: usize,
+    folder: String,
+    pins: Vec<String>,
+}
+
+fn add_conversation(
     archive: &Archive,
     draft: &mut Draft,
     kind: &str,
     about: &Value,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Option<Conversation>> {
     let mut members: Vec<Member> = Vec::new();
     for id in list(&about["members"]).iter().map(text) {
         draft.add_stranger(id, "")?;
@@ -131,18 +138,30 @@ fn read_conversation(
         ..Group::default()
     };
     let group = draft.add_group(group, members)?;
-    let pins: Vec<&str> = list(&about["pins"])
-        .iter()
-        .map(|pin| text(&pin["id"]))
-        .collect();
+    let pins = list(&about["pins"]).iter();
+    let pins = pins.map(|pin| text(&pin["id"]).to_owned()).collect();
     let folders = [&about["name"], &about["id"]].map(|name| format!("{}/", text(name)));
     let folder = folders
         .into_iter()
         .find(|folder| !archive.paths(folder).is_empty());
-    let Some(folder) = folder else {
-        return Ok(());
-    };
-    for path in archive.paths(&folder) {
+    Ok(folder.map(|folder| Conversation {
+        group,
+        folder,
+        pins,
+    }))
+}
+
+fn read_days(
+    archive: &Archive,
+    draft: &mut Draft,
+    conversation: &Conversation,
+) -> anyhow::Result<()> {
+    let Conversation {
+        group,
+        folder,
+        pins,
+    } = conversation;
+    for path in archive.paths(folder) {
         if !path.ends_with(".json") || path.matches('/').count() > 1 {
             continue;
         }
@@ -153,9 +172,9 @@ fn read_conversation(
                     draft.skipped.add("note of Slack about a change", subtype);
                     return Ok(());
                 }
-                let mut message = message(archive, draft, &folder, &item);
-                message.pinned |= pins.contains(&message.id.as_str());
-                draft.add_edited(archive, group, message, millis(&item["edited"]["ts"]))
+                let mut message = message(archive, draft, folder, &item);
+                message.pinned |= pins.contains(&message.id);
+                draft.add_edited(archive, *group, message, millis(&item["edited"]["ts"]))
             })
         })?;
     }
