@@ -18,7 +18,7 @@ const options = { absWorkingDir: root, bundle: true, target: ["es2022", "chrome1
 /** Errors and groups must be instances of the application's classes. */
 const sharedClient = {
   name: "shared client",
-  setup: ({ onResolve }) => onResolve({ filter: /client-sdk\/web\/src\/index\.ts$/ }, () => ({ path: "@folkmoot/client", external: true })),
+  setup: ({ onResolve }) => onResolve({ filter: /client-sdk\/web\/src\/(essentials|extras)\.ts$/ }, () => ({ path: "@folkmoot/client", external: true })),
 };
 
 rmSync(out, { recursive: true, force: true });

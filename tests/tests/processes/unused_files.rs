@@ -123,6 +123,16 @@ fn files_that_no_message_names_disappear_after_a_day() {
             group.upload(&mut upload).await.expect("uploaded")
         };
         let (sticker, removed) = (upload_face().await, upload_face().await);
+        let mut huge = sticker.clone();
+        huge.size = 20_000_000;
+        for (name, file, why) in [
+            ("face", &huge, "a sticker can have 1048576: shrink it"),
+            ("face", &unsent, "not a picture"),
+            ("My face", &sticker, "lowercase letters"),
+        ] {
+            let refusal = group.add_sticker(name, file).await.expect_err(why);
+            assert!(refusal.to_string().contains(why), "{refusal}");
+        }
         group.add_sticker("face", &sticker).await.expect("added");
         group.add_emoji("old", &removed).await.expect("added");
         group.remove_sticker("old").await.expect("removed");

@@ -2,6 +2,7 @@
 
 use folkmoot_client::{Carrier, Code, Post};
 
+use super::api::App;
 use super::node::{Cluster, json};
 use super::people::{connect, make_group, runtime};
 
@@ -56,6 +57,21 @@ fn notes_merge_and_a_scheduled_message_follows_its_group_without_its_author() {
         his.sync().await.expect("saved at the new home");
         let last = there.send("good night").await.expect("committed");
         assert_eq!(entries.next().await.expect("an entry").seq(), last.seq);
+
+        // Only the home of a user knows that the application has disabled the user.
+        let shop = App::new(&cluster.nodes[0], "shop", "users");
+        let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+        let now_ms = there.notes().await.expect("a list")[0].changed_ms;
+        let here = ann.group(id);
+        let refused = here.schedule(Post::text("refused"), now_ms + 6_000).await;
+        refused.expect("scheduled");
+        let disable = serde_json::json!({ "disabled": true });
+        let path = format!("/v1/users/{}", ann.user());
+        assert_eq!(shop.patch(&path, disable).await.0, 200);
+        let allowed = there.schedule(Post::text("allowed"), now_ms + 7_000).await;
+        allowed.expect("scheduled");
+        let next = entries.next().await.expect("an entry");
+        assert_eq!(next.text().as_deref(), Some("allowed"));
         bob.close().await;
     });
 }

@@ -3,7 +3,8 @@ import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
-import { newDevice, Scheduled, type Group, type Post } from "../sdk.ts";
+import { newDevice, type Group, type Post } from "../sdk.ts";
+import { Scheduled } from "../sdk_extras.ts";
 import { words } from "./texts.ts";
 import { ChooseTime, timeInWords } from "./time.tsx";
 

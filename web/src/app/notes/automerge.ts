@@ -2,7 +2,7 @@
 import {
   applyChanges, change, clone, diff, getCursor, getCursorPosition, getHeads, getLastLocalChange, init, initializeWasm, load, save, splice, updateText,
 } from "@automerge/automerge/slim";
-import type { Automerge } from "../sdk.ts";
+import type { Automerge } from "../sdk_extras.ts";
 
 export async function startAutomerge(): Promise<Automerge> {
   // In this form, the bundlers of other applications find the file and copy it.

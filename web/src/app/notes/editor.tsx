@@ -5,7 +5,7 @@
 import { useLayoutEffect, useRef, type ReactNode } from "react";
 import { hasFocus } from "../keys.ts";
 import { colorOf } from "../parts/avatar.tsx";
-import { moved, spliceBetween, type Note } from "../sdk.ts";
+import { moved, spliceBetween, type Note } from "../sdk_extras.ts";
 import { words } from "./texts.ts";
 
 export interface Caret {

@@ -1,5 +1,6 @@
 /** The notebook of a client. */
-import { Notebook, type Automerge, type Folkmoot } from "../sdk.ts";
+import type { Folkmoot } from "../sdk.ts";
+import { Notebook, type Automerge } from "../sdk_extras.ts";
 
 const notebooks = new WeakMap<Folkmoot, Notebook>();
 let automerge: Promise<Automerge> | undefined;

@@ -1,7 +1,7 @@
 /** Who writes into a note. */
 import { useEffect, useReducer } from "react";
 import { useMe } from "../names.ts";
-import type { NoteWriter } from "../sdk.ts";
+import type { NoteWriter } from "../sdk_extras.ts";
 
 /** The other members who are writing now. Renders again when one of them has stopped. */
 export function useWriting<Writer extends NoteWriter>(writers: readonly Writer[]): readonly Writer[] {

@@ -1,5 +1,6 @@
 /** The emoji and stickers of the open groups. No push reports new ones: the app asks when it meets an unknown name. */
-import { Emitter, Stickers, type Folkmoot, type Group, type Sticker } from "../sdk.ts";
+import { Emitter, type Folkmoot, type Group } from "../sdk.ts";
+import { Stickers, type Sticker } from "../sdk_extras.ts";
 
 /** A timeline full of unknown names causes one request in this time. */
 const ASK_EVERY_MS = 2_000;

@@ -1,0 +1,8 @@
+/** The other public names. A bundler loads all that one file exports together, so the app imports these apart. */
+export type { Automerge } from "./notes/automerge.ts";
+export type { Note, NoteEvents, NoteStatus } from "./notes/note.ts";
+export { Notebook, type NotebookEvents } from "./notes/notebook.ts";
+export { moved, spliceBetween, type Splice } from "./notes/splice.ts";
+export type { NoteSummary, NoteWriter } from "./notes/summary.ts";
+export { Scheduled, type ScheduledMessage } from "./scheduled.ts";
+export { Stickers, stickerPost, type Sticker } from "./stickers.ts";
