@@ -8,9 +8,10 @@ use folkmoot_client::{
 };
 use folkmoot_demo::irc::{self, Event};
 use futures_util::future::join_all;
+use rustix::process::{Pid, Signal, kill_process};
 
 use super::api::{App, refused};
-use super::node::{self, Cluster, Node};
+use super::node::{self, Cluster, Node, Running};
 use super::people::{connect, runtime, until};
 
 /// Lines of a real channel in each of two groups.
@@ -274,5 +275,37 @@ fn users_find_what_they_can_read_in_all_regions() {
         until("the hits of the other region", look).await;
         assert!(index_folders(eu).is_empty());
         assert_eq!(eu.json(&["search"])["indexes"][0]["state"], "off");
+    });
+}
+
+#[test]
+fn two_voters_and_a_full_follower_index_a_shard_and_stand_in_for_each_other() {
+    let cluster = Cluster::start_at(&["eu", "eu", "eu", "us"], |place| {
+        let own = ["", "--search=off", "", "--follow=full"][place];
+        let flags = ["--shards=1", own]
+            .into_iter()
+            .filter(|flag| !flag.is_empty());
+        (Running::anywhere(), flags.map(str::to_owned).collect())
+    });
+    let [first, without_index, third, follower] = &cluster.nodes[..] else {
+        panic!("four nodes");
+    };
+    runtime().block_on(async {
+        let near = connect(without_index, "ann", Carrier::Quic).await;
+        let far = connect(follower, "ann", Carrier::Quic).await;
+        let group = new_group(&near, "Tea room", "eu").await;
+        say(&group, "green tea").await;
+        node::until("three indexes with the message", || {
+            let listed = first.json(&["search"]);
+            let indexes = listed["indexes"].as_array()?.iter();
+            let counts = indexes.map(|index| index["messages"].as_u64());
+            counts.eq([1, 0, 1, 1].map(Some)).then_some(())
+        });
+        finds(&far, "tea", &["green tea"]).await;
+
+        // The node keeps its connections, and answers nothing.
+        let pid = Pid::from_raw(third.at.pid.try_into().expect("a pid")).expect("not 0");
+        kill_process(pid, Signal::STOP).expect("it runs");
+        finds(&near, "tea", &["green tea"]).await;
     });
 }

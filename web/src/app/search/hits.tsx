@@ -44,7 +44,7 @@ export function Hits({ text, group, onText, onOpen }: {
 function summaryOf({ hits, next, isBusy, error }: Found): string {
   if (error !== undefined) return t.somethingFailed(reason(error));
   if (isBusy) return words().searching;
-  return hits.length === 0 ? t.nothingFound : words().found(hits.length, next !== undefined);
+  return hits.length === 0 ? words().none : words().found(hits.length, next !== undefined);
 }
 
 /** Each button writes its filter into the text, so that people learn to type it. */

@@ -4,6 +4,7 @@ import { t } from "../preferences.ts";
 const en = {
   help: "Type some words, or choose a filter. You can also write from:name, before:2026-01-31 and after:2026-01-31.",
   searching: "Searching…",
+  none: "No messages found",
   found: (count: number, hasMore: boolean) => (hasMore ? `At least ${count} messages` : count === 1 ? "1 message" : `${count} messages`),
   similar: "With similar words",
   more: "Show more",
@@ -18,6 +19,7 @@ const en = {
 const zh: typeof en = {
   help: "输入关键词或选择筛选条件。也可以输入 from:名字、before:2026-01-31 和 after:2026-01-31。",
   searching: "正在搜索…",
+  none: "没有找到消息",
   found: (count, hasMore) => `${hasMore ? "至少 " : ""}${count} 条消息`,
   similar: "含有相近的词",
   more: "显示更多",
