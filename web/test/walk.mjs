@@ -67,9 +67,14 @@ test("a new user creates a group, invites two others, sends a photo, answers in 
   await post("ben", "Me! The train leaves at 8:12 from platform 4.");
   const question = await post("ben", "Which route do we take?");
   await post("layla", "سأصل الساعة 8:05 ومعي 3 خرائط");
+  await mia.reads("8:05", ".timeline");
+  server.cut = true;
   await browser.value(PASTE_PHOTO);
   await mia.reads("lake.jpg", ".composer .chosen");
   await mia.say("The lake, last year");
+  await mia.sees("document.querySelector('.is-pending .chosen img')", "the photo on its way");
+  await shot("offline");
+  server.cut = false;
   await mia.sees("document.querySelector('.message:not(.is-pending) .preview.is-sharp')", "the photo");
   await mia.tap(".text", "Which route", 2);
   await mia.reads("❤️", ".reaction");

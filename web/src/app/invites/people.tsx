@@ -175,7 +175,16 @@ function Friends({ group, mayAdd, invited, onChange }: { group: Group; mayAdd: b
     onChange();
   });
   // A new user knows nobody yet, but may know names.
-  if (mayAdd && friends.length === 0 && text === "") return <section><h3>{t.addMember}</h3><p className="quiet">{peopleWords().findHelp}</p><AddMember group={group} /></section>;
+  if (mayAdd && friends.length === 0 && text === "") {
+    return (
+      <section>
+        <h3>{t.addMember}</h3>
+        <p className="quiet">{peopleWords().findHelp}</p>
+        <AddMember group={group} />
+        <p className="quiet" role="status">{t.memberCount(group.memberCount ?? 1)}</p>
+      </section>
+    );
+  }
   return (
     <section>
       <h3>{peopleWords().known}</h3>
