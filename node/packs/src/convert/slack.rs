@@ -41,17 +41,20 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
             })?;
         }
     }
+    let mut conversations = Vec::new();
     for path in LISTS
         .into_iter()
         .filter(|path| archive.size(path).is_some())
     {
         archive.read(path, |file| {
             json::each_item(file, |about| {
-                read_conversation(archive, draft, path, &about)
+                conversations.extend(add_conversation(archive, draft, path, &about)?);
+                Ok(())
             })
         })?;
     }
-    Ok(())
+    let mut conversations = conversations.iter();
+    conversations.try_for_each(|conversation| read_days(archive, draft, conversation))
 }
 
 fn person(user: &Value) -> Person {
