@@ -240,7 +240,10 @@ impl Backups {
             if !ended.is_empty() {
                 self.save_rests(settings, &ended).await;
             }
-            let is_urgent = self.writers().iter().any(|writer| writer.is_urgent());
+            let is_urgent = {
+                let placement = self.node.cluster.view.placement();
+                (self.writers().iter()).any(|writer| writer.is_urgent(&placement))
+            };
             let began = Instant::now();
             if has_new || is_urgent || requests.all > answered || began >= due {
                 let (repository, result) = match settings.open().await {

@@ -96,11 +96,15 @@ impl ShardWriter {
         self.progress.lock().state.is_some()
     }
 
-    /// Whether the replica may soon purge entries that are not saved.
+    /// Whether entries that are not saved may soon be gone: the replica purges them, or gives way
+    /// to voters that begin with a snapshot.
     #[must_use]
-    pub fn is_urgent(&self) -> bool {
+    pub fn is_urgent(&self, placement: &Placement) -> bool {
+        let shard = placement.shard(self.shard);
+        let changes_voters = shard.is_some_and(|shard| !shard.next.is_empty());
+        let unsaved_max = if changes_voters { 0 } else { UNSAVED_MAX };
         let saved = self.progress.lock().saved;
-        saved.is_some_and(|saved| self.raft.status().last_applied > saved + UNSAVED_MAX)
+        saved.is_some_and(|saved| self.raft.status().last_applied > saved + unsaved_max)
     }
 
     /// Whether it is time to save the state.

@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use folkmoot_client::{Carrier, Post, Upload};
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use super::http_server::serve;
@@ -257,24 +258,39 @@ fn one_empty_machine_brings_back_a_cluster_whose_machines_are_all_destroyed() {
     );
 }
 
+/// New voters of the meta shard begin with a snapshot, so only the founder has the entries before.
 #[test]
 fn no_time_is_lost_when_a_new_node_takes_the_lead() {
-    let flags = ["--shards=1", "--voters=1"];
-    let mut cluster = Cluster::start(&["eu", "us"], &flags);
-    let (us, runtime) = (&cluster.nodes[1], runtime());
-    let backup = Backup::begin(us);
-    let (lounge, id) = make_group(us, "lounge", "us");
-    let ann = runtime.block_on(connect(us, "ann", Carrier::Quic));
+    let flags = ["--shards=1"];
+    let mut cluster = Cluster::start(&["eu"], &flags);
+    let (founder, runtime) = (&cluster.nodes[0], runtime());
+    let backup = Backup::begin(founder);
+    let (lounge, id) = make_group(founder, "lounge", "eu");
+    let ann = runtime.block_on(connect(founder, "ann", Carrier::Quic));
     let sent = runtime.block_on(ann.group(lounge).send("not saved yet"));
     sent.expect("committed");
     let before = moment();
 
-    cluster.join("us", &flags).json(&["node", "drain", "2"]);
-    until("the backup", || {
-        let saved = cluster.nodes[0].ask(&["backup", "now"]);
-        saved.status.success().then_some(())
+    cluster.join("eu", &flags);
+    cluster.join("eu", &flags);
+    let (founder, others) = cluster.nodes.split_first().expect("three nodes");
+    let has_logged = |nodes: &[Node], line: &str| {
+        let has = |node: &Node| node.log().contains(line);
+        nodes.iter().any(has).then_some(())
+    };
+    until("three voters", || {
+        has_logged(&cluster.nodes, "is complete shard=0 voters=[1, 2, 3]")
     });
-    json(&backup.restore("restored", &[&before]));
+    let pid = Pid::from_raw(founder.at.pid.try_into().expect("a pid")).expect("not 0");
+    kill_process(pid, Signal::STOP).expect("it runs");
+    until("a new leader", || {
+        has_logged(others, "the leader of the shard shard=0")
+    });
+    kill_process(pid, Signal::CONT).expect("it runs");
+    until("the backup", || {
+        let saved = founder.ask(&["backup", "now"]).status.success();
+        (saved && backup.restore("restored", &[&before]).status.success()).then_some(())
+    });
     assert_eq!(texts_in(&backup.data("restored"), &id), ["not saved yet"]);
 }
 
