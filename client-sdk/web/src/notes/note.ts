@@ -214,6 +214,8 @@ export class Note extends Emitter<NoteEvents> {
       await this.#keep();
     }
     this.#isWriting = false;
+    // The user is no member any longer, and cannot open the note to save the text.
+    if (this.#users === 0 && (this.#error?.code === Code.NotFound || this.#error?.code === Code.Banned)) await this.discard();
     this.#endIfDone();
   }
 

@@ -22,7 +22,12 @@ export function Voice({ group, file: { object, duration = 0, waveform = new Uint
     const address = await group.media.url(object);
     if (audio.src !== address || audio.error !== null) audio.src = address;
     audio.currentTime = position / 1_000;
-    await audio.play().catch(() => audio.error !== null && tell(t.cannotPlay));
+    await audio.play().catch(() => {}); // the user has paused it again, or `failed` follows
+  };
+  const failed = (): void => {
+    sound.current?.pause();
+    setPlaying(false);
+    tell(t.cannotPlay);
   };
   const seek = (time: number): void => {
     setPosition(time);
@@ -38,7 +43,7 @@ export function Voice({ group, file: { object, duration = 0, waveform = new Uint
   return (
     <div className="file voice">
       <audio
-        ref={sound} preload="none" onPlay={() => setPlaying(true)} onPause={() => setPlaying(false)} onEnded={() => setPosition(0)}
+        ref={sound} preload="none" onPlay={() => setPlaying(true)} onPause={() => setPlaying(false)} onEnded={() => setPosition(0)} onError={failed}
         onTimeUpdate={({ currentTarget: audio }) => !audio.paused && setPosition(audio.currentTime * 1_000)}
       />
       <button
