@@ -14,11 +14,14 @@ use folkmoot_chat::events::{Start, first_missing, kept_positions};
 use folkmoot_chat::{applied, home_record};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumers, PUSH};
+use folkmoot_ports::restored;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, Store, StoreError, keys, log};
 use folkmoot_wire::limits::retention::{CUT_EVERY, DEADLINES, SCAN_EVERY_MS};
-use folkmoot_wire::proto::{Command, CutLog, HomePhase, Retention, command};
+use folkmoot_wire::proto::{
+    Command, CutLog, HomePhase, MetaState, Retention, RetentionHold, command,
+};
 use folkmoot_wire::{GroupId, ShardId, expiry};
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -90,6 +93,16 @@ struct Round<'a> {
     now_ms: u64,
 }
 
+/// A restored cluster holds all groups until it goes live: the operator may have restored it for the
+/// messages that have expired since.
+fn retention_of(state: &MetaState) -> Retention {
+    let mut retention = state.retention.clone().unwrap_or_default();
+    if restored::is_paused(state) {
+        retention.holds.push(RetentionHold::default());
+    }
+    retention
+}
+
 impl Cuts {
     /// Runs until the replica ends.
     pub(crate) async fn run(self, stop: CancellationToken) {
@@ -121,7 +134,7 @@ impl Cuts {
             let Some(shard) = placement.shard(self.voter.id) else {
                 return;
             };
-            let retention = placement.state().retention.clone().unwrap_or_default();
+            let retention = retention_of(placement.state());
             if known.replace(retention.clone()).as_ref() != Some(&retention) {
                 schedule.scan_at(0);
             }
@@ -151,10 +164,9 @@ impl Cuts {
             ms.saturating_sub(self.stamps.wall_ms()).min(SCAN_EVERY_MS)
         });
         let until = Instant::now() + Duration::from_millis(pause_ms);
-        let none = Retention::default();
         loop {
             let placement = self.view.placement();
-            let is_same = placement.state().retention.as_ref().unwrap_or(&none) == retention;
+            let is_same = retention_of(placement.state()) == *retention;
             let has_groups = !deadlines.borrow_and_update().is_empty();
             if !is_same || has_groups || self.voter.raft.status().term != term {
                 return;
