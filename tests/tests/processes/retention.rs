@@ -10,7 +10,8 @@ use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::api::{App, answer, refused};
-use super::node::{Cluster, Node, command, json, until};
+use super::backups::Backup;
+use super::node::{Cluster, Node, Running, command, json, until};
 use super::people::{self, builder, connect, make_group, runtime};
 use super::recalls::is_on_disk;
 
@@ -259,4 +260,39 @@ fn limits_of_the_operator_first_only_report_and_then_free_the_disk() {
         audit.contains("retention.propose") && audit.contains("retention.enforce"),
         "{audit}"
     );
+}
+
+#[test]
+fn a_restored_cluster_keeps_what_has_expired_until_it_goes_live() {
+    let mut cluster = Cluster::start(&["eu"], &["--shards=1"]);
+    let node = &mut cluster.nodes[0];
+    let (group, id) = make_group(node, "lounge", "eu");
+    until("a shard with holds", || {
+        let added = node.ask(&["hold", "add", "all"]);
+        added.status.success().then_some(())
+    });
+    runtime().block_on(async {
+        let ann = connect(node, "ann", Carrier::Quic).await;
+        let lounge = ann.group(group);
+        lounge.send(OLD).await.expect("said");
+        let second = Settings::new().keep_for(Some(Duration::from_secs(1)));
+        lounge.set(second).await.expect("the owner");
+    });
+    let backup = Backup::begin(node);
+    assert!(node.stop().success());
+
+    json(&backup.restore("new", &[]));
+    let new = backup.start("new", Running::anywhere(), &FLAGS);
+    let has_text = || {
+        let log = until("the log", || {
+            Some(new.ask(&["log", &id])).filter(|log| log.status.success())
+        });
+        String::from_utf8_lossy(&log.stdout).contains(OLD)
+    };
+    new.json(&["hold", "end", "all"]);
+    // The leader looks for expired entries once a second.
+    std::thread::sleep(Duration::from_secs(3));
+    assert!(has_text());
+    new.json(&["restore", "--go-live"]);
+    until("a log without the text", || (!has_text()).then_some(()));
 }
