@@ -30,7 +30,7 @@ test("people find messages that their device never had", { timeout: 180_000 }, a
   await post(archive, "cat", "我家在上海东边");
   await post(platform, "cat", "We move to Kubernetes on Friday");
   await post(platform, "cat", "The plan: https://example.org/plan");
-  await Promise.all([chatter(platform, 300), chatter(archive, 4_200)]);
+  await Promise.all([chatter(platform, 300), chatter(archive, 2_400)]);
   await api("POST", `groups/${archive}/members`, { members: ["sub:ann", "sub:bob"] });
   await post(archive, "cat", "The last word");
   const isIndexed = async () => (await api("GET", "search?q=last+word&as=sub:ann")).hits.length === 1;

@@ -35,7 +35,7 @@ const FEW = 8;
 /** Large pages that are loaded to reach a message that the user has asked for. */
 const JUMP_PAGES = 50;
 /** A message that is more entries than this before the timeline opens in a panel. */
-const FAR_BACK = 4_000;
+const FAR_BACK = 2_000;
 /** How long a jump waits for the timeline to reach its message. */
 const ARRIVAL_MS = 10_000;
 /** A message that was on screen for this time is read. In a busy group, the server hears of it as often. */
