@@ -27,7 +27,7 @@ fn roles_with(right: &str) -> &'static [&'static str] {
 /// The only paths that need no sign-in.
 const PUBLIC: [&str; 3] = ["/sign-in", "/sign-out", "/logins"];
 /// The only other paths whose `POST` gets no entry in the audit log.
-const WITHOUT_ENTRY: [&str; 2] = ["/preview", "/imports/people"];
+const WITHOUT_ENTRY: [&str; 3] = ["/preview", "/imports/people", "/backup/now"];
 
 /// An object in which each field has a wrong type. A body that is no object gets no entry.
 fn invalid_body(operation: &serde_json::Value) -> String {
