@@ -9,8 +9,8 @@ import { dist } from "../bundle.mjs";
 import { twoRegions } from "../regions.mjs";
 
 const PICTURE = join(dist, "app/icon-512.png");
-/** More messages than a client loads when it opens a group. */
-const OLDER_THAN_A_PAGE = 55;
+/** More messages than the app loads when it opens a group: its first page, and the one that it reads ahead. */
+const BEYOND_THE_TIMELINE = 260;
 
 /** Serves a page with a picture at every path. `agents` has the user agent of each request. */
 async function startSite(t) {
@@ -60,8 +60,10 @@ test("people have faces, receipts, previews and shared files", { timeout: 400_00
   await post(archive, "zoe", "", { files: [await upload("one.png", readFileSync(PICTURE)), await upload("two.png", readFileSync(PICTURE))] });
   await post(archive, "sara", "the recipe", { files: [await upload("recipe.txt", "tea")] });
   await post(archive, "zoe", `(see ${site}/old)`);
-  await Promise.all(Array.from({ length: OLDER_THAN_A_PAGE }, (_, at) => post(archive, "ann", `line ${at}`)));
-  // Bob has read everything, so that his device loads only the newest page too.
+  for (let sent = 0; sent < BEYOND_THE_TIMELINE; sent += 20) {
+    await Promise.all(Array.from({ length: 20 }, (_, at) => post(archive, "ann", `line ${sent + at}`)));
+  }
+  // Bob has read everything, so that his device loads only the newest messages too.
   await post(archive, "bob", "the end");
 
   await inBothBrowsers("Faces", async (actor, other, group) => {
