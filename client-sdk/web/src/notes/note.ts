@@ -47,6 +47,9 @@ export class Note extends Emitter<NoteEvents> {
   readonly #ends: (() => void)[];
   #isLoaded: boolean;
   #users = 0;
+  #edits = 0;
+  /** Number of edits that the store has. */
+  #keptEdits = 0;
   #isEnded = false;
   #isWriting = false;
   #isWaiting = false;
@@ -85,7 +88,8 @@ export class Note extends Emitter<NoteEvents> {
     if (this.#error !== undefined) return "refused";
     if (!this.#isLoaded) return "loading";
     if (this.#draft.isSaved) return "saved";
-    return this.#isWaiting || this.#host.client.state !== "online" ? "waiting" : "saving";
+    const waits = this.#isWaiting || this.#host.client.state !== "online";
+    return waits && this.#keptEdits === this.#edits ? "waiting" : "saving";
   }
 
   /** Whether the home of the group has all edits. */
@@ -111,6 +115,7 @@ export class Note extends Emitter<NoteEvents> {
     if (!(at >= 0 && deleted >= 0 && at + deleted <= this.text.length)) throw new RangeError("the edit lies outside of the text");
     if (deleted === 0 && inserted === "") return;
     this.#draft.edit(splice);
+    this.#edits++;
     this.#error = undefined;
     this.#keepTimer ??= setTimeout(() => void this.#keep(), KEEP_AFTER_MS);
     void this.#write();
@@ -245,7 +250,11 @@ export class Note extends Emitter<NoteEvents> {
   async #keep(): Promise<void> {
     clearTimeout(this.#keepTimer);
     this.#keepTimer = undefined;
-    if (!this.#isEnded && this.#isLoaded) await this.#host.keep(this.#draft);
+    if (this.#isEnded || !this.#isLoaded) return;
+    const edits = this.#edits;
+    await this.#host.keep(this.#draft);
+    this.#keptEdits = Math.max(this.#keptEdits, edits);
+    this.emit("change", undefined);
   }
 
   #endIfDone(): void {
