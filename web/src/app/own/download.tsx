@@ -35,8 +35,8 @@ export function DownloadData() {
   };
   return (
     <div className="setting">
-      <small className="quiet">{words.help}</small>
       <button type="button" className="button is-quiet" aria-disabled={isWaiting} aria-live="polite" onClick={() => void download()}>{isWaiting ? words.preparing : words.download}</button>
+      <small className="quiet">{words.help}</small>
     </div>
   );
 }
