@@ -125,14 +125,13 @@ fn the_example_of_an_application_server_works() {
 #[test]
 fn the_example_of_a_client_works() {
     let folder = tempfile::tempdir().expect("a folder");
-    let schema = [
-        "accounts", "bots", "client", "entry", "invites", "own", "push",
-    ];
+    let schema = std::fs::read_dir(root().join("wire/proto/folkmoot/v1")).expect("the schema");
+    let schema = schema.map(|file| file.expect("a file").file_name());
     let generated = python()
         .current_dir(root().join("wire/proto"))
         .args(["-m", "grpc_tools.protoc", "-I."])
         .arg(format!("--python_out={}", folder.path().display()))
-        .args(schema.map(|name| format!("folkmoot/v1/{name}.proto")))
+        .args(schema.map(|name| format!("folkmoot/v1/{}", name.display())))
         .output()
         .expect("python runs");
     assert!(generated.status.success(), "{generated:?}");
