@@ -66,7 +66,7 @@ test("ann finds her way", { timeout: 300_000 }, async (t) => {
     await browser.call("Emulation.setTouchEmulationEnabled", { enabled: true });
     await ann.press("Emoji", ".composer");
     await ann.sees("document.querySelector('emoji-picker')?.shadowRoot.querySelector('[role=tabpanel] button')", "the emoji");
-    await ann.hasFocus(".popover");
+    await ann.hasFocus(".popover .emoji-tabs button");
     await back();
     await ann.lacks(".popover");
     await browser.value(`void (location.hash = "#/")`);
