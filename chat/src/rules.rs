@@ -36,6 +36,6 @@ pub(crate) mod scheduled;
 mod sessions;
 pub(crate) mod settings;
 pub(crate) mod slow;
-pub(crate) mod timers;
 pub(crate) mod stickers;
+pub(crate) mod timers;
 pub(crate) mod tombstones;

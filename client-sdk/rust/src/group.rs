@@ -221,10 +221,14 @@ impl Group {
     /// # Errors
     /// When the client is closed.
     pub async fn submit(&self, message: impl Into<SendOptions>) -> Result<Receipt> {
+        self.queue(message.into().request(self.id)).await
+    }
+
+    pub(crate) async fn queue(&self, send: folkmoot_wire::proto::Send) -> Result<Receipt> {
         let (reply, receipt) = oneshot::channel();
         let command = Command::Submit {
             group: self.id,
-            send: Box::new(message.into().request(self.id)),
+            send: Box::new(send),
             reply,
         };
         self.client.command(command).await?;

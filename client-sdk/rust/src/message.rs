@@ -28,9 +28,6 @@ pub struct SendOptions {
     /// A hint for readers when the message is outdated, in milliseconds since 1970. 0: none.
     /// Nothing enforces it: nodes and stores keep the message, and show it after this time too.
     pub expires_at_ms: u64,
-    /// The message disappears this long after its commit, on the nodes and on all devices: 1 second
-    /// to 100 years, in milliseconds. 0: it has no timer.
-    pub keep_ms: u64,
     /// The user whom the entry changes (join, leave, role, ban). `None`: the
     /// sender.
     pub subject: Option<UserId>,
@@ -48,7 +45,6 @@ impl Default for SendOptions {
             target: 0,
             reply_to: 0,
             expires_at_ms: 0,
-            keep_ms: 0,
             subject: None,
         }
     }
@@ -92,7 +88,6 @@ impl SendOptions {
             target: self.target,
             reply_to: self.reply_to,
             expires_at_ms: self.expires_at_ms,
-            keep_ms: self.keep_ms,
             subject: self.subject.map(|user| user.to_bytes()).unwrap_or_default(),
             ..SendRequest::default()
         }

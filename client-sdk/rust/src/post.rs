@@ -1,6 +1,7 @@
 //! Messages with files, polls or data of the application, and forwarding.
 
 use std::fmt::Display;
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::content::files_in_words;
@@ -80,13 +81,6 @@ impl Post {
         self
     }
 
-    /// Lets the message disappear this long after its commit: 1 second to 100 years.
-    pub fn keep_for(mut self, time: std::time::Duration) -> Self {
-        // 0 would be "for ever".
-        self.options.keep_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX).max(1);
-        self
-    }
-
     /// Mentions a user.
     pub fn mention(mut self, user: UserId) -> Self {
         self.options.mentions.push(user);
@@ -123,6 +117,18 @@ impl Group {
     /// As [`Group::send`].
     pub async fn post(&self, post: Post) -> Result<Sent> {
         self.send_with(post.request()).await
+    }
+
+    /// Like [`Group::post`]. The message disappears `after` its commit, on the nodes and on all
+    /// devices.
+    ///
+    /// # Errors
+    /// As [`Group::send`], and unless `after` is 1 second to 100 years.
+    pub async fn post_disappearing(&self, post: Post, after: Duration) -> Result<Sent> {
+        let mut send = post.request().request(self.id());
+        // 0 would be "for ever".
+        send.keep_ms = u64::try_from(after.as_millis()).unwrap_or(u64::MAX).max(1);
+        self.queue(send).await?.await
     }
 
     /// Replaces text, kind and data of this user's own message with those of `post`. Also replaces

@@ -102,8 +102,8 @@ fn expired_texts_leave_devices_api_search_and_disks_unless_a_hold_keeps_them() {
             201,
             "{file}"
         );
-        let timed = Post::text(TIMED).keep_for(Duration::from_secs(3));
-        lounge.send_with(timed.into()).await.expect("said");
+        let timed = lounge.post_disappearing(Post::text(TIMED), Duration::from_secs(3));
+        timed.await.expect("said");
         people::until("the text in the search", || async {
             hits(&cat, OLD).await.filter(|hits| *hits == 1)
         })
