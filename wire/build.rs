@@ -13,6 +13,7 @@ const FILES: &[&str] = &[
     "folkmoot/v1/invites.proto",
     "folkmoot/v1/media.proto",
     "folkmoot/v1/meeting.proto",
+    "folkmoot/v1/nearby.proto",
     "folkmoot/v1/node.proto",
     "folkmoot/v1/notes.proto",
     "folkmoot/v1/scheduled.proto",

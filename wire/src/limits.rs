@@ -8,7 +8,11 @@ use std::time::Duration;
 
 pub mod previews;
 mod writing;
-pub use writing::*;
+pub use writing::{
+    NOTE, NOTE_BURST_MS, NOTE_CARET_MAX, NOTE_DEVICES, NOTE_SENDS, NOTE_TITLE, NOTE_WEIGHT_PER_MS,
+    NOTE_WRITE_MS, NOTE_WRITERS, NOTES, SCHEDULED, SCHEDULED_AHEAD_MS, SCHEDULED_BYTES,
+    SCHEDULED_FINISHED, STICKER_MAX, STICKER_NAME_MAX, STICKER_PIXELS, STICKERS,
+};
 
 pub mod retention;
 

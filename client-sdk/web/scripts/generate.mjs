@@ -31,6 +31,7 @@ const run = spawnSync(
     "--path", join(proto, "folkmoot/v1/client.proto"),
     "--path", join(proto, "folkmoot/v1/entry.proto"),
     "--path", join(proto, "folkmoot/v1/invites.proto"),
+    "--path", join(proto, "folkmoot/v1/nearby.proto"),
     "--path", join(proto, "folkmoot/v1/notes.proto"),
     "--path", join(proto, "folkmoot/v1/scheduled.proto"),
     "--path", join(proto, "folkmoot/v1/stickers.proto"),

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, type FolkmootError } from "./errors.ts";
-import { EnterMeetingSchema, LeaveMeetingSchema, MeetSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { EnterMeetingSchema, LeaveMeetingSchema, MeetSchema } from "./gen/folkmoot/v1/nearby_pb.ts";
 import type { Group } from "./group.ts";
 import { groupIdText, userIdText } from "./ids.ts";
 import { ENTER_MS, MEETING_ASK_MS, MEETING_MS } from "./limits.ts";

@@ -149,6 +149,7 @@ fn every_message_of_the_schema_is_in_the_list() {
         include_str!("../../proto/folkmoot/v1/invites.proto"),
         include_str!("../../proto/folkmoot/v1/media.proto"),
         include_str!("../../proto/folkmoot/v1/meeting.proto"),
+        include_str!("../../proto/folkmoot/v1/nearby.proto"),
         include_str!("../../proto/folkmoot/v1/node.proto"),
         include_str!("../../proto/folkmoot/v1/notes.proto"),
         include_str!("../../proto/folkmoot/v1/scheduled.proto"),
@@ -157,6 +158,7 @@ fn every_message_of_the_schema_is_in_the_list() {
         include_str!("../../proto/folkmoot/v1/meta.proto"),
         include_str!("../../proto/folkmoot/v1/presence.proto"),
         include_str!("../../proto/folkmoot/v1/push.proto"),
+        include_str!("../../proto/folkmoot/v1/retention.proto"),
         include_str!("../../proto/folkmoot/v1/search.proto"),
         include_str!("../../proto/folkmoot/v1/stored.proto"),
     ]
