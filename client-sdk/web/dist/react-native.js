@@ -13,6 +13,80 @@ var __export = (target, all) => {
     __defProp(target, name, { get: all[name], enumerable: true });
 };
 
+// src/expiry.ts
+var expiry_exports = {};
+__export(expiry_exports, {
+  expireGroup: () => expireGroup,
+  expireStore: () => expireStore
+});
+function runIn(owner, ms, run) {
+  clearTimeout(timers.get(owner));
+  if (ms === Infinity) return;
+  const timer = setTimeout(run, Math.min(ms, WAIT_MAX_MS));
+  timer.unref?.();
+  timers.set(owner, timer);
+}
+function expireGroup(group, floor, keepFor) {
+  const [now, entries] = [group.now(), group.entries()];
+  const recalled = new Set(entries.filter(({ kind }) => kind === "recall").map(({ header }) => Number(header.target)));
+  const expired = /* @__PURE__ */ new Set();
+  let next = Infinity;
+  for (const { seq, time, header } of entries) {
+    const timer = Number(header.eraseAtMs) || Infinity;
+    const at = Math.min(timer, time + (keepFor || Infinity));
+    if (seq <= floor || at <= now || timer < Infinity && recalled.has(seq)) expired.add(seq);
+    else next = Math.min(next, at);
+  }
+  runIn(group, next - now, () => expireGroup(group, floor, keepFor));
+  const state = `${floor} ${keepFor}`;
+  const isNew = written.get(group) !== state;
+  written.set(group, state);
+  if (expired.size > 0) group.drop(expired);
+  const { store, id } = group;
+  if (store === void 0 || !isNew && expired.size === 0) return;
+  void store.change(async (db, erase) => {
+    if (keepFor !== void 0) await db.setValue(EXPIRY + id, keepFor === 0 ? void 0 : new TextEncoder().encode(`${keepFor}`));
+    if (floor > 0) await db.deleteEntries(id, floor);
+    await expireStore(store, db, erase, now);
+  });
+}
+async function expireStore(store, db, erase, now = Date.now()) {
+  let next = Infinity;
+  for (const [key, bytes2] of await db.values(EXPIRY)) {
+    const [, group = "", seq] = key.split(" ");
+    const ms = Number(new TextDecoder().decode(bytes2));
+    if (seq === void 0) {
+      next = Math.min(next, await deleteUntil(db, group, now - ms) + ms);
+    } else if (ms > now) {
+      next = Math.min(next, ms);
+    } else {
+      await db.putEntries(await Promise.all((await db.entries(group, Number(seq), Number(seq))).map(erase)));
+      await db.setValue(key, void 0);
+    }
+  }
+  runIn(store, next - now, () => void store.change((later, eraseLater) => expireStore(store, later, eraseLater)));
+}
+async function deleteUntil(db, group, time) {
+  for (; ; ) {
+    const first = await db.firstSeq(group);
+    const rows = first === 0 ? [] : await db.entries(group, first, first + PAGE2 - 1);
+    const last = rows.findLast((row) => row.time <= time);
+    if (last === void 0) return rows[0]?.time ?? Infinity;
+    await db.deleteEntries(group, last.seq);
+  }
+}
+var EXPIRY, WAIT_MAX_MS, PAGE2, timers, written;
+var init_expiry = __esm({
+  "src/expiry.ts"() {
+    "use strict";
+    EXPIRY = "expiry ";
+    WAIT_MAX_MS = 6e4;
+    PAGE2 = 500;
+    timers = /* @__PURE__ */ new WeakMap();
+    written = /* @__PURE__ */ new WeakMap();
+  }
+});
+
 // scripts/without-ws.mjs
 var without_ws_exports = {};
 __export(without_ws_exports, {
@@ -33,7 +107,7 @@ function badge(unread) {
   return unread > MANY ? `${MANY}+` : String(unread);
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/is-message.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/is-message.js
 function isMessage(arg, schema) {
   const isMessage2 = arg !== null && typeof arg == "object" && "$typeName" in arg && typeof arg.$typeName == "string";
   if (!isMessage2) {
@@ -45,7 +119,7 @@ function isMessage(arg, schema) {
   return schema.typeName === arg.$typeName;
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
 var ScalarType;
 (function(ScalarType2) {
   ScalarType2[ScalarType2["DOUBLE"] = 1] = "DOUBLE";
@@ -65,7 +139,7 @@ var ScalarType;
   ScalarType2[ScalarType2["SINT64"] = 18] = "SINT64";
 })(ScalarType || (ScalarType = {}));
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
 function varint64read() {
   let lowBits = 0;
   let highBits = 0;
@@ -245,7 +319,7 @@ function varint32read() {
   return result2 >>> 0;
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
 var protoInt64 = /* @__PURE__ */ makeInt64Support();
 function makeInt64Support() {
   const dv = new DataView(new ArrayBuffer(8));
@@ -348,7 +422,7 @@ function assertUInt64String(value) {
   }
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
 function scalarZeroValue(type, longAsString) {
   switch (type) {
     case ScalarType.STRING:
@@ -383,7 +457,7 @@ function isScalarZeroValue(type, value) {
   }
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
 var IMPLICIT = 2;
 var unsafeLocal = /* @__PURE__ */ Symbol.for("reflect unsafe local");
 function unsafeOneofCase(target, oneof) {
@@ -463,7 +537,7 @@ function unsafeClear(target, field) {
   }
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
 function isObject(arg) {
   return arg !== null && typeof arg == "object" && !Array.isArray(arg);
 }
@@ -494,7 +568,7 @@ function isReflectMessage(arg, messageDesc2) {
   return isObject(arg) && unsafeLocal in arg && "desc" in arg && isObject(arg.desc) && arg.desc.kind === "message" && (messageDesc2 === void 0 || arg.desc.typeName == messageDesc2.typeName);
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
 function isWrapper(arg) {
   return isWrapperTypeName(arg.$typeName);
 }
@@ -516,7 +590,7 @@ function isWrapperTypeName(name) {
   ].includes(name.substring(16));
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/create.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/create.js
 var EDITION_PROTO3 = 999;
 var EDITION_PROTO2 = 998;
 var IMPLICIT2 = 2;
@@ -705,7 +779,7 @@ function createZeroField(field) {
   return field.fieldKind == "scalar" ? scalarZeroValue(field.scalar, field.longAsString) : field.enum.values[0].number;
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
 var FieldError = class extends Error {
   constructor(fieldOrOneof, message, name = "FieldValueInvalidError") {
     super(message);
@@ -714,7 +788,7 @@ var FieldError = class extends Error {
   }
 };
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
 var symbol = /* @__PURE__ */ Symbol.for("@bufbuild/protobuf/text-encoding");
 function getTextEncoding() {
   if (globalThis[symbol] == void 0) {
@@ -740,7 +814,7 @@ function getTextEncoding() {
   return globalThis[symbol];
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
 var WireType;
 (function(WireType2) {
   WireType2[WireType2["Varint"] = 0] = "Varint";
@@ -1151,7 +1225,7 @@ function assertFloat32(arg) {
     throw new Error("invalid float32: " + arg);
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
 function checkField(field, value) {
   const check = field.fieldKind == "list" ? isReflectList(value, field) : field.fieldKind == "map" ? isReflectMap(value, field) : checkSingular(field, value);
   if (check === true) {
@@ -1368,7 +1442,7 @@ function scalarTypeDescription(scalar) {
   }
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
 function reflect(messageDesc2, message, check = true) {
   return new ReflectMessageImpl(messageDesc2, message, check);
 }
@@ -1810,7 +1884,7 @@ function wktValueToReflect(json) {
   return value;
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
 function base64Decode(base64Str) {
   const table = getDecodeTable();
   let es = base64Str.length * 3 / 4;
@@ -1887,7 +1961,7 @@ function getDecodeTable() {
   return decodeTable;
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
 function protoCamelCase(snakeCase) {
   let capNext = false;
   const b = [];
@@ -1932,7 +2006,7 @@ function safeObjectProperty(name) {
   return reservedObjectProperties.has(name) ? name + "$" : name;
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
 function restoreJsonNames(message) {
   for (const f of message.field) {
     if (!unsafeIsSetExplicit(f, "jsonName")) {
@@ -1942,7 +2016,7 @@ function restoreJsonNames(message) {
   message.nestedType.forEach(restoreJsonNames);
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
 function parseTextFormatEnumValue(descEnum, value) {
   const enumValue = descEnum.values.find((v) => v.name === value);
   if (!enumValue) {
@@ -2111,7 +2185,7 @@ function unescapeBytesDefaultValue(str) {
   return new Uint8Array(b);
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
 function* nestedTypes(desc) {
   switch (desc.kind) {
     case "file":
@@ -2134,7 +2208,7 @@ function* nestedTypes(desc) {
   }
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/registry.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/registry.js
 function createFileRegistry(...args) {
   const registry = createBaseRegistry();
   if (!args.length) {
@@ -2857,7 +2931,7 @@ function assert(condition, msg) {
   }
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
 function boot(boot2) {
   const root = bootFileDescriptorProto(boot2);
   root.messageType.forEach(restoreJsonNames);
@@ -2929,12 +3003,12 @@ function bootEnumDescriptorProto(init) {
   });
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
 function messageDesc(file, path, ...paths) {
   return paths.reduce((acc, cur) => acc.nestedMessages[cur], file.messages[path]);
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
 var file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true" }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
 var FileDescriptorProtoSchema = /* @__PURE__ */ messageDesc(file_google_protobuf_descriptor, 1);
 var ExtensionRangeOptions_VerificationState;
@@ -3092,7 +3166,7 @@ var SymbolVisibility;
   SymbolVisibility2[SymbolVisibility2["VISIBILITY_EXPORT"] = 2] = "VISIBILITY_EXPORT";
 })(SymbolVisibility || (SymbolVisibility = {}));
 
-// node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
 var readDefaults = {
   readUnknownFields: true
 };
@@ -3276,7 +3350,7 @@ function readScalar(reader, type) {
   }
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
 function fileDesc(b64, imports) {
   var _a2;
   const root = fromBinary(FileDescriptorProtoSchema, base64Decode(b64));
@@ -3286,7 +3360,7 @@ function fileDesc(b64, imports) {
   return reg.getFile(root.name);
 }
 
-// node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
 var LEGACY_REQUIRED2 = 3;
 var writeDefaults = {
   writeUnknownFields: true
@@ -3459,29 +3533,49 @@ function writeTypeOfScalar(type) {
 }
 
 // src/gen/folkmoot/v1/accounts_pb.ts
-var file_folkmoot_v1_accounts = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9hY2NvdW50cy5wcm90bxILZm9sa21vb3QudjEihgIKEENyZWRlbnRpYWxzVmFsdWUSDgoGY2hhbmdlGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIcGFzc3dvcmQYAyABKAkSJgoIcGFzc2tleXMYBCADKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5Eg4KBmlzc3VlchgFIAEoCRILCgNzdWIYBiABKAkSDQoFZW1haWwYByABKAkSEgoKY3JlYXRlZF9tcxgIIAEoBBInCgRsaW5rGAkgASgLMhkuZm9sa21vb3QudjEuUGFzc3dvcmRMaW5rEhQKDGxpbmtfbWFkZV9tcxgKIAEoBBIbChNwYXNzd29yZF9jaGFuZ2VkX21zGAsgASgEIl0KB1Bhc3NrZXkSCgoCaWQYASABKAwSEgoKcHVibGljX2tleRgCIAEoDBINCgVsYWJlbBgDIAEoCRISCgpjcmVhdGVkX21zGAQgASgEEg8KB3VzZWRfbXMYBSABKAQiLgoMUGFzc3dvcmRMaW5rEgwKBGhhc2gYASABKAwSEAoIdW50aWxfbXMYAiABKAQiTgoNU2Vzc2lvbnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSLQoIc2Vzc2lvbnMYAiADKAsyGy5mb2xrbW9vdC52MS5BY2NvdW50U2Vzc2lvbiKLAQoOQWNjb3VudFNlc3Npb24SCgoCaWQYASABKAYSDAoEaGFzaBgCIAEoDBIOCgZkZXZpY2UYAyABKAkSEgoKY3JlYXRlZF9tcxgEIAEoBBIPCgd1c2VkX21zGAUgASgEEhAKCHByb3ZpZGVyGAYgASgJEhgKEHByb3ZpZGVyX3Nlc3Npb24YByABKAkinwMKDENoYW5nZVNpZ25JbhIvCgZjcmVhdGUYASABKAsyHS5mb2xrbW9vdC52MS5DcmVkZW50aWFsc1ZhbHVlSAASMAoMc2V0X3Bhc3N3b3JkGAIgASgLMhguZm9sa21vb3QudjEuU2V0UGFzc3dvcmRIABIuCgltYWtlX2xpbmsYAyABKAsyGS5mb2xrbW9vdC52MS5QYXNzd29yZExpbmtIABIrCgthZGRfcGFzc2tleRgEIAEoCzIULmZvbGttb290LnYxLlBhc3NrZXlIABIYCg5yZW1vdmVfcGFzc2tleRgFIAEoDEgAEi4KC3VzZV9wYXNza2V5GAYgASgLMhcuZm9sa21vb3QudjEuVXNlUGFzc2tleUgAEjIKDWJlZ2luX3Nlc3Npb24YByABKAsyGS5mb2xrbW9vdC52MS5CZWdpblNlc3Npb25IABIVCgt1c2Vfc2Vzc2lvbhgIIAEoBkgAEjAKDGVuZF9zZXNzaW9ucxgJIAEoCzIYLmZvbGttb290LnYxLkVuZFNlc3Npb25zSABCCAoGY2hhbmdlIlgKC1NldFBhc3N3b3JkEhAKCHBhc3N3b3JkGAEgASgJEg4KBmZvcm1lchgCIAEoCRIRCglsaW5rX2hhc2gYAyABKAwSFAoMa2VwdF9zZXNzaW9uGAQgASgGIi4KClVzZVBhc3NrZXkSCgoCaWQYASABKAwSFAoMY2hhbGxlbmdlX21zGAIgASgEIl8KDEJlZ2luU2Vzc2lvbhIsCgdzZXNzaW9uGAEgASgLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24SEAoIcGFzc3dvcmQYAiABKAkSDwoHcGFzc2tleRgDIAEoDCIaCgtFbmRTZXNzaW9ucxILCgNpZHMYASADKAYiOQoJT3duZXJMaW5rEgwKBGhhc2gYASABKAwSEAoIdW50aWxfbXMYAiABKAQSDAoEdXNlchgDIAEoDGIGcHJvdG8z");
+var file_folkmoot_v1_accounts = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9hY2NvdW50cy5wcm90bxILZm9sa21vb3QudjEinAIKEENyZWRlbnRpYWxzVmFsdWUSDgoGY2hhbmdlGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIcGFzc3dvcmQYAyABKAkSJgoIcGFzc2tleXMYBCADKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5Eg4KBmlzc3VlchgFIAEoCRILCgNzdWIYBiABKAkSDQoFZW1haWwYByABKAkSEgoKY3JlYXRlZF9tcxgIIAEoBBIUCgtpbXBvcnRlZF9hcxiMASABKAkSJwoEbGluaxgJIAEoCzIZLmZvbGttb290LnYxLlBhc3N3b3JkTGluaxIUCgxsaW5rX21hZGVfbXMYCiABKAQSGwoTcGFzc3dvcmRfY2hhbmdlZF9tcxgLIAEoBCJdCgdQYXNza2V5EgoKAmlkGAEgASgMEhIKCnB1YmxpY19rZXkYAiABKAwSDQoFbGFiZWwYAyABKAkSEgoKY3JlYXRlZF9tcxgEIAEoBBIPCgd1c2VkX21zGAUgASgEIi4KDFBhc3N3b3JkTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEIk4KDVNlc3Npb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEi0KCHNlc3Npb25zGAIgAygLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24iiwEKDkFjY291bnRTZXNzaW9uEgoKAmlkGAEgASgGEgwKBGhhc2gYAiABKAwSDgoGZGV2aWNlGAMgASgJEhIKCmNyZWF0ZWRfbXMYBCABKAQSDwoHdXNlZF9tcxgFIAEoBBIQCghwcm92aWRlchgGIAEoCRIYChBwcm92aWRlcl9zZXNzaW9uGAcgASgJIp8DCgxDaGFuZ2VTaWduSW4SLwoGY3JlYXRlGAEgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEjAKDHNldF9wYXNzd29yZBgCIAEoCzIYLmZvbGttb290LnYxLlNldFBhc3N3b3JkSAASLgoJbWFrZV9saW5rGAMgASgLMhkuZm9sa21vb3QudjEuUGFzc3dvcmRMaW5rSAASKwoLYWRkX3Bhc3NrZXkYBCABKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5SAASGAoOcmVtb3ZlX3Bhc3NrZXkYBSABKAxIABIuCgt1c2VfcGFzc2tleRgGIAEoCzIXLmZvbGttb290LnYxLlVzZVBhc3NrZXlIABIyCg1iZWdpbl9zZXNzaW9uGAcgASgLMhkuZm9sa21vb3QudjEuQmVnaW5TZXNzaW9uSAASFQoLdXNlX3Nlc3Npb24YCCABKAZIABIwCgxlbmRfc2Vzc2lvbnMYCSABKAsyGC5mb2xrbW9vdC52MS5FbmRTZXNzaW9uc0gAQggKBmNoYW5nZSJYCgtTZXRQYXNzd29yZBIQCghwYXNzd29yZBgBIAEoCRIOCgZmb3JtZXIYAiABKAkSEQoJbGlua19oYXNoGAMgASgMEhQKDGtlcHRfc2Vzc2lvbhgEIAEoBiIuCgpVc2VQYXNza2V5EgoKAmlkGAEgASgMEhQKDGNoYWxsZW5nZV9tcxgCIAEoBCJfCgxCZWdpblNlc3Npb24SLAoHc2Vzc2lvbhgBIAEoCzIbLmZvbGttb290LnYxLkFjY291bnRTZXNzaW9uEhAKCHBhc3N3b3JkGAIgASgJEg8KB3Bhc3NrZXkYAyABKAwiGgoLRW5kU2Vzc2lvbnMSCwoDaWRzGAEgAygGIjkKCU93bmVyTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEgwKBHVzZXIYAyABKAxiBnByb3RvMw");
 
 // src/gen/folkmoot/v1/push_pb.ts
 var file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLUAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCEIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwiVwoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDGIGcHJvdG8z");
 var GetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 3);
 var SetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 5);
 
+// src/gen/folkmoot/v1/notes_pb.ts
+var file_folkmoot_v1_notes = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9ub3Rlcy5wcm90bxILZm9sa21vb3QudjEi5wEKCU5vdGVWYWx1ZRIOCgZjaGFuZ2UYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoBBIPCgdjaGFuZ2VzGAMgAygMEg0KBXRpdGxlGAQgASgJEg8KB3ByZXZpZXcYBSABKAkSDwoHY3JlYXRvchgGIAEoDBIPCgdkZWxldGVkGAcgASgIEhIKCmNoYW5nZWRfbXMYCCABKAQSKAoHd3JpdGVycxgJIAMoCzIXLmZvbGttb290LnYxLk5vdGVXcml0ZXISDgoGd3JpdGVzGAogAygGEhUKDWJ1c3lfdW50aWxfbXMYCyABKAQiOAoKTm90ZVdyaXRlchIMCgR1c2VyGAEgASgMEg0KBWNhcmV0GAIgASgJEg0KBWF0X21zGAMgASgEIhkKCEdldE5vdGVzEg0KBWdyb3VwGAEgASgMIkcKB0dldE5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBINCgVrbm93bhgEIAEoDSJ7CglXcml0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBIPCgdjaGFuZ2VzGAQgAygMEg0KBXdyaXRlGAUgASgGEhAKCHByZXZpb3VzGAYgASgGEg0KBWNhcmV0GAcgASgJIicKCkRlbGV0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYiTQoFTm90ZXMSDQoFZ3JvdXAYASABKAwSJQoFbm90ZXMYAiADKAsyFi5mb2xrbW9vdC52MS5Ob3RlU3RhdGUSDgoGbm93X21zGAMgASgEIk8KCU5vdGVTdGF0ZRIKCgJpZBgBIAEoBhIlCgV2YWx1ZRgCIAEoCzIWLmZvbGttb290LnYxLk5vdGVWYWx1ZRIPCgdza2lwcGVkGAMgASgNYgZwcm90bzM");
+var GetNotesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 2);
+var GetNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 3);
+var WriteNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 4);
+var DeleteNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 5);
+
+// src/gen/folkmoot/v1/scheduled_pb.ts
+var file_folkmoot_v1_scheduled = /* @__PURE__ */ fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYiyAEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCSIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiRQoKUmVzY2hlZHVsZRINCgVncm91cBgBIAEoDBIKCgJpZBgCIAEoBhISCgVhdF9tcxgDIAEoBEgAiAEBQggKBl9hdF9tc2IGcHJvdG8z");
+var GetScheduledSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 2);
+var ScheduleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 3);
+var RescheduleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 4);
+
+// src/gen/folkmoot/v1/stickers_pb.ts
+var file_folkmoot_v1_stickers = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9zdGlja2Vycy5wcm90bxILZm9sa21vb3QudjEiRwoNU3RpY2tlcnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJgoIc3RpY2tlcnMYAiADKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIn0KB1N0aWNrZXISDAoEbmFtZRgBIAEoCRINCgVlbW9qaRgCIAEoCBIKCgJieRgDIAEoDBIOCgZvYmplY3QYBCABKAwSDAoEdHlwZRgFIAEoCRIMCgRzaXplGAYgASgEEg0KBXdpZHRoGAcgASgNEg4KBmhlaWdodBgIIAEoDSIcCgtHZXRTdGlja2VycxINCgVncm91cBgBIAEoDCJCCgpBZGRTdGlja2VyEg0KBWdyb3VwGAEgASgMEiUKB3N0aWNrZXIYAiABKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIiwKDVJlbW92ZVN0aWNrZXISDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCWIGcHJvdG8z");
+var GetStickersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 2);
+var AddStickerSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 3);
+var RemoveStickerSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 4);
+
 // src/gen/folkmoot/v1/entry_pb.ts
-var file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIswDCgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GBQgASgMEg0KBWhvbGRzGBYgASgNEhAKCGtleV9uYW1lGBcgASgJEhQKDHdlYmhvb2tfbmFtZRgYIAEoCSIpCghNZW50aW9ucxINCgVuYW1lZBgBIAMoDBIOCgZ0b19hbGwYAiADKAwiWwoLU2VhbGVkRW50cnkSDgoGaGVhZGVyGAEgASgMEgwKBHNhbHQYAiABKAwSDAoEYm9keRgDIAEoDBIRCglib2R5X2hhc2gYBCABKAwSDQoFY2hhaW4YBSABKAwizAEKB0NvbnRlbnQSDAoEdGV4dBgBIAEoCRIQCghmYWxsYmFjaxgCIAEoCBIsCgthdHRhY2htZW50cxgDIAMoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoJZm9yd2FyZGVkGAQgASgNEh8KBHBvbGwYBSABKAsyES5mb2xrbW9vdC52MS5Qb2xsEiMKBnBhY2tldBgGIAEoCzITLmZvbGttb290LnYxLlBhY2tldBIMCgRraW5kGAcgASgJEgwKBGRhdGEYCCABKAkiSAoGUGFja2V0EhAKCGdyZWV0aW5nGAEgASgJEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCCJbCgtQYWNrZXRSdWxlcxIKCgJpZBgBIAEoDBINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgSEgoKZW5kc19hdF9tcxgFIAEoBCJjCgRQb2xsEhAKCHF1ZXN0aW9uGAEgASgJEg8KB29wdGlvbnMYAiADKAkSDwoHc2V2ZXJhbBgDIAEoCBIRCglhbm9ueW1vdXMYBCABKAgSFAoMY2xvc2VzX2F0X21zGAUgASgEIlYKCVBvbGxSdWxlcxIPCgdvcHRpb25zGAEgASgNEg8KB3NldmVyYWwYAiABKAgSEQoJYW5vbnltb3VzGAMgASgIEhQKDGNsb3Nlc19hdF9tcxgEIAEoBCKyAQoKQXR0YWNobWVudBIOCgZvYmplY3QYASABKAwSDAoEdHlwZRgCIAEoCRIMCgRuYW1lGAMgASgJEgwKBHNpemUYBCABKAQSDQoFd2lkdGgYBSABKA0SDgoGaGVpZ2h0GAYgASgNEhEKCXRodW1iaGFzaBgHIAEoDBITCgtkdXJhdGlvbl9tcxgIIAEoDRIQCgh3YXZlZm9ybRgJIAEoDBIRCgl0aHVtYm5haWwYCiABKAwiJgoISm9pbkJvZHkSDAoEbmljaxgBIAEoCRIMCgRyb2xlGAIgASgNIiYKClJlbmFtZUJvZHkSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCSKLAQoKQ3JlYXRlQm9keRIkCgRraW5kGAEgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEgwKBG5hbWUYAiABKAkSEgoKbWVtYmVyX2NhcBgDIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgEIAEoCBIMCgRuaWNrGAUgASgJEgwKBG9wZW4YBiABKAgiGAoIUm9sZUJvZHkSDAoEcm9sZRgBIAEoDSIcCghNdXRlQm9keRIQCgh1bnRpbF9tcxgBIAEoBCIfCghTbG93Qm9keRITCgtpbnRlcnZhbF9tcxgBIAEoBCJTCgtQcm9maWxlQm9keRIPCgdjaGFuZ2VzGAEgAygMEi0KCHNldHRpbmdzGAIgASgLMhsuZm9sa21vb3QudjEuU2V0dGluZ3NDaGFuZ2VKBAgDEAQiKwoNR3JvdXBEYXRhQm9keRIRCgRkYXRhGAMgASgJSACIAQFCBwoFX2RhdGEixgIKDlNldHRpbmdzQ2hhbmdlEhEKBG5hbWUYASABKAlIAIgBARISCgV0b3BpYxgCIAEoCUgBiAEBEhkKDGFubm91bmNlbWVudBgDIAEoCUgCiAEBEhwKFGFubm91bmNlbWVudF92ZXJzaW9uGAQgASgMEgsKA3BpbhgFIAEoBBINCgV1bnBpbhgGIAEoBBIoCgdwaWN0dXJlGAogASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCgRvcGVuGAcgASgISAOIAQESFwoKbWVtYmVyX2NhcBgIIAEoDUgEiAEBEiYKBXJ1bGVzGAkgASgLMhcuZm9sa21vb3QudjEuR3JvdXBSdWxlc0IHCgVfbmFtZUIICgZfdG9waWNCDwoNX2Fubm91bmNlbWVudEIHCgVfb3BlbkINCgtfbWVtYmVyX2NhcCJoCgpHcm91cFJ1bGVzEhMKC2FkbWluc19wb3N0GAEgASgIEhMKC21lbWJlcnNfYWRkGAIgASgIEhYKDmVkaXRfd2l0aGluX21zGAMgASgEEhgKEHJlY2FsbF93aXRoaW5fbXMYBCABKAQicQoKTGlzdGVkQm9keRINCgVncm91cBgBIAEoDBIOCgZsaXN0ZWQYAiABKAgSEgoKc291cmNlX3NlcRgDIAEoBBIMCgRuYW1lGAQgASgJEhQKDHNvdXJjZV9xdWlldBgFIAEoBBIMCgRwZWVyGAYgASgMIiIKBkNvdmVycxIMCgRmcm9tGAEgASgEEgoKAnRvGAIgASgEIjIKBUZsb29yEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBINCgVjaGFpbhgDIAEoDCKFAgoESGVhZBILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEg0KBWNoYWluGAMgASgMEg0KBWNvdW50GAQgASgEEg4KBmF0X2FsbBgFIAEoBBIhCgVlcG9jaBgGIAEoCzISLmZvbGttb290LnYxLkVwb2NoEiEKBWZsb29yGAcgASgLMhIuZm9sa21vb3QudjEuRmxvb3ISDwoHdmVyc2lvbhgIIAEoBBITCgtyb3dzX2RpZ2VzdBgJIAEoDBISCgpyb3dzX2NvdW50GAogASgEEhIKCnRvbWJzdG9uZXMYCyABKAQSIQoFc3RhcnQYDCABKAsyEi5mb2xrbW9vdC52MS5GbG9vciI5CgtDdXJzb3JWYWx1ZRILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDgoGYXRfYWxsGAMgASgEIvgBCg9NZW1iZXJBdXRob3JpdHkSCwoDc2VxGAEgASgEEikKBnN0YXR1cxgCIAEoDjIZLmZvbGttb290LnYxLk1lbWJlclN0YXR1cxIfCgRyb2xlGAMgASgOMhEuZm9sa21vb3QudjEuUm9sZRIWCg5tdXRlZF91bnRpbF9tcxgEIAEoBBIUCgx2aXNpYmxlX2Zyb20YBSABKAQSDQoFcXVpZXQYBiABKAQSEwoLY3Vyc29yX2Jhc2UYByABKAQSEQoJcG9zdGVkX21zGAggASgEEhMKC2NoYW5nZWRfc2VxGAkgASgEEhIKCm9ubHlfYWRkZWQYCiABKAgijgEKCk1lbWJlclNlbGYSCwoDaGxjGAEgASgGEgwKBG5vZGUYAiABKA0SDAoEbmljaxgDIAEoCRINCgVtdXRlZBgEIAEoCBIOCgZwaW5uZWQYBSABKAgSDgoGaGlkZGVuGAYgASgIEigKBm5vdGlmeRgHIAEoDjIYLmZvbGttb290LnYxLk5vdGlmeUFib3V0ImUKC01lbWJlclZhbHVlEi8KCWF1dGhvcml0eRgBIAEoCzIcLmZvbGttb290LnYxLk1lbWJlckF1dGhvcml0eRIlCgRzZWxmGAIgASgLMhcuZm9sa21vb3QudjEuTWVtYmVyU2VsZiK9AgoKR3JvdXBWYWx1ZRILCgNzZXEYASABKAQSJAoEa2luZBgCIAEoDjIWLmZvbGttb290LnYxLkdyb3VwS2luZBIRCglkaXNzb2x2ZWQYAyABKAgSEgoKbWVtYmVyX2NhcBgEIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgFIAEoCBIMCgRvcGVuGAYgASgIEhQKDG1lbWJlcl9jb3VudBgHIAEoDRIMCgRuYW1lGAggASgJEg0KBW93bmVyGAkgASgMEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB3BpY3R1cmUYDSABKAwSEgoKYXBwbGljYW50cxgOIAEoDRIMCgRkYXRhGA8gASgJIkQKDEludml0ZXNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJAoHaW52aXRlcxgCIAMoCzITLmZvbGttb290LnYxLkludml0ZSKEAQoGSW52aXRlEg4KBnNlY3JldBgBIAEoDBIMCgR1c2VyGAIgASgMEgoKAmJ5GAMgASgMEhAKCHVudGlsX21zGAQgASgEEgwKBHVzZXMYBSABKA0SDAoEdXNlZBgGIAEoDRIQCghhcHByb3ZhbBgHIAEoCBIQCghhY2NvdW50cxgIIAEoCCJZCglCb3RzVmFsdWUSDgoGY2hhbmdlGAEgASgEEi4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rEgwKBGJvdHMYAyADKAkiTQoPSW5jb21pbmdXZWJob29rEgwKBGhhc2gYASABKAwSDAoEbmFtZRgCIAEoCRIKCgJieRgDIAEoDBISCgpjcmVhdGVkX21zGAQgASgEImsKDkFwcGxpY2FudFZhbHVlEgsKA3NlcRgBIAEoBBINCgVxdWlldBgCIAEoBBINCgV3YWl0cxgDIAEoCBIMCgRuYW1lGAQgASgJEg4KBnJlYXNvbhgFIAEoCRIQCghhc2tlZF9tcxgGIAEoBCJVCgtMaXN0ZWRWYWx1ZRISCgpzb3VyY2Vfc2VxGAEgASgEEg4KBmxpc3RlZBgCIAEoCBIMCgRuYW1lGAMgASgJEhQKDHNvdXJjZV9xdWlldBgEIAEoBCKOAgoLUGVyc29uVmFsdWUSCwoDaGxjGAEgASgGEgwKBG5vZGUYAiABKA0SDAoEbmFtZRgDIAEoCRIOCgZjaG9zZW4YBCABKAgSEAoIdW5saXN0ZWQYBSABKAgSFAoMZnJpZW5kc19vbmx5GAYgASgIEhAKCGRpc2FibGVkGAcgASgIEhUKDXNpZ25lZF9vdXRfbXMYCCABKAQSCwoDc3ViGAkgASgJEg8KB3BpY3R1cmUYCiABKAwSEwoLcGljdHVyZV9obGMYCyABKAYSDgoGc3RhdHVzGAwgASgJEhIKCnN0YXR1c19obGMYDSABKAYSDAoEZGF0YRgOIAEoCRIQCghkYXRhX2hsYxgPIAEoBiKAAgoMQ29udGFjdFZhbHVlEg8KB2NoYW5nZWQYASABKAYSJgoEbWluZRgCIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEigKBnRoZWlycxgDIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEhAKCGFuc3dlcmVkGAQgASgGEg4KBnJlbWFyaxgFIAEoCRISCgpyZW1hcmtfaGxjGAYgASgGEg8KB2Jsb2NrZWQYByABKAgSEwoLYmxvY2tlZF9obGMYCCABKAYSMQoLaW52aXRhdGlvbnMYCSADKAsyHC5mb2xrbW9vdC52MS5JbnZpdGF0aW9uVmFsdWUiUAoPSW52aXRhdGlvblZhbHVlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSEAoIdW50aWxfbXMYAyABKAQSDgoGY2hhbmdlGAQgASgEIlQKC0NvbnRhY3RIYWxmEgsKA2hsYxgBIAEoBhINCgV3YW50cxgCIAEoCBIMCgR0ZXh0GAMgASgJEgwKBG5hbWUYBCABKAkSDQoFZW5kZWQYBSABKAYivQEKCE93blZhbHVlEg8KB2NoYW5nZWQYASABKAYSDQoFZHJhZnQYAiABKAkSDwoHZHJhZnRlZBgDIAEoBhIoCgZoaWRkZW4YBCADKAsyGC5mb2xrbW9vdC52MS5IaWRkZW5SYW5nZRIrCgdub3RpY2VzGAUgAygLMhouZm9sa21vb3QudjEuUHJpdmF0ZU5vdGljZRIWCg5tdXRlZF91bnRpbF9tcxgGIAEoBBIRCgltdXRlZF9obGMYByABKAYiSgoLSGlkZGVuUmFuZ2USDAoEZnJvbRgBIAEoBBIMCgRtb3JlGAIgASgEEg4KBmJlZm9yZRgDIAEoBBIPCgdjb3VudGVkGAQgASgEIncKDVByaXZhdGVOb3RpY2USCgoCaWQYASABKAwSDgoGc2VuZGVyGAIgASgMEgwKBHRleHQYAyABKAkSDgoGYmVoaW5kGAQgASgEEg0KBWF0X21zGAUgASgEEhAKCHVudGlsX21zGAYgASgEEgsKA2JvdBgHIAEoCSKsAQoOUmVhY3Rpb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEioKBmNvdW50cxgCIAMoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uQ291bnQSDgoGY2xvc2VkGAMgASgIEiQKBHBvbGwYBCABKAsyFi5mb2xrbW9vdC52MS5Qb2xsVmFsdWUSKAoGcGFja2V0GAUgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUimwEKC1BhY2tldFZhbHVlEicKBXJ1bGVzGAEgASgLMhguZm9sa21vb3QudjEuUGFja2V0UnVsZXMSJwoFc3RhdGUYAiABKA4yGC5mb2xrbW9vdC52MS5QYWNrZXRTdGF0ZRINCgV0YWtlbhgDIAEoDRITCgt0YWtlbl9jZW50cxgEIAEoBBIWCg5yZXR1cm5lZF9jZW50cxgFIAEoBCJhCglQb2xsVmFsdWUSJQoFcnVsZXMYASABKAsyFi5mb2xrbW9vdC52MS5Qb2xsUnVsZXMSDQoFdm90ZXMYAiADKAQSDgoGdm90ZXJzGAMgASgEEg4KBmNsb3NlZBgEIAEoCCJACgVUYWtlbhINCgVjZW50cxgBIAEoBBIoCgZwYWNrZXQYAiABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSItCg1SZWFjdGlvbkNvdW50Eg0KBWVtb2ppGAEgASgJEg0KBWNvdW50GAIgASgEIpcBCg1SZWFjdGlvblZhbHVlEg4KBmNoYW5nZRgBIAEoBBIoCglyZWFjdGlvbnMYAiADKAsyFS5mb2xrbW9vdC52MS5SZWFjdGlvbhIPCgdjaG9pY2VzGAMgAygNEhEKCXZvdGVkX2hsYxgEIAEoBhITCgtzaGFyZV9jZW50cxgFIAEoBBITCgtzaGFyZV9hdF9tcxgGIAEoBCJPCgxBY2NvdW50VmFsdWUSDgoGY2hhbmdlGAEgASgEEg0KBWNlbnRzGAIgASgEEiAKBWhvbGRzGAMgAygLMhEuZm9sa21vb3QudjEuSG9sZCI5CgRIb2xkEg4KBnBhY2tldBgBIAEoDBINCgVjZW50cxgCIAEoBBISCgplbmRzX2F0X21zGAMgASgEIiwKDFBheW1lbnRWYWx1ZRINCgVjZW50cxgBIAEoBBINCgVhdF9tcxgCIAEoBCI3CghSZWFjdGlvbhINCgVlbW9qaRgBIAEoCRILCgNobGMYAiABKAYSDwoHcmVtb3ZlZBgDIAEoCCKwBgoDUm93EgsKA2tleRgBIAEoDBIoCgVncm91cBgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWVIABIqCgZtZW1iZXIYAyABKAsyGC5mb2xrbW9vdC52MS5NZW1iZXJWYWx1ZUgAEioKBmN1cnNvchgEIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlSAASEQoHcHJvZmlsZRgFIAEoDEgAEioKBmxpc3RlZBgGIAEoCzIYLmZvbGttb290LnYxLkxpc3RlZFZhbHVlSAASKgoGcGVyc29uGAcgASgLMhguZm9sa21vb3QudjEuUGVyc29uVmFsdWVIABIsCgdjb250YWN0GAggASgLMhkuZm9sa21vb3QudjEuQ29udGFjdFZhbHVlSAASJAoDb3duGAkgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWVIABIwCglyZWFjdGlvbnMYCiABKAsyGy5mb2xrbW9vdC52MS5SZWFjdGlvbnNWYWx1ZUgAEi4KCHJlYWN0aW9uGAsgASgLMhouZm9sa21vb3QudjEuUmVhY3Rpb25WYWx1ZUgAEiwKB2FjY291bnQYDCABKAsyGS5mb2xrbW9vdC52MS5BY2NvdW50VmFsdWVIABIsCgdwYXltZW50GA0gASgLMhkuZm9sa21vb3QudjEuUGF5bWVudFZhbHVlSAASLAoHaW52aXRlcxgOIAEoCzIZLmZvbGttb290LnYxLkludml0ZXNWYWx1ZUgAEjAKCWFwcGxpY2FudBgPIAEoCzIbLmZvbGttb290LnYxLkFwcGxpY2FudFZhbHVlSAASJgoEcHVzaBgQIAEoCzIWLmZvbGttb290LnYxLlB1c2hWYWx1ZUgAEiYKBGJvdHMYESABKAsyFi5mb2xrbW9vdC52MS5Cb3RzVmFsdWVIABI0CgtjcmVkZW50aWFscxgSIAEoCzIdLmZvbGttb290LnYxLkNyZWRlbnRpYWxzVmFsdWVIABIuCghzZXNzaW9ucxgTIAEoCzIaLmZvbGttb290LnYxLlNlc3Npb25zVmFsdWVIAEIHCgV2YWx1ZSI0CglUb21ic3RvbmUSCwoDa2V5GAEgASgMEgsKA3NlcRgCIAEoBBINCgVxdWlldBgDIAEoBCrKAgoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASEAoMS0lORF9NRVNTQUdFEAESDwoLS0lORF9BQ1RJT04QAhINCglLSU5EX0pPSU4QAxIOCgpLSU5EX0xFQVZFEAQSDwoLS0lORF9SRU5BTUUQBRIPCgtLSU5EX05PVElDRRAGEg8KC0tJTkRfQ1JFQVRFEAcSDQoJS0lORF9ST0xFEAgSDQoJS0lORF9NVVRFEAkSDAoIS0lORF9CQU4QChIOCgpLSU5EX1VOQkFOEAsSEAoMS0lORF9QUk9GSUxFEAwSDQoJS0lORF9FRElUEA0SDwoLS0lORF9SRUNBTEwQDhIRCg1LSU5EX0RJU1NPTFZFEA8SDwoLS0lORF9MSVNURUQQEBINCglLSU5EX1NMT1cQESIECBIQEiIECBMQEyIECBkQGSIECBoQGiopCgZDaXBoZXISDwoLQ0lQSEVSX05PTkUQABIOCgpDSVBIRVJfTUxTEAEqaQoJR3JvdXBLaW5kEhoKFkdST1VQX0tJTkRfVU5TUEVDSUZJRUQQABIUChBHUk9VUF9LSU5EX0dST1VQEAESFQoRR1JPVVBfS0lORF9ESVJFQ1QQAhITCg9HUk9VUF9LSU5EX1NFTEYQAypyCgxNZW1iZXJTdGF0dXMSFgoSTUVNQkVSX1NUQVRVU19OT05FEAASGAoUTUVNQkVSX1NUQVRVU19NRU1CRVIQARIWChJNRU1CRVJfU1RBVFVTX0xFRlQQAhIYChRNRU1CRVJfU1RBVFVTX0JBTk5FRBADKloKBFJvbGUSDQoJUk9MRV9OT05FEAASEgoOUk9MRV9SRUFEX09OTFkQARIPCgtST0xFX01FTUJFUhACEg4KClJPTEVfQURNSU4QAxIOCgpST0xFX09XTkVSEAQqcgoLTm90aWZ5QWJvdXQSGAoUTk9USUZZX0FCT1VUX0RFRkFVTFQQABIUChBOT1RJRllfQUJPVVRfQUxMEAESGQoVTk9USUZZX0FCT1VUX01FTlRJT05TEAISGAoUTk9USUZZX0FCT1VUX05PVEhJTkcQAypvCgtQYWNrZXRTdGF0ZRIYChRQQUNLRVRfU1RBVEVfV0FJVElORxAAEhUKEVBBQ0tFVF9TVEFURV9PUEVOEAESFgoSUEFDS0VUX1NUQVRFX0VOREVEEAISFwoTUEFDS0VUX1NUQVRFX1VOUEFJRBADYgZwcm90bzM", [file_folkmoot_v1_accounts, file_folkmoot_v1_push]);
+var file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIocECgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIPCgdzdWJqZWN0GBQgASgMEg0KBWhvbGRzGBYgASgNEhIKCXNjaGVkdWxlZBigASABKAgSEAoIa2V5X25hbWUYFyABKAkSFAoMd2ViaG9va19uYW1lGBggASgJIikKCE1lbnRpb25zEg0KBW5hbWVkGAEgAygMEg4KBnRvX2FsbBgCIAMoDCJbCgtTZWFsZWRFbnRyeRIOCgZoZWFkZXIYASABKAwSDAoEc2FsdBgCIAEoDBIMCgRib2R5GAMgASgMEhEKCWJvZHlfaGFzaBgEIAEoDBINCgVjaGFpbhgFIAEoDCL4AQoHQ29udGVudBIMCgR0ZXh0GAEgASgJEhAKCGZhbGxiYWNrGAIgASgIEiwKC2F0dGFjaG1lbnRzGAMgAygLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCglmb3J3YXJkZWQYBCABKA0SHwoEcG9sbBgFIAEoCzIRLmZvbGttb290LnYxLlBvbGwSIwoGcGFja2V0GAYgASgLMhMuZm9sa21vb3QudjEuUGFja2V0EgwKBGtpbmQYByABKAkSDAoEZGF0YRgIIAEoCRIqCgdwcmV2aWV3GJYBIAEoCzIYLmZvbGttb290LnYxLkxpbmtQcmV2aWV3Ik8KC0xpbmtQcmV2aWV3EgsKA3VybBgBIAEoCRINCgV0aXRsZRgCIAEoCRITCgtkZXNjcmlwdGlvbhgDIAEoCRIPCgdwaWN0dXJlGAQgASgMIkgKBlBhY2tldBIQCghncmVldGluZxgBIAEoCRINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgiWwoLUGFja2V0UnVsZXMSCgoCaWQYASABKAwSDQoFY2VudHMYAiABKAQSDgoGc2hhcmVzGAMgASgNEg0KBWVxdWFsGAQgASgIEhIKCmVuZHNfYXRfbXMYBSABKAQiYwoEUG9sbBIQCghxdWVzdGlvbhgBIAEoCRIPCgdvcHRpb25zGAIgAygJEg8KB3NldmVyYWwYAyABKAgSEQoJYW5vbnltb3VzGAQgASgIEhQKDGNsb3Nlc19hdF9tcxgFIAEoBCJWCglQb2xsUnVsZXMSDwoHb3B0aW9ucxgBIAEoDRIPCgdzZXZlcmFsGAIgASgIEhEKCWFub255bW91cxgDIAEoCBIUCgxjbG9zZXNfYXRfbXMYBCABKAQisgEKCkF0dGFjaG1lbnQSDgoGb2JqZWN0GAEgASgMEgwKBHR5cGUYAiABKAkSDAoEbmFtZRgDIAEoCRIMCgRzaXplGAQgASgEEg0KBXdpZHRoGAUgASgNEg4KBmhlaWdodBgGIAEoDRIRCgl0aHVtYmhhc2gYByABKAwSEwoLZHVyYXRpb25fbXMYCCABKA0SEAoId2F2ZWZvcm0YCSABKAwSEQoJdGh1bWJuYWlsGAogASgMIiYKCEpvaW5Cb2R5EgwKBG5pY2sYASABKAkSDAoEcm9sZRgCIAEoDSImCgpSZW5hbWVCb2R5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkiiwEKCkNyZWF0ZUJvZHkSJAoEa2luZBgBIAEoDjIWLmZvbGttb290LnYxLkdyb3VwS2luZBIMCgRuYW1lGAIgASgJEhIKCm1lbWJlcl9jYXAYAyABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBCABKAgSDAoEbmljaxgFIAEoCRIMCgRvcGVuGAYgASgIIhgKCFJvbGVCb2R5EgwKBHJvbGUYASABKA0iLQoITXV0ZUJvZHkSEAoIdW50aWxfbXMYASABKAQSDwoGcmVhc29uGKoBIAEoCSIrCgdCYW5Cb2R5EhAKCHVudGlsX21zGAEgASgEEg4KBnJlYXNvbhgCIAEoCSIwCghTbG93Qm9keRITCgtpbnRlcnZhbF9tcxgBIAEoBBIPCgZyZWFzb24YqgEgASgJIlMKC1Byb2ZpbGVCb2R5Eg8KB2NoYW5nZXMYASADKAwSLQoIc2V0dGluZ3MYAiABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZUoECAMQBCIrCg1Hcm91cERhdGFCb2R5EhEKBGRhdGEYAyABKAlIAIgBAUIHCgVfZGF0YSKWAwoOU2V0dGluZ3NDaGFuZ2USEQoEbmFtZRgBIAEoCUgAiAEBEhIKBXRvcGljGAIgASgJSAGIAQESGQoMYW5ub3VuY2VtZW50GAMgASgJSAKIAQESHAoUYW5ub3VuY2VtZW50X3ZlcnNpb24YBCABKAwSCwoDcGluGAUgASgEEg0KBXVucGluGAYgASgEEigKB3BpY3R1cmUYCiABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKBG9wZW4YByABKAhIA4gBARIXCgptZW1iZXJfY2FwGAggASgNSASIAQESJgoFcnVsZXMYCSABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEhQKB2tlZXBfbXMYbiABKARIBYgBARIaCg1rZWVwX21lc3NhZ2VzGG8gASgESAaIAQFCBwoFX25hbWVCCAoGX3RvcGljQg8KDV9hbm5vdW5jZW1lbnRCBwoFX29wZW5CDQoLX21lbWJlcl9jYXBCCgoIX2tlZXBfbXNCEAoOX2tlZXBfbWVzc2FnZXMiaAoKR3JvdXBSdWxlcxITCgthZG1pbnNfcG9zdBgBIAEoCBITCgttZW1iZXJzX2FkZBgCIAEoCBIWCg5lZGl0X3dpdGhpbl9tcxgDIAEoBBIYChByZWNhbGxfd2l0aGluX21zGAQgASgEIoMBCgpMaXN0ZWRCb2R5Eg0KBWdyb3VwGAEgASgMEg4KBmxpc3RlZBgCIAEoCBISCgpzb3VyY2Vfc2VxGAMgASgEEgwKBG5hbWUYBCABKAkSFAoMc291cmNlX3F1aWV0GAUgASgEEgwKBHBlZXIYBiABKAwSEAoHbGVmdF9tcxiMASABKAQiIgoGQ292ZXJzEgwKBGZyb20YASABKAQSCgoCdG8YAiABKAQiQgoFRmxvb3ISCwoDc2VxGAEgASgEEg0KBWNvdW50GAIgASgEEg0KBWNoYWluGAMgASgMEg4KBmF0X2FsbBgEIAEoBCKFAgoESGVhZBILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEg0KBWNoYWluGAMgASgMEg0KBWNvdW50GAQgASgEEg4KBmF0X2FsbBgFIAEoBBIhCgVlcG9jaBgGIAEoCzISLmZvbGttb290LnYxLkVwb2NoEiEKBWZsb29yGAcgASgLMhIuZm9sa21vb3QudjEuRmxvb3ISDwoHdmVyc2lvbhgIIAEoBBITCgtyb3dzX2RpZ2VzdBgJIAEoDBISCgpyb3dzX2NvdW50GAogASgEEhIKCnRvbWJzdG9uZXMYCyABKAQSIQoFc3RhcnQYDCABKAsyEi5mb2xrbW9vdC52MS5GbG9vciJKCgtDdXJzb3JWYWx1ZRILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDgoGYXRfYWxsGAMgASgEEg8KBmhpZGRlbhiWASABKAQiHQoORGVsaXZlcmVkVmFsdWUSCwoDc2VxGAEgASgEIpICCg9NZW1iZXJBdXRob3JpdHkSCwoDc2VxGAEgASgEEikKBnN0YXR1cxgCIAEoDjIZLmZvbGttb290LnYxLk1lbWJlclN0YXR1cxIfCgRyb2xlGAMgASgOMhEuZm9sa21vb3QudjEuUm9sZRIWCg5tdXRlZF91bnRpbF9tcxgEIAEoBBIUCgx2aXNpYmxlX2Zyb20YBSABKAQSDQoFcXVpZXQYBiABKAQSEwoLY3Vyc29yX2Jhc2UYByABKAQSEQoJcG9zdGVkX21zGAggASgEEhMKC2NoYW5nZWRfc2VxGAkgASgEEhIKCm9ubHlfYWRkZWQYCiABKAgSGAoPYmFubmVkX3VudGlsX21zGKoBIAEoBCKOAQoKTWVtYmVyU2VsZhILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuaWNrGAMgASgJEg0KBW11dGVkGAQgASgIEg4KBnBpbm5lZBgFIAEoCBIOCgZoaWRkZW4YBiABKAgSKAoGbm90aWZ5GAcgASgOMhguZm9sa21vb3QudjEuTm90aWZ5QWJvdXQiZQoLTWVtYmVyVmFsdWUSLwoJYXV0aG9yaXR5GAEgASgLMhwuZm9sa21vb3QudjEuTWVtYmVyQXV0aG9yaXR5EiUKBHNlbGYYAiABKAsyFy5mb2xrbW9vdC52MS5NZW1iZXJTZWxmIvgCCgpHcm91cFZhbHVlEgsKA3NlcRgBIAEoBBIkCgRraW5kGAIgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEhEKCWRpc3NvbHZlZBgDIAEoCBISCgptZW1iZXJfY2FwGAQgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAUgASgIEgwKBG9wZW4YBiABKAgSFAoMbWVtYmVyX2NvdW50GAcgASgNEgwKBG5hbWUYCCABKAkSDQoFb3duZXIYCSABKAwSEQoIaW1wb3J0ZWQYjAEgASgIEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB2tlZXBfbXMYbiABKAQSFQoNa2VlcF9tZXNzYWdlcxhvIAEoBBIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0SDAoEZGF0YRgPIAEoCSJECgxJbnZpdGVzVmFsdWUSDgoGY2hhbmdlGAEgASgEEiQKB2ludml0ZXMYAiADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUihAEKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgSEAoIYWNjb3VudHMYCCABKAgiWQoJQm90c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIuCgh3ZWJob29rcxgCIAMoCzIcLmZvbGttb290LnYxLkluY29taW5nV2ViaG9vaxIMCgRib3RzGAMgAygJIk0KD0luY29taW5nV2ViaG9vaxIMCgRoYXNoGAEgASgMEgwKBG5hbWUYAiABKAkSCgoCYnkYAyABKAwSEgoKY3JlYXRlZF9tcxgEIAEoBCJrCg5BcHBsaWNhbnRWYWx1ZRILCgNzZXEYASABKAQSDQoFcXVpZXQYAiABKAQSDQoFd2FpdHMYAyABKAgSDAoEbmFtZRgEIAEoCRIOCgZyZWFzb24YBSABKAkSEAoIYXNrZWRfbXMYBiABKAQiVQoLTGlzdGVkVmFsdWUSEgoKc291cmNlX3NlcRgBIAEoBBIOCgZsaXN0ZWQYAiABKAgSDAoEbmFtZRgDIAEoCRIUCgxzb3VyY2VfcXVpZXQYBCABKAQiLwoORGVwYXJ0dXJlVmFsdWUSDwoHbGVmdF9tcxgBIAEoBBIMCgRuYW1lGAIgASgJIr4CCgtQZXJzb25WYWx1ZRILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuYW1lGAMgASgJEg4KBmNob3NlbhgEIAEoCBIQCgh1bmxpc3RlZBgFIAEoCBIUCgxmcmllbmRzX29ubHkYBiABKAgSEAoIZGlzYWJsZWQYByABKAgSFQoNc2lnbmVkX291dF9tcxgIIAEoBBILCgNzdWIYCSABKAkSDwoHcGljdHVyZRgKIAEoDBITCgtwaWN0dXJlX2hsYxgLIAEoBhIOCgZzdGF0dXMYDCABKAkSEgoKc3RhdHVzX2hsYxgNIAEoBhIXCg5oaWRlc19yZWNlaXB0cxiWASABKAgSFQoMcmVjZWlwdHNfaGxjGJcBIAEoBhIMCgRkYXRhGA4gASgJEhAKCGRhdGFfaGxjGA8gASgGIoACCgxDb250YWN0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhImCgRtaW5lGAIgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSKAoGdGhlaXJzGAMgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSEAoIYW5zd2VyZWQYBCABKAYSDgoGcmVtYXJrGAUgASgJEhIKCnJlbWFya19obGMYBiABKAYSDwoHYmxvY2tlZBgHIAEoCBITCgtibG9ja2VkX2hsYxgIIAEoBhIxCgtpbnZpdGF0aW9ucxgJIAMoCzIcLmZvbGttb290LnYxLkludml0YXRpb25WYWx1ZSJQCg9JbnZpdGF0aW9uVmFsdWUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBBIOCgZjaGFuZ2UYBCABKAQiVAoLQ29udGFjdEhhbGYSCwoDaGxjGAEgASgGEg0KBXdhbnRzGAIgASgIEgwKBHRleHQYAyABKAkSDAoEbmFtZRgEIAEoCRINCgVlbmRlZBgFIAEoBiIMCgpUaW1lclZhbHVlIuYBCghPd25WYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBWRyYWZ0GAIgASgJEg8KB2RyYWZ0ZWQYAyABKAYSKAoGaGlkZGVuGAQgAygLMhguZm9sa21vb3QudjEuSGlkZGVuUmFuZ2USKwoHbm90aWNlcxgFIAMoCzIaLmZvbGttb290LnYxLlByaXZhdGVOb3RpY2USFgoObXV0ZWRfdW50aWxfbXMYBiABKAQSEQoJbXV0ZWRfaGxjGAcgASgGEg8KBmZvbGRlchiqASABKAkSFgoNbWFya2VkX3VucmVhZBirASABKAgiSgoLSGlkZGVuUmFuZ2USDAoEZnJvbRgBIAEoBBIMCgRtb3JlGAIgASgEEg4KBmJlZm9yZRgDIAEoBBIPCgdjb3VudGVkGAQgASgEIncKDVByaXZhdGVOb3RpY2USCgoCaWQYASABKAwSDgoGc2VuZGVyGAIgASgMEgwKBHRleHQYAyABKAkSDgoGYmVoaW5kGAQgASgEEg0KBWF0X21zGAUgASgEEhAKCHVudGlsX21zGAYgASgEEgsKA2JvdBgHIAEoCSKsAQoOUmVhY3Rpb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEioKBmNvdW50cxgCIAMoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uQ291bnQSDgoGY2xvc2VkGAMgASgIEiQKBHBvbGwYBCABKAsyFi5mb2xrbW9vdC52MS5Qb2xsVmFsdWUSKAoGcGFja2V0GAUgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUimwEKC1BhY2tldFZhbHVlEicKBXJ1bGVzGAEgASgLMhguZm9sa21vb3QudjEuUGFja2V0UnVsZXMSJwoFc3RhdGUYAiABKA4yGC5mb2xrbW9vdC52MS5QYWNrZXRTdGF0ZRINCgV0YWtlbhgDIAEoDRITCgt0YWtlbl9jZW50cxgEIAEoBBIWCg5yZXR1cm5lZF9jZW50cxgFIAEoBCJhCglQb2xsVmFsdWUSJQoFcnVsZXMYASABKAsyFi5mb2xrbW9vdC52MS5Qb2xsUnVsZXMSDQoFdm90ZXMYAiADKAQSDgoGdm90ZXJzGAMgASgEEg4KBmNsb3NlZBgEIAEoCCJACgVUYWtlbhINCgVjZW50cxgBIAEoBBIoCgZwYWNrZXQYAiABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSItCg1SZWFjdGlvbkNvdW50Eg0KBWVtb2ppGAEgASgJEg0KBWNvdW50GAIgASgEIpcBCg1SZWFjdGlvblZhbHVlEg4KBmNoYW5nZRgBIAEoBBIoCglyZWFjdGlvbnMYAiADKAsyFS5mb2xrbW9vdC52MS5SZWFjdGlvbhIPCgdjaG9pY2VzGAMgAygNEhEKCXZvdGVkX2hsYxgEIAEoBhITCgtzaGFyZV9jZW50cxgFIAEoBBITCgtzaGFyZV9hdF9tcxgGIAEoBCJPCgxBY2NvdW50VmFsdWUSDgoGY2hhbmdlGAEgASgEEg0KBWNlbnRzGAIgASgEEiAKBWhvbGRzGAMgAygLMhEuZm9sa21vb3QudjEuSG9sZCI5CgRIb2xkEg4KBnBhY2tldBgBIAEoDBINCgVjZW50cxgCIAEoBBISCgplbmRzX2F0X21zGAMgASgEIiwKDFBheW1lbnRWYWx1ZRINCgVjZW50cxgBIAEoBBINCgVhdF9tcxgCIAEoBCI3CghSZWFjdGlvbhINCgVlbW9qaRgBIAEoCRILCgNobGMYAiABKAYSDwoHcmVtb3ZlZBgDIAEoCCLNCAoDUm93EgsKA2tleRgBIAEoDBIoCgVncm91cBgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWVIABIqCgZtZW1iZXIYAyABKAsyGC5mb2xrbW9vdC52MS5NZW1iZXJWYWx1ZUgAEioKBmN1cnNvchgEIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlSAASMQoJZGVsaXZlcmVkGJYBIAEoCzIbLmZvbGttb290LnYxLkRlbGl2ZXJlZFZhbHVlSAASEQoHcHJvZmlsZRgFIAEoDEgAEioKBmxpc3RlZBgGIAEoCzIYLmZvbGttb290LnYxLkxpc3RlZFZhbHVlSAASMQoJZGVwYXJ0dXJlGIwBIAEoCzIbLmZvbGttb290LnYxLkRlcGFydHVyZVZhbHVlSAASKgoGcGVyc29uGAcgASgLMhguZm9sa21vb3QudjEuUGVyc29uVmFsdWVIABIsCgdjb250YWN0GAggASgLMhkuZm9sa21vb3QudjEuQ29udGFjdFZhbHVlSAASJAoDb3duGAkgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWVIABIwCglyZWFjdGlvbnMYCiABKAsyGy5mb2xrbW9vdC52MS5SZWFjdGlvbnNWYWx1ZUgAEi4KCHJlYWN0aW9uGAsgASgLMhouZm9sa21vb3QudjEuUmVhY3Rpb25WYWx1ZUgAEigKBXRpbWVyGG4gASgLMhcuZm9sa21vb3QudjEuVGltZXJWYWx1ZUgAEiwKB2FjY291bnQYDCABKAsyGS5mb2xrbW9vdC52MS5BY2NvdW50VmFsdWVIABIsCgdwYXltZW50GA0gASgLMhkuZm9sa21vb3QudjEuUGF5bWVudFZhbHVlSAASLAoHaW52aXRlcxgOIAEoCzIZLmZvbGttb290LnYxLkludml0ZXNWYWx1ZUgAEjAKCWFwcGxpY2FudBgPIAEoCzIbLmZvbGttb290LnYxLkFwcGxpY2FudFZhbHVlSAASJgoEcHVzaBgQIAEoCzIWLmZvbGttb290LnYxLlB1c2hWYWx1ZUgAEiYKBGJvdHMYESABKAsyFi5mb2xrbW9vdC52MS5Cb3RzVmFsdWVIABInCgRub3RlGKABIAEoCzIWLmZvbGttb290LnYxLk5vdGVWYWx1ZUgAEi8KCHN0aWNrZXJzGKEBIAEoCzIaLmZvbGttb290LnYxLlN0aWNrZXJzVmFsdWVIABIxCglzY2hlZHVsZWQYogEgASgLMhsuZm9sa21vb3QudjEuU2NoZWR1bGVkVmFsdWVIABI0CgtjcmVkZW50aWFscxgSIAEoCzIdLmZvbGttb290LnYxLkNyZWRlbnRpYWxzVmFsdWVIABIuCghzZXNzaW9ucxgTIAEoCzIaLmZvbGttb290LnYxLlNlc3Npb25zVmFsdWVIAEIHCgV2YWx1ZSI0CglUb21ic3RvbmUSCwoDa2V5GAEgASgMEgsKA3NlcRgCIAEoBBINCgVxdWlldBgDIAEoBCrKAgoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASEAoMS0lORF9NRVNTQUdFEAESDwoLS0lORF9BQ1RJT04QAhINCglLSU5EX0pPSU4QAxIOCgpLSU5EX0xFQVZFEAQSDwoLS0lORF9SRU5BTUUQBRIPCgtLSU5EX05PVElDRRAGEg8KC0tJTkRfQ1JFQVRFEAcSDQoJS0lORF9ST0xFEAgSDQoJS0lORF9NVVRFEAkSDAoIS0lORF9CQU4QChIOCgpLSU5EX1VOQkFOEAsSEAoMS0lORF9QUk9GSUxFEAwSDQoJS0lORF9FRElUEA0SDwoLS0lORF9SRUNBTEwQDhIRCg1LSU5EX0RJU1NPTFZFEA8SDwoLS0lORF9MSVNURUQQEBINCglLSU5EX1NMT1cQESIECBIQEiIECBMQEyIECBkQGSIECBoQGiopCgZDaXBoZXISDwoLQ0lQSEVSX05PTkUQABIOCgpDSVBIRVJfTUxTEAEqaQoJR3JvdXBLaW5kEhoKFkdST1VQX0tJTkRfVU5TUEVDSUZJRUQQABIUChBHUk9VUF9LSU5EX0dST1VQEAESFQoRR1JPVVBfS0lORF9ESVJFQ1QQAhITCg9HUk9VUF9LSU5EX1NFTEYQAypyCgxNZW1iZXJTdGF0dXMSFgoSTUVNQkVSX1NUQVRVU19OT05FEAASGAoUTUVNQkVSX1NUQVRVU19NRU1CRVIQARIWChJNRU1CRVJfU1RBVFVTX0xFRlQQAhIYChRNRU1CRVJfU1RBVFVTX0JBTk5FRBADKloKBFJvbGUSDQoJUk9MRV9OT05FEAASEgoOUk9MRV9SRUFEX09OTFkQARIPCgtST0xFX01FTUJFUhACEg4KClJPTEVfQURNSU4QAxIOCgpST0xFX09XTkVSEAQqcgoLTm90aWZ5QWJvdXQSGAoUTk9USUZZX0FCT1VUX0RFRkFVTFQQABIUChBOT1RJRllfQUJPVVRfQUxMEAESGQoVTk9USUZZX0FCT1VUX01FTlRJT05TEAISGAoUTk9USUZZX0FCT1VUX05PVEhJTkcQAypvCgtQYWNrZXRTdGF0ZRIYChRQQUNLRVRfU1RBVEVfV0FJVElORxAAEhUKEVBBQ0tFVF9TVEFURV9PUEVOEAESFgoSUEFDS0VUX1NUQVRFX0VOREVEEAISFwoTUEFDS0VUX1NUQVRFX1VOUEFJRBADYgZwcm90bzM", [file_folkmoot_v1_accounts, file_folkmoot_v1_push, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers]);
 var EntryHeaderSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 1);
 var SealedEntrySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 3);
 var ContentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 4);
-var PollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 7);
-var AttachmentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 9);
-var JoinBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 10);
-var RenameBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 11);
-var RoleBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 13);
-var MuteBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 14);
-var SlowBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 15);
-var ProfileBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 16);
-var SettingsChangeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 18);
-var GroupRulesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 19);
-var PacketValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 43);
+var PollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 8);
+var AttachmentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 10);
+var JoinBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 11);
+var RenameBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 12);
+var RoleBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 14);
+var MuteBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 15);
+var BanBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 16);
+var SlowBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 17);
+var ProfileBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 18);
+var SettingsChangeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 20);
+var GroupRulesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 21);
+var PacketValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 48);
 var Role = /* @__PURE__ */ ((Role2) => {
   Role2[Role2["NONE"] = 0] = "NONE";
   Role2[Role2["READ_ONLY"] = 1] = "READ_ONLY";
@@ -3505,14 +3599,24 @@ var ChangeInviteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 4
 var GetInvitesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 5);
 var AnswerApplicantSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 8);
 
+// src/gen/folkmoot/v1/nearby_pb.ts
+var file_folkmoot_v1_nearby = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9uZWFyYnkucHJvdG8SC2ZvbGttb290LnYxIjkKBE1lZXQSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPgoFUGxhY2USEAoIbGF0aXR1ZGUYASABKAESEQoJbG9uZ2l0dWRlGAIgASgBEhAKCGFjY3VyYWN5GAMgASgBIkEKDEVudGVyTWVldGluZxIOCgZkaWdpdHMYASABKAkSIQoFcGxhY2UYAiABKAsyEi5mb2xrbW9vdC52MS5QbGFjZSJBCgxMZWF2ZU1lZXRpbmcSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPwoHTWVldGluZxIlCgZwZW9wbGUYASADKAsyFS5mb2xrbW9vdC52MS5BdHRlbmRlZRINCgVjb3VudBgCIAEoDSI3CghBdHRlbmRlZRIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDwoHZW50ZXJlZBgDIAEoCGIGcHJvdG8z");
+var MeetSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 0);
+var EnterMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 2);
+var LeaveMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 3);
+
 // src/gen/folkmoot/v1/own_pb.ts
-var file_folkmoot_v1_own = /* @__PURE__ */ fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIpEBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQFCCAoGX2RyYWZ0Qg4KDF9tdXRlX2Zvcl9tcyIlCgZHZXRPd24SDQoFc2luY2UYASABKAYSDAoEcGFnZRgCIAEoDCJPCglPd25TdGF0ZXMSJQoGZ3JvdXBzGAEgAygLMhUuZm9sa21vb3QudjEuT3duU3RhdGUSDQoFc2luY2UYAiABKAYSDAoEbmV4dBgDIAEoDCI/CghPd25TdGF0ZRINCgVncm91cBgBIAEoDBIkCgV2YWx1ZRgCIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlIk4KClRlbGxNZW1iZXISDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgR1c2VyGAMgASgMEgwKBHRleHQYBCABKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+var file_folkmoot_v1_own = /* @__PURE__ */ fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIuEBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQFCCAoGX2RyYWZ0Qg4KDF9tdXRlX2Zvcl9tc0IJCgdfZm9sZGVyQhAKDl9tYXJrZWRfdW5yZWFkIiUKBkdldE93bhINCgVzaW5jZRgBIAEoBhIMCgRwYWdlGAIgASgMIk8KCU93blN0YXRlcxIlCgZncm91cHMYASADKAsyFS5mb2xrbW9vdC52MS5Pd25TdGF0ZRINCgVzaW5jZRgCIAEoBhIMCgRuZXh0GAMgASgMIj8KCE93blN0YXRlEg0KBWdyb3VwGAEgASgMEiQKBXZhbHVlGAIgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWUiTgoKVGVsbE1lbWJlchINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEgwKBHVzZXIYAyABKAwSDAoEdGV4dBgEIAEoCWIGcHJvdG8z", [file_folkmoot_v1_entry]);
 var UpdateOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 0);
 var GetOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 1);
 var TellMemberSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 4);
 
+// src/gen/folkmoot/v1/search_pb.ts
+var file_folkmoot_v1_search = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJfCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkijQEKCVNlYXJjaEhpdBINCgVncm91cBgBIAEoDBInCgVlbnRyeRgCIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EigKBmNoYW5nZRgDIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eg8KB3NpbWlsYXIYBCABKAgSDQoFd29yZHMYBSADKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+var SearchSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 0);
+
 // src/gen/folkmoot/v1/client_pb.ts
-var file_folkmoot_v1_client = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9jbGllbnQucHJvdG8SC2ZvbGttb290LnYxIpgWCgtDbGllbnRGcmFtZRIKCgJpZBgBIAEoBBIjCgVoZWxsbxgCIAEoCzISLmZvbGttb290LnYxLkhlbGxvSAASIQoEcGluZxgDIAEoCzIRLmZvbGttb290LnYxLlBpbmdIABIhCgRzZW5kGAQgASgLMhEuZm9sa21vb3QudjEuU2VuZEgAEikKCGFjdGl2YXRlGAUgASgLMhUuZm9sa21vb3QudjEuQWN0aXZhdGVIABItCgpkZWFjdGl2YXRlGAYgASgLMhcuZm9sa21vb3QudjEuRGVhY3RpdmF0ZUgAEicKB2hpc3RvcnkYByABKAsyFC5mb2xrbW9vdC52MS5IaXN0b3J5SAASKgoJbWFya19yZWFkGAggASgLMhUuZm9sa21vb3QudjEuTWFya1JlYWRIABIuCgtnZXRfY3Vyc29ycxgJIAEoCzIXLmZvbGttb290LnYxLkdldEN1cnNvcnNIABIuCgtnZXRfbWVtYmVycxgKIAEoCzIXLmZvbGttb290LnYxLkdldE1lbWJlcnNIABIwCgxjcmVhdGVfZ3JvdXAYCyABKAsyGC5mb2xrbW9vdC52MS5DcmVhdGVHcm91cEgAEioKCWdldF9ncm91cBgMIAEoCzIVLmZvbGttb290LnYxLkdldEdyb3VwSAASLgoLbGlzdF9ncm91cHMYDSABKAsyFy5mb2xrbW9vdC52MS5MaXN0R3JvdXBzSAASLgoLZ2V0X3Byb2ZpbGUYDiABKAsyFy5mb2xrbW9vdC52MS5HZXRQcm9maWxlSAASNAoOdXBkYXRlX3Byb2ZpbGUYDyABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVQcm9maWxlSAASJwoHZ29vZGJ5ZRgQIAEoCzIULmZvbGttb290LnYxLkdvb2RieWVIABIuCgtvcGVuX2RpcmVjdBgRIAEoCzIXLmZvbGttb290LnYxLk9wZW5EaXJlY3RIABIuCgt1cGRhdGVfc2VsZhgSIAEoCzIXLmZvbGttb290LnYxLlVwZGF0ZVNlbGZIABIuCgtkaWdlc3Rfcm93cxgTIAEoCzIXLmZvbGttb290LnYxLkRpZ2VzdFJvd3NIABIsCgpnZXRfdW5yZWFkGBQgASgLMhYuZm9sa21vb3QudjEuR2V0VW5yZWFkSAASMAoMZ2V0X3JlY2VpcHRzGBUgASgLMhguZm9sa21vb3QudjEuR2V0UmVjZWlwdHNIABIuCgtnZXRfcmVhZGVycxgWIAEoCzIXLmZvbGttb290LnYxLkdldFJlYWRlcnNIABI0Cg53YXRjaF9wcmVzZW5jZRgXIAEoCzIaLmZvbGttb290LnYxLldhdGNoUHJlc2VuY2VIABIlCgZ0eXBpbmcYGCABKAsyEy5mb2xrbW9vdC52MS5UeXBpbmdIABIsCgpmaW5kX2VkZ2VzGBkgASgLMhYuZm9sa21vb3QudjEuRmluZEVkZ2VzSAASKAoIcmVhY3RfdG8YGiABKAsyFC5mb2xrbW9vdC52MS5SZWFjdFRvSAASMgoNZ2V0X3Jlc3BvbnNlcxgbIAEoCzIZLmZvbGttb290LnYxLkdldFJlc3BvbnNlc0gAEjAKDGdldF9yZWFjdG9ycxgcIAEoCzIYLmZvbGttb290LnYxLkdldFJlYWN0b3JzSAASMAoMZ2V0X21lc3NhZ2VzGB0gASgLMhguZm9sa21vb3QudjEuR2V0TWVzc2FnZXNIABIsCgpnZXRfcGVvcGxlGB4gASgLMhYuZm9sa21vb3QudjEuR2V0UGVvcGxlSAASKgoJZmluZF91c2VyGB8gASgLMhUuZm9sa21vb3QudjEuRmluZFVzZXJIABIoCghzZXRfY2FyZBggIAEoCzIULmZvbGttb290LnYxLlNldENhcmRIABImCgd2b3RlX2luGCEgASgLMhMuZm9sa21vb3QudjEuVm90ZUluSAASKAoIZW5kX3BvbGwYIiABKAsyFC5mb2xrbW9vdC52MS5FbmRQb2xsSAASMAoMZ2V0X3NldHRpbmdzGCMgASgLMhguZm9sa21vb3QudjEuR2V0U2V0dGluZ3NIABI2Cg9jaGFuZ2Vfc2V0dGluZ3MYJCABKAsyGy5mb2xrbW9vdC52MS5DaGFuZ2VTZXR0aW5nc0gAEjMKDnNldF9ncm91cF9kYXRhGCogASgLMhkuZm9sa21vb3QudjEuU2V0R3JvdXBEYXRhSAASLgoLZ2V0X2RldGFpbHMYKyABKAsyFy5mb2xrbW9vdC52MS5HZXREZXRhaWxzSAASNAoOdXBkYXRlX2RldGFpbHMYLCABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVEZXRhaWxzSAASLgoLc2VuZF9wYWNrZXQYLSABKAsyFy5mb2xrbW9vdC52MS5TZW5kUGFja2V0SAASLAoKdGFrZV9zaGFyZRguIAEoCzIWLmZvbGttb290LnYxLlRha2VTaGFyZUgAEi4KC2dldF9iYWxhbmNlGC8gASgLMhcuZm9sa21vb3QudjEuR2V0QmFsYW5jZUgAEjQKDnVwZGF0ZV9jb250YWN0GCggASgLMhouZm9sa21vb3QudjEuVXBkYXRlQ29udGFjdEgAEjAKDGdldF9jb250YWN0cxgpIAEoCzIYLmZvbGttb290LnYxLkdldENvbnRhY3RzSAASLAoKdXBkYXRlX293bhgyIAEoCzIWLmZvbGttb290LnYxLlVwZGF0ZU93bkgAEiYKB2dldF9vd24YMyABKAsyEy5mb2xrbW9vdC52MS5HZXRPd25IABIuCgt0ZWxsX21lbWJlchg0IAEoCzIXLmZvbGttb290LnYxLlRlbGxNZW1iZXJIABIyCg1wcmV2aWV3X2dyb3VwGDcgASgLMhkuZm9sa21vb3QudjEuUHJldmlld0dyb3VwSAASJgoHam9pbl9ieRg4IAEoCzITLmZvbGttb290LnYxLkpvaW5CeUgAEjIKDWNoYW5nZV9pbnZpdGUYOSABKAsyGS5mb2xrbW9vdC52MS5DaGFuZ2VJbnZpdGVIABIuCgtnZXRfaW52aXRlcxg6IAEoCzIXLmZvbGttb290LnYxLkdldEludml0ZXNIABI4ChBhbnN3ZXJfYXBwbGljYW50GDsgASgLMhwuZm9sa21vb3QudjEuQW5zd2VyQXBwbGljYW50SAASIQoEbWVldBg8IAEoCzIRLmZvbGttb290LnYxLk1lZXRIABIyCg1lbnRlcl9tZWV0aW5nGD0gASgLMhkuZm9sa21vb3QudjEuRW50ZXJNZWV0aW5nSAASMgoNbGVhdmVfbWVldGluZxg+IAEoCzIZLmZvbGttb290LnYxLkxlYXZlTWVldGluZ0gAEigKCGdldF9wdXNoGD8gASgLMhQuZm9sa21vb3QudjEuR2V0UHVzaEgAEigKCHNldF9wdXNoGEAgASgLMhQuZm9sa21vb3QudjEuU2V0UHVzaEgAEigKCGdldF9ib3RzGEEgASgLMhQuZm9sa21vb3QudjEuR2V0Qm90c0gAEjQKDmNyZWF0ZV93ZWJob29rGEIgASgLMhouZm9sa21vb3QudjEuQ3JlYXRlV2ViaG9va0gAEjQKDnJldm9rZV93ZWJob29rGEMgASgLMhouZm9sa21vb3QudjEuUmV2b2tlV2ViaG9va0gAEigKCHNldF9hd2F5GCUgASgLMhQuZm9sa21vb3QudjEuU2V0QXdheUgAQgkKB3JlcXVlc3QihBEKC1NlcnZlckZyYW1lEgoKAmlkGAEgASgEEiMKBWVycm9yGAIgASgLMhIuZm9sa21vb3QudjEuRXJyb3JIABInCgd3ZWxjb21lGAMgASgLMhQuZm9sa21vb3QudjEuV2VsY29tZUgAEiEKBHBvbmcYBCABKAsyES5mb2xrbW9vdC52MS5Qb25nSAASIQoEc2VudBgFIAEoCzIRLmZvbGttb290LnYxLlNlbnRIABIrCglhY3RpdmF0ZWQYBiABKAsyFi5mb2xrbW9vdC52MS5BY3RpdmF0ZWRIABIdCgJvaxgHIAEoCzIPLmZvbGttb290LnYxLk9rSAASJAoDbG9nGAggASgLMhUuZm9sa21vb3QudjEuTG9nU2xpY2VIABInCgdjdXJzb3JzGAkgASgLMhQuZm9sa21vb3QudjEuQ3Vyc29yc0gAEicKB21lbWJlcnMYCiABKAsyFC5mb2xrbW9vdC52MS5NZW1iZXJzSAASMgoNZ3JvdXBfY3JlYXRlZBgLIAEoCzIZLmZvbGttb290LnYxLkdyb3VwQ3JlYXRlZEgAEicKBWdyb3VwGAwgASgLMhYuZm9sa21vb3QudjEuR3JvdXBJbmZvSAASJQoGZ3JvdXBzGA0gASgLMhMuZm9sa21vb3QudjEuR3JvdXBzSAASJwoHcHJvZmlsZRgOIAEoCzIULmZvbGttb290LnYxLlByb2ZpbGVIABIlCgZkaWdlc3QYDyABKAsyEy5mb2xrbW9vdC52MS5EaWdlc3RIABIlCgZ1bnJlYWQYECABKAsyEy5mb2xrbW9vdC52MS5VbnJlYWRIABIpCghyZWNlaXB0cxgRIAEoCzIVLmZvbGttb290LnYxLlJlY2VpcHRzSAASJwoHcmVhZGVycxgSIAEoCzIULmZvbGttb290LnYxLlJlYWRlcnNIABIrCglwcmVzZW5jZXMYEyABKAsyFi5mb2xrbW9vdC52MS5QcmVzZW5jZXNIABIjCgVlZGdlcxgUIAEoCzISLmZvbGttb290LnYxLkVkZ2VzSAASKwoJcmVzcG9uc2VzGBUgASgLMhYuZm9sa21vb3QudjEuUmVzcG9uc2VzSAASKQoIcmVhY3RvcnMYFiABKAsyFS5mb2xrbW9vdC52MS5SZWFjdG9yc0gAEikKCG1lc3NhZ2VzGBcgASgLMhUuZm9sa21vb3QudjEuTWVzc2FnZXNIABIlCgZwZW9wbGUYGCABKAsyEy5mb2xrbW9vdC52MS5QZW9wbGVIABIpCghzZXR0aW5ncxgZIAEoCzIVLmZvbGttb290LnYxLlNldHRpbmdzSAASJQoDb3duGBogASgLMhYuZm9sa21vb3QudjEuT3duU3RhdGVzSAASIwoFdGFrZW4YHSABKAsyEi5mb2xrbW9vdC52MS5UYWtlbkgAEicKB2JhbGFuY2UYHiABKAsyFC5mb2xrbW9vdC52MS5CYWxhbmNlSAASKQoIY29udGFjdHMYGyABKAsyFS5mb2xrbW9vdC52MS5Db250YWN0c0gAEjIKDWdyb3VwX3ByZXZpZXcYMyABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByZXZpZXdIABIlCgZqb2luZWQYNCABKAsyEy5mb2xrbW9vdC52MS5Kb2luZWRIABInCgdpbnZpdGVzGDUgASgLMhQuZm9sa21vb3QudjEuSW52aXRlc0gAEicKB21lZXRpbmcYOCABKAsyFC5mb2xrbW9vdC52MS5NZWV0aW5nSAASLAoKcHVzaF9vZmZlchg5IAEoCzIWLmZvbGttb290LnYxLlB1c2hPZmZlckgAEiwKCmdyb3VwX2JvdHMYOiABKAsyFi5mb2xrbW9vdC52MS5Hcm91cEJvdHNIABIuCgtuZXdfd2ViaG9vaxg7IAEoCzIXLmZvbGttb290LnYxLk5ld1dlYmhvb2tIABISCghkZWZsYXRlZBhRIAEoDEgAEicKB2RlbGl2ZXIYICABKAsyFC5mb2xrbW9vdC52MS5EZWxpdmVySAASIQoEYnVtcBghIAEoCzIRLmZvbGttb290LnYxLkJ1bXBIABIjCgVidW1wcxhQIAEoCzISLmZvbGttb290LnYxLkJ1bXBzSAASHwoDZ2FwGCIgASgLMhAuZm9sa21vb3QudjEuR2FwSAASMAoMcm93c19jaGFuZ2VkGCMgASgLMhguZm9sa21vb3QudjEuUm93c0NoYW5nZWRIABInCgdjbG9zaW5nGCQgASgLMhQuZm9sa21vb3QudjEuQ2xvc2luZ0gAEi4KC2FjY2Vzc19sb3N0GCUgASgLMhcuZm9sa21vb3QudjEuQWNjZXNzTG9zdEgAEisKCXRlbnRhdGl2ZRgmIAEoCzIWLmZvbGttb290LnYxLlRlbnRhdGl2ZUgAEjIKEHByZXNlbmNlX2NoYW5nZWQYJyABKAsyFi5mb2xrbW9vdC52MS5QcmVzZW5jZXNIABInCgdiYXJyaWVyGCggASgLMhQuZm9sa21vb3QudjEuQmFycmllckgAEjIKDXN0cmVhbV9oZWFkZXIYKSABKAsyGS5mb2xrbW9vdC52MS5TdHJlYW1IZWFkZXJIABIzChFyZXNwb25zZXNfY2hhbmdlZBgqIAEoCzIWLmZvbGttb290LnYxLlJlc3BvbnNlc0gAEjQKD3Byb2ZpbGVfY2hhbmdlZBgrIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJvZmlsZUgAEjEKEGNvbnRhY3RzX2NoYW5nZWQYLSABKAsyFS5mb2xrbW9vdC52MS5Db250YWN0c0gAEi0KC293bl9jaGFuZ2VkGC4gASgLMhYuZm9sa21vb3QudjEuT3duU3RhdGVzSABCBgoEYm9keSJfCgVFcnJvchIMCgRjb2RlGAEgASgNEgwKBG5hbWUYAiABKAkSDwoHbWVzc2FnZRgDIAEoCRIRCgl0ZW1wb3JhcnkYBCABKAgSFgoOcmV0cnlfYWZ0ZXJfbXMYBSABKAQiywEKBUhlbGxvEhMKC3ZlcnNpb25fbWluGAEgASgNEhMKC3ZlcnNpb25fbWF4GAIgASgNEhAKCGZlYXR1cmVzGAMgAygJEg0KBXRva2VuGAQgASgJEg4KBmRldmljZRgFIAEoBhIOCgZjbGllbnQYBiABKAkSFQoNY2hhbmdlZF9zaW5jZRgHIAEoDBIjCgZhY3RpdmUYCCADKAsyEy5mb2xrbW9vdC52MS5SZXN1bWUSDAoEYXdheRgJIAEoCBINCgV2aXNpdBgKIAEoCCIzCgZSZXN1bWUSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWNoYWluGAMgASgMIpICCgdXZWxjb21lEg8KB3ZlcnNpb24YASABKA0SEAoIZmVhdHVyZXMYAiADKAkSDAoEdXNlchgDIAEoDBIMCgRub2RlGAQgASgNEg4KBnJlZ2lvbhgFIAEoCRINCgVzdGFtcBgGIAEoBhIUCgxoZWFydGJlYXRfbXMYByABKA0SJAoHY2hhbmdlZBgIIAEoCzITLmZvbGttb290LnYxLkdyb3VwcxImCgZhY3RpdmUYCSADKAsyFi5mb2xrbW9vdC52MS5BY3RpdmF0ZWQSEQoJbWF4X2ZyYW1lGAogASgNEg8KB2NsdXN0ZXIYCyABKAkSIQoFZWRnZXMYDCABKAsyEi5mb2xrbW9vdC52MS5FZGdlcyIGCgRQaW5nIhUKBFBvbmcSDQoFc3RhbXAYASABKAYiBAoCT2siCQoHR29vZGJ5ZSIXCgdTZXRBd2F5EgwKBGF3YXkYASABKAgiOAoJRmluZEVkZ2VzEisKC3JvdW5kX3RyaXBzGAEgAygLMhYuZm9sa21vb3QudjEuUm91bmRUcmlwIiUKCVJvdW5kVHJpcBIMCgRub2RlGAEgASgNEgoKAm1zGAIgASgNIj4KBUVkZ2VzEiQKBWVkZ2VzGAEgAygLMhUuZm9sa21vb3QudjEuRWRnZUluZm8SDwoHbWVhc3VyZRgCIAEoCCJjCghFZGdlSW5mbxIMCgRub2RlGAEgASgNEg8KB2FkZHJlc3MYAiABKAkSDgoGcmVnaW9uGAMgASgJEhUKDXJvdW5kX3RyaXBfbXMYBCABKA0SEQoJY2hvc2VuX2J5GAUgASgJIoICCgRTZW5kEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSHwoEa2luZBgDIAEoDjIRLmZvbGttb290LnYxLktpbmQSDAoEYm9keRgEIAEoDBIQCghtZW50aW9ucxgFIAMoDBIUCgxtZW50aW9uc19hbGwYBiABKAgSDgoGdGhyZWFkGAcgASgEEg4KBnRhcmdldBgIIAEoBBIQCghyZXBseV90bxgJIAEoBBIVCg1leHBpcmVzX2F0X21zGAogASgEEiMKBmNpcGhlchgLIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GAwgASgMIlEKBFNlbnQSCwoDc2VxGAEgASgEEgsKA2hsYxgCIAEoBhIKCgJpZBgDIAEoDBIRCglkdXBsaWNhdGUYBCABKAgSEAoIYWNjZXB0ZWQYBSABKAgiLwoIQWN0aXZhdGUSIwoGZ3JvdXBzGAEgAygLMhMuZm9sa21vb3QudjEuUmVzdW1lIhwKCkRlYWN0aXZhdGUSDgoGZ3JvdXBzGAEgAygMIsIBCglBY3RpdmF0ZWQSDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDwoHcmVzdW1lZBgDIAEoCBIRCglsaXZlX2Zyb20YBCABKAQSKAoGY3Vyc29yGAUgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUSFAoMdmlzaWJsZV9mcm9tGAYgASgEEiEKBWVycm9yGAcgASgLMhIuZm9sa21vb3QudjEuRXJyb3IiWAoHSGlzdG9yeRINCgVncm91cBgBIAEoDBINCgVhZnRlchgCIAEoBBIOCgZiZWZvcmUYAyABKAQSDQoFbGltaXQYBCABKA0SEAoIYmFja3dhcmQYBSABKAgirgEKCExvZ1NsaWNlEg0KBWdyb3VwGAEgASgMEiMKBmNvdmVycxgCIAEoCzITLmZvbGttb290LnYxLkNvdmVycxIUCgxjaGFpbl9iZWZvcmUYAyABKAwSKQoHZW50cmllcxgEIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eh8KBGhlYWQYBSABKAsyES5mb2xrbW9vdC52MS5IZWFkEgwKBGdvbmUYBiABKAgiJgoITWFya1JlYWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIioKCkdldEN1cnNvcnMSDQoFZ3JvdXAYASABKAwSDQoFdXNlcnMYAiADKAwiRAoKVXNlckN1cnNvchIMCgR1c2VyGAEgASgMEigKBmN1cnNvchgCIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlIkIKB0N1cnNvcnMSDQoFZ3JvdXAYASABKAwSKAoHY3Vyc29ycxgCIAMoCzIXLmZvbGttb290LnYxLlVzZXJDdXJzb3IiKgoLR2V0UmVjZWlwdHMSDQoFZ3JvdXAYASABKAwSDAoEc2VxcxgCIAMoBCI7CghSZWNlaXB0cxINCgVncm91cBgBIAEoDBIPCgdyZWFkZXJzGAIgAygEEg8KB21lbWJlcnMYAyABKAQiVQoKR2V0UmVhZGVycxINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDgoGdW5yZWFkGAMgASgIEgwKBHBhZ2UYBCABKAwSDQoFbGltaXQYBSABKA0iTAoHUmVhZGVycxINCgVncm91cBgBIAEoDBIkCgdtZW1iZXJzGAIgAygLMhMuZm9sa21vb3QudjEuTWVtYmVyEgwKBG5leHQYAyABKAwiRAoHUmVhY3RUbxINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFZW1vamkYAyABKAkSDgoGcmVtb3ZlGAQgASgIIjUKBlZvdGVJbhINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDwoHY2hvaWNlcxgDIAMoDSIlCgdFbmRQb2xsEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBCKDAQoKU2VuZFBhY2tldBINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEhAKCGdyZWV0aW5nGAMgASgJEg0KBWNlbnRzGAQgASgEEg4KBnNoYXJlcxgFIAEoDRINCgVlcXVhbBgGIAEoCBIPCgdzZWNvbmRzGAcgASgNIicKCVRha2VTaGFyZRINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiDAoKR2V0QmFsYW5jZSInCgdCYWxhbmNlEhIKBWNlbnRzGAEgASgESACIAQFCCAoGX2NlbnRzIjcKDEdldFJlc3BvbnNlcxINCgVncm91cBgBIAEoDBIMCgRmcm9tGAIgASgEEgoKAnRvGAMgASgEIl8KCVJlc3BvbnNlcxINCgVncm91cBgBIAEoDBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLk1lc3NhZ2VSZXNwb25zZXMSEgoKY291bnRlZF90bxgDIAEoBCKeAQoQTWVzc2FnZVJlc3BvbnNlcxILCgNzZXEYASABKAQSMAoJcmVhY3Rpb25zGAIgASgLMh0uZm9sa21vb3QudjEuTWVzc2FnZVJlYWN0aW9ucxImCgNvd24YAyABKAsyGS5mb2xrbW9vdC52MS5Pd25SZWFjdGlvbnMSDwoHcmVwbGllcxgEIAEoBBISCgpsYXN0X3JlcGx5GAUgASgEIp4BChBNZXNzYWdlUmVhY3Rpb25zEg4KBmNoYW5nZRgBIAEoBBIqCgZjb3VudHMYAiADKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvbkNvdW50EiQKBHBvbGwYAyABKAsyFi5mb2xrbW9vdC52MS5Qb2xsVmFsdWUSKAoGcGFja2V0GAQgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUiUwoMT3duUmVhY3Rpb25zEg4KBmNoYW5nZRgBIAEoBBINCgVlbW9qaRgCIAMoCRIPCgdjaG9pY2VzGAMgAygNEhMKC3NoYXJlX2NlbnRzGAQgASgEIkYKC0dldFJlYWN0b3JzEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVlbW9qaRgDIAEoCRIMCgRwYWdlGAQgASgMIk8KCFJlYWN0b3JzEg0KBWdyb3VwGAEgASgMEiYKCHJlYWN0b3JzGAIgAygLMhQuZm9sa21vb3QudjEuUmVhY3RvchIMCgRuZXh0GAMgASgMImEKB1JlYWN0b3ISDAoEdXNlchgBIAEoDBINCgVlbW9qaRgCIAMoCRIPCgdjaG9pY2VzGAMgAygNEhMKC3NoYXJlX2NlbnRzGAQgASgEEhMKC3NoYXJlX2F0X21zGAUgASgEIlkKC0dldE1lc3NhZ2VzEg0KBWdyb3VwGAEgASgMEgwKBHNlcXMYAiADKAQSDgoGdGhyZWFkGAMgASgEEg4KBmJlZm9yZRgEIAEoBBINCgVsaW1pdBgFIAEoDSJ9CghNZXNzYWdlcxINCgVncm91cBgBIAEoDBIpCgdlbnRyaWVzGAIgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSKQoHY2hhbmdlcxgDIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EgwKBG1vcmUYBCABKAgiGgoJR2V0UGVvcGxlEg0KBXVzZXJzGAEgAygMIhsKCkdldERldGFpbHMSDQoFdXNlcnMYASADKAwiWQoNVXBkYXRlRGV0YWlscxIoCgdwaWN0dXJlGAEgASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBITCgZzdGF0dXMYAiABKAlIAIgBAUIJCgdfc3RhdHVzIhsKCEZpbmRVc2VyEg8KB3N1YmplY3QYASABKAkiLQoGUGVvcGxlEiMKBnBlb3BsZRgBIAMoCzITLmZvbGttb290LnYxLlBlcnNvbiJTCgZQZXJzb24SDAoEdXNlchgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB3BpY3R1cmUYAyABKAwSDgoGc3RhdHVzGAQgASgJEgwKBGRhdGEYBSABKAkiZwoHU2V0Q2FyZBIMCgRuYW1lGAEgASgJEhUKCHVubGlzdGVkGAIgASgISACIAQESGQoMZnJpZW5kc19vbmx5GAMgASgISAGIAQFCCwoJX3VubGlzdGVkQg8KDV9mcmllbmRzX29ubHkingEKDVVwZGF0ZUNvbnRhY3QSDAoEdXNlchgBIAEoDBITCgZmcmllbmQYAiABKAhIAIgBARIMCgR0ZXh0GAMgASgJEhMKBnJlbWFyaxgEIAEoCUgBiAEBEhQKB2Jsb2NrZWQYBSABKAhIAogBARIPCgdkZWNsaW5lGAYgASgMQgkKB19mcmllbmRCCQoHX3JlbWFya0IKCghfYmxvY2tlZCIqCgtHZXRDb250YWN0cxINCgVzaW5jZRgBIAEoBhIMCgRwYWdlGAIgASgMInMKCENvbnRhY3RzEiYKCGNvbnRhY3RzGAEgAygLMhQuZm9sa21vb3QudjEuQ29udGFjdBINCgVzaW5jZRgCIAEoBhIMCgRuZXh0GAMgASgMEiIKBGNhcmQYBCABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkIuEBCgdDb250YWN0EgwKBHVzZXIYASABKAwSKAoFc3RhdGUYAiABKA4yGS5mb2xrbW9vdC52MS5Db250YWN0U3RhdGUSDAoEbmFtZRgDIAEoCRIMCgR0ZXh0GAQgASgJEgsKA2hsYxgFIAEoBhIQCgh1bnRpbF9tcxgGIAEoBBIOCgZyZW1hcmsYByABKAkSDwoHYmxvY2tlZBgIIAEoCBIPCgdjaGFuZ2VkGAkgASgGEjEKC2ludml0YXRpb25zGAogAygLMhwuZm9sa21vb3QudjEuR3JvdXBJbnZpdGF0aW9uIkAKD0dyb3VwSW52aXRhdGlvbhINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEhAKCHVudGlsX21zGAMgASgEIpIBCgpHZXRNZW1iZXJzEg0KBWdyb3VwGAEgASgMEgwKBHBhZ2UYAiABKAwSDQoFbGltaXQYAyABKA0SJwoFb3JkZXIYBCABKA4yGC5mb2xrbW9vdC52MS5NZW1iZXJPcmRlchIfCgRyb2xlGAUgASgOMhEuZm9sa21vb3QudjEuUm9sZRIOCgZwcmVmaXgYBiABKAkiPQoJUm9sZUNvdW50Eh8KBHJvbGUYASABKA4yES5mb2xrbW9vdC52MS5Sb2xlEg8KB21lbWJlcnMYAiABKAQiPwoGTWVtYmVyEgwKBHVzZXIYASABKAwSJwoFdmFsdWUYAiABKAsyGC5mb2xrbW9vdC52MS5NZW1iZXJWYWx1ZSJ0CgdNZW1iZXJzEg0KBWdyb3VwGAEgASgMEiQKB21lbWJlcnMYAiADKAsyEy5mb2xrbW9vdC52MS5NZW1iZXISDAoEbmV4dBgDIAEoDBImCgZjb3VudHMYBCADKAsyFi5mb2xrbW9vdC52MS5Sb2xlQ291bnQiLQoNV2F0Y2hQcmVzZW5jZRINCgVncm91cBgBIAEoDBINCgV1c2VycxgCIAMoDCJECglQcmVzZW5jZXMSDQoFZ3JvdXAYASABKAwSKAoFdXNlcnMYAiADKAsyGS5mb2xrbW9vdC52MS5Vc2VyUHJlc2VuY2UiPAoMVXNlclByZXNlbmNlEgwKBHVzZXIYASABKAwSDgoGb25saW5lGAIgASgIEg4KBnR5cGluZxgDIAEoCCIoCgZUeXBpbmcSDQoFZ3JvdXAYASABKAwSDwoHc3RvcHBlZBgCIAEoCCKNAQoLQ3JlYXRlR3JvdXASFQoNY2xpZW50X21zZ19pZBgBIAEoDBIMCgRuYW1lGAIgASgJEg4KBnJlZ2lvbhgDIAEoCRISCgptZW1iZXJfY2FwGAQgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAUgASgIEgwKBG9wZW4YBiABKAgSDAoEbmljaxgHIAEoCSIqCgxHcm91cENyZWF0ZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIjEKCk9wZW5EaXJlY3QSDAoEcGVlchgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMIhkKCEdldEdyb3VwEg0KBWdyb3VwGAEgASgMIsEBCglHcm91cEluZm8SDQoFZ3JvdXAYASABKAwSJgoFdmFsdWUYAiABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFZhbHVlEh8KBGhlYWQYAyABKAsyES5mb2xrbW9vdC52MS5IZWFkEgwKBGhvbWUYBCABKAkSJAoCbWUYBSABKAsyGC5mb2xrbW9vdC52MS5NZW1iZXJWYWx1ZRIoCgZjdXJzb3IYBiABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZSJQCgpMaXN0R3JvdXBzEgwKBHBhZ2UYASABKAwSDQoFbGltaXQYAiABKA0SFQoNbGFzdF9tZXNzYWdlcxgDIAEoCBIOCgZncm91cHMYBCADKAwi+gIKDEdyb3VwU3VtbWFyeRINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEh8KBGhlYWQYAyABKAsyES5mb2xrbW9vdC52MS5IZWFkEigKBmN1cnNvchgEIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlEg4KBnVucmVhZBgFIAEoBBIOCgZsaXN0ZWQYBiABKAgSDgoGYXRfYWxsGAcgASgEEhAKCG1lbnRpb25zGAggASgEEiYKBGxhc3QYCSABKAsyGC5mb2xrbW9vdC52MS5MYXN0TWVzc2FnZRIMCgRwZWVyGAogASgMEg0KBW11dGVkGAsgASgIEg4KBnBpbm5lZBgMIAEoCBIOCgZoaWRkZW4YDSABKAgSDwoHcGljdHVyZRgUIAEoDBIMCgRkYXRhGBcgASgJEigKBm5vdGlmeRgWIAEoDjIYLmZvbGttb290LnYxLk5vdGlmeUFib3V0EhIKCmFwcGxpY2FudHMYFSABKA0ihgEKC0xhc3RNZXNzYWdlEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSHwoEa2luZBgDIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAQgASgMEgwKBG5pY2sYBSABKAkSDAoEdGV4dBgGIAEoCRIQCghyZWNhbGxlZBgHIAEoCCJnCgZHcm91cHMSKQoGZ3JvdXBzGAEgAygLMhkuZm9sa21vb3QudjEuR3JvdXBTdW1tYXJ5EhUKDWNoYW5nZWRfc2luY2UYAiABKAwSDAoEbmV4dBgDIAEoDBINCgV3aG9sZRgEIAEoCCIZCglHZXRVbnJlYWQSDAoEcGFnZRgBIAEoDCJOCgtVbnJlYWRDb3VudBINCgVncm91cBgBIAEoDBIOCgZ1bnJlYWQYAiABKAQSDgoGYXRfYWxsGAMgASgEEhAKCG1lbnRpb25zGAQgASgEIlEKBlVucmVhZBIoCgZncm91cHMYASADKAsyGC5mb2xrbW9vdC52MS5VbnJlYWRDb3VudBIPCgd1bmtub3duGAIgAygMEgwKBG5leHQYAyABKAwiHAoLR2V0U2V0dGluZ3MSDQoFZ3JvdXAYASABKAwiXgoIU2V0dGluZ3MSJgoFdmFsdWUYASABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFZhbHVlEioKB3Byb2ZpbGUYAiABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByb2ZpbGUibwoMR3JvdXBQcm9maWxlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSDQoFdG9waWMYAyABKAkSFAoMYW5ub3VuY2VtZW50GAQgASgJEgwKBHBpbnMYBSADKAQSDwoHdmVyc2lvbhgGIAEoDCJCCgxTZXRHcm91cERhdGESDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgRkYXRhGAMgASgJImMKDkNoYW5nZVNldHRpbmdzEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSKwoGY2hhbmdlGAMgASgLMhsuZm9sa21vb3QudjEuU2V0dGluZ3NDaGFuZ2UiGwoKR2V0UHJvZmlsZRINCgVncm91cBgBIAEoDCIqCgdQcm9maWxlEg0KBWdyb3VwGAEgASgMEhAKCGRvY3VtZW50GAIgASgMIkYKDVVwZGF0ZVByb2ZpbGUSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIPCgdjaGFuZ2VzGAMgAygMIkIKClVwZGF0ZVNlbGYSDQoFZ3JvdXAYASABKAwSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYiGwoKRGlnZXN0Um93cxINCgVncm91cBgBIAEoDCJnCgZEaWdlc3QSDQoFZ3JvdXAYASABKAwSDAoEcm93cxgCIAEoDBIPCgdtZW1iZXJzGAMgASgMEg8KB2N1cnNvcnMYBCABKAwSDwoHcHJvZmlsZRgFIAEoDBINCgVjb3VudBgGIAEoBCJoCgdEZWxpdmVyEg0KBWdyb3VwGAEgASgMEiMKBmNvdmVycxgCIAEoCzITLmZvbGttb290LnYxLkNvdmVycxIpCgdlbnRyaWVzGAMgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkiWQoEQnVtcBINCgVncm91cBgBIAEoDBIfCgRoZWFkGAIgASgLMhEuZm9sa21vb3QudjEuSGVhZBIOCgZ1bnJlYWQYAyABKAQSEQoJbWVudGlvbmVkGAQgASgIIikKBUJ1bXBzEiAKBWJ1bXBzGAEgAygLMhEuZm9sa21vb3QudjEuQnVtcCI1CgNHYXASDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQiPAoLUm93c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwSHgoEcm93cxgCIAMoCzIQLmZvbGttb290LnYxLlJvdyJiCgdDbG9zaW5nEgwKBGNvZGUYASABKA0SDgoGcmVhc29uGAIgASgJEhYKDnJldHJ5X2FmdGVyX21zGAMgASgEEiEKBWVkZ2VzGAQgASgLMhIuZm9sa21vb3QudjEuRWRnZXMiKQoKQWNjZXNzTG9zdBINCgVncm91cBgBIAEoDBIMCgRjb2RlGAIgASgNIjAKDFN0cmVhbUhlYWRlchIOCgZzdHJlYW0YASABKA0SEAoIYmFycmllcnMYAiABKA0iGQoHQmFycmllchIOCgZzdHJlYW0YASABKA0ibAoJVGVudGF0aXZlEg0KBWdyb3VwGAEgASgMEikKB2VudHJpZXMYAiADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIlCgdzZXR0bGVkGAMgAygLMhQuZm9sa21vb3QudjEuU2V0dGxlZCKJAQoHU2V0dGxlZBIOCgZzZW5kZXIYASABKAwSDgoGZGV2aWNlGAIgASgGEhUKDWNsaWVudF9tc2dfaWQYAyABKAwSCwoDc2VxGAQgASgEEgsKA2hsYxgFIAEoBhIKCgJpZBgGIAEoDBIhCgVlcnJvchgHIAEoCzISLmZvbGttb290LnYxLkVycm9yIjkKBE1lZXQSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPgoFUGxhY2USEAoIbGF0aXR1ZGUYASABKAESEQoJbG9uZ2l0dWRlGAIgASgBEhAKCGFjY3VyYWN5GAMgASgBIkEKDEVudGVyTWVldGluZxIOCgZkaWdpdHMYASABKAkSIQoFcGxhY2UYAiABKAsyEi5mb2xrbW9vdC52MS5QbGFjZSJBCgxMZWF2ZU1lZXRpbmcSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPwoHTWVldGluZxIlCgZwZW9wbGUYASADKAsyFS5mb2xrbW9vdC52MS5BdHRlbmRlZRINCgVjb3VudBgCIAEoDSI3CghBdHRlbmRlZRIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDwoHZW50ZXJlZBgDIAEoCCpxCgxDb250YWN0U3RhdGUSFgoSQ09OVEFDVF9TVEFURV9OT05FEAASGAoUQ09OVEFDVF9TVEFURV9GUklFTkQQARIXChNDT05UQUNUX1NUQVRFX0FTS0VEEAISFgoSQ09OVEFDVF9TVEFURV9BU0tTEAMqUgoLTWVtYmVyT3JkZXISFQoRTUVNQkVSX09SREVSX1VTRVIQABIVChFNRU1CRVJfT1JERVJfUk9MRRABEhUKEU1FTUJFUl9PUkRFUl9OSUNLEAJiBnByb3RvMw", [file_folkmoot_v1_bots, file_folkmoot_v1_entry, file_folkmoot_v1_invites, file_folkmoot_v1_own, file_folkmoot_v1_push]);
+var file_folkmoot_v1_client = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9jbGllbnQucHJvdG8SC2ZvbGttb290LnYxItcaCgtDbGllbnRGcmFtZRIKCgJpZBgBIAEoBBIjCgVoZWxsbxgCIAEoCzISLmZvbGttb290LnYxLkhlbGxvSAASIQoEcGluZxgDIAEoCzIRLmZvbGttb290LnYxLlBpbmdIABIhCgRzZW5kGAQgASgLMhEuZm9sa21vb3QudjEuU2VuZEgAEikKCGFjdGl2YXRlGAUgASgLMhUuZm9sa21vb3QudjEuQWN0aXZhdGVIABItCgpkZWFjdGl2YXRlGAYgASgLMhcuZm9sa21vb3QudjEuRGVhY3RpdmF0ZUgAEicKB2hpc3RvcnkYByABKAsyFC5mb2xrbW9vdC52MS5IaXN0b3J5SAASKgoJbWFya19yZWFkGAggASgLMhUuZm9sa21vb3QudjEuTWFya1JlYWRIABIuCgtnZXRfY3Vyc29ycxgJIAEoCzIXLmZvbGttb290LnYxLkdldEN1cnNvcnNIABIuCgtnZXRfbWVtYmVycxgKIAEoCzIXLmZvbGttb290LnYxLkdldE1lbWJlcnNIABIwCgxjcmVhdGVfZ3JvdXAYCyABKAsyGC5mb2xrbW9vdC52MS5DcmVhdGVHcm91cEgAEioKCWdldF9ncm91cBgMIAEoCzIVLmZvbGttb290LnYxLkdldEdyb3VwSAASLgoLbGlzdF9ncm91cHMYDSABKAsyFy5mb2xrbW9vdC52MS5MaXN0R3JvdXBzSAASLgoLZ2V0X3Byb2ZpbGUYDiABKAsyFy5mb2xrbW9vdC52MS5HZXRQcm9maWxlSAASNAoOdXBkYXRlX3Byb2ZpbGUYDyABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVQcm9maWxlSAASJwoHZ29vZGJ5ZRgQIAEoCzIULmZvbGttb290LnYxLkdvb2RieWVIABIuCgtvcGVuX2RpcmVjdBgRIAEoCzIXLmZvbGttb290LnYxLk9wZW5EaXJlY3RIABIuCgt1cGRhdGVfc2VsZhgSIAEoCzIXLmZvbGttb290LnYxLlVwZGF0ZVNlbGZIABIuCgtkaWdlc3Rfcm93cxgTIAEoCzIXLmZvbGttb290LnYxLkRpZ2VzdFJvd3NIABIsCgpnZXRfdW5yZWFkGBQgASgLMhYuZm9sa21vb3QudjEuR2V0VW5yZWFkSAASMAoMZ2V0X3JlY2VpcHRzGBUgASgLMhguZm9sa21vb3QudjEuR2V0UmVjZWlwdHNIABIuCgtnZXRfcmVhZGVycxgWIAEoCzIXLmZvbGttb290LnYxLkdldFJlYWRlcnNIABI0Cg53YXRjaF9wcmVzZW5jZRgXIAEoCzIaLmZvbGttb290LnYxLldhdGNoUHJlc2VuY2VIABIlCgZ0eXBpbmcYGCABKAsyEy5mb2xrbW9vdC52MS5UeXBpbmdIABIsCgpmaW5kX2VkZ2VzGBkgASgLMhYuZm9sa21vb3QudjEuRmluZEVkZ2VzSAASKAoIcmVhY3RfdG8YGiABKAsyFC5mb2xrbW9vdC52MS5SZWFjdFRvSAASMgoNZ2V0X3Jlc3BvbnNlcxgbIAEoCzIZLmZvbGttb290LnYxLkdldFJlc3BvbnNlc0gAEjAKDGdldF9yZWFjdG9ycxgcIAEoCzIYLmZvbGttb290LnYxLkdldFJlYWN0b3JzSAASMAoMZ2V0X21lc3NhZ2VzGB0gASgLMhguZm9sa21vb3QudjEuR2V0TWVzc2FnZXNIABIxCgxwcmV2aWV3X2xpbmsYlgEgASgLMhguZm9sa21vb3QudjEuUHJldmlld0xpbmtIABImCgZzZWFyY2gYggEgASgLMhMuZm9sa21vb3QudjEuU2VhcmNoSAASLAoKZ2V0X3Blb3BsZRgeIAEoCzIWLmZvbGttb290LnYxLkdldFBlb3BsZUgAEioKCWZpbmRfdXNlchgfIAEoCzIVLmZvbGttb290LnYxLkZpbmRVc2VySAASKAoIc2V0X2NhcmQYICABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkSAASJgoHdm90ZV9pbhghIAEoCzITLmZvbGttb290LnYxLlZvdGVJbkgAEigKCGVuZF9wb2xsGCIgASgLMhQuZm9sa21vb3QudjEuRW5kUG9sbEgAEjAKDGdldF9zZXR0aW5ncxgjIAEoCzIYLmZvbGttb290LnYxLkdldFNldHRpbmdzSAASNgoPY2hhbmdlX3NldHRpbmdzGCQgASgLMhsuZm9sa21vb3QudjEuQ2hhbmdlU2V0dGluZ3NIABIzCg5zZXRfZ3JvdXBfZGF0YRgqIAEoCzIZLmZvbGttb290LnYxLlNldEdyb3VwRGF0YUgAEi4KC2dldF9kZXRhaWxzGCsgASgLMhcuZm9sa21vb3QudjEuR2V0RGV0YWlsc0gAEjQKDnVwZGF0ZV9kZXRhaWxzGCwgASgLMhouZm9sa21vb3QudjEuVXBkYXRlRGV0YWlsc0gAEi4KC3NlbmRfcGFja2V0GC0gASgLMhcuZm9sa21vb3QudjEuU2VuZFBhY2tldEgAEiwKCnRha2Vfc2hhcmUYLiABKAsyFi5mb2xrbW9vdC52MS5UYWtlU2hhcmVIABIuCgtnZXRfYmFsYW5jZRgvIAEoCzIXLmZvbGttb290LnYxLkdldEJhbGFuY2VIABI0Cg51cGRhdGVfY29udGFjdBgoIAEoCzIaLmZvbGttb290LnYxLlVwZGF0ZUNvbnRhY3RIABIwCgxnZXRfY29udGFjdHMYKSABKAsyGC5mb2xrbW9vdC52MS5HZXRDb250YWN0c0gAEiwKCnVwZGF0ZV9vd24YMiABKAsyFi5mb2xrbW9vdC52MS5VcGRhdGVPd25IABImCgdnZXRfb3duGDMgASgLMhMuZm9sa21vb3QudjEuR2V0T3duSAASLgoLdGVsbF9tZW1iZXIYNCABKAsyFy5mb2xrbW9vdC52MS5UZWxsTWVtYmVySAASMgoNcHJldmlld19ncm91cBg3IAEoCzIZLmZvbGttb290LnYxLlByZXZpZXdHcm91cEgAEiYKB2pvaW5fYnkYOCABKAsyEy5mb2xrbW9vdC52MS5Kb2luQnlIABIyCg1jaGFuZ2VfaW52aXRlGDkgASgLMhkuZm9sa21vb3QudjEuQ2hhbmdlSW52aXRlSAASLgoLZ2V0X2ludml0ZXMYOiABKAsyFy5mb2xrbW9vdC52MS5HZXRJbnZpdGVzSAASOAoQYW5zd2VyX2FwcGxpY2FudBg7IAEoCzIcLmZvbGttb290LnYxLkFuc3dlckFwcGxpY2FudEgAEiEKBG1lZXQYPCABKAsyES5mb2xrbW9vdC52MS5NZWV0SAASMgoNZW50ZXJfbWVldGluZxg9IAEoCzIZLmZvbGttb290LnYxLkVudGVyTWVldGluZ0gAEjIKDWxlYXZlX21lZXRpbmcYPiABKAsyGS5mb2xrbW9vdC52MS5MZWF2ZU1lZXRpbmdIABIoCghnZXRfcHVzaBg/IAEoCzIULmZvbGttb290LnYxLkdldFB1c2hIABIoCghzZXRfcHVzaBhAIAEoCzIULmZvbGttb290LnYxLlNldFB1c2hIABIoCghnZXRfYm90cxhBIAEoCzIULmZvbGttb290LnYxLkdldEJvdHNIABI0Cg5jcmVhdGVfd2ViaG9vaxhCIAEoCzIaLmZvbGttb290LnYxLkNyZWF0ZVdlYmhvb2tIABI0Cg5yZXZva2Vfd2ViaG9vaxhDIAEoCzIaLmZvbGttb290LnYxLlJldm9rZVdlYmhvb2tIABIrCglnZXRfbm90ZXMYoAEgASgLMhUuZm9sa21vb3QudjEuR2V0Tm90ZXNIABIpCghnZXRfbm90ZRihASABKAsyFC5mb2xrbW9vdC52MS5HZXROb3RlSAASLQoKd3JpdGVfbm90ZRiiASABKAsyFi5mb2xrbW9vdC52MS5Xcml0ZU5vdGVIABIvCgtkZWxldGVfbm90ZRijASABKAsyFy5mb2xrbW9vdC52MS5EZWxldGVOb3RlSAASMQoMZ2V0X3N0aWNrZXJzGKQBIAEoCzIYLmZvbGttb290LnYxLkdldFN0aWNrZXJzSAASLwoLYWRkX3N0aWNrZXIYpQEgASgLMhcuZm9sa21vb3QudjEuQWRkU3RpY2tlckgAEjUKDnJlbW92ZV9zdGlja2VyGKYBIAEoCzIaLmZvbGttb290LnYxLlJlbW92ZVN0aWNrZXJIABIzCg1nZXRfc2NoZWR1bGVkGKcBIAEoCzIZLmZvbGttb290LnYxLkdldFNjaGVkdWxlZEgAEioKCHNjaGVkdWxlGKgBIAEoCzIVLmZvbGttb290LnYxLlNjaGVkdWxlSAASLgoKcmVzY2hlZHVsZRipASABKAsyFy5mb2xrbW9vdC52MS5SZXNjaGVkdWxlSAASKAoIc2V0X2F3YXkYJSABKAsyFC5mb2xrbW9vdC52MS5TZXRBd2F5SABCCQoHcmVxdWVzdCKmEwoLU2VydmVyRnJhbWUSCgoCaWQYASABKAQSIwoFZXJyb3IYAiABKAsyEi5mb2xrbW9vdC52MS5FcnJvckgAEicKB3dlbGNvbWUYAyABKAsyFC5mb2xrbW9vdC52MS5XZWxjb21lSAASIQoEcG9uZxgEIAEoCzIRLmZvbGttb290LnYxLlBvbmdIABIhCgRzZW50GAUgASgLMhEuZm9sa21vb3QudjEuU2VudEgAEisKCWFjdGl2YXRlZBgGIAEoCzIWLmZvbGttb290LnYxLkFjdGl2YXRlZEgAEh0KAm9rGAcgASgLMg8uZm9sa21vb3QudjEuT2tIABIkCgNsb2cYCCABKAsyFS5mb2xrbW9vdC52MS5Mb2dTbGljZUgAEicKB2N1cnNvcnMYCSABKAsyFC5mb2xrbW9vdC52MS5DdXJzb3JzSAASJwoHbWVtYmVycxgKIAEoCzIULmZvbGttb290LnYxLk1lbWJlcnNIABIyCg1ncm91cF9jcmVhdGVkGAsgASgLMhkuZm9sa21vb3QudjEuR3JvdXBDcmVhdGVkSAASJwoFZ3JvdXAYDCABKAsyFi5mb2xrbW9vdC52MS5Hcm91cEluZm9IABIlCgZncm91cHMYDSABKAsyEy5mb2xrbW9vdC52MS5Hcm91cHNIABInCgdwcm9maWxlGA4gASgLMhQuZm9sa21vb3QudjEuUHJvZmlsZUgAEiUKBmRpZ2VzdBgPIAEoCzITLmZvbGttb290LnYxLkRpZ2VzdEgAEiUKBnVucmVhZBgQIAEoCzITLmZvbGttb290LnYxLlVucmVhZEgAEikKCHJlY2VpcHRzGBEgASgLMhUuZm9sa21vb3QudjEuUmVjZWlwdHNIABInCgdyZWFkZXJzGBIgASgLMhQuZm9sa21vb3QudjEuUmVhZGVyc0gAEisKCXByZXNlbmNlcxgTIAEoCzIWLmZvbGttb290LnYxLlByZXNlbmNlc0gAEiMKBWVkZ2VzGBQgASgLMhIuZm9sa21vb3QudjEuRWRnZXNIABIrCglyZXNwb25zZXMYFSABKAsyFi5mb2xrbW9vdC52MS5SZXNwb25zZXNIABIpCghyZWFjdG9ycxgWIAEoCzIVLmZvbGttb290LnYxLlJlYWN0b3JzSAASKQoIbWVzc2FnZXMYFyABKAsyFS5mb2xrbW9vdC52MS5NZXNzYWdlc0gAEjEKDGxpbmtfcHJldmlldxiWASABKAsyGC5mb2xrbW9vdC52MS5MaW5rUHJldmlld0gAEjUKDnNlYXJjaF9yZXN1bHRzGIIBIAEoCzIaLmZvbGttb290LnYxLlNlYXJjaFJlc3VsdHNIABIlCgZwZW9wbGUYGCABKAsyEy5mb2xrbW9vdC52MS5QZW9wbGVIABIpCghzZXR0aW5ncxgZIAEoCzIVLmZvbGttb290LnYxLlNldHRpbmdzSAASJQoDb3duGBogASgLMhYuZm9sa21vb3QudjEuT3duU3RhdGVzSAASIwoFdGFrZW4YHSABKAsyEi5mb2xrbW9vdC52MS5UYWtlbkgAEicKB2JhbGFuY2UYHiABKAsyFC5mb2xrbW9vdC52MS5CYWxhbmNlSAASKQoIY29udGFjdHMYGyABKAsyFS5mb2xrbW9vdC52MS5Db250YWN0c0gAEjIKDWdyb3VwX3ByZXZpZXcYMyABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByZXZpZXdIABIlCgZqb2luZWQYNCABKAsyEy5mb2xrbW9vdC52MS5Kb2luZWRIABInCgdpbnZpdGVzGDUgASgLMhQuZm9sa21vb3QudjEuSW52aXRlc0gAEicKB21lZXRpbmcYOCABKAsyFC5mb2xrbW9vdC52MS5NZWV0aW5nSAASLAoKcHVzaF9vZmZlchg5IAEoCzIWLmZvbGttb290LnYxLlB1c2hPZmZlckgAEiwKCmdyb3VwX2JvdHMYOiABKAsyFi5mb2xrbW9vdC52MS5Hcm91cEJvdHNIABIkCgVub3RlcxigASABKAsyEi5mb2xrbW9vdC52MS5Ob3Rlc0gAEi8KCHN0aWNrZXJzGKEBIAEoCzIaLmZvbGttb290LnYxLlN0aWNrZXJzVmFsdWVIABIxCglzY2hlZHVsZWQYogEgASgLMhsuZm9sa21vb3QudjEuU2NoZWR1bGVkVmFsdWVIABIuCgtuZXdfd2ViaG9vaxg7IAEoCzIXLmZvbGttb290LnYxLk5ld1dlYmhvb2tIABISCghkZWZsYXRlZBhRIAEoDEgAEicKB2RlbGl2ZXIYICABKAsyFC5mb2xrbW9vdC52MS5EZWxpdmVySAASIQoEYnVtcBghIAEoCzIRLmZvbGttb290LnYxLkJ1bXBIABIjCgVidW1wcxhQIAEoCzISLmZvbGttb290LnYxLkJ1bXBzSAASHwoDZ2FwGCIgASgLMhAuZm9sa21vb3QudjEuR2FwSAASMAoMcm93c19jaGFuZ2VkGCMgASgLMhguZm9sa21vb3QudjEuUm93c0NoYW5nZWRIABInCgdjbG9zaW5nGCQgASgLMhQuZm9sa21vb3QudjEuQ2xvc2luZ0gAEi4KC2FjY2Vzc19sb3N0GCUgASgLMhcuZm9sa21vb3QudjEuQWNjZXNzTG9zdEgAEisKCXRlbnRhdGl2ZRgmIAEoCzIWLmZvbGttb290LnYxLlRlbnRhdGl2ZUgAEjIKEHByZXNlbmNlX2NoYW5nZWQYJyABKAsyFi5mb2xrbW9vdC52MS5QcmVzZW5jZXNIABInCgdiYXJyaWVyGCggASgLMhQuZm9sa21vb3QudjEuQmFycmllckgAEjIKDXN0cmVhbV9oZWFkZXIYKSABKAsyGS5mb2xrbW9vdC52MS5TdHJlYW1IZWFkZXJIABIzChFyZXNwb25zZXNfY2hhbmdlZBgqIAEoCzIWLmZvbGttb290LnYxLlJlc3BvbnNlc0gAEjQKD3Byb2ZpbGVfY2hhbmdlZBgrIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJvZmlsZUgAEiwKDW5vdGVzX2NoYW5nZWQYowEgASgLMhIuZm9sa21vb3QudjEuTm90ZXNIABIxChBjb250YWN0c19jaGFuZ2VkGC0gASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHNIABItCgtvd25fY2hhbmdlZBguIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlc0gAQgYKBGJvZHkiXwoFRXJyb3ISDAoEY29kZRgBIAEoDRIMCgRuYW1lGAIgASgJEg8KB21lc3NhZ2UYAyABKAkSEQoJdGVtcG9yYXJ5GAQgASgIEhYKDnJldHJ5X2FmdGVyX21zGAUgASgEIssBCgVIZWxsbxITCgt2ZXJzaW9uX21pbhgBIAEoDRITCgt2ZXJzaW9uX21heBgCIAEoDRIQCghmZWF0dXJlcxgDIAMoCRINCgV0b2tlbhgEIAEoCRIOCgZkZXZpY2UYBSABKAYSDgoGY2xpZW50GAYgASgJEhUKDWNoYW5nZWRfc2luY2UYByABKAwSIwoGYWN0aXZlGAggAygLMhMuZm9sa21vb3QudjEuUmVzdW1lEgwKBGF3YXkYCSABKAgSDQoFdmlzaXQYCiABKAgiMwoGUmVzdW1lEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVjaGFpbhgDIAEoDCKSAgoHV2VsY29tZRIPCgd2ZXJzaW9uGAEgASgNEhAKCGZlYXR1cmVzGAIgAygJEgwKBHVzZXIYAyABKAwSDAoEbm9kZRgEIAEoDRIOCgZyZWdpb24YBSABKAkSDQoFc3RhbXAYBiABKAYSFAoMaGVhcnRiZWF0X21zGAcgASgNEiQKB2NoYW5nZWQYCCABKAsyEy5mb2xrbW9vdC52MS5Hcm91cHMSJgoGYWN0aXZlGAkgAygLMhYuZm9sa21vb3QudjEuQWN0aXZhdGVkEhEKCW1heF9mcmFtZRgKIAEoDRIPCgdjbHVzdGVyGAsgASgJEiEKBWVkZ2VzGAwgASgLMhIuZm9sa21vb3QudjEuRWRnZXMiBgoEUGluZyIVCgRQb25nEg0KBXN0YW1wGAEgASgGIgQKAk9rIgkKB0dvb2RieWUiFwoHU2V0QXdheRIMCgRhd2F5GAEgASgIIjgKCUZpbmRFZGdlcxIrCgtyb3VuZF90cmlwcxgBIAMoCzIWLmZvbGttb290LnYxLlJvdW5kVHJpcCIlCglSb3VuZFRyaXASDAoEbm9kZRgBIAEoDRIKCgJtcxgCIAEoDSI+CgVFZGdlcxIkCgVlZGdlcxgBIAMoCzIVLmZvbGttb290LnYxLkVkZ2VJbmZvEg8KB21lYXN1cmUYAiABKAgiYwoIRWRnZUluZm8SDAoEbm9kZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgJEg4KBnJlZ2lvbhgDIAEoCRIVCg1yb3VuZF90cmlwX21zGAQgASgNEhEKCWNob3Nlbl9ieRgFIAEoCSKTAgoEU2VuZBINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEh8KBGtpbmQYAyABKA4yES5mb2xrbW9vdC52MS5LaW5kEgwKBGJvZHkYBCABKAwSEAoIbWVudGlvbnMYBSADKAwSFAoMbWVudGlvbnNfYWxsGAYgASgIEg4KBnRocmVhZBgHIAEoBBIOCgZ0YXJnZXQYCCABKAQSEAoIcmVwbHlfdG8YCSABKAQSFQoNZXhwaXJlc19hdF9tcxgKIAEoBBIPCgdrZWVwX21zGG4gASgEEiMKBmNpcGhlchgLIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GAwgASgMIlEKBFNlbnQSCwoDc2VxGAEgASgEEgsKA2hsYxgCIAEoBhIKCgJpZBgDIAEoDBIRCglkdXBsaWNhdGUYBCABKAgSEAoIYWNjZXB0ZWQYBSABKAgiLwoIQWN0aXZhdGUSIwoGZ3JvdXBzGAEgAygLMhMuZm9sa21vb3QudjEuUmVzdW1lIhwKCkRlYWN0aXZhdGUSDgoGZ3JvdXBzGAEgAygMItMBCglBY3RpdmF0ZWQSDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDwoHcmVzdW1lZBgDIAEoCBIRCglsaXZlX2Zyb20YBCABKAQSKAoGY3Vyc29yGAUgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUSFAoMdmlzaWJsZV9mcm9tGAYgASgEEiEKBWVycm9yGAcgASgLMhIuZm9sa21vb3QudjEuRXJyb3ISDwoHa2VlcF9tcxhuIAEoBCJYCgdIaXN0b3J5Eg0KBWdyb3VwGAEgASgMEg0KBWFmdGVyGAIgASgEEg4KBmJlZm9yZRgDIAEoBBINCgVsaW1pdBgEIAEoDRIQCghiYWNrd2FyZBgFIAEoCCKuAQoITG9nU2xpY2USDQoFZ3JvdXAYASABKAwSIwoGY292ZXJzGAIgASgLMhMuZm9sa21vb3QudjEuQ292ZXJzEhQKDGNoYWluX2JlZm9yZRgDIAEoDBIpCgdlbnRyaWVzGAQgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSHwoEaGVhZBgFIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDAoEZ29uZRgGIAEoCCImCghNYXJrUmVhZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiKgoKR2V0Q3Vyc29ycxINCgVncm91cBgBIAEoDBINCgV1c2VycxgCIAMoDCJECgpVc2VyQ3Vyc29yEgwKBHVzZXIYASABKAwSKAoGY3Vyc29yGAIgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUiaAoHQ3Vyc29ycxINCgVncm91cBgBIAEoDBIoCgdjdXJzb3JzGAIgAygLMhcuZm9sa21vb3QudjEuVXNlckN1cnNvchIkCglkZWxpdmVyZWQYlgEgAygLMhAuZm9sa21vb3QudjEuUm93IioKC0dldFJlY2VpcHRzEg0KBWdyb3VwGAEgASgMEgwKBHNlcXMYAiADKAQiOwoIUmVjZWlwdHMSDQoFZ3JvdXAYASABKAwSDwoHcmVhZGVycxgCIAMoBBIPCgdtZW1iZXJzGAMgASgEIlUKCkdldFJlYWRlcnMSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBnVucmVhZBgDIAEoCBIMCgRwYWdlGAQgASgMEg0KBWxpbWl0GAUgASgNIkwKB1JlYWRlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMIkQKB1JlYWN0VG8SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWVtb2ppGAMgASgJEg4KBnJlbW92ZRgEIAEoCCI1CgZWb3RlSW4SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg8KB2Nob2ljZXMYAyADKA0iJQoHRW5kUG9sbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQigwEKClNlbmRQYWNrZXQSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIQCghncmVldGluZxgDIAEoCRINCgVjZW50cxgEIAEoBBIOCgZzaGFyZXMYBSABKA0SDQoFZXF1YWwYBiABKAgSDwoHc2Vjb25kcxgHIAEoDSInCglUYWtlU2hhcmUSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIgwKCkdldEJhbGFuY2UiJwoHQmFsYW5jZRISCgVjZW50cxgBIAEoBEgAiAEBQggKBl9jZW50cyI3CgxHZXRSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJfCglSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSLwoIbWVzc2FnZXMYAiADKAsyHS5mb2xrbW9vdC52MS5NZXNzYWdlUmVzcG9uc2VzEhIKCmNvdW50ZWRfdG8YAyABKAQingEKEE1lc3NhZ2VSZXNwb25zZXMSCwoDc2VxGAEgASgEEjAKCXJlYWN0aW9ucxgCIAEoCzIdLmZvbGttb290LnYxLk1lc3NhZ2VSZWFjdGlvbnMSJgoDb3duGAMgASgLMhkuZm9sa21vb3QudjEuT3duUmVhY3Rpb25zEg8KB3JlcGxpZXMYBCABKAQSEgoKbGFzdF9yZXBseRgFIAEoBCKeAQoQTWVzc2FnZVJlYWN0aW9ucxIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIkCgRwb2xsGAMgASgLMhYuZm9sa21vb3QudjEuUG9sbFZhbHVlEigKBnBhY2tldBgEIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIlMKDE93blJlYWN0aW9ucxIOCgZjaGFuZ2UYASABKAQSDQoFZW1vamkYAiADKAkSDwoHY2hvaWNlcxgDIAMoDRITCgtzaGFyZV9jZW50cxgEIAEoBCJGCgtHZXRSZWFjdG9ycxINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFZW1vamkYAyABKAkSDAoEcGFnZRgEIAEoDCJPCghSZWFjdG9ycxINCgVncm91cBgBIAEoDBImCghyZWFjdG9ycxgCIAMoCzIULmZvbGttb290LnYxLlJlYWN0b3ISDAoEbmV4dBgDIAEoDCJhCgdSZWFjdG9yEgwKBHVzZXIYASABKAwSDQoFZW1vamkYAiADKAkSDwoHY2hvaWNlcxgDIAMoDRITCgtzaGFyZV9jZW50cxgEIAEoBBITCgtzaGFyZV9hdF9tcxgFIAEoBCJZCgtHZXRNZXNzYWdlcxINCgVncm91cBgBIAEoDBIMCgRzZXFzGAIgAygEEg4KBnRocmVhZBgDIAEoBBIOCgZiZWZvcmUYBCABKAQSDQoFbGltaXQYBSABKA0ifQoITWVzc2FnZXMSDQoFZ3JvdXAYASABKAwSKQoHZW50cmllcxgCIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EikKB2NoYW5nZXMYAyADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIMCgRtb3JlGAQgASgIIhoKC1ByZXZpZXdMaW5rEgsKA3VybBgBIAEoCSIaCglHZXRQZW9wbGUSDQoFdXNlcnMYASADKAwiGwoKR2V0RGV0YWlscxINCgV1c2VycxgBIAMoDCKKAQoNVXBkYXRlRGV0YWlscxIoCgdwaWN0dXJlGAEgASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBITCgZzdGF0dXMYAiABKAlIAIgBARIcCg5oaWRlc19yZWNlaXB0cxiWASABKAhIAYgBAUIJCgdfc3RhdHVzQhEKD19oaWRlc19yZWNlaXB0cyIbCghGaW5kVXNlchIPCgdzdWJqZWN0GAEgASgJIi0KBlBlb3BsZRIjCgZwZW9wbGUYASADKAsyEy5mb2xrbW9vdC52MS5QZXJzb24ibAoGUGVyc29uEgwKBHVzZXIYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg4KBnN0YXR1cxgEIAEoCRIMCgRkYXRhGAUgASgJEhcKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCCJnCgdTZXRDYXJkEgwKBG5hbWUYASABKAkSFQoIdW5saXN0ZWQYAiABKAhIAIgBARIZCgxmcmllbmRzX29ubHkYAyABKAhIAYgBAUILCglfdW5saXN0ZWRCDwoNX2ZyaWVuZHNfb25seSKeAQoNVXBkYXRlQ29udGFjdBIMCgR1c2VyGAEgASgMEhMKBmZyaWVuZBgCIAEoCEgAiAEBEgwKBHRleHQYAyABKAkSEwoGcmVtYXJrGAQgASgJSAGIAQESFAoHYmxvY2tlZBgFIAEoCEgCiAEBEg8KB2RlY2xpbmUYBiABKAxCCQoHX2ZyaWVuZEIJCgdfcmVtYXJrQgoKCF9ibG9ja2VkIioKC0dldENvbnRhY3RzEg0KBXNpbmNlGAEgASgGEgwKBHBhZ2UYAiABKAwicwoIQ29udGFjdHMSJgoIY29udGFjdHMYASADKAsyFC5mb2xrbW9vdC52MS5Db250YWN0Eg0KBXNpbmNlGAIgASgGEgwKBG5leHQYAyABKAwSIgoEY2FyZBgEIAEoCzIULmZvbGttb290LnYxLlNldENhcmQi4QEKB0NvbnRhY3QSDAoEdXNlchgBIAEoDBIoCgVzdGF0ZRgCIAEoDjIZLmZvbGttb290LnYxLkNvbnRhY3RTdGF0ZRIMCgRuYW1lGAMgASgJEgwKBHRleHQYBCABKAkSCwoDaGxjGAUgASgGEhAKCHVudGlsX21zGAYgASgEEg4KBnJlbWFyaxgHIAEoCRIPCgdibG9ja2VkGAggASgIEg8KB2NoYW5nZWQYCSABKAYSMQoLaW52aXRhdGlvbnMYCiADKAsyHC5mb2xrbW9vdC52MS5Hcm91cEludml0YXRpb24iQAoPR3JvdXBJbnZpdGF0aW9uEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSEAoIdW50aWxfbXMYAyABKAQiowEKCkdldE1lbWJlcnMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDBINCgVsaW1pdBgDIAEoDRInCgVvcmRlchgEIAEoDjIYLmZvbGttb290LnYxLk1lbWJlck9yZGVyEh8KBHJvbGUYBSABKA4yES5mb2xrbW9vdC52MS5Sb2xlEg4KBnByZWZpeBgGIAEoCRIPCgZiYW5uZWQYqgEgASgIIj0KCVJvbGVDb3VudBIfCgRyb2xlGAEgASgOMhEuZm9sa21vb3QudjEuUm9sZRIPCgdtZW1iZXJzGAIgASgEIj8KBk1lbWJlchIMCgR1c2VyGAEgASgMEicKBXZhbHVlGAIgASgLMhguZm9sa21vb3QudjEuTWVtYmVyVmFsdWUidAoHTWVtYmVycxINCgVncm91cBgBIAEoDBIkCgdtZW1iZXJzGAIgAygLMhMuZm9sa21vb3QudjEuTWVtYmVyEgwKBG5leHQYAyABKAwSJgoGY291bnRzGAQgAygLMhYuZm9sa21vb3QudjEuUm9sZUNvdW50Ii0KDVdhdGNoUHJlc2VuY2USDQoFZ3JvdXAYASABKAwSDQoFdXNlcnMYAiADKAwiRAoJUHJlc2VuY2VzEg0KBWdyb3VwGAEgASgMEigKBXVzZXJzGAIgAygLMhkuZm9sa21vb3QudjEuVXNlclByZXNlbmNlIjwKDFVzZXJQcmVzZW5jZRIMCgR1c2VyGAEgASgMEg4KBm9ubGluZRgCIAEoCBIOCgZ0eXBpbmcYAyABKAgiKAoGVHlwaW5nEg0KBWdyb3VwGAEgASgMEg8KB3N0b3BwZWQYAiABKAgijQEKC0NyZWF0ZUdyb3VwEhUKDWNsaWVudF9tc2dfaWQYASABKAwSDAoEbmFtZRgCIAEoCRIOCgZyZWdpb24YAyABKAkSEgoKbWVtYmVyX2NhcBgEIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgFIAEoCBIMCgRvcGVuGAYgASgIEgwKBG5pY2sYByABKAkiKgoMR3JvdXBDcmVhdGVkEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBCIxCgpPcGVuRGlyZWN0EgwKBHBlZXIYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDCIZCghHZXRHcm91cBINCgVncm91cBgBIAEoDCLBAQoJR3JvdXBJbmZvEg0KBWdyb3VwGAEgASgMEiYKBXZhbHVlGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZRIfCgRoZWFkGAMgASgLMhEuZm9sa21vb3QudjEuSGVhZBIMCgRob21lGAQgASgJEiQKAm1lGAUgASgLMhguZm9sa21vb3QudjEuTWVtYmVyVmFsdWUSKAoGY3Vyc29yGAYgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUiUAoKTGlzdEdyb3VwcxIMCgRwYWdlGAEgASgMEg0KBWxpbWl0GAIgASgNEhUKDWxhc3RfbWVzc2FnZXMYAyABKAgSDgoGZ3JvdXBzGAQgAygMIvoCCgxHcm91cFN1bW1hcnkSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIfCgRoZWFkGAMgASgLMhEuZm9sa21vb3QudjEuSGVhZBIoCgZjdXJzb3IYBCABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZRIOCgZ1bnJlYWQYBSABKAQSDgoGbGlzdGVkGAYgASgIEg4KBmF0X2FsbBgHIAEoBBIQCghtZW50aW9ucxgIIAEoBBImCgRsYXN0GAkgASgLMhguZm9sa21vb3QudjEuTGFzdE1lc3NhZ2USDAoEcGVlchgKIAEoDBINCgVtdXRlZBgLIAEoCBIOCgZwaW5uZWQYDCABKAgSDgoGaGlkZGVuGA0gASgIEg8KB3BpY3R1cmUYFCABKAwSDAoEZGF0YRgXIAEoCRIoCgZub3RpZnkYFiABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dBISCgphcHBsaWNhbnRzGBUgASgNIpsBCgtMYXN0TWVzc2FnZRILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEh8KBGtpbmQYAyABKA4yES5mb2xrbW9vdC52MS5LaW5kEg4KBnNlbmRlchgEIAEoDBIMCgRuaWNrGAUgASgJEgwKBHRleHQYBiABKAkSEwoLZXJhc2VfYXRfbXMYbiABKAQSEAoIcmVjYWxsZWQYByABKAgiZwoGR3JvdXBzEikKBmdyb3VwcxgBIAMoCzIZLmZvbGttb290LnYxLkdyb3VwU3VtbWFyeRIVCg1jaGFuZ2VkX3NpbmNlGAIgASgMEgwKBG5leHQYAyABKAwSDQoFd2hvbGUYBCABKAgiGQoJR2V0VW5yZWFkEgwKBHBhZ2UYASABKAwiTgoLVW5yZWFkQ291bnQSDQoFZ3JvdXAYASABKAwSDgoGdW5yZWFkGAIgASgEEg4KBmF0X2FsbBgDIAEoBBIQCghtZW50aW9ucxgEIAEoBCJRCgZVbnJlYWQSKAoGZ3JvdXBzGAEgAygLMhguZm9sa21vb3QudjEuVW5yZWFkQ291bnQSDwoHdW5rbm93bhgCIAMoDBIMCgRuZXh0GAMgASgMIhwKC0dldFNldHRpbmdzEg0KBWdyb3VwGAEgASgMIl4KCFNldHRpbmdzEiYKBXZhbHVlGAEgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZRIqCgdwcm9maWxlGAIgASgLMhkuZm9sa21vb3QudjEuR3JvdXBQcm9maWxlIm8KDEdyb3VwUHJvZmlsZRINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEg0KBXRvcGljGAMgASgJEhQKDGFubm91bmNlbWVudBgEIAEoCRIMCgRwaW5zGAUgAygEEg8KB3ZlcnNpb24YBiABKAwiQgoMU2V0R3JvdXBEYXRhEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDAoEZGF0YRgDIAEoCSJjCg5DaGFuZ2VTZXR0aW5ncxINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEisKBmNoYW5nZRgDIAEoCzIbLmZvbGttb290LnYxLlNldHRpbmdzQ2hhbmdlIhsKCkdldFByb2ZpbGUSDQoFZ3JvdXAYASABKAwiKgoHUHJvZmlsZRINCgVncm91cBgBIAEoDBIQCghkb2N1bWVudBgCIAEoDCJGCg1VcGRhdGVQcm9maWxlEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDwoHY2hhbmdlcxgDIAMoDCJCCgpVcGRhdGVTZWxmEg0KBWdyb3VwGAEgASgMEiUKBHNlbGYYAiABKAsyFy5mb2xrbW9vdC52MS5NZW1iZXJTZWxmIhsKCkRpZ2VzdFJvd3MSDQoFZ3JvdXAYASABKAwiZwoGRGlnZXN0Eg0KBWdyb3VwGAEgASgMEgwKBHJvd3MYAiABKAwSDwoHbWVtYmVycxgDIAEoDBIPCgdjdXJzb3JzGAQgASgMEg8KB3Byb2ZpbGUYBSABKAwSDQoFY291bnQYBiABKAQiaAoHRGVsaXZlchINCgVncm91cBgBIAEoDBIjCgZjb3ZlcnMYAiABKAsyEy5mb2xrbW9vdC52MS5Db3ZlcnMSKQoHZW50cmllcxgDIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5IlkKBEJ1bXASDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDgoGdW5yZWFkGAMgASgEEhEKCW1lbnRpb25lZBgEIAEoCCIpCgVCdW1wcxIgCgVidW1wcxgBIAMoCzIRLmZvbGttb290LnYxLkJ1bXAiNQoDR2FwEg0KBWdyb3VwGAEgASgMEh8KBGhlYWQYAiABKAsyES5mb2xrbW9vdC52MS5IZWFkIjwKC1Jvd3NDaGFuZ2VkEg0KBWdyb3VwGAEgASgMEh4KBHJvd3MYAiADKAsyEC5mb2xrbW9vdC52MS5Sb3ciYgoHQ2xvc2luZxIMCgRjb2RlGAEgASgNEg4KBnJlYXNvbhgCIAEoCRIWCg5yZXRyeV9hZnRlcl9tcxgDIAEoBBIhCgVlZGdlcxgEIAEoCzISLmZvbGttb290LnYxLkVkZ2VzIikKCkFjY2Vzc0xvc3QSDQoFZ3JvdXAYASABKAwSDAoEY29kZRgCIAEoDSIwCgxTdHJlYW1IZWFkZXISDgoGc3RyZWFtGAEgASgNEhAKCGJhcnJpZXJzGAIgASgNIhkKB0JhcnJpZXISDgoGc3RyZWFtGAEgASgNImwKCVRlbnRhdGl2ZRINCgVncm91cBgBIAEoDBIpCgdlbnRyaWVzGAIgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSJQoHc2V0dGxlZBgDIAMoCzIULmZvbGttb290LnYxLlNldHRsZWQiiQEKB1NldHRsZWQSDgoGc2VuZGVyGAEgASgMEg4KBmRldmljZRgCIAEoBhIVCg1jbGllbnRfbXNnX2lkGAMgASgMEgsKA3NlcRgEIAEoBBILCgNobGMYBSABKAYSCgoCaWQYBiABKAwSIQoFZXJyb3IYByABKAsyEi5mb2xrbW9vdC52MS5FcnJvcipxCgxDb250YWN0U3RhdGUSFgoSQ09OVEFDVF9TVEFURV9OT05FEAASGAoUQ09OVEFDVF9TVEFURV9GUklFTkQQARIXChNDT05UQUNUX1NUQVRFX0FTS0VEEAISFgoSQ09OVEFDVF9TVEFURV9BU0tTEAMqUgoLTWVtYmVyT3JkZXISFQoRTUVNQkVSX09SREVSX1VTRVIQABIVChFNRU1CRVJfT1JERVJfUk9MRRABEhUKEU1FTUJFUl9PUkRFUl9OSUNLEAJiBnByb3RvMw", [file_folkmoot_v1_bots, file_folkmoot_v1_entry, file_folkmoot_v1_invites, file_folkmoot_v1_nearby, file_folkmoot_v1_own, file_folkmoot_v1_push, file_folkmoot_v1_search, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers]);
 var ClientFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 0);
 var ServerFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 1);
 var ErrorSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 2);
@@ -3540,29 +3644,27 @@ var GetResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 37
 var ResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 38);
 var GetReactorsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 42);
 var GetMessagesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 45);
-var GetPeopleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 47);
-var GetDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 48);
-var UpdateDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 49);
-var FindUserSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 50);
-var SetCardSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 53);
-var UpdateContactSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 54);
-var GetContactsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 55);
-var GetMembersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 59);
-var WatchPresenceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 63);
-var TypingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 66);
-var CreateGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 67);
-var OpenDirectSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 69);
-var GetGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 70);
-var ListGroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 72);
-var GetUnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 76);
-var UnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 78);
-var GetSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 79);
-var SetGroupDataSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 82);
-var ChangeSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 83);
-var UpdateSelfSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 87);
-var MeetSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 101);
-var EnterMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 103);
-var LeaveMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 104);
+var PreviewLinkSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 47);
+var GetPeopleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 48);
+var GetDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 49);
+var UpdateDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 50);
+var FindUserSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 51);
+var SetCardSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 54);
+var UpdateContactSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 55);
+var GetContactsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 56);
+var GetMembersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 60);
+var WatchPresenceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 64);
+var TypingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 67);
+var CreateGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 68);
+var OpenDirectSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 70);
+var GetGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 71);
+var ListGroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 73);
+var GetUnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 77);
+var UnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 79);
+var GetSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 80);
+var SetGroupDataSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 83);
+var ChangeSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 84);
+var UpdateSelfSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 88);
 
 // src/ids.ts
 var ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
@@ -3758,6 +3860,7 @@ var MEDIA_KEY_MS = 18e5;
 var FORWARDS = 5;
 var FORWARDED_OFTEN = 5;
 var ATTACHMENTS_MAX = 10;
+var STICKER_KIND = "folkmoot.sticker";
 var POLL_OPTIONS_MIN = 2;
 var POLL_OPTIONS_MAX = 12;
 var HOLDS_POLL = 8;
@@ -4657,8 +4760,17 @@ function keptOf({ group, value }) {
     until: Number(untilMs),
     ...bot === "" ? {} : { bot }
   }));
-  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n } = value ?? {};
-  return [groupIdText(group), { changed: hlcText(changed2), drafted: hlcText(drafted), draft, hidden, notices, mutedUntil: Number(mutedUntilMs) }];
+  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread } = value ?? {};
+  return [groupIdText(group), {
+    changed: hlcText(changed2),
+    drafted: hlcText(drafted),
+    draft,
+    hidden,
+    notices,
+    mutedUntil: Number(mutedUntilMs),
+    folder,
+    markedUnread
+  }];
 }
 var isHidden = ({ hidden }, seq) => hidden.some(({ from, to }) => from <= seq && seq <= to);
 var clearedTo = ({ hidden: [first] }) => first !== void 0 && first.from <= 1 ? first.to : 0;
@@ -4796,6 +4908,7 @@ function knownOf2(summary) {
       hidden,
       picture: picture.length === 0 ? void 0 : objectIdText(picture),
       data: dataFromWire(summary.data),
+      mentionsAll: Number(summary.atAll),
       last: last && {
         seq: Number(last.seq),
         sender: userText(last.sender),
@@ -4806,7 +4919,8 @@ function knownOf2(summary) {
       }
     },
     time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
-    count: Number(head?.count ?? 0)
+    count: Number(head?.count ?? 0),
+    expires: Number(last?.eraseAtMs ?? 0)
   };
 }
 function conversationOf({ shown: shown2, count }, own, read) {
@@ -4826,7 +4940,10 @@ function conversationOf({ shown: shown2, count }, own, read) {
     draft: own.draft(group) || void 0,
     last: last && isHidden(kept, last.seq) ? void 0 : last,
     muted: shown2.muted || mutedUntil !== void 0,
-    mutedUntil
+    mutedUntil,
+    mentionsAll: Math.min(unread, shown2.mentionsAll ?? 0),
+    folder: kept.folder || void 0,
+    markedUnread: kept.markedUnread ?? false
   };
 }
 function inOrder(a, b) {
@@ -4847,6 +4964,7 @@ var Conversations = class extends Emitter {
   #running = false;
   #loaded = false;
   #answered;
+  #expiry;
   /** `Folkmoot` makes it. */
   constructor(session, store, own) {
     super();
@@ -5003,11 +5121,29 @@ var Conversations = class extends Emitter {
       }
       const { last, picture, data, muted, notify, pinned, hidden } = known.shown;
       const kept = summary.head === void 0 ? { last, picture, data, muted, notify, pinned, hidden } : { last };
-      this.#groups.set(shown2.group, { ...now, shown: { ...shown2, ...kept }, time: last === void 0 ? now.time : known.time });
+      this.#groups.set(shown2.group, { ...now, shown: { ...shown2, ...kept }, time: last === void 0 ? now.time : known.time, expires: known.expires ?? 0 });
     }
     this.#show();
   }
+  /** Drops the last messages that have expired, also from the store, and waits for the next one. */
+  #expire() {
+    const now = this.#own.now();
+    let [next, hasDropped] = [Infinity, false];
+    for (const [group, known] of this.#groups) {
+      if (!known.expires) continue;
+      if (known.expires > now) {
+        next = Math.min(next, known.expires - now, 6e4);
+        continue;
+      }
+      this.#groups.set(group, { ...known, expires: 0, shown: { ...known.shown, last: void 0 } });
+      hasDropped = true;
+    }
+    if (hasDropped && this.#loaded) this.#keep();
+    clearTimeout(this.#expiry);
+    if (next < Infinity) (this.#expiry = setTimeout(() => this.#show(), next)).unref?.();
+  }
   #show() {
+    this.#expire();
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
       return conversationOf(known, this.#own, this.#read.get(known.shown.group)?.count ?? 0);
     });
@@ -5043,7 +5179,7 @@ function pollInWords({ question, options }) {
 }
 
 // src/attachments.ts
-var NO_EXTRAS = { attachments: [], forwarded: 0, poll: void 0, contentKind: void 0, data: void 0 };
+var NO_EXTRAS = { attachments: [], forwarded: 0, poll: void 0, preview: void 0, contentKind: void 0, data: void 0 };
 var some = (bytes2) => bytes2.length === 0 ? void 0 : bytes2;
 function attachmentOf(wire) {
   return {
@@ -5084,7 +5220,7 @@ function inWords(attachments) {
   const [first] = words;
   return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
 }
-function contentOf(text, { attachments, forwarded, poll, contentKind = "", data }) {
+function contentOf(text, { attachments, forwarded, poll, preview, contentKind = "", data }) {
   const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
   const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
   return create(ContentSchema, {
@@ -5094,7 +5230,8 @@ function contentOf(text, { attachments, forwarded, poll, contentKind = "", data 
     forwarded,
     kind: contentKind,
     data: dataToWire(data),
-    ...poll && { poll: pollToWire(poll) }
+    ...poll && { poll: pollToWire(poll) },
+    ...preview && { preview }
   });
 }
 
@@ -5140,11 +5277,11 @@ var Bots = class {
   }
 };
 
-// node_modules/@noble/hashes/_u64.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/hashes/_u64.js
 var fromNumH = (n) => n / 2 ** 32 | 0;
 var fromNumL = (n) => n >>> 0;
 
-// node_modules/@noble/hashes/utils.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/hashes/utils.js
 function isBytes(a) {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
 }
@@ -5244,7 +5381,7 @@ function createHasher(hashCons, info = {}) {
   return Object.freeze(hashC);
 }
 
-// node_modules/@noble/hashes/_md.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/hashes/_md.js
 var SHA256_IV = /* @__PURE__ */ Uint32Array.from([
   1779033703,
   3144134277,
@@ -5256,7 +5393,7 @@ var SHA256_IV = /* @__PURE__ */ Uint32Array.from([
   1541459225
 ]);
 
-// node_modules/@noble/hashes/_blake.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/hashes/_blake.js
 function G1s(a, b, c, d, x2) {
   a = a + b + x2 | 0;
   d = rotr(d ^ a, 16);
@@ -5272,7 +5409,7 @@ function G2s(a, b, c, d, x2) {
   return { a, b, c, d };
 }
 
-// node_modules/@noble/hashes/blake2.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/hashes/blake2.js
 var _BLAKE2 = class {
   buffer;
   buffer32;
@@ -5394,7 +5531,7 @@ function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v
   return { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 };
 }
 
-// node_modules/@noble/hashes/blake3.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/hashes/blake3.js
 var B3_Flags = {
   CHUNK_START: 1,
   CHUNK_END: 2,
@@ -5652,13 +5789,15 @@ var rulesOf = (rules) => ({
   editWithin: Number(rules?.editWithinMs ?? 0n),
   recallWithin: Number(rules?.recallWithinMs ?? 0n)
 });
-function changeToWire({ since, pin, unpin, rules, picture, ...texts }) {
+function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }) {
   const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
   return create(SettingsChangeSchema, {
     ...given,
     announcementVersion: since?.version ?? new Uint8Array(),
     pin: BigInt(pin ?? 0),
     unpin: BigInt(unpin ?? 0),
+    ...keepFor !== void 0 && { keepMs: BigInt(keepFor) },
+    ...keepMessages !== void 0 && { keepMessages: BigInt(keepMessages) },
     ...picture !== void 0 && { picture: picture === null ? create(AttachmentSchema) : toWire(picture) },
     ...rules && {
       rules: create(GroupRulesSchema, {
@@ -5670,7 +5809,7 @@ function changeToWire({ since, pin, unpin, rules, picture, ...texts }) {
     }
   });
 }
-function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture }) {
+function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages }) {
   return {
     name,
     topic,
@@ -5680,6 +5819,8 @@ function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap
     pin: Number(pin) || void 0,
     unpin: Number(unpin) || void 0,
     rules: rules && rulesOf(rules),
+    ...keepMs !== void 0 && { keepFor: Number(keepMs) },
+    ...keepMessages !== void 0 && { keepMessages: Number(keepMessages) },
     picture: picture && (picture.object.length === 0 ? null : attachmentOf(picture))
   };
 }
@@ -5705,11 +5846,14 @@ var LiveSettings = class {
       topic: profile.topic,
       announcement: profile.announcement,
       pins: profile.pins.map(Number),
+      slowMode: Number(value.slowMs),
       open: value.open,
       memberCap: value.memberCap,
       members: value.memberCount,
       applicants: value.applicants,
       rules: rulesOf(value.rules),
+      keepFor: Number(value.keepMs),
+      keepMessages: Number(value.keepMessages),
       picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
       data: dataFromWire(value.data),
       dissolved: value.dissolved,
@@ -5752,6 +5896,13 @@ var LiveSettings = class {
     if (known !== void 0) this.#changed(known);
   }
 };
+
+// src/link_preview.ts
+function previewOf(wire) {
+  if (wire === void 0 || !/^https?:\/\//i.test(wire.url)) return void 0;
+  const { url, title, description, picture } = wire;
+  return { url, title, description, picture };
+}
 
 // src/packets.ts
 var STATES = {
@@ -5832,7 +5983,7 @@ function readBody(kind, body, holds) {
     case "action":
     case "notice":
     case "edit": {
-      const { text, fallback, kind: contentKind, data, attachments, forwarded, poll, packet } = fromBinary(ContentSchema, body);
+      const { text, fallback, kind: contentKind, data, attachments, preview, forwarded, poll, packet } = fromBinary(ContentSchema, body);
       const uncounted = poll !== void 0 && (holds & HOLDS_POLL) === 0;
       const unpaid = packet !== void 0 && (holds & HOLDS_PACKET) === 0;
       return {
@@ -5842,6 +5993,7 @@ function readBody(kind, body, holds) {
         forwarded,
         contentKind: contentKind || void 0,
         data: dataFromWire(data),
+        preview: previewOf(preview),
         poll: poll === void 0 || uncounted ? void 0 : pollFromWire(poll),
         packet: packet === void 0 || unpaid ? void 0 : packetFromWire(packet)
       };
@@ -5850,8 +6002,18 @@ function readBody(kind, body, holds) {
       return { ...EMPTY, text: fromBinary(JoinBodySchema, body).nick };
     case "rename":
       return { ...EMPTY, text: fromBinary(RenameBodySchema, body).to };
-    case "mute":
-      return { ...EMPTY, mutedUntil: Number(fromBinary(MuteBodySchema, body).untilMs) };
+    case "mute": {
+      const { untilMs, reason } = fromBinary(MuteBodySchema, body);
+      return { ...EMPTY, text: reason, mutedUntil: Number(untilMs) };
+    }
+    case "ban": {
+      const { untilMs, reason } = fromBinary(BanBodySchema, body);
+      return { ...EMPTY, text: reason, bannedUntil: Number(untilMs) || void 0 };
+    }
+    case "slow": {
+      const { intervalMs, reason } = fromBinary(SlowBodySchema, body);
+      return { ...EMPTY, text: reason, slowMode: Number(intervalMs) };
+    }
     case "profile": {
       const { settings } = fromBinary(ProfileBodySchema, body);
       return { ...EMPTY, settings: settings && changeFromWire(settings) };
@@ -5872,7 +6034,7 @@ function readEntry(sealed) {
   return {
     seq: Number(header.seq),
     hlc: header.hlc,
-    time: hlcMillis(header.hlc),
+    time: Number(header.saidMs) || hlcMillis(header.hlc),
     id: header.id.length === 0 ? "" : messageIdText(header.id),
     kind,
     sender: userText2(header.sender),
@@ -6241,6 +6403,7 @@ async function keepResponses(store, group, view) {
 var ROW_GROUP = 1;
 var ROW_MEMBER = 3;
 var ROW_CURSOR = 4;
+var ROW_DELIVERED = 30;
 var NOWHERE = { seq: 0, quiet: 0 };
 function placeOf(value) {
   return value === void 0 ? NOWHERE : { seq: Number(value.seq), quiet: Number(value.quiet) };
@@ -6251,6 +6414,7 @@ function isBefore(one, other) {
 }
 var Roster = class {
   cursors = /* @__PURE__ */ new Map();
+  delivered = /* @__PURE__ */ new Map();
   members = /* @__PURE__ */ new Map();
   #count;
   /** The version of the group's row from which `#count` comes. */
@@ -6263,6 +6427,7 @@ var Roster = class {
   /** Forgets everything, so that earlier versions count again. */
   clear() {
     this.cursors.clear();
+    this.delivered.clear();
     this.members.clear();
     this.#authority.clear();
     this.#count = void 0;
@@ -6342,6 +6507,10 @@ var Roster = class {
         changed2.members = true;
       } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
         changed2.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed2.cursors;
+      } else if (kind === ROW_DELIVERED && row.value.case === "delivered" && row.key.length === 17) {
+        const user = userIdText(row.key.subarray(1));
+        this.delivered.set(user, Math.max(Number(row.value.value.seq), this.delivered.get(user) ?? 0));
+        changed2.cursors = true;
       } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
         changed2.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed2.members;
       }
@@ -6566,10 +6735,12 @@ function messageOf(entry) {
     packet: entry.packet,
     contentKind: entry.contentKind,
     data: entry.data,
+    preview: entry.preview,
     edited: void 0,
     recalled: entry.erased,
     replyTo: set(entry.header.replyTo),
     thread: set(entry.header.thread),
+    disappears: set(entry.header.eraseAtMs),
     reactions: NO_REACTIONS,
     replies: 0,
     lastReply: void 0,
@@ -6580,11 +6751,11 @@ function changed(message, by) {
   if (message.recalled) return message;
   if (by.kind === "recall") return withdrawn(message);
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
-  return { ...message, text: shown(by), contentKind: by.contentKind, data: by.data, attachments, edited: by.seq };
+  return { ...message, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
 }
 var isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
 var isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
-var isHidden2 = (entry) => entry.kind === "unknown" || entry.kind === "listed";
+var isHidden2 = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.erased && entry.header.eraseAtMs > 0n;
 var View = class _View extends Emitter {
   #messages = [];
   /** The edits and recalls, by the message that they change. Some of these messages may be on older pages. */
@@ -6622,6 +6793,12 @@ var View = class _View extends Emitter {
     this.#isHidden = isHidden3;
     this.#shown = void 0;
     this.emit("change", [{ kind: "hidden" }]);
+  }
+  /** @internal Forgets entries that have expired. */
+  drop(seqs2) {
+    this.#messages = this.#messages.filter(({ seq }) => !seqs2.has(seq));
+    for (const seq of seqs2) this.#changes.delete(seq);
+    this.emit("change", [{ kind: "expired" }]);
   }
   /** Returns the message with this seq, if the view has it. */
   get(seq) {
@@ -6864,9 +7041,9 @@ var Moderation = class {
     this.#group = group;
     this.#session = session;
   }
-  /** Replaces text, kind and data of a message of this user. What you leave out, the message no longer has. */
-  edit(seq, text, { kind = "", data } = {}) {
-    const content = create(ContentSchema, { text, kind, data: dataToWire(data) });
+  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
+  edit(seq, text, { kind = "", data, preview } = {}) {
+    const content = create(ContentSchema, { text, kind, data: dataToWire(data), ...preview && { preview } });
     return this.#act(13 /* EDIT */, { target: seq, body: toBinary(ContentSchema, content) });
   }
   /** Recalls a message of this user. Admins can recall the messages of all members. */
@@ -6878,9 +7055,9 @@ var Moderation = class {
     const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
     return this.#act(8 /* ROLE */, { user, body });
   }
-  /** Stops a member from sending messages until this time. */
-  mute(user, until) {
-    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()) }));
+  /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
+  mute(user, until, reason = "") {
+    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
     return this.#act(9 /* MUTE */, { user, body });
   }
   /** Adds a user with this nick, even if the group is closed. */
@@ -6892,17 +7069,25 @@ var Moderation = class {
   remove(user) {
     return this.#act(4 /* LEAVE */, { user });
   }
-  /** Removes a member, who cannot join again until `unban`. */
-  ban(user) {
-    return this.#act(10 /* BAN */, { user });
+  /** Removes a member, who cannot join again before `until`, or before `unban`. */
+  ban(user, until, reason = "") {
+    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
+    return this.#act(10 /* BAN */, { user, body });
   }
   /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
   unban(user) {
     return this.#act(11 /* UNBAN */, { user });
   }
+  /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
+  async bans(page = new Uint8Array()) {
+    const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
+    const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
+    const bans = members.filter(({ value: value2 }) => value2?.authority?.status === 3 /* BANNED */).map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", until: Number(value2?.authority?.bannedUntilMs) || void 0 }));
+    return { bans, next: next.length === 0 ? void 0 : next };
+  }
   /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
-  setSlowMode(ms) {
-    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms) }));
+  setSlowMode(ms, reason = "") {
+    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
     return this.#act(17 /* SLOW */, { body });
   }
   /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
@@ -6974,13 +7159,14 @@ var Outbox = class {
     return item;
   }
   /** Takes over a message from an earlier visit, in their order. */
-  restore({ id, text, action, mentions, replyTo, thread, attachments, forwarded, poll, contentKind, data = "", clientMsgId, error }) {
+  restore({ id, text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data = "", clientMsgId, error }) {
     const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
     this.#items.splice(this.#restored++, 0, {
       key: this.#next++,
       text,
       action,
       mentions,
+      mentionsAll,
       replyTo,
       thread,
       attachments,
@@ -6988,6 +7174,8 @@ var Outbox = class {
       poll,
       id,
       clientMsgId,
+      preview,
+      keepFor,
       contentKind,
       data: dataFromWire(data),
       state: refused === void 0 ? "sending" : "failed",
@@ -7115,6 +7303,8 @@ var Outbox = class {
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return;
           if (canSucceedLater(error) && !REFUSED.has(error.code)) {
+            item.delayedBy = error;
+            this.#hooks.changed();
             const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#hooks.random));
             await new Promise((resolve) => setTimeout(resolve, wait));
           } else {
@@ -7521,6 +7711,10 @@ var Timeline = class {
     this.#base = this.#tip = 0;
     this.#baseChain = this.#tipChain = this.#resume = void 0;
   }
+  /** Leaves out entries that have expired. The range of seqs stays. */
+  drop(seqs2) {
+    this.#entries = this.#entries.filter(({ seq }) => !seqs2.has(seq));
+  }
   #push(entries, to) {
     for (const entry of entries) this.#entries.push(entry);
     const last = entries.at(-1);
@@ -7552,6 +7746,11 @@ var Sync = class {
   #target = 0;
   #visibleFrom = 1;
   #floor = 0;
+  /** The last entry that the server has deleted. */
+  deleted;
+  /** The age at which entries expire, in milliseconds; 0: at none. Undefined until a server has named it. */
+  #keepFor;
+  #canExpire = false;
   #fetching = false;
   #older;
   #broken = 0;
@@ -7604,11 +7803,13 @@ var Sync = class {
     if (activated.error !== void 0) return this.#hooks.error(FolkmootError.fromWire(activated.error));
     if (!activated.resumed && this.timeline.resume !== void 0) {
       this.#target = this.#floor = 0;
+      this.deleted = void 0;
       this.#ahead = [];
       this.#hooks.replaced();
       this.#reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
+    this.#keepFor = Number(activated.keepMs);
     this.#see(activated.head);
     this.#want(Number(activated.liveFrom));
   }
@@ -7664,9 +7865,18 @@ var Sync = class {
     }
     return !this.complete;
   }
+  /** Drops the entries that have expired, now and later. `added` are new in the timeline. */
+  expire(added) {
+    this.#canExpire ||= !!(this.#keepFor || this.deleted) || added.some(({ header }) => header.eraseAtMs > 0n);
+    if (!this.#canExpire) return;
+    Promise.resolve().then(() => (init_expiry(), expiry_exports)).then(({ expireGroup: expireGroup2 }) => expireGroup2(this.#hooks.expiring, Number(this.deleted?.seq ?? 0), this.#keepFor), () => {
+    });
+  }
   #see(head) {
     if (head === void 0) return;
-    if (head.floor !== void 0) this.#floor = Math.max(this.#floor, Number(head.floor.seq));
+    if (Number(head.floor?.seq) > Number(this.deleted?.seq ?? 0)) this.deleted = head.floor;
+    this.#floor = Math.max(this.#floor, Number(this.deleted?.seq ?? 0));
+    this.expire([]);
     this.#hooks.head(head);
   }
   #want(seq) {
@@ -7755,6 +7965,7 @@ var Sync = class {
     if (entries.length === 0) return;
     this.#hooks.keep(batch.entries);
     this.#hooks.appended(entries);
+    if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== void 0)) void this.attach(this.#session);
   }
   async #history(session, ask) {
     const value = create(HistorySchema, {
@@ -7855,6 +8066,13 @@ var Group = class extends Emitter {
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => await this.#store?.page(this.id, before, limit) ?? [],
       error: (error) => this.emit("error", error),
+      expiring: {
+        id: this.id,
+        store: this.#store,
+        now: () => this.#own.now(),
+        entries: () => this.entries,
+        drop: (seqs2) => (this.#timeline.drop(seqs2), this.#view?.drop(seqs2))
+      },
       random: options.random
     });
     this.#reading = new Reading(bytes2, options.random);
@@ -7869,7 +8087,7 @@ var Group = class extends Emitter {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
       },
-      keep: async (id, { text, action, mentions, replyTo, thread, attachments, forwarded, poll, contentKind, data, clientMsgId, error }) => {
+      keep: async (id, { text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }) => {
         const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
         await this.#store?.keepMessage({
           id,
@@ -7877,6 +8095,7 @@ var Group = class extends Emitter {
           text,
           action,
           mentions,
+          mentionsAll,
           replyTo,
           thread,
           attachments,
@@ -7884,6 +8103,8 @@ var Group = class extends Emitter {
           poll,
           clientMsgId,
           error: refused,
+          preview,
+          keepFor,
           contentKind,
           data: dataToWire(data)
         });
@@ -7937,6 +8158,10 @@ var Group = class extends Emitter {
   get cursors() {
     return this.#roster.cursors;
   }
+  /** The last message that has reached a device of each user, in groups of up to 20. `cursors` can be further. */
+  get delivered() {
+    return this.#roster.delivered;
+  }
   /** Members by user id. In groups with more than 2,000 members, these are only some of them: use `findMembers`. */
   get members() {
     return this.#roster.members;
@@ -7961,7 +8186,7 @@ var Group = class extends Emitter {
   /** Number of unread messages. */
   get unread() {
     const own = this.me === void 0 ? void 0 : this.#roster.cursors.get(this.me);
-    const read = own?.count ?? 0;
+    const read = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
     return Math.max(0, this.#head.count - read - hiddenUnread(this.#own.get(this.id), read));
   }
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
@@ -7978,7 +8203,8 @@ var Group = class extends Emitter {
    * or too many messages wait, the result has the state `failed`.
    */
   send(text, options = {}) {
-    return this.#outbox.add(text, options.action ?? false, options.mentions ?? [], options.replyTo, options.thread);
+    const { action = false, mentions = [], mentionsAll, replyTo, thread, keepFor } = options;
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll, keepFor });
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands() {
@@ -7988,7 +8214,7 @@ var Group = class extends Emitter {
   post(message) {
     const data = dataFromWire(dataToWire(message.data));
     if (message.data && data === void 0) throw new TypeError("the data of a message must be an object");
-    return this.#post(message, { attachments: message.attach ?? [], forwarded: 0, poll: message.poll, contentKind: message.kind, data });
+    return this.#post(message, { attachments: message.attach ?? [], forwarded: 0, poll: message.poll, preview: message.preview, contentKind: message.kind, data });
   }
   /**
    * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
@@ -7997,7 +8223,7 @@ var Group = class extends Emitter {
   async forward(seq, ...to) {
     const message = await this.message(seq);
     if (message === void 0 || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
-    if (message.packet !== void 0) throw new TypeError("a red packet cannot be forwarded");
+    if (message.packet ?? message.disappears) throw new TypeError("a red packet or a disappearing message cannot be forwarded");
     const most = message.forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
     if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
     const files = message.attachments.flatMap(({ object, thumbnail }) => thumbnail === void 0 ? [object] : [object, thumbnail]);
@@ -8005,18 +8231,18 @@ var Group = class extends Emitter {
     return to.map((group, at) => {
       const copied = (id) => copies[at]?.get(id) ?? id;
       const attachments = message.attachments.map((one) => ({ ...one, object: copied(one.object), thumbnail: one.thumbnail && copied(one.thumbnail) }));
-      const { text, forwarded, poll, contentKind, data } = message;
-      return group.#post({ text }, { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), contentKind, data });
+      const { text, forwarded, poll, preview, contentKind, data } = message;
+      return group.#post({ text }, { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), preview, contentKind, data });
     });
   }
-  #post({ text = "", mentions = [], replyTo, thread }, extras = NO_EXTRAS) {
+  #post({ text = "", mentions = [], mentionsAll, keepFor, replyTo, thread }, extras = NO_EXTRAS) {
     const { attachments, poll } = extras;
     if (text === "" && attachments.length === 0 && poll === void 0) throw new TypeError("a message needs a text, an attachment or a poll");
     if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
       throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
     }
     if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
-    return this.#outbox.add(text, false, mentions, replyTo, thread, extras);
+    return this.#outbox.add(text, false, mentions, replyTo, thread, { ...extras, mentionsAll, keepFor });
   }
   /**
    * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
@@ -8133,6 +8359,12 @@ var Group = class extends Emitter {
     if (isHidden(this.#own.get(this.id), seq)) return void 0;
     return this.#view?.get(seq) ?? (await readMessages(this.#need(), this.#bytes, [seq]))[0];
   }
+  /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
+  async around(seq, reach = 25) {
+    const seqs2 = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
+    const own = this.#own.get(this.id);
+    return (await readMessages(this.#need(), this.#bytes, seqs2)).filter((message) => !isHidden(own, message.seq));
+  }
   /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
   async settings() {
     return this.#live.read(this.#need());
@@ -8167,8 +8399,10 @@ var Group = class extends Emitter {
   /**
    * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
+   * `folder` has at most 32 characters; an empty one takes the group out of its folder.
    */
-  async setOwn({ mutedFor, ...wanted }) {
+  async setOwn({ mutedFor, folder, markedUnread, ...wanted }) {
+    if ((folder ?? markedUnread) !== void 0) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread }));
     const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
     const time = mutedFor ?? (wanted.muted !== void 0 && isMuted ? 0 : void 0);
     if (time !== void 0) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
@@ -8195,11 +8429,11 @@ var Group = class extends Emitter {
   async refreshCursors(users = []) {
     const value = create(GetCursorsSchema, { group: this.#bytes, users: users.map(userIdBytes) });
     const answer = await this.#need().request({ case: "getCursors", value }, "cursors");
-    let moved = false;
+    let moved2 = this.#roster.rows(answer.delivered).cursors;
     for (const { user, cursor } of answer.cursors) {
-      moved = this.#roster.cursor(userIdText(user), cursor) || moved;
+      moved2 = this.#roster.cursor(userIdText(user), cursor) || moved2;
     }
-    if (moved) this.emit("cursors", this.#roster.cursors);
+    if (moved2) this.emit("cursors", this.#roster.cursors);
     return this.#roster.cursors;
   }
   /** Reads the member list again, up to 2,000 members. */
@@ -8375,6 +8609,8 @@ var Group = class extends Emitter {
       kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
       body: toBinary(ContentSchema, contentOf(item.text, item)),
       mentions: item.mentions.map(userIdBytes),
+      mentionsAll: item.mentionsAll ?? false,
+      keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
       replyTo: BigInt(item.replyTo ?? 0),
       thread: BigInt(item.thread ?? 0)
     });
@@ -8406,6 +8642,7 @@ var Group = class extends Emitter {
   }
   #prepended(entries) {
     this.#view?.prepend(entries);
+    this.#sync.expire(entries);
     const [first, last] = [entries[0], entries.at(-1)];
     if (this.#view !== void 0 && first !== void 0 && last !== void 0) this.#responses.ask(first.seq, last.seq);
   }
@@ -8424,7 +8661,7 @@ var Group = class extends Emitter {
       members = this.#roster.entry(entry) || members;
       const own = entry.sender !== "" && entry.sender === this.me;
       if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);
-      if (entry.header.countable && (own || this.#roster.cursors.has(entry.sender))) {
+      if (entry.header.countable && !entry.header.scheduled && (own || this.#roster.cursors.has(entry.sender))) {
         read = this.#roster.cursor(entry.sender, entry) || read;
       }
     }
@@ -8435,6 +8672,7 @@ var Group = class extends Emitter {
     this.#outbox.covered(this.#timeline.tip);
     const begins = this.#view?.messages.length === 0;
     this.#view?.append(entries, this.#timeline.first);
+    this.#sync.expire(entries);
     if (begins) this.#askResponses();
     this.#changed();
     this.emit("entries", entries);
@@ -8474,7 +8712,7 @@ async function readGroups(server) {
   return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
 }
 
-// node_modules/fflate/esm/browser.js
+// ../../../../../../work/main/client-sdk/web/node_modules/fflate/esm/browser.js
 var u82 = Uint8Array;
 var u16 = Uint16Array;
 var i32 = Int32Array;
@@ -9135,9 +9373,9 @@ var Own = class {
   async #keepDraft(group) {
     if (this.#store === void 0 || this.#writing.has(group)) return;
     this.#writing.add(group);
-    for (let written = null; written !== this.#values.unsaved(group); ) {
-      written = this.#values.unsaved(group);
-      await this.#store?.keepDraft(group, written);
+    for (let written2 = null; written2 !== this.#values.unsaved(group); ) {
+      written2 = this.#values.unsaved(group);
+      await this.#store?.keepDraft(group, written2);
     }
     this.#writing.delete(group);
   }
@@ -9176,8 +9414,14 @@ var People = class {
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
       const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
       const { people } = await session.request({ case: "getDetails", value }, "people");
-      for (const { user, name, picture, status, data } of people) {
-        all.set(userIdText(user), { name, picture: picture.length === 0 ? void 0 : objectIdText(picture), status, data: dataFromWire(data) });
+      for (const { user, name, picture, status, data, hidesReceipts } of people) {
+        all.set(userIdText(user), {
+          name,
+          picture: picture.length === 0 ? void 0 : objectIdText(picture),
+          status,
+          data: dataFromWire(data),
+          ...hidesReceipts && { hidesReceipts }
+        });
       }
     }
     return all;
@@ -9185,6 +9429,10 @@ var People = class {
   /** Returns the address of the picture of a user, for an `img`. It is valid for half an hour, or until the user changes the picture. */
   pictureUrl(user, picture) {
     return this.#filesOf(userIdBytes(user)).url(picture);
+  }
+  /** Reads the picture of a user. */
+  readPicture(user, picture) {
+    return this.#filesOf(userIdBytes(user)).read(picture);
   }
   /** Uploads a picture, which all users then see as that of this user; null removes it. */
   async setPicture(file) {
@@ -9194,6 +9442,13 @@ var People = class {
   /** Sets the status of this user: a line of at most 140 characters. */
   async setStatus(status) {
     await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { status }) }, "ok");
+  }
+  /**
+   * Turns receipts on or off, for all devices. While they are off, others do not learn what has reached this user and
+   * what this user has read, and this user does not learn it of them.
+   */
+  async setReceipts(on) {
+    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { hidesReceipts: !on }) }, "ok");
   }
   #filesOf(user) {
     return this.#media(groupIdText(selfGroupBytes(user)));
@@ -9395,6 +9650,74 @@ var Push = class {
     }
   }
 };
+
+// src/search.ts
+var OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
+var PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
+var SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
+function searchForm(text) {
+  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
+  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
+}
+var WRITTEN = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
+function contains({ kind, text, attachments, poll, packet }, wanted) {
+  if (!WRITTEN.has(kind)) return false;
+  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
+  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
+  return searchForm(parts.join("\n")).includes(wanted);
+}
+
+// src/search_pages.ts
+var HOLDS = { media: 1, file: 2, link: 4, poll: 8 };
+var REFUSALS = [Code.Invalid, Code.TooLarge, Code.NotFound, Code.Banned];
+var holdsOf = ({ has = [] }) => has.reduce((bits2, what) => bits2 | HOLDS[what], 0);
+function hitsOf({ group, entry, change, similar, words }) {
+  const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
+  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
+}
+async function searchStore(store, query, options) {
+  const { group, sender, before = Infinity, after = 0, mentionsMe, limit = 50, page } = options;
+  if (store === void 0 || page !== void 0 || mentionsMe === true) return [];
+  const holds = holdsOf(options);
+  const found = await store.search(query, group === void 0 ? { limit } : { group, limit });
+  return found.filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after).filter((message) => holds === 0 || (message.entry.header.holds & holds) !== 0).map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
+}
+async function searchServer(client, query, options) {
+  const { group, sender, before = 0, after = 0, mentionsMe = false, limit = 0, page = "" } = options;
+  const value = create(SearchSchema, {
+    query,
+    limit,
+    mentionsMe,
+    holds: holdsOf(options),
+    beforeMs: BigInt(Math.ceil(before)),
+    afterMs: BigInt(Math.floor(after)),
+    group: group === void 0 ? new Uint8Array() : groupIdBytes(group),
+    sender: sender === void 0 ? new Uint8Array() : userIdBytes(sender),
+    page: Uint8Array.from(page.match(/../g) ?? [], (pair) => parseInt(pair, 16)),
+    utcOffsetMinutes: -(/* @__PURE__ */ new Date()).getTimezoneOffset()
+  });
+  return client.request({ case: "search", value }, "searchResults");
+}
+async function search(client, query, options) {
+  const [local, answer] = await Promise.all([
+    searchStore(client.store, query, options).then((hits2) => {
+      if (hits2.length > 0) options.onLocal?.(hits2);
+      return hits2;
+    }),
+    searchServer(client, query, options).catch((thrown) => {
+      if (options.page !== void 0 || thrown instanceof TypeError || REFUSALS.includes(asError(thrown).code)) throw thrown;
+      return void 0;
+    })
+  ]);
+  if (answer === void 0) return { hits: local, next: void 0, incompleteRegions: [], isLocal: true };
+  const found = answer.hits.flatMap(hitsOf);
+  const next = answer.next.length === 0 ? void 0 : hex(answer.next);
+  const last = found.at(-1);
+  const oldest = next === void 0 || last === void 0 || last.similar ? 0 : last.time;
+  const isNew = ({ group, seq, time }) => time > oldest && !found.some((hit) => hit.group === group && hit.seq === seq);
+  const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
+  return { hits, next, incompleteRegions: answer.incompleteRegions, isLocal: false };
+}
 
 // src/session.ts
 function closeError(close, text) {
@@ -10141,9 +10464,24 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const { group, asked } = await joinBy(session, link2, nick, reason);
     return asked ? void 0 : this.#joined(session, group);
   }
+  /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
+  async exportData() {
+    return (await mediaRequest(this.#media.access, "/export", { method: "GET" })).file;
+  }
   /** Reads files of a group that need not be open, such as its picture. */
   media(group) {
     return new Media(group, this.#media);
+  }
+  /** As `group.findMembers`, for a group that need not be open. */
+  async findMembers(group, wanted = {}) {
+    return findMembers(this.#need(), groupIdBytes(group), wanted);
+  }
+  /**
+   * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
+   * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
+   */
+  async previewLink(url) {
+    return previewOf(await this.request({ case: "previewLink", value: create(PreviewLinkSchema, { url }) }, "linkPreview"));
   }
   /** Leaves a group and closes it. */
   async leaveGroup(id) {
@@ -10153,6 +10491,14 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** Reads all groups of this user, once. `conversations` stays up to date. */
   groups() {
     return readGroups(this);
+  }
+  /**
+   * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
+   * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
+   * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+   */
+  search(query, options = {}) {
+    return search(this, query, options);
   }
   /** Counts the unread messages in all groups of this user, without fetching them. */
   unreadCounts() {
@@ -10434,6 +10780,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (body.case === "bumps") return body.value.bumps.forEach((value) => this.#push({ case: "bump", value }));
     this.#background.checkTime();
     this.#tabs?.push(body);
+    if (body.case === "notesChanged") return this.emit("notes", body.value);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes2 = body.value.group;
     if (bytes2 === void 0) return;
@@ -10479,7 +10826,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   }
 };
 
-// node_modules/@noble/ciphers/utils.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/ciphers/utils.js
 function isBytes2(a) {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
 }
@@ -10586,7 +10933,7 @@ function copyBytes2(bytes2) {
   return res;
 }
 
-// node_modules/@noble/ciphers/_polyval.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/ciphers/_polyval.js
 var BLOCK_SIZE = 16;
 var BIG_THRESHOLD = 512;
 var R8 = /* @__PURE__ */ (() => {
@@ -10865,7 +11212,7 @@ function _ghashScratchWipe(wipeLen) {
   W3.fill(0, 0, wipeLen);
 }
 
-// node_modules/@noble/ciphers/aes.js
+// ../../../../../../work/main/client-sdk/web/node_modules/@noble/ciphers/aes.js
 var BLOCK_SIZE2 = 16;
 var POLY = 283;
 function validateKeyLength(key) {
@@ -11355,22 +11702,6 @@ function openPush(key, sealed) {
   }
 }
 
-// src/search.ts
-var OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
-var PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
-var SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
-function searchForm(text) {
-  const bare = text.normalize("NFKD").toLowerCase().replace(OPTIONAL_MARKS, "");
-  return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
-}
-var WRITTEN = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
-function contains({ kind, text, attachments, poll, packet }, wanted) {
-  if (!WRITTEN.has(kind)) return false;
-  const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
-  const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
-  return searchForm(parts.join("\n")).includes(wanted);
-}
-
 // src/store/tables.ts
 var Unusable = class extends Error {
 };
@@ -11552,6 +11883,7 @@ var Database = class {
 // src/store/store.ts
 var DRAFT = "draft ";
 var RESPONSES = "responses ";
+var NOTE = "note ";
 var IV = 12;
 var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
@@ -11629,6 +11961,10 @@ var Store = class {
     const opened = check === void 0 ? KEY_CHECK : await this.#unseal(check).catch(() => void 0);
     if (opened === void 0 || !sameBytes(opened, KEY_CHECK)) throw new Unusable("it was sealed with another key, or without one");
     await this.#checkOwner(db);
+    if ((await db.values("expiry ")).length > 0) {
+      await Promise.resolve().then(() => (init_expiry(), expiry_exports)).then(({ expireStore: expireStore2 }) => expireStore2(this, db, (row) => this.#withoutText(row))).catch(() => {
+      });
+    }
     this.#lastOldOrder ??= (await db.messages()).reduce((last, row) => Math.max(last, row.order), 0);
   }
   /** The client checks this too, but not if the database failed when it started. */
@@ -11662,7 +11998,7 @@ var Store = class {
     return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
   }
   async #keep(db, group, entries) {
-    const rows = await Promise.all(entries.map((sealed) => this.#row(group, sealed)));
+    const rows = await Promise.all(entries.map((sealed) => this.#row(db, group, sealed)));
     if (rows.length === 0) return;
     const [from, to] = [rows[0]?.seq ?? 0, rows.at(-1)?.seq ?? 0];
     const isOther = await this.#isOtherHistory(db, group, from, to, new Map(rows.map(({ seq }, at) => [seq, entries[at]])));
@@ -11693,6 +12029,10 @@ var Store = class {
       await db.deleteEntries(group);
     };
     return this.#database.write({ name: `entries ${group}`, deletes: true, run });
+  }
+  /** @internal Runs a write of `expiry.ts`. */
+  change(run) {
+    return this.#database.write({ run: (db) => run(db, (row) => this.#withoutText(row)) });
   }
   /** @internal Keeps the reactions to the newest messages of a group, and the numbers of replies. */
   keepResponses(group, responses) {
@@ -11739,6 +12079,19 @@ var Store = class {
       const drafts = /* @__PURE__ */ new Map();
       for (const [key, bytes2] of await db.values(DRAFT)) drafts.set(key.slice(DRAFT.length), await this.#heldText(key, bytes2));
       return drafts;
+    }, /* @__PURE__ */ new Map());
+  }
+  /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
+  keepNote(key, text) {
+    return this.#keepText(NOTE + key, text);
+  }
+  /** @internal Returns those whose keys begin like this. */
+  async notes(prefix) {
+    await this.written;
+    return this.#database.read(async (db) => {
+      const notes = /* @__PURE__ */ new Map();
+      for (const [key, bytes2] of await db.values(NOTE + prefix)) notes.set(key.slice(NOTE.length), new TextDecoder().decode(await this.#unseal(bytes2)));
+      return notes;
     }, /* @__PURE__ */ new Map());
   }
   /** @internal Keeps a message, or its new state. */
@@ -11840,8 +12193,10 @@ var Store = class {
     await db.deleteBefore(newest - (this.#limits.maxAge ?? STORE_AGE_MS));
     if (await db.size() > (this.#limits.maxBytes ?? STORE_BYTES)) await db.deleteShare(0.1);
   }
-  async #row(group, sealed) {
+  /** Also notes the timer of the entry, as `expiry.ts` reads it. */
+  async #row(db, group, sealed) {
     const { kind, seq, time, header } = readEntry(sealed);
+    if (header.eraseAtMs > 0n) await db.setValue(`expiry ${group} ${seq}`, new TextEncoder().encode(`${header.eraseAtMs}`));
     const bytes2 = await this.#seal(toBinary(SealedEntrySchema, sealed));
     const row = { group, seq, time, bytes: bytes2 };
     if (kind !== "edit" && kind !== "recall") return row;
@@ -11885,7 +12240,7 @@ var Store = class {
     const run = async (db) => {
       await db.setValue(key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: key.startsWith(DRAFT), deletes: text === void 0, run };
+    return { name: key, isOnlyCopy: key.startsWith(DRAFT) || key.startsWith(`${NOTE}unsent`), deletes: text === void 0, run };
   }
   #keepText(key, text) {
     return this.#database.write(this.#textWrite(key, text));
@@ -11991,6 +12346,10 @@ function tablesOf(db, lockOf) {
     },
     entries: (group, from, to) => result(read("entries").getAll(seqs(group, from, to))),
     changes: (group, from, to) => result(read("entries").index("target").getAll(seqs(group, from, to))),
+    async firstSeq(group) {
+      const cursor = await result(read("entries").openKeyCursor(seqs(group)));
+      return cursor?.primaryKey?.[1] ?? 0;
+    },
     async lastSeq(group) {
       const cursor = await result(read("entries").openKeyCursor(seqs(group), "prev"));
       return cursor?.primaryKey?.[1] ?? 0;
@@ -12013,7 +12372,7 @@ function tablesOf(db, lockOf) {
       return sample.reduce((sum, row) => sum + row.bytes.length + 100, 0) / Math.max(1, sample.length) * count;
     },
     putEntries: (rows) => write("entries", (table) => rows.forEach((row) => table.put(row))),
-    deleteEntries: (group) => write("entries", (table) => void table.delete(seqs(group))),
+    deleteEntries: (group, to) => write("entries", (table) => void table.delete(seqs(group, 0, to))),
     deleteBefore: (time) => write("entries", (table) => {
       const request = table.index("time").openCursor(IDBKeyRange.upperBound(time, true));
       request.onsuccess = () => {
@@ -12178,6 +12537,9 @@ var SqliteTables = class {
   changes(group, from, to) {
     return this.#entries("group_id = ? AND target BETWEEN ? AND ? ORDER BY target, seq", group, from, to);
   }
+  firstSeq(group) {
+    return this.#number("SELECT min(seq) FROM entries WHERE group_id = ?", group);
+  }
   lastSeq(group) {
     return this.#number("SELECT max(seq) FROM entries WHERE group_id = ?", group);
   }
@@ -12197,8 +12559,8 @@ var SqliteTables = class {
       await this.#execute(`INSERT OR REPLACE INTO entries VALUES ${part.map(() => "(?, ?, ?, ?, ?, ?)").join()}`, values);
     }
   }
-  deleteEntries(group) {
-    return this.#run("DELETE FROM entries WHERE group_id = ?", group);
+  deleteEntries(group, to = Number.MAX_SAFE_INTEGER) {
+    return this.#run("DELETE FROM entries WHERE group_id = ? AND seq <= ?", group, to);
   }
   deleteBefore(time) {
     return this.#run("DELETE FROM entries WHERE time < ?", time);
@@ -12277,6 +12639,597 @@ function nativePlatform({ appState, getRandomValues, onNetworkChange, values }) 
     }
   };
 }
+
+// src/notes/splice.ts
+var splitsCharacter = (text, at) => (text.codePointAt(at - 1) ?? 0) > 65535;
+var spliced = (text, { at, deleted, inserted }) => text.slice(0, at) + inserted + text.slice(at + deleted);
+function spliceBetween(before, after, caret = 0) {
+  const shorter = Math.min(before.length, after.length);
+  let [start, end2] = [0, 0];
+  const extendEnd = (most) => {
+    while (end2 < most && before[before.length - 1 - end2] === after[after.length - 1 - end2]) end2++;
+  };
+  if (caret > 0) extendEnd(Math.min(shorter, after.length - caret));
+  while (start < shorter - end2 && before[start] === after[start]) start++;
+  extendEnd(shorter - start);
+  if (splitsCharacter(before, start)) start--;
+  if (splitsCharacter(before, before.length - end2)) end2--;
+  return { at: start, deleted: before.length - end2 - start, inserted: after.slice(start, after.length - end2) };
+}
+function moved(position, splices) {
+  return splices.reduce((now, { at, deleted, inserted }) => now <= at ? now : Math.max(at, now - deleted) + inserted.length, position);
+}
+
+// src/notes/draft.ts
+var TEXT = ["text"];
+var UNSENT_MOST = 16 * 1024;
+var newId = () => hex(randomBytes(8));
+var idNumber = (id) => BigInt(`0x${id}`);
+var toText = (_, value) => value instanceof Uint8Array ? { base64: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join("")) } : value;
+var fromText = (_, value) => value?.base64 === void 0 ? value : Uint8Array.from(atob(value.base64), (letter) => letter.charCodeAt(0));
+var NoteDraft = class {
+  #automerge;
+  #progress;
+  #confirmed;
+  /** With the unconfirmed changes. */
+  #local;
+  #text;
+  /** The position behind the user's last edit. */
+  #caret = 0;
+  /** `kept`: a result of `save`. */
+  constructor(automerge, kept) {
+    const fresh = { generation: 0, known: 0, changedMs: 0, previous: "0", sent: void 0, unsent: [], typed: [], mustReload: false };
+    const { confirmed, ...progress } = { ...fresh, ...JSON.parse(kept ?? "{}", fromText) };
+    this.#automerge = automerge;
+    this.#progress = progress;
+    this.#confirmed = confirmed === void 0 ? automerge.init() : automerge.load(confirmed);
+    [this.#local] = automerge.applyChanges(automerge.clone(this.#confirmed), [...progress.sent?.changes ?? [], ...progress.unsent]);
+    this.#text = progress.typed.reduce(spliced, this.#local.text ?? "");
+  }
+  save() {
+    return JSON.stringify({ ...this.#progress, confirmed: this.#automerge.save(this.#confirmed) }, toText);
+  }
+  get text() {
+    return this.#text;
+  }
+  /** Whether the home has accepted the note. */
+  get exists() {
+    return this.#progress.generation > 0;
+  }
+  get isSaved() {
+    const { sent, unsent, typed } = this.#progress;
+    return sent === void 0 && unsent.length === 0 && typed.length === 0;
+  }
+  edit(splice) {
+    this.#progress.typed.push(splice);
+    this.#text = spliced(this.#text, splice);
+    this.#caret = splice.at + splice.inserted.length;
+  }
+  /** Where the caret of a writer is in the text. Undefined if the draft lacks the character before it. */
+  positionOf(caret) {
+    try {
+      const before = this.#automerge.getCursorPosition(this.#local, TEXT, caret);
+      const position = before + (splitsCharacter(this.#local.text ?? "", before + 1) ? 2 : 1);
+      return Math.min(moved(position, this.#progress.typed), this.#text.length);
+    } catch {
+      return void 0;
+    }
+  }
+  /** The next write. Undefined: there is none, or the note must be read first. */
+  nextWrite() {
+    const progress = this.#progress;
+    if (progress.sent !== void 0) return progress.sent;
+    this.#commit();
+    if (progress.mustReload && !this.exists) this.#rebase(this.#automerge.init());
+    if (progress.mustReload || progress.unsent.length === 0) return void 0;
+    const before = this.#caret - (splitsCharacter(this.#text, this.#caret - 1) ? 2 : 1);
+    const caret = before < 0 ? "" : this.#automerge.getCursor(this.#local, TEXT, before);
+    return progress.sent = { write: newId(), previous: progress.previous, generation: progress.generation, changes: progress.unsent.splice(0), caret };
+  }
+  /** The home has accepted the write. */
+  accepted() {
+    const progress = this.#progress;
+    [this.#confirmed] = this.#automerge.applyChanges(this.#confirmed, progress.sent?.changes ?? []);
+    progress.previous = progress.sent?.write ?? progress.previous;
+    progress.generation ||= 1;
+    progress.sent = void 0;
+  }
+  /** The home has refused the write for good. Its edits stay. */
+  refused(code) {
+    const progress = this.#progress;
+    progress.unsent.unshift(...progress.sent?.changes ?? []);
+    progress.sent = void 0;
+    progress.mustReload ||= code === Code.Conflict || code === Code.TooLarge;
+  }
+  /** What the draft has, for the next `GetNote`. */
+  nextRead() {
+    const { mustReload, generation, known } = this.#progress;
+    return { generation: BigInt(mustReload ? 0 : generation), known };
+  }
+  /** Takes the answer. Returns how the text has changed; undefined if the note must be read again after the open write. */
+  read(skipped, value) {
+    const [progress, automerge] = [this.#progress, this.#automerge];
+    const [generation, count, changedMs] = [Number(value.generation), skipped + value.changes.length, Number(value.changedMs)];
+    const isShorter = generation < progress.generation || generation === progress.generation && count < progress.known;
+    if (isShorter && changedMs > progress.changedMs) progress.mustReload = true;
+    const isOtherHistory = progress.mustReload || generation > progress.generation;
+    if (isOtherHistory && (progress.sent !== void 0 || skipped > 0)) return void 0;
+    if (!isOtherHistory && (isShorter || value.changes.length === 0)) return [];
+    this.#commit();
+    let splices;
+    if (isOtherHistory) {
+      splices = this.#rebase(automerge.applyChanges(automerge.init(), value.changes)[0]);
+    } else {
+      [this.#confirmed] = automerge.applyChanges(this.#confirmed, value.changes);
+      splices = this.#merge(value.changes);
+    }
+    Object.assign(progress, { generation, known: count, changedMs });
+    this.#text = this.#local.text ?? "";
+    this.#caret = Math.min(moved(this.#caret, splices), this.#text.length);
+    return splices;
+  }
+  #commit() {
+    const progress = this.#progress;
+    const typed = progress.typed.splice(0);
+    if (typed.length === 0) return;
+    const [local, changes] = this.#changed(this.#local, (doc) => {
+      for (const { at, deleted, inserted } of typed) this.#automerge.splice(doc, TEXT, at, deleted, inserted);
+    });
+    this.#local = local;
+    progress.unsent.push(...changes);
+    progress.mustReload ||= progress.unsent.reduce((sum, change) => sum + change.length, 0) > UNSENT_MOST && progress.unsent.length > 1;
+  }
+  /** Returns the edited document and its new change, if there is one. */
+  #changed(before, edit) {
+    const after = this.#automerge.change(before, (doc) => {
+      doc.text ??= "";
+      edit(doc);
+    });
+    const change = after === before ? void 0 : this.#automerge.getLastLocalChange(after);
+    return [after, change === void 0 ? [] : [change]];
+  }
+  /** Adds changes of others to the local document. */
+  #merge(changes) {
+    const automerge = this.#automerge;
+    const before = automerge.getHeads(this.#local);
+    [this.#local] = automerge.applyChanges(this.#local, changes);
+    return automerge.diff(this.#local, before, automerge.getHeads(this.#local)).flatMap(({ action, path: [, at], value, length = 1 }) => {
+      if (typeof at !== "number") return [];
+      return action === "del" ? [{ at, deleted: length, inserted: "" }] : action === "splice" ? [{ at, deleted: 0, inserted: String(value) }] : [];
+    });
+  }
+  /**
+   * Continues on another history. What the others have written meanwhile becomes a change of the old one, where automerge
+   * merges it with the unsent edits. The result is one new edit.
+   */
+  #rebase(theirs) {
+    const [progress, automerge] = [this.#progress, this.#automerge];
+    const withText = (doc, text = "") => this.#changed(automerge.clone(doc), (copy) => automerge.updateText(copy, TEXT, text));
+    const splices = this.exists ? this.#merge(withText(this.#confirmed, theirs.text)[1]) : [];
+    [this.#local, progress.unsent] = progress.unsent.length > 0 ? withText(theirs, this.#local.text) : [automerge.clone(theirs), []];
+    this.#confirmed = theirs;
+    progress.mustReload = false;
+    return splices;
+  }
+};
+
+// src/notes/summary.ts
+var WRITING_MS = 15e3;
+var idText = (id) => id.toString(16).padStart(16, "0");
+var writerOf = ({ user, atMs }, nowMs) => ({ user: userIdText(user), until: Date.now() + WRITING_MS - Number(nowMs - atMs) });
+function summaryOf({ id, value }, nowMs) {
+  if (value === void 0 || value.deleted) return void 0;
+  const { title, preview, creator, changedMs, writers } = value;
+  return {
+    id: idText(id),
+    title,
+    preview,
+    creator: userIdText(creator),
+    time: Number(changedMs),
+    isUnsent: false,
+    writers: writers.map((writer) => writerOf(writer, nowMs))
+  };
+}
+
+// src/notes/note.ts
+var WRITE_EVERY_MS = 600;
+var SLOW_MS = 2500;
+var READ_EVERY_MS = 1e4;
+var KEEP_AFTER_MS = 200;
+var sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+var Note = class extends Emitter {
+  group;
+  id;
+  #host;
+  #draft;
+  #ends;
+  #isLoaded;
+  #users = 0;
+  #edits = 0;
+  /** Number of edits that the store has. */
+  #keptEdits = 0;
+  #isEnded = false;
+  #isWriting = false;
+  #isWaiting = false;
+  #isHeld = false;
+  #wantsRead = false;
+  #reading;
+  #keepTimer;
+  #error;
+  #writers = [];
+  /** @internal `Notebook` makes it. */
+  constructor(host, group, id, draft, isLoaded) {
+    super();
+    this.#host = host;
+    this.group = group;
+    this.id = id;
+    this.#draft = draft;
+    this.#isLoaded = isLoaded;
+    const { client } = host;
+    const timer = setInterval(() => this.#users > 0 && this.#read(), READ_EVERY_MS);
+    this.#ends = [
+      () => clearInterval(timer),
+      client.on("notes", (push) => this.#pushed(push)),
+      client.on("welcome", () => this.#begin()),
+      client.on("state", (state) => state === "closed" ? this.#end() : this.emit("change", void 0))
+    ];
+    this.#begin();
+  }
+  /** With the edits that are not sent yet. The first line is the title. */
+  get text() {
+    return this.#draft.text;
+  }
+  get status() {
+    if (this.#error !== void 0) return "refused";
+    if (!this.#isLoaded) return "loading";
+    if (this.#draft.isSaved) return "saved";
+    const waits = this.#isWaiting || this.#host.client.state !== "online";
+    return waits && this.#keptEdits === this.#edits ? "waiting" : "saving";
+  }
+  /** Whether the home of the group has all edits. */
+  get isSaved() {
+    return this.#draft.isSaved;
+  }
+  /** Why the group refuses the note: `too_large` beyond 16 KiB, `target_not_found` if it was deleted. The next edit tries again. */
+  get error() {
+    return this.#error;
+  }
+  /** The members who are writing, this user too, with the position of each one's caret in the text. */
+  get writers() {
+    const writing = this.#writers.filter(({ until }) => until > Date.now());
+    return writing.map(({ user, until, caret }) => ({ user, until, position: this.#draft.positionOf(caret) }));
+  }
+  /** Replaces a part of the text. Needs no connection, but throws until the note is loaded. */
+  edit(splice) {
+    const { at, deleted, inserted } = splice;
+    if (!this.#isLoaded || this.#isEnded) throw new TypeError("the note is not loaded, or closed");
+    if (!(at >= 0 && deleted >= 0 && at + deleted <= this.text.length)) throw new RangeError("the edit lies outside of the text");
+    if (deleted === 0 && inserted === "") return;
+    this.#draft.edit(splice);
+    this.#edits++;
+    this.#error = void 0;
+    this.#keepTimer ??= setTimeout(() => void this.#keep(), KEEP_AFTER_MS);
+    void this.#write();
+    this.emit("change", void 0);
+  }
+  /** Replaces the part between the first and the last difference. */
+  setText(text) {
+    this.edit(spliceBetween(this.text, text));
+  }
+  /** Delays the edits of others, which would end the composition of an input method. */
+  hold(isHeld) {
+    this.#isHeld = isHeld;
+    if (!isHeld && this.#wantsRead) void this.#read();
+  }
+  /** @internal */
+  opened() {
+    this.#users++;
+    return this;
+  }
+  /** Call it once for each `open`. The note still sends its edits. */
+  close() {
+    this.#users--;
+    this.hold(false);
+    void this.#keep();
+    this.#endIfDone();
+  }
+  /** Closes the note for all who have opened it, and forgets the edits that the group lacks. */
+  async discard() {
+    this.#end();
+    await this.#host.keep(void 0);
+  }
+  #begin() {
+    this.#error = void 0;
+    void this.#read();
+    void this.#write();
+  }
+  #pushed({ group, notes }) {
+    if (sameBytes(group, groupIdBytes(this.group)) && notes.some(({ id }) => id === idNumber(this.id))) void this.#read();
+  }
+  /** Reads until no push has come meanwhile. */
+  #read() {
+    this.#wantsRead = true;
+    const readAll = async () => {
+      while (this.#wantsRead && !this.#isHeld && !this.#isEnded) {
+        this.#wantsRead = false;
+        await this.#readOnce().catch((thrown) => {
+          const error = asError(thrown);
+          if (!canSucceedLater(error) && error.code !== Code.UnknownRequest) this.#error = error;
+        });
+        this.emit("change", void 0);
+      }
+    };
+    return this.#reading ??= readAll().finally(() => this.#reading = void 0);
+  }
+  async #readOnce() {
+    if (this.#isLoaded && !this.#draft.exists) return;
+    const value = create(GetNoteSchema, { group: groupIdBytes(this.group), id: idNumber(this.id), ...this.#draft.nextRead() });
+    const { notes: [note], nowMs } = await this.#host.client.request({ case: "getNote", value }, "notes");
+    if (note?.value === void 0 || note.value.deleted) throw FolkmootError.of(Code.TargetNotFound);
+    if (this.#isHeld) return void (this.#wantsRead = true);
+    this.#writers = note.value.writers.map((writer) => ({ ...writerOf(writer, nowMs), caret: writer.caret }));
+    const before = this.text;
+    const splices = this.#draft.read(note.skipped, note.value);
+    if (splices === void 0) return;
+    this.#isLoaded = true;
+    if (this.text !== before) this.emit("text", splices);
+    if (note.value.changes.length > 0) this.#keepTimer ??= setTimeout(() => void this.#keep(), KEEP_AFTER_MS);
+  }
+  async #write() {
+    if (this.#isWriting || this.#draft.isSaved) return;
+    this.#isWriting = true;
+    let [failures, pause4] = [0, WRITE_EVERY_MS];
+    while (!this.#draft.isSaved && this.#error === void 0) {
+      await sleep(pause4);
+      if (this.#isEnded || this.#host.client.state !== "online") break;
+      const slow = setTimeout(() => this.#wait(true), SLOW_MS);
+      try {
+        await this.#writeOnce();
+        [failures, pause4] = [0, WRITE_EVERY_MS];
+        this.#wait(false);
+      } catch (thrown) {
+        const error = asError(thrown);
+        const isOpen = error.code !== Code.Muted && (canSucceedLater(error) || error.code === Code.UnknownRequest);
+        if (!isOpen) this.#draft.refused(error.code);
+        if (!isOpen && error.code !== Code.Conflict) this.#error = error;
+        pause4 = error.retryAfterMs + fullJitter(failures++) * Number(isOpen || failures > 1);
+        this.#wait(isOpen);
+      }
+      clearTimeout(slow);
+      await this.#keep();
+    }
+    this.#isWriting = false;
+    if (this.#users === 0 && (this.#error?.code === Code.NotFound || this.#error?.code === Code.Banned)) await this.discard();
+    this.#endIfDone();
+  }
+  async #writeOnce() {
+    let write = this.#draft.nextWrite();
+    if (write === void 0 && !this.#draft.isSaved) {
+      await this.#read();
+      write = this.#draft.nextWrite();
+    }
+    if (write === void 0) return;
+    await this.#keep();
+    const value = create(WriteNoteSchema, {
+      group: groupIdBytes(this.group),
+      id: idNumber(this.id),
+      generation: BigInt(write.generation),
+      changes: write.changes,
+      write: idNumber(write.write),
+      previous: idNumber(write.previous),
+      caret: write.caret
+    });
+    await this.#host.client.request({ case: "writeNote", value }, "ok");
+    this.#draft.accepted();
+    void this.#read();
+  }
+  #wait(isWaiting) {
+    this.#isWaiting = isWaiting;
+    this.emit("change", void 0);
+  }
+  async #keep() {
+    clearTimeout(this.#keepTimer);
+    this.#keepTimer = void 0;
+    if (this.#isEnded || !this.#isLoaded) return;
+    const edits = this.#edits;
+    await this.#host.keep(this.#draft);
+    this.#keptEdits = Math.max(this.#keptEdits, edits);
+    this.emit("change", void 0);
+  }
+  #endIfDone() {
+    if (this.#users === 0 && !this.#isWriting && this.#draft.isSaved) this.#end();
+  }
+  #end() {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    clearTimeout(this.#keepTimer);
+    for (const end2 of this.#ends) end2();
+    this.#host.ended();
+  }
+};
+
+// src/notes/notebook.ts
+var Notebook = class extends Emitter {
+  #client;
+  #loadAutomerge;
+  #lists = /* @__PURE__ */ new Map();
+  /** The open notes, and those that still send edits. */
+  #notes = /* @__PURE__ */ new Set();
+  /** Make one for each client. It calls `loadAutomerge` when it opens a note, such as `() => import("@automerge/automerge")`. */
+  constructor(client, loadAutomerge) {
+    super();
+    this.#client = client;
+    this.#loadAutomerge = loadAutomerge;
+    client.on("notes", (push) => this.#take(push));
+  }
+  /** The notes of a group as far as they are known, the last changed one first. `refresh` reads them. */
+  list(group) {
+    const all = new Map([...this.#lists.get(group) ?? []].map(([id, { summary }]) => [id, summary]));
+    for (const { id, text } of [...this.#notes].filter((note) => note.group === group && !note.isSaved)) {
+      const [title = "", ...lines] = text.split("\n").filter((line) => line.trim() !== "");
+      all.set(id, { id, creator: "", writers: [], ...all.get(id), title, preview: lines.slice(0, 10).join("\n"), time: Date.now(), isUnsent: true });
+    }
+    return [...all.values()].filter((summary) => summary !== void 0).sort((a, b) => b.time - a.time);
+  }
+  /** Reads the list from the device, and then from the server. It stays up to date while the group is open. */
+  async refresh(group) {
+    const { store } = this.#client;
+    const [kept = "[]"] = this.#lists.has(group) ? [] : (await store?.notes(`list ${group}`))?.values() ?? [];
+    if (!this.#lists.has(group)) this.#lists.set(group, new Map(JSON.parse(kept)));
+    this.emit("list", group);
+    const before = new Map(this.#lists.get(group));
+    const answer = await this.#client.request({ case: "getNotes", value: create(GetNotesSchema, { group: groupIdBytes(group) }) }, "notes");
+    this.#lists.set(group, new Map([...this.#lists.get(group) ?? []].filter(([id, listed]) => before.get(id) !== listed)));
+    this.#take(answer);
+    const list = this.#lists.get(group) ?? /* @__PURE__ */ new Map();
+    void store?.keepNote(`list ${group}`, JSON.stringify([...list]));
+    for (const [id, { summary }] of before) {
+      if (summary !== void 0 && list.get(id)?.summary === void 0) void store?.keepNote(`saved ${group} ${id}`, void 0);
+    }
+  }
+  /** Opens a note, also without a connection if the device has kept it. Close it when the user leaves it. */
+  async open(group, id) {
+    const automerge = await this.#loadAutomerge();
+    await this.resume();
+    const [kept] = (await this.#client.store?.notes(`saved ${group} ${id}`))?.values() ?? [];
+    const known = [...this.#notes].find((note) => note.group === group && note.id === id);
+    return (known ?? this.#add(group, id, new NoteDraft(automerge, kept), kept !== void 0)).opened();
+  }
+  /** Opens an empty note. The group has it after the first edit. */
+  async create(group) {
+    return this.#add(group, newId(), new NoteDraft(await this.#loadAutomerge()), true).opened();
+  }
+  /** Deletes a note for all members. Only its creator and admins can do this. */
+  async delete(group, id) {
+    await this.#client.request({ case: "deleteNote", value: create(DeleteNoteSchema, { group: groupIdBytes(group), id: idNumber(id) }) }, "ok");
+    await Promise.all([...this.#notes].filter((note) => note.group === group && note.id === id).map((note) => note.discard()));
+    const listed = this.#lists.get(group);
+    listed?.set(id, { change: (listed.get(id)?.change ?? 0) + 1, summary: void 0 });
+    this.emit("list", group);
+  }
+  /** Sends the edits that closed tabs and earlier runs have left in the store. Call it when the client starts. */
+  async resume() {
+    const { store } = this.#client;
+    if (store === void 0) return;
+    const adopt = async () => {
+      const living = await livingTabs();
+      for (const [key, kept] of await store.notes("unsent ")) {
+        const [, group = "", id = "", tab] = key.split(" ");
+        if (tab === store.tab || living.some((lock) => lock.endsWith(` tab ${tab}`))) continue;
+        const draft = new NoteDraft(await this.#loadAutomerge(), kept);
+        const ownKey = this.#unsentKey(group, id);
+        await store.keepNote(ownKey, kept);
+        await store.keepNote(key, void 0);
+        this.#add(group, id, draft, true, ownKey);
+      }
+    };
+    await (globalThis.navigator?.locks?.request(`${store.channel} notes`, adopt) ?? adopt());
+  }
+  #unsentKey(group, id) {
+    return `unsent ${group} ${id} ${this.#client.store?.tab} ${newId()}`;
+  }
+  #add(group, id, draft, isLoaded, unsentKey = this.#unsentKey(group, id)) {
+    const { store } = this.#client;
+    const host = {
+      client: this.#client,
+      keep: async (kept) => {
+        this.emit("list", group);
+        if (kept?.isSaved === false) return store?.keepNote(unsentKey, kept.save());
+        await Promise.all([store?.keepNote(`saved ${group} ${id}`, kept?.exists ? kept.save() : void 0), store?.keepNote(unsentKey, void 0)]);
+      },
+      ended: () => {
+        this.#notes.delete(note);
+        this.emit("list", group);
+      }
+    };
+    const note = new Note(host, group, id, draft, isLoaded);
+    this.#notes.add(note);
+    this.emit("list", group);
+    return note;
+  }
+  #take({ group: bytes2, notes, nowMs }) {
+    const group = groupIdText(bytes2);
+    const list = this.#lists.get(group);
+    if (list === void 0) return;
+    for (const note of notes) {
+      const [id, change] = [idText(note.id), Number(note.value?.change ?? 0n)];
+      if (change >= (list.get(id)?.change ?? 0)) list.set(id, { change, summary: summaryOf(note, nowMs) });
+    }
+    this.emit("list", group);
+  }
+};
+
+// src/scheduled.ts
+var Scheduled = class {
+  #client;
+  #group;
+  constructor(client, group) {
+    this.#client = client;
+    this.#group = groupIdBytes(group);
+  }
+  /** The messages of this user in the group, the earliest first. */
+  async list() {
+    const { messages } = await this.#client.request({ case: "getScheduled", value: create(GetScheduledSchema, { group: this.#group }) }, "scheduled");
+    return messages.map(({ id, atMs, body, thread, refused }) => {
+      const { text, fallback, attachments } = fromBinary(ContentSchema, body);
+      return {
+        id,
+        time: Number(atMs),
+        text: fallback ? "" : text,
+        attachments: attachments.map(attachmentOf),
+        thread: Number(thread) || void 0,
+        error: refused === 0 ? void 0 : FolkmootError.of(refused)
+      };
+    });
+  }
+  /**
+   * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
+   * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
+   */
+  async add(post, time, id = newDevice()) {
+    const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0 } = post;
+    const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: void 0, contentKind: kind, data }));
+    const message = { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread) };
+    await this.#client.request({ case: "schedule", value: create(ScheduleSchema, { group: this.#group, message }) }, "ok");
+    return id;
+  }
+  /** Gives a message another time; a past one means now. Rejects with `target_not_found` if it is already sent. */
+  async move(id, time) {
+    await this.#client.request({ case: "reschedule", value: create(RescheduleSchema, { group: this.#group, id, atMs: BigInt(Math.round(time)) }) }, "ok");
+  }
+  /** Rejects like `move`. */
+  async cancel(id) {
+    await this.#client.request({ case: "reschedule", value: create(RescheduleSchema, { group: this.#group, id }) }, "ok");
+  }
+};
+
+// src/stickers.ts
+var stickerPost = ({ name, file }) => ({ text: `:${name}:`, kind: STICKER_KIND, attach: [file] });
+var Stickers = class {
+  #client;
+  #group;
+  constructor(client, group) {
+    this.#client = client;
+    this.#group = groupIdBytes(group);
+  }
+  async list() {
+    const { stickers } = await this.#client.request({ case: "getStickers", value: create(GetStickersSchema, { group: this.#group }) }, "stickers");
+    return stickers.map(({ name, emoji, by, object, type, size, width, height }) => ({ name, isEmoji: emoji, by: userIdText(by), file: attachmentOf(create(AttachmentSchema, { name, object, type, size, width, height })) }));
+  }
+  /**
+   * Adds a picture that this user has uploaded with `group.media`: at most 1 MiB, and 1,024 pixels on each side. A group can
+   * have 200. Rejects with `already_exists` if the name is taken.
+   */
+  async add({ name, isEmoji, file }) {
+    const { object, type, size, width, height } = toWire(file);
+    const value = create(AddStickerSchema, { group: this.#group, sticker: { name, emoji: isEmoji, object, type, size, width, height } });
+    await this.#client.request({ case: "addSticker", value }, "ok");
+  }
+  /** Members remove their own ones, and admins all. Messages with the sticker keep it. */
+  async remove(name) {
+    await this.#client.request({ case: "removeSticker", value: create(RemoveStickerSchema, { group: this.#group, name }) }, "ok");
+  }
+};
 export {
   BrowserStore,
   Code,
@@ -12284,9 +13237,12 @@ export {
   FolkmootError,
   Group,
   LocalCode,
+  Notebook,
   Role,
   Rules,
+  Scheduled,
   SqliteStore,
+  Stickers,
   Upload,
   badge,
   clientMsgIdText,
@@ -12297,11 +13253,14 @@ export {
   hlcMillis,
   messageIdBytes,
   messageIdText,
+  moved,
   nativePlatform,
   newDevice,
   newPushKey,
   openPush,
   pollOf,
+  spliceBetween,
+  stickerPost,
   userIdBytes,
   userIdText
 };

@@ -1,5 +1,6 @@
 import { type AppData } from "./app_data.js";
 import { type Attachment as WireAttachment, type Content } from "./gen/folkmoot/v1/entry_pb.js";
+import type { LinkPreview } from "./link_preview.js";
 import { type NewPoll } from "./polls.js";
 /** A file of a message. `group.media` reads it. */
 export interface Attachment {
@@ -28,13 +29,18 @@ export interface Extras {
     /** How many times the message was forwarded. */
     readonly forwarded: number;
     readonly poll: NewPoll | undefined;
+    readonly preview?: LinkPreview | undefined;
     /** What the message is in your application, such as `shop.order`. */
     readonly contentKind?: string | undefined;
     readonly data?: AppData | undefined;
+    /** The message mentions all members. */
+    readonly mentionsAll?: boolean | undefined;
+    /** The timer of the message, in milliseconds. */
+    readonly keepFor?: number | undefined;
 }
 export declare const NO_EXTRAS: Extras & {
     readonly data: undefined;
 };
 export declare function attachmentOf(wire: WireAttachment): Attachment;
 export declare function toWire(attachment: Attachment): WireAttachment;
-export declare function contentOf(text: string, { attachments, forwarded, poll, contentKind, data }: Extras): Content;
+export declare function contentOf(text: string, { attachments, forwarded, poll, preview, contentKind, data }: Extras): Content;

@@ -6,10 +6,14 @@ import { type EdgeInfo, type Groups, type Unread, type Welcome } from "./gen/fol
 import { Group } from "./group.js";
 import { type ListedGroup, type UnreadCounts } from "./group_lists.js";
 import { type GroupPreview } from "./invites.js";
+import { type LinkPreview } from "./link_preview.js";
 import { Media } from "./media.js";
 import { Meeting, type Place } from "./meetings.js";
+import { type MemberPage, type MemberQuery } from "./members.js";
 import { People } from "./people.js";
+import type { FileData } from "./platform/platform.js";
 import { Push } from "./push.js";
+import { type SearchOptions, type SearchPage } from "./search_pages.js";
 import { type Reply, type ReplyCase, type Request } from "./session.js";
 import type { Store } from "./store/store.js";
 export declare class Folkmoot extends Emitter<ClientEvents> {
@@ -63,12 +67,27 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
      * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere.
      */
     joinBy(link: string, nick?: string, reason?: string): Promise<Group | undefined>;
+    /** Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. */
+    exportData(): Promise<FileData>;
     /** Reads files of a group that need not be open, such as its picture. */
     media(group: string): Media;
+    /** As `group.findMembers`, for a group that need not be open. */
+    findMembers(group: string, wanted?: MemberQuery): Promise<MemberPage>;
+    /**
+     * Asks the server to read a page, for `preview` of a post. Undefined if the page has no preview, or the server cannot or
+     * may not reach it. Rejects with `forbidden` if the operator has turned previews off.
+     */
+    previewLink(url: string): Promise<LinkPreview | undefined>;
     /** Leaves a group and closes it. */
     leaveGroup(id: string): Promise<void>;
     /** Reads all groups of this user, once. `conversations` stays up to date. */
     groups(): Promise<readonly ListedGroup[]>;
+    /**
+     * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000 characters:
+     * words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
+     * `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, the page has only the hits of the store.
+     */
+    search(query: string, options?: SearchOptions): Promise<SearchPage>;
     /** Counts the unread messages in all groups of this user, without fetching them. */
     unreadCounts(): Promise<UnreadCounts>;
     /** One page of `groups` in the form of the protocol: ids are bytes, and numbers `bigint`. The next page begins at `next` of the answer. */

@@ -3,6 +3,7 @@ import type { Carrier } from "./carriers.js";
 import type { ClusterName } from "./edges.js";
 import type { FolkmootError } from "./errors.js";
 import type { EdgeInfo, Welcome } from "./gen/folkmoot/v1/client_pb.js";
+import type { Notes } from "./gen/folkmoot/v1/notes_pb.js";
 import type { Platform } from "./platform/platform.js";
 import type { SocketConstructor } from "./session.js";
 import type { Store } from "./store/store.js";
@@ -78,6 +79,8 @@ export type ClientEvents = {
     edges: readonly EdgeInfo[];
     /** At most one event a second for a group, but a mention of this user is reported at once. */
     bump: Bumped;
+    /** Notes of an open group have changed. `Notebook` listens to this. */
+    notes: Notes;
     /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */
     opened: string;
     error: FolkmootError;

@@ -19,6 +19,8 @@ export interface Conversation extends OwnSettings {
     readonly unread: number;
     /** Number of unread messages that mention this user by name. */
     readonly mentions: number;
+    /** Number of unread messages that mention all members. */
+    readonly mentionsAll?: number | undefined;
     /** Number of users who have asked to join, if this user is an admin. */
     readonly applicants: number;
     /** The newest message. */
@@ -27,6 +29,10 @@ export interface Conversation extends OwnSettings {
     readonly draft: string | undefined;
     /** If the user wants no notifications for a time: its end, in milliseconds since 1970. `muted` is true until then. */
     readonly mutedUntil: number | undefined;
+    /** The folder in which the user keeps it. */
+    readonly folder?: string | undefined;
+    /** The user has marked it as unread. `unread` does not count this. */
+    readonly markedUnread?: boolean | undefined;
 }
 export interface LastLine {
     readonly seq: number;

@@ -2,6 +2,7 @@ import { type EntryHeader, type SealedEntry } from "./gen/folkmoot/v1/entry_pb.j
 import { type AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
 import { type SettingsChange } from "./group_settings.js";
+import { type LinkPreview } from "./link_preview.js";
 import { type Packet } from "./packets.js";
 import { type NewPoll } from "./polls.js";
 /** Length of a chain value, in bytes. */
@@ -33,7 +34,7 @@ export interface Entry {
     readonly nick: string;
     /** Id of the user that the entry acts on; empty if there is none. */
     readonly subject: string;
-    /** The text of a message, action, notice or edit; the nick in a join; the new nick in a rename. */
+    /** The text of a message, action, notice or edit; the nick in a join; the new nick in a rename; the reason of a mute, a ban or slow mode. */
     readonly text: string;
     /** The text only says in words what else the message contains, for clients that do not show it. */
     readonly fallback: boolean;
@@ -41,6 +42,7 @@ export interface Entry {
     readonly contentKind?: string | undefined;
     readonly data?: AppData | undefined;
     readonly attachments: readonly Attachment[];
+    readonly preview?: LinkPreview | undefined;
     /** How many times the message was forwarded. */
     readonly forwarded: number;
     /** The view of the group has the votes. */
@@ -51,6 +53,10 @@ export interface Entry {
     readonly packet: Packet | undefined;
     /** In an entry of the kind "mute": the end of the mute, in milliseconds since 1970. If it has passed, the entry ended a mute. */
     readonly mutedUntil?: number | undefined;
+    /** In an entry of the kind "ban": the end of the ban, if it has one. */
+    readonly bannedUntil?: number | undefined;
+    /** In an entry of the kind "slow": the time between two messages of a member, in milliseconds; 0 ends slow mode. */
+    readonly slowMode?: number | undefined;
     /** The content was erased; only its hash remains. */
     readonly erased: boolean;
     /** Ids of the mentioned users. */

@@ -52,6 +52,8 @@ export declare class Group extends Emitter<GroupEvents> {
     get tentative(): readonly Entry[];
     /** How far users have read, by user id. */
     get cursors(): ReadonlyMap<string, Cursor>;
+    /** The last message that has reached a device of each user, in groups of up to 20. `cursors` can be further. */
+    get delivered(): ReadonlyMap<string, number>;
     /** Members by user id. In groups with more than 2,000 members, these are only some of them: use `findMembers`. */
     get members(): ReadonlyMap<string, Member>;
     /** Number of members; undefined until the client knows it. */
@@ -76,8 +78,10 @@ export declare class Group extends Emitter<GroupEvents> {
     send(text: string, options?: {
         action?: boolean;
         mentions?: readonly string[];
+        mentionsAll?: boolean;
         replyTo?: number;
         thread?: number;
+        keepFor?: number | undefined;
     }): Outgoing;
     /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
     commands(): Promise<readonly SlashCommand[]>;
@@ -143,6 +147,8 @@ export declare class Group extends Emitter<GroupEvents> {
     thread(root: number, wanted?: ThreadQuery): Promise<ThreadPage>;
     /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
     message(seq: number): Promise<Message | undefined>;
+    /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
+    around(seq: number, reach?: number): Promise<readonly Message[]>;
     /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
     settings(): Promise<GroupSettings>;
     /** The settings as this client knows them; undefined before `settings()`. */
@@ -156,10 +162,13 @@ export declare class Group extends Emitter<GroupEvents> {
     /**
      * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
      * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
+     * `folder` has at most 32 characters; an empty one takes the group out of its folder.
      */
-    setOwn({ mutedFor, ...wanted }: Partial<OwnSettings> & {
-        readonly mutedFor?: number;
-    }): Promise<void>;
+    setOwn({ mutedFor, folder, markedUnread, ...wanted }: Partial<OwnSettings & {
+        mutedFor: number;
+        folder: string;
+        markedUnread: boolean;
+    }>): Promise<void>;
     /** Loads older entries. Returns whether there may be more. Rejects with a FolkmootError. */
     loadOlder(limit?: number): Promise<boolean>;
     /**

@@ -26,6 +26,8 @@ export interface GroupSettings {
     readonly announcement: string;
     /** Seqs of the pinned messages, ascending. */
     readonly pins: readonly number[];
+    /** The time between two messages of a member, in milliseconds; 0: no slow mode. `group.moderation` sets it. */
+    readonly slowMode: number;
     /** Whether every user can join. */
     readonly open: boolean;
     readonly memberCap: number;
@@ -34,6 +36,10 @@ export interface GroupSettings {
     /** Number of users who wait for an answer of the admins: `group.invites.applicants` reads them. */
     readonly applicants: number;
     readonly rules: Rules;
+    /** The age at which the group deletes messages, in milliseconds; 0: at none. The limits of the operator come first. */
+    readonly keepFor?: number | undefined;
+    /** The group keeps only this many of its newest messages; 0: any number. */
+    readonly keepMessages?: number | undefined;
     /** Id of the picture's file, which `group.media` reads. */
     readonly picture: string | undefined;
     /** Your own data: `group.setData`. */
@@ -67,10 +73,14 @@ export interface SettingsChange {
     /** If the group has more members, they stay. */
     readonly memberCap?: number | undefined;
     readonly rules?: Rules | undefined;
+    /** Deletes messages of this age in milliseconds, also those that the group has now; 0: keeps them. In a direct group, both members set it. */
+    readonly keepFor?: number | undefined;
+    /** Keeps only this many of the newest messages; 0: any number. */
+    readonly keepMessages?: number | undefined;
 }
-export declare function changeToWire({ since, pin, unpin, rules, picture, ...texts }: SettingsChange): WireChange;
+export declare function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }: SettingsChange): WireChange;
 /** The change in an entry. */
-export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture }: WireChange): SettingsChange;
+export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages }: WireChange): SettingsChange;
 /** Keeps the settings of one group up to date, once somebody has asked for them. */
 export declare class LiveSettings {
     #private;

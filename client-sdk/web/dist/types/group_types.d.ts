@@ -4,6 +4,7 @@ import type { Attachment } from "./attachments.js";
 import type { Entry } from "./entry.js";
 import type { FolkmootError } from "./errors.js";
 import type { GroupSettings } from "./group_settings.js";
+import type { LinkPreview } from "./link_preview.js";
 import type { MediaKeys } from "./media.js";
 import type { Outgoing } from "./outbox.js";
 import type { Own } from "./own.js";
@@ -34,6 +35,7 @@ export type GroupEvents = {
     tentative: readonly Entry[];
     /** The log has a new newest entry. */
     head: GroupHead;
+    /** Somebody has read more, or `delivered` has changed. */
     cursors: ReadonlyMap<string, Cursor>;
     members: ReadonlyMap<string, Member>;
     /** The watched users who are online. */
@@ -56,8 +58,14 @@ export interface Post {
     /** Files that this user has uploaded with `group.media`: at most 10. */
     readonly attach?: readonly Attachment[];
     readonly poll?: NewPoll;
+    /** From `client.previewLink`, for a link in the text. */
+    readonly preview?: LinkPreview | undefined;
     /** User ids. */
     readonly mentions?: readonly string[];
+    /** Mentions all members. Only admins can do this. */
+    readonly mentionsAll?: boolean;
+    /** The message disappears this long after its commit, on the servers and on all devices: 1 second to 100 years, in milliseconds. */
+    readonly keepFor?: number | undefined;
     /** Seq of the message that this one answers. */
     readonly replyTo?: number;
     /** Seq of the first message of its thread. */

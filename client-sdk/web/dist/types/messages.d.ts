@@ -1,3 +1,4 @@
+import { type Messages } from "./gen/folkmoot/v1/client_pb.js";
 import type { Session } from "./session.js";
 import { type Message } from "./view.js";
 /** Selects replies in a thread. */
@@ -13,6 +14,8 @@ export interface ThreadPage {
     /** Whether the thread has earlier replies. */
     readonly more: boolean;
 }
+/** The messages of an answer with their latest edits and recalls. */
+export declare function messagesOf({ entries, changes }: Pick<Messages, "entries" | "changes">): readonly Message[];
 export declare function readThread(session: Session, group: Uint8Array, thread: number, { before, limit }: ThreadQuery): Promise<ThreadPage>;
 /** At most 100 messages, oldest first. Those that the user cannot see are missing. */
 export declare function readMessages(session: Session, group: Uint8Array, seqs: readonly number[]): Promise<readonly Message[]>;

@@ -1,32 +1,47 @@
 import { type AppData } from "./app_data.js";
 import { type Role } from "./gen/folkmoot/v1/entry_pb.js";
+import type { LinkPreview } from "./link_preview.js";
 import type { Session } from "./session.js";
+/** A page of banned users. */
+export interface BanPage {
+    /** `until` is in milliseconds since 1970; undefined: the ban has no end. */
+    readonly bans: readonly {
+        readonly user: string;
+        readonly nick: string;
+        readonly until: number | undefined;
+    }[];
+    /** The `page` of the next call; undefined on the last page. */
+    readonly next: Uint8Array | undefined;
+}
 /** Each command is sent once. It returns the seq of its entry. */
 export declare class Moderation {
     #private;
     /** `Group` makes it. `session` throws while the client is disconnected. */
     constructor(group: Uint8Array, session: () => Session);
-    /** Replaces text, kind and data of a message of this user. What you leave out, the message no longer has. */
-    edit(seq: number, text: string, { kind, data }?: {
+    /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
+    edit(seq: number, text: string, { kind, data, preview }?: {
         readonly kind?: string | undefined;
         readonly data?: AppData | undefined;
+        readonly preview?: LinkPreview | undefined;
     }): Promise<number>;
     /** Recalls a message of this user. Admins can recall the messages of all members. */
     recall(seq: number): Promise<number>;
     /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
     setRole(user: string, role: Role): Promise<number>;
-    /** Stops a member from sending messages until this time. */
-    mute(user: string, until: Date): Promise<number>;
+    /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
+    mute(user: string, until: Date, reason?: string): Promise<number>;
     /** Adds a user with this nick, even if the group is closed. */
     add(user: string, nick: string): Promise<number>;
     /** Removes a member, who can join again if the group is open. */
     remove(user: string): Promise<number>;
-    /** Removes a member, who cannot join again until `unban`. */
-    ban(user: string): Promise<number>;
+    /** Removes a member, who cannot join again before `until`, or before `unban`. */
+    ban(user: string, until?: Date, reason?: string): Promise<number>;
     /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
     unban(user: string): Promise<number>;
+    /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
+    bans(page?: Uint8Array): Promise<BanPage>;
     /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
-    setSlowMode(ms: number): Promise<number>;
+    setSlowMode(ms: number, reason?: string): Promise<number>;
     /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
     dissolve(): Promise<number>;
 }

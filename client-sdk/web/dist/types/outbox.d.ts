@@ -22,6 +22,8 @@ export interface Outgoing extends Extras {
     readonly seq: number | undefined;
     /** Set when the message has failed. */
     readonly error: FolkmootError | undefined;
+    /** Why the server has last put the message off, such as a full disk. The client tries again while the state is "sending". */
+    readonly delayedBy?: FolkmootError;
     /** Resolves with the seq of the committed message, or with 0 if a bot got it as a command. Rejects if the message fails; `retry` sets a new promise. */
     readonly done: Promise<number>;
 }
@@ -67,7 +69,7 @@ export declare class Outbox {
     /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
     add(text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras?: Extras): Outgoing;
     /** Takes over a message from an earlier visit, in their order. */
-    restore({ id, text, action, mentions, replyTo, thread, attachments, forwarded, poll, contentKind, data, clientMsgId, error }: KeptMessage): void;
+    restore({ id, text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }: KeptMessage): void;
     /** Sends a failed message again. */
     retry(outgoing: Outgoing): void;
     /** Removes a failed message. */

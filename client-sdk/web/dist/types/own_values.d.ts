@@ -31,6 +31,8 @@ export interface Kept {
     readonly hidden: readonly Range[];
     readonly notices: readonly Notice[];
     readonly mutedUntil: number;
+    readonly folder?: string | undefined;
+    readonly markedUnread?: boolean | undefined;
 }
 export declare function keptOf({ group, value }: OwnState): [string, Kept];
 /** Whether the user has deleted this entry. */

@@ -18,6 +18,8 @@ export interface Details {
     readonly status: string;
     /** Your own data. Only your server can change it. */
     readonly data: AppData | undefined;
+    /** Set if the user has turned receipts off. Users learn this only of themselves. */
+    readonly hidesReceipts?: true;
 }
 export declare class People {
     #private;
@@ -34,10 +36,17 @@ export declare class People {
     details(users: readonly string[]): Promise<ReadonlyMap<string, Details>>;
     /** Returns the address of the picture of a user, for an `img`. It is valid for half an hour, or until the user changes the picture. */
     pictureUrl(user: string, picture: string): Promise<string>;
+    /** Reads the picture of a user. */
+    readPicture(user: string, picture: string): Promise<FileData>;
     /** Uploads a picture, which all users then see as that of this user; null removes it. */
     setPicture(file: FileData | null): Promise<void>;
     /** Sets the status of this user: a line of at most 140 characters. */
     setStatus(status: string): Promise<void>;
+    /**
+     * Turns receipts on or off, for all devices. While they are off, others do not learn what has reached this user and
+     * what this user has read, and this user does not learn it of them.
+     */
+    setReceipts(on: boolean): Promise<void>;
     /** Finds a user by the id that your application uses: the `sub` of its tokens. */
     find(subject: string): Promise<FoundUser | undefined>;
     /** Sets what other users see of this user. */

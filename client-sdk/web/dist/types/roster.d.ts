@@ -25,6 +25,7 @@ export declare const stateOf: (authority: MemberAuthority | undefined) => Pick<M
 export declare class Roster {
     #private;
     readonly cursors: Map<string, Cursor>;
+    readonly delivered: Map<string, number>;
     readonly members: Map<string, Member>;
     /** Number of members: from the group's row and the later entries. */
     get count(): number | undefined;

@@ -3,6 +3,7 @@ import type { AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
 import { Emitter } from "./emitter.js";
 import type { Entry, EntryKind } from "./entry.js";
+import type { LinkPreview } from "./link_preview.js";
 import type { Outgoing } from "./outbox.js";
 import { type Packet } from "./packets.js";
 import { type Poll } from "./polls.js";
@@ -26,6 +27,8 @@ export interface Message {
     /** Your own data. Every member can send any data: check it before you use it. */
     readonly data?: AppData | undefined;
     readonly attachments: readonly Attachment[];
+    /** The preview of a link in the text. */
+    readonly preview?: LinkPreview | undefined;
     /** How many times the message was forwarded. */
     readonly forwarded: number;
     readonly poll: Poll | undefined;
@@ -34,6 +37,8 @@ export interface Message {
     /** Seq of the latest edit. */
     readonly edited: number | undefined;
     readonly recalled: boolean;
+    /** When the timer of the message ends, in milliseconds since 1970. The period of the group may end earlier. */
+    readonly disappears?: number | undefined;
     /** Seq of the message that this one answers. Read that message with `get`: it may have changed. */
     readonly replyTo: number | undefined;
     /** Seq of the first message of the thread. */
@@ -71,6 +76,10 @@ export type Change =
 /** The user has deleted messages, on any device: the view no longer has them. */
  | {
     readonly kind: "hidden";
+}
+/** Messages have expired: the view no longer has them. Applications with a store of their own delete them there too. */
+ | {
+    readonly kind: "expired";
 }
 /** There are other unsent messages, or one of them has another state. */
  | {

@@ -14,13 +14,19 @@ import type { CredentialsValue, SessionsValue } from "./accounts_pb.ts";
 import { file_folkmoot_v1_accounts } from "./accounts_pb.ts";
 import type { PushValue } from "./push_pb.ts";
 import { file_folkmoot_v1_push } from "./push_pb.ts";
+import type { NoteValue } from "./notes_pb.ts";
+import { file_folkmoot_v1_notes } from "./notes_pb.ts";
+import type { ScheduledValue } from "./scheduled_pb.ts";
+import { file_folkmoot_v1_scheduled } from "./scheduled_pb.ts";
+import type { StickersValue } from "./stickers_pb.ts";
+import { file_folkmoot_v1_stickers } from "./stickers_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file folkmoot/v1/entry.proto.
  */
 export const file_folkmoot_v1_entry: GenFile = /*@__PURE__*/
-  fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIswDCgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GBQgASgMEg0KBWhvbGRzGBYgASgNEhAKCGtleV9uYW1lGBcgASgJEhQKDHdlYmhvb2tfbmFtZRgYIAEoCSIpCghNZW50aW9ucxINCgVuYW1lZBgBIAMoDBIOCgZ0b19hbGwYAiADKAwiWwoLU2VhbGVkRW50cnkSDgoGaGVhZGVyGAEgASgMEgwKBHNhbHQYAiABKAwSDAoEYm9keRgDIAEoDBIRCglib2R5X2hhc2gYBCABKAwSDQoFY2hhaW4YBSABKAwizAEKB0NvbnRlbnQSDAoEdGV4dBgBIAEoCRIQCghmYWxsYmFjaxgCIAEoCBIsCgthdHRhY2htZW50cxgDIAMoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoJZm9yd2FyZGVkGAQgASgNEh8KBHBvbGwYBSABKAsyES5mb2xrbW9vdC52MS5Qb2xsEiMKBnBhY2tldBgGIAEoCzITLmZvbGttb290LnYxLlBhY2tldBIMCgRraW5kGAcgASgJEgwKBGRhdGEYCCABKAkiSAoGUGFja2V0EhAKCGdyZWV0aW5nGAEgASgJEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCCJbCgtQYWNrZXRSdWxlcxIKCgJpZBgBIAEoDBINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgSEgoKZW5kc19hdF9tcxgFIAEoBCJjCgRQb2xsEhAKCHF1ZXN0aW9uGAEgASgJEg8KB29wdGlvbnMYAiADKAkSDwoHc2V2ZXJhbBgDIAEoCBIRCglhbm9ueW1vdXMYBCABKAgSFAoMY2xvc2VzX2F0X21zGAUgASgEIlYKCVBvbGxSdWxlcxIPCgdvcHRpb25zGAEgASgNEg8KB3NldmVyYWwYAiABKAgSEQoJYW5vbnltb3VzGAMgASgIEhQKDGNsb3Nlc19hdF9tcxgEIAEoBCKyAQoKQXR0YWNobWVudBIOCgZvYmplY3QYASABKAwSDAoEdHlwZRgCIAEoCRIMCgRuYW1lGAMgASgJEgwKBHNpemUYBCABKAQSDQoFd2lkdGgYBSABKA0SDgoGaGVpZ2h0GAYgASgNEhEKCXRodW1iaGFzaBgHIAEoDBITCgtkdXJhdGlvbl9tcxgIIAEoDRIQCgh3YXZlZm9ybRgJIAEoDBIRCgl0aHVtYm5haWwYCiABKAwiJgoISm9pbkJvZHkSDAoEbmljaxgBIAEoCRIMCgRyb2xlGAIgASgNIiYKClJlbmFtZUJvZHkSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCSKLAQoKQ3JlYXRlQm9keRIkCgRraW5kGAEgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEgwKBG5hbWUYAiABKAkSEgoKbWVtYmVyX2NhcBgDIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgEIAEoCBIMCgRuaWNrGAUgASgJEgwKBG9wZW4YBiABKAgiGAoIUm9sZUJvZHkSDAoEcm9sZRgBIAEoDSIcCghNdXRlQm9keRIQCgh1bnRpbF9tcxgBIAEoBCIfCghTbG93Qm9keRITCgtpbnRlcnZhbF9tcxgBIAEoBCJTCgtQcm9maWxlQm9keRIPCgdjaGFuZ2VzGAEgAygMEi0KCHNldHRpbmdzGAIgASgLMhsuZm9sa21vb3QudjEuU2V0dGluZ3NDaGFuZ2VKBAgDEAQiKwoNR3JvdXBEYXRhQm9keRIRCgRkYXRhGAMgASgJSACIAQFCBwoFX2RhdGEixgIKDlNldHRpbmdzQ2hhbmdlEhEKBG5hbWUYASABKAlIAIgBARISCgV0b3BpYxgCIAEoCUgBiAEBEhkKDGFubm91bmNlbWVudBgDIAEoCUgCiAEBEhwKFGFubm91bmNlbWVudF92ZXJzaW9uGAQgASgMEgsKA3BpbhgFIAEoBBINCgV1bnBpbhgGIAEoBBIoCgdwaWN0dXJlGAogASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCgRvcGVuGAcgASgISAOIAQESFwoKbWVtYmVyX2NhcBgIIAEoDUgEiAEBEiYKBXJ1bGVzGAkgASgLMhcuZm9sa21vb3QudjEuR3JvdXBSdWxlc0IHCgVfbmFtZUIICgZfdG9waWNCDwoNX2Fubm91bmNlbWVudEIHCgVfb3BlbkINCgtfbWVtYmVyX2NhcCJoCgpHcm91cFJ1bGVzEhMKC2FkbWluc19wb3N0GAEgASgIEhMKC21lbWJlcnNfYWRkGAIgASgIEhYKDmVkaXRfd2l0aGluX21zGAMgASgEEhgKEHJlY2FsbF93aXRoaW5fbXMYBCABKAQicQoKTGlzdGVkQm9keRINCgVncm91cBgBIAEoDBIOCgZsaXN0ZWQYAiABKAgSEgoKc291cmNlX3NlcRgDIAEoBBIMCgRuYW1lGAQgASgJEhQKDHNvdXJjZV9xdWlldBgFIAEoBBIMCgRwZWVyGAYgASgMIiIKBkNvdmVycxIMCgRmcm9tGAEgASgEEgoKAnRvGAIgASgEIjIKBUZsb29yEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBINCgVjaGFpbhgDIAEoDCKFAgoESGVhZBILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEg0KBWNoYWluGAMgASgMEg0KBWNvdW50GAQgASgEEg4KBmF0X2FsbBgFIAEoBBIhCgVlcG9jaBgGIAEoCzISLmZvbGttb290LnYxLkVwb2NoEiEKBWZsb29yGAcgASgLMhIuZm9sa21vb3QudjEuRmxvb3ISDwoHdmVyc2lvbhgIIAEoBBITCgtyb3dzX2RpZ2VzdBgJIAEoDBISCgpyb3dzX2NvdW50GAogASgEEhIKCnRvbWJzdG9uZXMYCyABKAQSIQoFc3RhcnQYDCABKAsyEi5mb2xrbW9vdC52MS5GbG9vciI5CgtDdXJzb3JWYWx1ZRILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDgoGYXRfYWxsGAMgASgEIvgBCg9NZW1iZXJBdXRob3JpdHkSCwoDc2VxGAEgASgEEikKBnN0YXR1cxgCIAEoDjIZLmZvbGttb290LnYxLk1lbWJlclN0YXR1cxIfCgRyb2xlGAMgASgOMhEuZm9sa21vb3QudjEuUm9sZRIWCg5tdXRlZF91bnRpbF9tcxgEIAEoBBIUCgx2aXNpYmxlX2Zyb20YBSABKAQSDQoFcXVpZXQYBiABKAQSEwoLY3Vyc29yX2Jhc2UYByABKAQSEQoJcG9zdGVkX21zGAggASgEEhMKC2NoYW5nZWRfc2VxGAkgASgEEhIKCm9ubHlfYWRkZWQYCiABKAgijgEKCk1lbWJlclNlbGYSCwoDaGxjGAEgASgGEgwKBG5vZGUYAiABKA0SDAoEbmljaxgDIAEoCRINCgVtdXRlZBgEIAEoCBIOCgZwaW5uZWQYBSABKAgSDgoGaGlkZGVuGAYgASgIEigKBm5vdGlmeRgHIAEoDjIYLmZvbGttb290LnYxLk5vdGlmeUFib3V0ImUKC01lbWJlclZhbHVlEi8KCWF1dGhvcml0eRgBIAEoCzIcLmZvbGttb290LnYxLk1lbWJlckF1dGhvcml0eRIlCgRzZWxmGAIgASgLMhcuZm9sa21vb3QudjEuTWVtYmVyU2VsZiK9AgoKR3JvdXBWYWx1ZRILCgNzZXEYASABKAQSJAoEa2luZBgCIAEoDjIWLmZvbGttb290LnYxLkdyb3VwS2luZBIRCglkaXNzb2x2ZWQYAyABKAgSEgoKbWVtYmVyX2NhcBgEIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgFIAEoCBIMCgRvcGVuGAYgASgIEhQKDG1lbWJlcl9jb3VudBgHIAEoDRIMCgRuYW1lGAggASgJEg0KBW93bmVyGAkgASgMEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB3BpY3R1cmUYDSABKAwSEgoKYXBwbGljYW50cxgOIAEoDRIMCgRkYXRhGA8gASgJIkQKDEludml0ZXNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJAoHaW52aXRlcxgCIAMoCzITLmZvbGttb290LnYxLkludml0ZSKEAQoGSW52aXRlEg4KBnNlY3JldBgBIAEoDBIMCgR1c2VyGAIgASgMEgoKAmJ5GAMgASgMEhAKCHVudGlsX21zGAQgASgEEgwKBHVzZXMYBSABKA0SDAoEdXNlZBgGIAEoDRIQCghhcHByb3ZhbBgHIAEoCBIQCghhY2NvdW50cxgIIAEoCCJZCglCb3RzVmFsdWUSDgoGY2hhbmdlGAEgASgEEi4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rEgwKBGJvdHMYAyADKAkiTQoPSW5jb21pbmdXZWJob29rEgwKBGhhc2gYASABKAwSDAoEbmFtZRgCIAEoCRIKCgJieRgDIAEoDBISCgpjcmVhdGVkX21zGAQgASgEImsKDkFwcGxpY2FudFZhbHVlEgsKA3NlcRgBIAEoBBINCgVxdWlldBgCIAEoBBINCgV3YWl0cxgDIAEoCBIMCgRuYW1lGAQgASgJEg4KBnJlYXNvbhgFIAEoCRIQCghhc2tlZF9tcxgGIAEoBCJVCgtMaXN0ZWRWYWx1ZRISCgpzb3VyY2Vfc2VxGAEgASgEEg4KBmxpc3RlZBgCIAEoCBIMCgRuYW1lGAMgASgJEhQKDHNvdXJjZV9xdWlldBgEIAEoBCKOAgoLUGVyc29uVmFsdWUSCwoDaGxjGAEgASgGEgwKBG5vZGUYAiABKA0SDAoEbmFtZRgDIAEoCRIOCgZjaG9zZW4YBCABKAgSEAoIdW5saXN0ZWQYBSABKAgSFAoMZnJpZW5kc19vbmx5GAYgASgIEhAKCGRpc2FibGVkGAcgASgIEhUKDXNpZ25lZF9vdXRfbXMYCCABKAQSCwoDc3ViGAkgASgJEg8KB3BpY3R1cmUYCiABKAwSEwoLcGljdHVyZV9obGMYCyABKAYSDgoGc3RhdHVzGAwgASgJEhIKCnN0YXR1c19obGMYDSABKAYSDAoEZGF0YRgOIAEoCRIQCghkYXRhX2hsYxgPIAEoBiKAAgoMQ29udGFjdFZhbHVlEg8KB2NoYW5nZWQYASABKAYSJgoEbWluZRgCIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEigKBnRoZWlycxgDIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEhAKCGFuc3dlcmVkGAQgASgGEg4KBnJlbWFyaxgFIAEoCRISCgpyZW1hcmtfaGxjGAYgASgGEg8KB2Jsb2NrZWQYByABKAgSEwoLYmxvY2tlZF9obGMYCCABKAYSMQoLaW52aXRhdGlvbnMYCSADKAsyHC5mb2xrbW9vdC52MS5JbnZpdGF0aW9uVmFsdWUiUAoPSW52aXRhdGlvblZhbHVlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSEAoIdW50aWxfbXMYAyABKAQSDgoGY2hhbmdlGAQgASgEIlQKC0NvbnRhY3RIYWxmEgsKA2hsYxgBIAEoBhINCgV3YW50cxgCIAEoCBIMCgR0ZXh0GAMgASgJEgwKBG5hbWUYBCABKAkSDQoFZW5kZWQYBSABKAYivQEKCE93blZhbHVlEg8KB2NoYW5nZWQYASABKAYSDQoFZHJhZnQYAiABKAkSDwoHZHJhZnRlZBgDIAEoBhIoCgZoaWRkZW4YBCADKAsyGC5mb2xrbW9vdC52MS5IaWRkZW5SYW5nZRIrCgdub3RpY2VzGAUgAygLMhouZm9sa21vb3QudjEuUHJpdmF0ZU5vdGljZRIWCg5tdXRlZF91bnRpbF9tcxgGIAEoBBIRCgltdXRlZF9obGMYByABKAYiSgoLSGlkZGVuUmFuZ2USDAoEZnJvbRgBIAEoBBIMCgRtb3JlGAIgASgEEg4KBmJlZm9yZRgDIAEoBBIPCgdjb3VudGVkGAQgASgEIncKDVByaXZhdGVOb3RpY2USCgoCaWQYASABKAwSDgoGc2VuZGVyGAIgASgMEgwKBHRleHQYAyABKAkSDgoGYmVoaW5kGAQgASgEEg0KBWF0X21zGAUgASgEEhAKCHVudGlsX21zGAYgASgEEgsKA2JvdBgHIAEoCSKsAQoOUmVhY3Rpb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEioKBmNvdW50cxgCIAMoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uQ291bnQSDgoGY2xvc2VkGAMgASgIEiQKBHBvbGwYBCABKAsyFi5mb2xrbW9vdC52MS5Qb2xsVmFsdWUSKAoGcGFja2V0GAUgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUimwEKC1BhY2tldFZhbHVlEicKBXJ1bGVzGAEgASgLMhguZm9sa21vb3QudjEuUGFja2V0UnVsZXMSJwoFc3RhdGUYAiABKA4yGC5mb2xrbW9vdC52MS5QYWNrZXRTdGF0ZRINCgV0YWtlbhgDIAEoDRITCgt0YWtlbl9jZW50cxgEIAEoBBIWCg5yZXR1cm5lZF9jZW50cxgFIAEoBCJhCglQb2xsVmFsdWUSJQoFcnVsZXMYASABKAsyFi5mb2xrbW9vdC52MS5Qb2xsUnVsZXMSDQoFdm90ZXMYAiADKAQSDgoGdm90ZXJzGAMgASgEEg4KBmNsb3NlZBgEIAEoCCJACgVUYWtlbhINCgVjZW50cxgBIAEoBBIoCgZwYWNrZXQYAiABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSItCg1SZWFjdGlvbkNvdW50Eg0KBWVtb2ppGAEgASgJEg0KBWNvdW50GAIgASgEIpcBCg1SZWFjdGlvblZhbHVlEg4KBmNoYW5nZRgBIAEoBBIoCglyZWFjdGlvbnMYAiADKAsyFS5mb2xrbW9vdC52MS5SZWFjdGlvbhIPCgdjaG9pY2VzGAMgAygNEhEKCXZvdGVkX2hsYxgEIAEoBhITCgtzaGFyZV9jZW50cxgFIAEoBBITCgtzaGFyZV9hdF9tcxgGIAEoBCJPCgxBY2NvdW50VmFsdWUSDgoGY2hhbmdlGAEgASgEEg0KBWNlbnRzGAIgASgEEiAKBWhvbGRzGAMgAygLMhEuZm9sa21vb3QudjEuSG9sZCI5CgRIb2xkEg4KBnBhY2tldBgBIAEoDBINCgVjZW50cxgCIAEoBBISCgplbmRzX2F0X21zGAMgASgEIiwKDFBheW1lbnRWYWx1ZRINCgVjZW50cxgBIAEoBBINCgVhdF9tcxgCIAEoBCI3CghSZWFjdGlvbhINCgVlbW9qaRgBIAEoCRILCgNobGMYAiABKAYSDwoHcmVtb3ZlZBgDIAEoCCKwBgoDUm93EgsKA2tleRgBIAEoDBIoCgVncm91cBgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWVIABIqCgZtZW1iZXIYAyABKAsyGC5mb2xrbW9vdC52MS5NZW1iZXJWYWx1ZUgAEioKBmN1cnNvchgEIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlSAASEQoHcHJvZmlsZRgFIAEoDEgAEioKBmxpc3RlZBgGIAEoCzIYLmZvbGttb290LnYxLkxpc3RlZFZhbHVlSAASKgoGcGVyc29uGAcgASgLMhguZm9sa21vb3QudjEuUGVyc29uVmFsdWVIABIsCgdjb250YWN0GAggASgLMhkuZm9sa21vb3QudjEuQ29udGFjdFZhbHVlSAASJAoDb3duGAkgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWVIABIwCglyZWFjdGlvbnMYCiABKAsyGy5mb2xrbW9vdC52MS5SZWFjdGlvbnNWYWx1ZUgAEi4KCHJlYWN0aW9uGAsgASgLMhouZm9sa21vb3QudjEuUmVhY3Rpb25WYWx1ZUgAEiwKB2FjY291bnQYDCABKAsyGS5mb2xrbW9vdC52MS5BY2NvdW50VmFsdWVIABIsCgdwYXltZW50GA0gASgLMhkuZm9sa21vb3QudjEuUGF5bWVudFZhbHVlSAASLAoHaW52aXRlcxgOIAEoCzIZLmZvbGttb290LnYxLkludml0ZXNWYWx1ZUgAEjAKCWFwcGxpY2FudBgPIAEoCzIbLmZvbGttb290LnYxLkFwcGxpY2FudFZhbHVlSAASJgoEcHVzaBgQIAEoCzIWLmZvbGttb290LnYxLlB1c2hWYWx1ZUgAEiYKBGJvdHMYESABKAsyFi5mb2xrbW9vdC52MS5Cb3RzVmFsdWVIABI0CgtjcmVkZW50aWFscxgSIAEoCzIdLmZvbGttb290LnYxLkNyZWRlbnRpYWxzVmFsdWVIABIuCghzZXNzaW9ucxgTIAEoCzIaLmZvbGttb290LnYxLlNlc3Npb25zVmFsdWVIAEIHCgV2YWx1ZSI0CglUb21ic3RvbmUSCwoDa2V5GAEgASgMEgsKA3NlcRgCIAEoBBINCgVxdWlldBgDIAEoBCrKAgoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASEAoMS0lORF9NRVNTQUdFEAESDwoLS0lORF9BQ1RJT04QAhINCglLSU5EX0pPSU4QAxIOCgpLSU5EX0xFQVZFEAQSDwoLS0lORF9SRU5BTUUQBRIPCgtLSU5EX05PVElDRRAGEg8KC0tJTkRfQ1JFQVRFEAcSDQoJS0lORF9ST0xFEAgSDQoJS0lORF9NVVRFEAkSDAoIS0lORF9CQU4QChIOCgpLSU5EX1VOQkFOEAsSEAoMS0lORF9QUk9GSUxFEAwSDQoJS0lORF9FRElUEA0SDwoLS0lORF9SRUNBTEwQDhIRCg1LSU5EX0RJU1NPTFZFEA8SDwoLS0lORF9MSVNURUQQEBINCglLSU5EX1NMT1cQESIECBIQEiIECBMQEyIECBkQGSIECBoQGiopCgZDaXBoZXISDwoLQ0lQSEVSX05PTkUQABIOCgpDSVBIRVJfTUxTEAEqaQoJR3JvdXBLaW5kEhoKFkdST1VQX0tJTkRfVU5TUEVDSUZJRUQQABIUChBHUk9VUF9LSU5EX0dST1VQEAESFQoRR1JPVVBfS0lORF9ESVJFQ1QQAhITCg9HUk9VUF9LSU5EX1NFTEYQAypyCgxNZW1iZXJTdGF0dXMSFgoSTUVNQkVSX1NUQVRVU19OT05FEAASGAoUTUVNQkVSX1NUQVRVU19NRU1CRVIQARIWChJNRU1CRVJfU1RBVFVTX0xFRlQQAhIYChRNRU1CRVJfU1RBVFVTX0JBTk5FRBADKloKBFJvbGUSDQoJUk9MRV9OT05FEAASEgoOUk9MRV9SRUFEX09OTFkQARIPCgtST0xFX01FTUJFUhACEg4KClJPTEVfQURNSU4QAxIOCgpST0xFX09XTkVSEAQqcgoLTm90aWZ5QWJvdXQSGAoUTk9USUZZX0FCT1VUX0RFRkFVTFQQABIUChBOT1RJRllfQUJPVVRfQUxMEAESGQoVTk9USUZZX0FCT1VUX01FTlRJT05TEAISGAoUTk9USUZZX0FCT1VUX05PVEhJTkcQAypvCgtQYWNrZXRTdGF0ZRIYChRQQUNLRVRfU1RBVEVfV0FJVElORxAAEhUKEVBBQ0tFVF9TVEFURV9PUEVOEAESFgoSUEFDS0VUX1NUQVRFX0VOREVEEAISFwoTUEFDS0VUX1NUQVRFX1VOUEFJRBADYgZwcm90bzM", [file_folkmoot_v1_accounts, file_folkmoot_v1_push]);
+  fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIocECgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIPCgdzdWJqZWN0GBQgASgMEg0KBWhvbGRzGBYgASgNEhIKCXNjaGVkdWxlZBigASABKAgSEAoIa2V5X25hbWUYFyABKAkSFAoMd2ViaG9va19uYW1lGBggASgJIikKCE1lbnRpb25zEg0KBW5hbWVkGAEgAygMEg4KBnRvX2FsbBgCIAMoDCJbCgtTZWFsZWRFbnRyeRIOCgZoZWFkZXIYASABKAwSDAoEc2FsdBgCIAEoDBIMCgRib2R5GAMgASgMEhEKCWJvZHlfaGFzaBgEIAEoDBINCgVjaGFpbhgFIAEoDCL4AQoHQ29udGVudBIMCgR0ZXh0GAEgASgJEhAKCGZhbGxiYWNrGAIgASgIEiwKC2F0dGFjaG1lbnRzGAMgAygLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCglmb3J3YXJkZWQYBCABKA0SHwoEcG9sbBgFIAEoCzIRLmZvbGttb290LnYxLlBvbGwSIwoGcGFja2V0GAYgASgLMhMuZm9sa21vb3QudjEuUGFja2V0EgwKBGtpbmQYByABKAkSDAoEZGF0YRgIIAEoCRIqCgdwcmV2aWV3GJYBIAEoCzIYLmZvbGttb290LnYxLkxpbmtQcmV2aWV3Ik8KC0xpbmtQcmV2aWV3EgsKA3VybBgBIAEoCRINCgV0aXRsZRgCIAEoCRITCgtkZXNjcmlwdGlvbhgDIAEoCRIPCgdwaWN0dXJlGAQgASgMIkgKBlBhY2tldBIQCghncmVldGluZxgBIAEoCRINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgiWwoLUGFja2V0UnVsZXMSCgoCaWQYASABKAwSDQoFY2VudHMYAiABKAQSDgoGc2hhcmVzGAMgASgNEg0KBWVxdWFsGAQgASgIEhIKCmVuZHNfYXRfbXMYBSABKAQiYwoEUG9sbBIQCghxdWVzdGlvbhgBIAEoCRIPCgdvcHRpb25zGAIgAygJEg8KB3NldmVyYWwYAyABKAgSEQoJYW5vbnltb3VzGAQgASgIEhQKDGNsb3Nlc19hdF9tcxgFIAEoBCJWCglQb2xsUnVsZXMSDwoHb3B0aW9ucxgBIAEoDRIPCgdzZXZlcmFsGAIgASgIEhEKCWFub255bW91cxgDIAEoCBIUCgxjbG9zZXNfYXRfbXMYBCABKAQisgEKCkF0dGFjaG1lbnQSDgoGb2JqZWN0GAEgASgMEgwKBHR5cGUYAiABKAkSDAoEbmFtZRgDIAEoCRIMCgRzaXplGAQgASgEEg0KBXdpZHRoGAUgASgNEg4KBmhlaWdodBgGIAEoDRIRCgl0aHVtYmhhc2gYByABKAwSEwoLZHVyYXRpb25fbXMYCCABKA0SEAoId2F2ZWZvcm0YCSABKAwSEQoJdGh1bWJuYWlsGAogASgMIiYKCEpvaW5Cb2R5EgwKBG5pY2sYASABKAkSDAoEcm9sZRgCIAEoDSImCgpSZW5hbWVCb2R5EgwKBGZyb20YASABKAkSCgoCdG8YAiABKAkiiwEKCkNyZWF0ZUJvZHkSJAoEa2luZBgBIAEoDjIWLmZvbGttb290LnYxLkdyb3VwS2luZBIMCgRuYW1lGAIgASgJEhIKCm1lbWJlcl9jYXAYAyABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBCABKAgSDAoEbmljaxgFIAEoCRIMCgRvcGVuGAYgASgIIhgKCFJvbGVCb2R5EgwKBHJvbGUYASABKA0iLQoITXV0ZUJvZHkSEAoIdW50aWxfbXMYASABKAQSDwoGcmVhc29uGKoBIAEoCSIrCgdCYW5Cb2R5EhAKCHVudGlsX21zGAEgASgEEg4KBnJlYXNvbhgCIAEoCSIwCghTbG93Qm9keRITCgtpbnRlcnZhbF9tcxgBIAEoBBIPCgZyZWFzb24YqgEgASgJIlMKC1Byb2ZpbGVCb2R5Eg8KB2NoYW5nZXMYASADKAwSLQoIc2V0dGluZ3MYAiABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZUoECAMQBCIrCg1Hcm91cERhdGFCb2R5EhEKBGRhdGEYAyABKAlIAIgBAUIHCgVfZGF0YSKWAwoOU2V0dGluZ3NDaGFuZ2USEQoEbmFtZRgBIAEoCUgAiAEBEhIKBXRvcGljGAIgASgJSAGIAQESGQoMYW5ub3VuY2VtZW50GAMgASgJSAKIAQESHAoUYW5ub3VuY2VtZW50X3ZlcnNpb24YBCABKAwSCwoDcGluGAUgASgEEg0KBXVucGluGAYgASgEEigKB3BpY3R1cmUYCiABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKBG9wZW4YByABKAhIA4gBARIXCgptZW1iZXJfY2FwGAggASgNSASIAQESJgoFcnVsZXMYCSABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEhQKB2tlZXBfbXMYbiABKARIBYgBARIaCg1rZWVwX21lc3NhZ2VzGG8gASgESAaIAQFCBwoFX25hbWVCCAoGX3RvcGljQg8KDV9hbm5vdW5jZW1lbnRCBwoFX29wZW5CDQoLX21lbWJlcl9jYXBCCgoIX2tlZXBfbXNCEAoOX2tlZXBfbWVzc2FnZXMiaAoKR3JvdXBSdWxlcxITCgthZG1pbnNfcG9zdBgBIAEoCBITCgttZW1iZXJzX2FkZBgCIAEoCBIWCg5lZGl0X3dpdGhpbl9tcxgDIAEoBBIYChByZWNhbGxfd2l0aGluX21zGAQgASgEIoMBCgpMaXN0ZWRCb2R5Eg0KBWdyb3VwGAEgASgMEg4KBmxpc3RlZBgCIAEoCBISCgpzb3VyY2Vfc2VxGAMgASgEEgwKBG5hbWUYBCABKAkSFAoMc291cmNlX3F1aWV0GAUgASgEEgwKBHBlZXIYBiABKAwSEAoHbGVmdF9tcxiMASABKAQiIgoGQ292ZXJzEgwKBGZyb20YASABKAQSCgoCdG8YAiABKAQiQgoFRmxvb3ISCwoDc2VxGAEgASgEEg0KBWNvdW50GAIgASgEEg0KBWNoYWluGAMgASgMEg4KBmF0X2FsbBgEIAEoBCKFAgoESGVhZBILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEg0KBWNoYWluGAMgASgMEg0KBWNvdW50GAQgASgEEg4KBmF0X2FsbBgFIAEoBBIhCgVlcG9jaBgGIAEoCzISLmZvbGttb290LnYxLkVwb2NoEiEKBWZsb29yGAcgASgLMhIuZm9sa21vb3QudjEuRmxvb3ISDwoHdmVyc2lvbhgIIAEoBBITCgtyb3dzX2RpZ2VzdBgJIAEoDBISCgpyb3dzX2NvdW50GAogASgEEhIKCnRvbWJzdG9uZXMYCyABKAQSIQoFc3RhcnQYDCABKAsyEi5mb2xrbW9vdC52MS5GbG9vciJKCgtDdXJzb3JWYWx1ZRILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDgoGYXRfYWxsGAMgASgEEg8KBmhpZGRlbhiWASABKAQiHQoORGVsaXZlcmVkVmFsdWUSCwoDc2VxGAEgASgEIpICCg9NZW1iZXJBdXRob3JpdHkSCwoDc2VxGAEgASgEEikKBnN0YXR1cxgCIAEoDjIZLmZvbGttb290LnYxLk1lbWJlclN0YXR1cxIfCgRyb2xlGAMgASgOMhEuZm9sa21vb3QudjEuUm9sZRIWCg5tdXRlZF91bnRpbF9tcxgEIAEoBBIUCgx2aXNpYmxlX2Zyb20YBSABKAQSDQoFcXVpZXQYBiABKAQSEwoLY3Vyc29yX2Jhc2UYByABKAQSEQoJcG9zdGVkX21zGAggASgEEhMKC2NoYW5nZWRfc2VxGAkgASgEEhIKCm9ubHlfYWRkZWQYCiABKAgSGAoPYmFubmVkX3VudGlsX21zGKoBIAEoBCKOAQoKTWVtYmVyU2VsZhILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuaWNrGAMgASgJEg0KBW11dGVkGAQgASgIEg4KBnBpbm5lZBgFIAEoCBIOCgZoaWRkZW4YBiABKAgSKAoGbm90aWZ5GAcgASgOMhguZm9sa21vb3QudjEuTm90aWZ5QWJvdXQiZQoLTWVtYmVyVmFsdWUSLwoJYXV0aG9yaXR5GAEgASgLMhwuZm9sa21vb3QudjEuTWVtYmVyQXV0aG9yaXR5EiUKBHNlbGYYAiABKAsyFy5mb2xrbW9vdC52MS5NZW1iZXJTZWxmIvgCCgpHcm91cFZhbHVlEgsKA3NlcRgBIAEoBBIkCgRraW5kGAIgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEhEKCWRpc3NvbHZlZBgDIAEoCBISCgptZW1iZXJfY2FwGAQgASgNEhkKEWhpc3RvcnlfZnJvbV9qb2luGAUgASgIEgwKBG9wZW4YBiABKAgSFAoMbWVtYmVyX2NvdW50GAcgASgNEgwKBG5hbWUYCCABKAkSDQoFb3duZXIYCSABKAwSEQoIaW1wb3J0ZWQYjAEgASgIEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB2tlZXBfbXMYbiABKAQSFQoNa2VlcF9tZXNzYWdlcxhvIAEoBBIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0SDAoEZGF0YRgPIAEoCSJECgxJbnZpdGVzVmFsdWUSDgoGY2hhbmdlGAEgASgEEiQKB2ludml0ZXMYAiADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUihAEKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgSEAoIYWNjb3VudHMYCCABKAgiWQoJQm90c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIuCgh3ZWJob29rcxgCIAMoCzIcLmZvbGttb290LnYxLkluY29taW5nV2ViaG9vaxIMCgRib3RzGAMgAygJIk0KD0luY29taW5nV2ViaG9vaxIMCgRoYXNoGAEgASgMEgwKBG5hbWUYAiABKAkSCgoCYnkYAyABKAwSEgoKY3JlYXRlZF9tcxgEIAEoBCJrCg5BcHBsaWNhbnRWYWx1ZRILCgNzZXEYASABKAQSDQoFcXVpZXQYAiABKAQSDQoFd2FpdHMYAyABKAgSDAoEbmFtZRgEIAEoCRIOCgZyZWFzb24YBSABKAkSEAoIYXNrZWRfbXMYBiABKAQiVQoLTGlzdGVkVmFsdWUSEgoKc291cmNlX3NlcRgBIAEoBBIOCgZsaXN0ZWQYAiABKAgSDAoEbmFtZRgDIAEoCRIUCgxzb3VyY2VfcXVpZXQYBCABKAQiLwoORGVwYXJ0dXJlVmFsdWUSDwoHbGVmdF9tcxgBIAEoBBIMCgRuYW1lGAIgASgJIr4CCgtQZXJzb25WYWx1ZRILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuYW1lGAMgASgJEg4KBmNob3NlbhgEIAEoCBIQCgh1bmxpc3RlZBgFIAEoCBIUCgxmcmllbmRzX29ubHkYBiABKAgSEAoIZGlzYWJsZWQYByABKAgSFQoNc2lnbmVkX291dF9tcxgIIAEoBBILCgNzdWIYCSABKAkSDwoHcGljdHVyZRgKIAEoDBITCgtwaWN0dXJlX2hsYxgLIAEoBhIOCgZzdGF0dXMYDCABKAkSEgoKc3RhdHVzX2hsYxgNIAEoBhIXCg5oaWRlc19yZWNlaXB0cxiWASABKAgSFQoMcmVjZWlwdHNfaGxjGJcBIAEoBhIMCgRkYXRhGA4gASgJEhAKCGRhdGFfaGxjGA8gASgGIoACCgxDb250YWN0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhImCgRtaW5lGAIgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSKAoGdGhlaXJzGAMgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSEAoIYW5zd2VyZWQYBCABKAYSDgoGcmVtYXJrGAUgASgJEhIKCnJlbWFya19obGMYBiABKAYSDwoHYmxvY2tlZBgHIAEoCBITCgtibG9ja2VkX2hsYxgIIAEoBhIxCgtpbnZpdGF0aW9ucxgJIAMoCzIcLmZvbGttb290LnYxLkludml0YXRpb25WYWx1ZSJQCg9JbnZpdGF0aW9uVmFsdWUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBBIOCgZjaGFuZ2UYBCABKAQiVAoLQ29udGFjdEhhbGYSCwoDaGxjGAEgASgGEg0KBXdhbnRzGAIgASgIEgwKBHRleHQYAyABKAkSDAoEbmFtZRgEIAEoCRINCgVlbmRlZBgFIAEoBiIMCgpUaW1lclZhbHVlIuYBCghPd25WYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBWRyYWZ0GAIgASgJEg8KB2RyYWZ0ZWQYAyABKAYSKAoGaGlkZGVuGAQgAygLMhguZm9sa21vb3QudjEuSGlkZGVuUmFuZ2USKwoHbm90aWNlcxgFIAMoCzIaLmZvbGttb290LnYxLlByaXZhdGVOb3RpY2USFgoObXV0ZWRfdW50aWxfbXMYBiABKAQSEQoJbXV0ZWRfaGxjGAcgASgGEg8KBmZvbGRlchiqASABKAkSFgoNbWFya2VkX3VucmVhZBirASABKAgiSgoLSGlkZGVuUmFuZ2USDAoEZnJvbRgBIAEoBBIMCgRtb3JlGAIgASgEEg4KBmJlZm9yZRgDIAEoBBIPCgdjb3VudGVkGAQgASgEIncKDVByaXZhdGVOb3RpY2USCgoCaWQYASABKAwSDgoGc2VuZGVyGAIgASgMEgwKBHRleHQYAyABKAkSDgoGYmVoaW5kGAQgASgEEg0KBWF0X21zGAUgASgEEhAKCHVudGlsX21zGAYgASgEEgsKA2JvdBgHIAEoCSKsAQoOUmVhY3Rpb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEioKBmNvdW50cxgCIAMoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uQ291bnQSDgoGY2xvc2VkGAMgASgIEiQKBHBvbGwYBCABKAsyFi5mb2xrbW9vdC52MS5Qb2xsVmFsdWUSKAoGcGFja2V0GAUgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUimwEKC1BhY2tldFZhbHVlEicKBXJ1bGVzGAEgASgLMhguZm9sa21vb3QudjEuUGFja2V0UnVsZXMSJwoFc3RhdGUYAiABKA4yGC5mb2xrbW9vdC52MS5QYWNrZXRTdGF0ZRINCgV0YWtlbhgDIAEoDRITCgt0YWtlbl9jZW50cxgEIAEoBBIWCg5yZXR1cm5lZF9jZW50cxgFIAEoBCJhCglQb2xsVmFsdWUSJQoFcnVsZXMYASABKAsyFi5mb2xrbW9vdC52MS5Qb2xsUnVsZXMSDQoFdm90ZXMYAiADKAQSDgoGdm90ZXJzGAMgASgEEg4KBmNsb3NlZBgEIAEoCCJACgVUYWtlbhINCgVjZW50cxgBIAEoBBIoCgZwYWNrZXQYAiABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSItCg1SZWFjdGlvbkNvdW50Eg0KBWVtb2ppGAEgASgJEg0KBWNvdW50GAIgASgEIpcBCg1SZWFjdGlvblZhbHVlEg4KBmNoYW5nZRgBIAEoBBIoCglyZWFjdGlvbnMYAiADKAsyFS5mb2xrbW9vdC52MS5SZWFjdGlvbhIPCgdjaG9pY2VzGAMgAygNEhEKCXZvdGVkX2hsYxgEIAEoBhITCgtzaGFyZV9jZW50cxgFIAEoBBITCgtzaGFyZV9hdF9tcxgGIAEoBCJPCgxBY2NvdW50VmFsdWUSDgoGY2hhbmdlGAEgASgEEg0KBWNlbnRzGAIgASgEEiAKBWhvbGRzGAMgAygLMhEuZm9sa21vb3QudjEuSG9sZCI5CgRIb2xkEg4KBnBhY2tldBgBIAEoDBINCgVjZW50cxgCIAEoBBISCgplbmRzX2F0X21zGAMgASgEIiwKDFBheW1lbnRWYWx1ZRINCgVjZW50cxgBIAEoBBINCgVhdF9tcxgCIAEoBCI3CghSZWFjdGlvbhINCgVlbW9qaRgBIAEoCRILCgNobGMYAiABKAYSDwoHcmVtb3ZlZBgDIAEoCCLNCAoDUm93EgsKA2tleRgBIAEoDBIoCgVncm91cBgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWVIABIqCgZtZW1iZXIYAyABKAsyGC5mb2xrbW9vdC52MS5NZW1iZXJWYWx1ZUgAEioKBmN1cnNvchgEIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlSAASMQoJZGVsaXZlcmVkGJYBIAEoCzIbLmZvbGttb290LnYxLkRlbGl2ZXJlZFZhbHVlSAASEQoHcHJvZmlsZRgFIAEoDEgAEioKBmxpc3RlZBgGIAEoCzIYLmZvbGttb290LnYxLkxpc3RlZFZhbHVlSAASMQoJZGVwYXJ0dXJlGIwBIAEoCzIbLmZvbGttb290LnYxLkRlcGFydHVyZVZhbHVlSAASKgoGcGVyc29uGAcgASgLMhguZm9sa21vb3QudjEuUGVyc29uVmFsdWVIABIsCgdjb250YWN0GAggASgLMhkuZm9sa21vb3QudjEuQ29udGFjdFZhbHVlSAASJAoDb3duGAkgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWVIABIwCglyZWFjdGlvbnMYCiABKAsyGy5mb2xrbW9vdC52MS5SZWFjdGlvbnNWYWx1ZUgAEi4KCHJlYWN0aW9uGAsgASgLMhouZm9sa21vb3QudjEuUmVhY3Rpb25WYWx1ZUgAEigKBXRpbWVyGG4gASgLMhcuZm9sa21vb3QudjEuVGltZXJWYWx1ZUgAEiwKB2FjY291bnQYDCABKAsyGS5mb2xrbW9vdC52MS5BY2NvdW50VmFsdWVIABIsCgdwYXltZW50GA0gASgLMhkuZm9sa21vb3QudjEuUGF5bWVudFZhbHVlSAASLAoHaW52aXRlcxgOIAEoCzIZLmZvbGttb290LnYxLkludml0ZXNWYWx1ZUgAEjAKCWFwcGxpY2FudBgPIAEoCzIbLmZvbGttb290LnYxLkFwcGxpY2FudFZhbHVlSAASJgoEcHVzaBgQIAEoCzIWLmZvbGttb290LnYxLlB1c2hWYWx1ZUgAEiYKBGJvdHMYESABKAsyFi5mb2xrbW9vdC52MS5Cb3RzVmFsdWVIABInCgRub3RlGKABIAEoCzIWLmZvbGttb290LnYxLk5vdGVWYWx1ZUgAEi8KCHN0aWNrZXJzGKEBIAEoCzIaLmZvbGttb290LnYxLlN0aWNrZXJzVmFsdWVIABIxCglzY2hlZHVsZWQYogEgASgLMhsuZm9sa21vb3QudjEuU2NoZWR1bGVkVmFsdWVIABI0CgtjcmVkZW50aWFscxgSIAEoCzIdLmZvbGttb290LnYxLkNyZWRlbnRpYWxzVmFsdWVIABIuCghzZXNzaW9ucxgTIAEoCzIaLmZvbGttb290LnYxLlNlc3Npb25zVmFsdWVIAEIHCgV2YWx1ZSI0CglUb21ic3RvbmUSCwoDa2V5GAEgASgMEgsKA3NlcRgCIAEoBBINCgVxdWlldBgDIAEoBCrKAgoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASEAoMS0lORF9NRVNTQUdFEAESDwoLS0lORF9BQ1RJT04QAhINCglLSU5EX0pPSU4QAxIOCgpLSU5EX0xFQVZFEAQSDwoLS0lORF9SRU5BTUUQBRIPCgtLSU5EX05PVElDRRAGEg8KC0tJTkRfQ1JFQVRFEAcSDQoJS0lORF9ST0xFEAgSDQoJS0lORF9NVVRFEAkSDAoIS0lORF9CQU4QChIOCgpLSU5EX1VOQkFOEAsSEAoMS0lORF9QUk9GSUxFEAwSDQoJS0lORF9FRElUEA0SDwoLS0lORF9SRUNBTEwQDhIRCg1LSU5EX0RJU1NPTFZFEA8SDwoLS0lORF9MSVNURUQQEBINCglLSU5EX1NMT1cQESIECBIQEiIECBMQEyIECBkQGSIECBoQGiopCgZDaXBoZXISDwoLQ0lQSEVSX05PTkUQABIOCgpDSVBIRVJfTUxTEAEqaQoJR3JvdXBLaW5kEhoKFkdST1VQX0tJTkRfVU5TUEVDSUZJRUQQABIUChBHUk9VUF9LSU5EX0dST1VQEAESFQoRR1JPVVBfS0lORF9ESVJFQ1QQAhITCg9HUk9VUF9LSU5EX1NFTEYQAypyCgxNZW1iZXJTdGF0dXMSFgoSTUVNQkVSX1NUQVRVU19OT05FEAASGAoUTUVNQkVSX1NUQVRVU19NRU1CRVIQARIWChJNRU1CRVJfU1RBVFVTX0xFRlQQAhIYChRNRU1CRVJfU1RBVFVTX0JBTk5FRBADKloKBFJvbGUSDQoJUk9MRV9OT05FEAASEgoOUk9MRV9SRUFEX09OTFkQARIPCgtST0xFX01FTUJFUhACEg4KClJPTEVfQURNSU4QAxIOCgpST0xFX09XTkVSEAQqcgoLTm90aWZ5QWJvdXQSGAoUTk9USUZZX0FCT1VUX0RFRkFVTFQQABIUChBOT1RJRllfQUJPVVRfQUxMEAESGQoVTk9USUZZX0FCT1VUX01FTlRJT05TEAISGAoUTk9USUZZX0FCT1VUX05PVEhJTkcQAypvCgtQYWNrZXRTdGF0ZRIYChRQQUNLRVRfU1RBVEVfV0FJVElORxAAEhUKEVBBQ0tFVF9TVEFURV9PUEVOEAESFgoSUEFDS0VUX1NUQVRFX0VOREVEEAISFwoTUEFDS0VUX1NUQVRFX1VOUEFJRBADYgZwcm90bzM", [file_folkmoot_v1_accounts, file_folkmoot_v1_push, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers]);
 
 /**
  * Identifies the leader that appended an entry: a placement generation of the shard, and a
@@ -167,9 +173,25 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
   expiresAtMs: bigint;
 
   /**
+   * When the message disappears, in milliseconds since 1970; 0: it has no timer. Its edits have
+   * the same time. Nodes then hide its text, and append a recall without a sender.
+   *
+   * @generated from field: uint64 erase_at_ms = 110;
+   */
+  eraseAtMs: bigint;
+
+  /**
    * @generated from field: folkmoot.v1.Cipher cipher = 19;
    */
   cipher: Cipher;
+
+  /**
+   * Only in imported entries: when it was said, in milliseconds since 1970. The HLC has the same
+   * time, unless the log already had later entries. From apply version 15 on.
+   *
+   * @generated from field: uint64 said_ms = 140;
+   */
+  saidMs: bigint;
 
   /**
    * the user that this entry is about
@@ -185,6 +207,13 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
    * @generated from field: uint32 holds = 22;
    */
   holds: number;
+
+  /**
+   * the home posted the message at its time: the sender has read nothing
+   *
+   * @generated from field: bool scheduled = 160;
+   */
+  scheduled: boolean;
 
   /**
    * the key with which an application wrote the entry, also as a user
@@ -344,6 +373,13 @@ export type Content = Message<"folkmoot.v1.Content"> & {
    * @generated from field: string data = 8;
    */
   data: string;
+
+  /**
+   * of a link in the text; an edit replaces it, or removes it
+   *
+   * @generated from field: folkmoot.v1.LinkPreview preview = 150;
+   */
+  preview?: LinkPreview;
 };
 
 /**
@@ -352,6 +388,48 @@ export type Content = Message<"folkmoot.v1.Content"> & {
  */
 export const ContentSchema: GenMessage<Content> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_entry, 4);
+
+/**
+ * What a page says about itself. The sender can write anything here: show the host of `url` too.
+ *
+ * @generated from message folkmoot.v1.LinkPreview
+ */
+export type LinkPreview = Message<"folkmoot.v1.LinkPreview"> & {
+  /**
+   * as it stands in the text; http or https, at most 2 KiB
+   *
+   * @generated from field: string url = 1;
+   */
+  url: string;
+
+  /**
+   * at most 200 characters
+   *
+   * @generated from field: string title = 2;
+   */
+  title: string;
+
+  /**
+   * at most 300 characters
+   *
+   * @generated from field: string description = 3;
+   */
+  description: string;
+
+  /**
+   * a JPEG of at most 8 KiB and 256 by 256 pixels; empty: none
+   *
+   * @generated from field: bytes picture = 4;
+   */
+  picture: Uint8Array;
+};
+
+/**
+ * Describes the message folkmoot.v1.LinkPreview.
+ * Use `create(LinkPreviewSchema)` to create a new message.
+ */
+export const LinkPreviewSchema: GenMessage<LinkPreview> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_entry, 5);
 
 /**
  * A red packet: money for the members of the group. Each member can take one share.
@@ -387,7 +465,7 @@ export type Packet = Message<"folkmoot.v1.Packet"> & {
  * Use `create(PacketSchema)` to create a new message.
  */
 export const PacketSchema: GenMessage<Packet> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 5);
+  messageDesc(file_folkmoot_v1_entry, 6);
 
 /**
  * The part of a red packet that nodes need to share it out.
@@ -430,7 +508,7 @@ export type PacketRules = Message<"folkmoot.v1.PacketRules"> & {
  * Use `create(PacketRulesSchema)` to create a new message.
  */
 export const PacketRulesSchema: GenMessage<PacketRules> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 6);
+  messageDesc(file_folkmoot_v1_entry, 7);
 
 /**
  * A question to the members of the group.
@@ -477,7 +555,7 @@ export type Poll = Message<"folkmoot.v1.Poll"> & {
  * Use `create(PollSchema)` to create a new message.
  */
 export const PollSchema: GenMessage<Poll> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 7);
+  messageDesc(file_folkmoot_v1_entry, 8);
 
 /**
  * The part of a poll that nodes need to count votes.
@@ -513,7 +591,7 @@ export type PollRules = Message<"folkmoot.v1.PollRules"> & {
  * Use `create(PollRulesSchema)` to create a new message.
  */
 export const PollRulesSchema: GenMessage<PollRules> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 8);
+  messageDesc(file_folkmoot_v1_entry, 9);
 
 /**
  * A file that the sender has uploaded to the group.
@@ -593,7 +671,7 @@ export type Attachment = Message<"folkmoot.v1.Attachment"> & {
  * Use `create(AttachmentSchema)` to create a new message.
  */
 export const AttachmentSchema: GenMessage<Attachment> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 9);
+  messageDesc(file_folkmoot_v1_entry, 10);
 
 /**
  * @generated from message folkmoot.v1.JoinBody
@@ -615,7 +693,7 @@ export type JoinBody = Message<"folkmoot.v1.JoinBody"> & {
  * Use `create(JoinBodySchema)` to create a new message.
  */
 export const JoinBodySchema: GenMessage<JoinBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 10);
+  messageDesc(file_folkmoot_v1_entry, 11);
 
 /**
  * @generated from message folkmoot.v1.RenameBody
@@ -637,7 +715,7 @@ export type RenameBody = Message<"folkmoot.v1.RenameBody"> & {
  * Use `create(RenameBodySchema)` to create a new message.
  */
 export const RenameBodySchema: GenMessage<RenameBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 11);
+  messageDesc(file_folkmoot_v1_entry, 12);
 
 /**
  * @generated from message folkmoot.v1.CreateBody
@@ -681,7 +759,7 @@ export type CreateBody = Message<"folkmoot.v1.CreateBody"> & {
  * Use `create(CreateBodySchema)` to create a new message.
  */
 export const CreateBodySchema: GenMessage<CreateBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 12);
+  messageDesc(file_folkmoot_v1_entry, 13);
 
 /**
  * @generated from message folkmoot.v1.RoleBody
@@ -698,9 +776,11 @@ export type RoleBody = Message<"folkmoot.v1.RoleBody"> & {
  * Use `create(RoleBodySchema)` to create a new message.
  */
 export const RoleBodySchema: GenMessage<RoleBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 13);
+  messageDesc(file_folkmoot_v1_entry, 14);
 
 /**
+ * All members can read the `reason` of a moderator. It has at most 300 characters.
+ *
  * @generated from message folkmoot.v1.MuteBody
  */
 export type MuteBody = Message<"folkmoot.v1.MuteBody"> & {
@@ -708,6 +788,11 @@ export type MuteBody = Message<"folkmoot.v1.MuteBody"> & {
    * @generated from field: uint64 until_ms = 1;
    */
   untilMs: bigint;
+
+  /**
+   * @generated from field: string reason = 170;
+   */
+  reason: string;
 };
 
 /**
@@ -715,7 +800,31 @@ export type MuteBody = Message<"folkmoot.v1.MuteBody"> & {
  * Use `create(MuteBodySchema)` to create a new message.
  */
 export const MuteBodySchema: GenMessage<MuteBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 14);
+  messageDesc(file_folkmoot_v1_entry, 15);
+
+/**
+ * `until_ms` 0: without an end. Before apply version 15, no ban has an end.
+ *
+ * @generated from message folkmoot.v1.BanBody
+ */
+export type BanBody = Message<"folkmoot.v1.BanBody"> & {
+  /**
+   * @generated from field: uint64 until_ms = 1;
+   */
+  untilMs: bigint;
+
+  /**
+   * @generated from field: string reason = 2;
+   */
+  reason: string;
+};
+
+/**
+ * Describes the message folkmoot.v1.BanBody.
+ * Use `create(BanBodySchema)` to create a new message.
+ */
+export const BanBodySchema: GenMessage<BanBody> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_entry, 16);
 
 /**
  * @generated from message folkmoot.v1.SlowBody
@@ -725,6 +834,11 @@ export type SlowBody = Message<"folkmoot.v1.SlowBody"> & {
    * @generated from field: uint64 interval_ms = 1;
    */
   intervalMs: bigint;
+
+  /**
+   * @generated from field: string reason = 170;
+   */
+  reason: string;
 };
 
 /**
@@ -732,7 +846,7 @@ export type SlowBody = Message<"folkmoot.v1.SlowBody"> & {
  * Use `create(SlowBodySchema)` to create a new message.
  */
 export const SlowBodySchema: GenMessage<SlowBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 15);
+  messageDesc(file_folkmoot_v1_entry, 17);
 
 /**
  * Has either changes of the profile document or `settings`.
@@ -758,7 +872,7 @@ export type ProfileBody = Message<"folkmoot.v1.ProfileBody"> & {
  * Use `create(ProfileBodySchema)` to create a new message.
  */
 export const ProfileBodySchema: GenMessage<ProfileBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 16);
+  messageDesc(file_folkmoot_v1_entry, 18);
 
 /**
  * The body of an entry of KIND_PROFILE that has the field 3. It is a message of its own, so that
@@ -780,7 +894,7 @@ export type GroupDataBody = Message<"folkmoot.v1.GroupDataBody"> & {
  * Use `create(GroupDataBodySchema)` to create a new message.
  */
 export const GroupDataBodySchema: GenMessage<GroupDataBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 17);
+  messageDesc(file_folkmoot_v1_entry, 19);
 
 /**
  * Missing fields stay as they are.
@@ -856,6 +970,20 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
    * @generated from field: folkmoot.v1.GroupRules rules = 9;
    */
   rules?: GroupRules;
+
+  /**
+   * Like those of GroupValue. In a direct group, both members change them.
+   *
+   * 0, or 1 second to 100 years
+   *
+   * @generated from field: optional uint64 keep_ms = 110;
+   */
+  keepMs?: bigint;
+
+  /**
+   * @generated from field: optional uint64 keep_messages = 111;
+   */
+  keepMessages?: bigint;
 };
 
 /**
@@ -863,7 +991,7 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
  * Use `create(SettingsChangeSchema)` to create a new message.
  */
 export const SettingsChangeSchema: GenMessage<SettingsChange> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 18);
+  messageDesc(file_folkmoot_v1_entry, 20);
 
 /**
  * What members may do. The owner and admins may do all of this at any time.
@@ -905,7 +1033,7 @@ export type GroupRules = Message<"folkmoot.v1.GroupRules"> & {
  * Use `create(GroupRulesSchema)` to create a new message.
  */
 export const GroupRulesSchema: GenMessage<GroupRules> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 19);
+  messageDesc(file_folkmoot_v1_entry, 21);
 
 /**
  * @generated from message folkmoot.v1.ListedBody
@@ -946,6 +1074,13 @@ export type ListedBody = Message<"folkmoot.v1.ListedBody"> & {
    * @generated from field: bytes peer = 6;
    */
   peer: Uint8Array;
+
+  /**
+   * when a member who took part has left, in milliseconds since 1970; otherwise 0
+   *
+   * @generated from field: uint64 left_ms = 140;
+   */
+  leftMs: bigint;
 };
 
 /**
@@ -953,7 +1088,7 @@ export type ListedBody = Message<"folkmoot.v1.ListedBody"> & {
  * Use `create(ListedBodySchema)` to create a new message.
  */
 export const ListedBodySchema: GenMessage<ListedBody> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 20);
+  messageDesc(file_folkmoot_v1_entry, 22);
 
 /**
  * The range of entries in an answer or a push: whatever is missing within [from, to] was
@@ -978,7 +1113,7 @@ export type Covers = Message<"folkmoot.v1.Covers"> & {
  * Use `create(CoversSchema)` to create a new message.
  */
 export const CoversSchema: GenMessage<Covers> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 21);
+  messageDesc(file_folkmoot_v1_entry, 23);
 
 /**
  * The beginning of the kept log: all entries up to and including seq were deleted.
@@ -1000,6 +1135,11 @@ export type Floor = Message<"folkmoot.v1.Floor"> & {
    * @generated from field: bytes chain = 3;
    */
   chain: Uint8Array;
+
+  /**
+   * @generated from field: uint64 at_all = 4;
+   */
+  atAll: bigint;
 };
 
 /**
@@ -1007,7 +1147,7 @@ export type Floor = Message<"folkmoot.v1.Floor"> & {
  * Use `create(FloorSchema)` to create a new message.
  */
 export const FloorSchema: GenMessage<Floor> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 22);
+  messageDesc(file_folkmoot_v1_entry, 24);
 
 /**
  * @generated from message folkmoot.v1.Head
@@ -1091,7 +1231,7 @@ export type Head = Message<"folkmoot.v1.Head"> & {
  * Use `create(HeadSchema)` to create a new message.
  */
 export const HeadSchema: GenMessage<Head> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 23);
+  messageDesc(file_folkmoot_v1_entry, 25);
 
 /**
  * @generated from message folkmoot.v1.CursorValue
@@ -1111,6 +1251,14 @@ export type CursorValue = Message<"folkmoot.v1.CursorValue"> & {
    * @generated from field: uint64 at_all = 3;
    */
   atAll: bigint;
+
+  /**
+   * The member read this many of the last entries with receipts turned off. Other members see the
+   * cursor before them. From apply version 15 on.
+   *
+   * @generated from field: uint64 hidden = 150;
+   */
+  hidden: bigint;
 };
 
 /**
@@ -1118,7 +1266,27 @@ export type CursorValue = Message<"folkmoot.v1.CursorValue"> & {
  * Use `create(CursorValueSchema)` to create a new message.
  */
 export const CursorValueSchema: GenMessage<CursorValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 24);
+  messageDesc(file_folkmoot_v1_entry, 26);
+
+/**
+ * The last message that has reached a device of a member, in groups of up to 20 members. The greater
+ * seq wins. What a member has read has reached them too, even if this row does not say so.
+ *
+ * @generated from message folkmoot.v1.DeliveredValue
+ */
+export type DeliveredValue = Message<"folkmoot.v1.DeliveredValue"> & {
+  /**
+   * @generated from field: uint64 seq = 1;
+   */
+  seq: bigint;
+};
+
+/**
+ * Describes the message folkmoot.v1.DeliveredValue.
+ * Use `create(DeliveredValueSchema)` to create a new message.
+ */
+export const DeliveredValueSchema: GenMessage<DeliveredValue> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_entry, 27);
 
 /**
  * @generated from message folkmoot.v1.MemberAuthority
@@ -1190,6 +1358,13 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
    * @generated from field: bool only_added = 10;
    */
   onlyAdded: boolean;
+
+  /**
+   * Of a banned user: from this time on, the user counts as one who has left; 0: never.
+   *
+   * @generated from field: uint64 banned_until_ms = 170;
+   */
+  bannedUntilMs: bigint;
 };
 
 /**
@@ -1197,7 +1372,7 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
  * Use `create(MemberAuthoritySchema)` to create a new message.
  */
 export const MemberAuthoritySchema: GenMessage<MemberAuthority> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 25);
+  messageDesc(file_folkmoot_v1_entry, 28);
 
 /**
  * @generated from message folkmoot.v1.MemberSelf
@@ -1248,7 +1423,7 @@ export type MemberSelf = Message<"folkmoot.v1.MemberSelf"> & {
  * Use `create(MemberSelfSchema)` to create a new message.
  */
 export const MemberSelfSchema: GenMessage<MemberSelf> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 26);
+  messageDesc(file_folkmoot_v1_entry, 29);
 
 /**
  * @generated from message folkmoot.v1.MemberValue
@@ -1270,7 +1445,7 @@ export type MemberValue = Message<"folkmoot.v1.MemberValue"> & {
  * Use `create(MemberValueSchema)` to create a new message.
  */
 export const MemberValueSchema: GenMessage<MemberValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 27);
+  messageDesc(file_folkmoot_v1_entry, 30);
 
 /**
  * The value with the higher (seq, quiet) wins.
@@ -1327,6 +1502,13 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
   owner: Uint8Array;
 
   /**
+   * an import has created the group, and later ones may add to it
+   *
+   * @generated from field: bool imported = 140;
+   */
+  imported: boolean;
+
+  /**
    * like MemberAuthority.quiet
    *
    * @generated from field: uint64 quiet = 10;
@@ -1346,6 +1528,19 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
    * @generated from field: folkmoot.v1.GroupRules rules = 12;
    */
   rules?: GroupRules;
+
+  /**
+   * The period of the group: entries go at this age, or when this many messages follow them.
+   * 0: no such limit. The limits of the operator come first.
+   *
+   * @generated from field: uint64 keep_ms = 110;
+   */
+  keepMs: bigint;
+
+  /**
+   * @generated from field: uint64 keep_messages = 111;
+   */
+  keepMessages: bigint;
 
   /**
    * object id of the group's picture, in its smaller form if there is one
@@ -1374,7 +1569,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
  * Use `create(GroupValueSchema)` to create a new message.
  */
 export const GroupValueSchema: GenMessage<GroupValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 28);
+  messageDesc(file_folkmoot_v1_entry, 31);
 
 /**
  * The invitations into a group that may still be valid. The value with the higher `change` wins.
@@ -1400,7 +1595,7 @@ export type InvitesValue = Message<"folkmoot.v1.InvitesValue"> & {
  * Use `create(InvitesValueSchema)` to create a new message.
  */
 export const InvitesValueSchema: GenMessage<InvitesValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 29);
+  messageDesc(file_folkmoot_v1_entry, 32);
 
 /**
  * @generated from message folkmoot.v1.Invite
@@ -1468,7 +1663,7 @@ export type Invite = Message<"folkmoot.v1.Invite"> & {
  * Use `create(InviteSchema)` to create a new message.
  */
 export const InviteSchema: GenMessage<Invite> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 30);
+  messageDesc(file_folkmoot_v1_entry, 33);
 
 /**
  * What posts into a group without being a member. The value with the higher `change` wins.
@@ -1501,7 +1696,7 @@ export type BotsValue = Message<"folkmoot.v1.BotsValue"> & {
  * Use `create(BotsValueSchema)` to create a new message.
  */
 export const BotsValueSchema: GenMessage<BotsValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 31);
+  messageDesc(file_folkmoot_v1_entry, 34);
 
 /**
  * A URL with which another system posts into the group.
@@ -1543,7 +1738,7 @@ export type IncomingWebhook = Message<"folkmoot.v1.IncomingWebhook"> & {
  * Use `create(IncomingWebhookSchema)` to create a new message.
  */
 export const IncomingWebhookSchema: GenMessage<IncomingWebhook> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 32);
+  messageDesc(file_folkmoot_v1_entry, 35);
 
 /**
  * A user who asked to join. The value with the higher (seq, quiet) wins.
@@ -1593,7 +1788,7 @@ export type ApplicantValue = Message<"folkmoot.v1.ApplicantValue"> & {
  * Use `create(ApplicantValueSchema)` to create a new message.
  */
 export const ApplicantValueSchema: GenMessage<ApplicantValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 33);
+  messageDesc(file_folkmoot_v1_entry, 36);
 
 /**
  * @generated from message folkmoot.v1.ListedValue
@@ -1627,7 +1822,36 @@ export type ListedValue = Message<"folkmoot.v1.ListedValue"> & {
  * Use `create(ListedValueSchema)` to create a new message.
  */
 export const ListedValueSchema: GenMessage<ListedValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 34);
+  messageDesc(file_folkmoot_v1_entry, 37);
+
+/**
+ * A group that the user of this self group has left. It outlasts the tombstones, so that the export
+ * of the user finds the group. The value with the higher `left_ms` wins.
+ *
+ * @generated from message folkmoot.v1.DepartureValue
+ */
+export type DepartureValue = Message<"folkmoot.v1.DepartureValue"> & {
+  /**
+   * milliseconds since 1970
+   *
+   * @generated from field: uint64 left_ms = 1;
+   */
+  leftMs: bigint;
+
+  /**
+   * of the group at that time
+   *
+   * @generated from field: string name = 2;
+   */
+  name: string;
+};
+
+/**
+ * Describes the message folkmoot.v1.DepartureValue.
+ * Use `create(DepartureValueSchema)` to create a new message.
+ */
+export const DepartureValueSchema: GenMessage<DepartureValue> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_entry, 38);
 
 /**
  * What other users see of a user. In the user's self group. The value with the higher
@@ -1722,6 +1946,18 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
   statusHlc: bigint;
 
   /**
+   * as in UpdateDetails
+   *
+   * @generated from field: bool hides_receipts = 150;
+   */
+  hidesReceipts: boolean;
+
+  /**
+   * @generated from field: fixed64 receipts_hlc = 151;
+   */
+  receiptsHlc: bigint;
+
+  /**
    * of the application: a JSON object of at most 1 KiB; empty: none
    *
    * @generated from field: string data = 14;
@@ -1739,7 +1975,7 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
  * Use `create(PersonValueSchema)` to create a new message.
  */
 export const PersonValueSchema: GenMessage<PersonValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 35);
+  messageDesc(file_folkmoot_v1_entry, 39);
 
 /**
  * In the private group of a user: another user. They are friends if both want it. In a direct
@@ -1809,7 +2045,7 @@ export type ContactValue = Message<"folkmoot.v1.ContactValue"> & {
  * Use `create(ContactValueSchema)` to create a new message.
  */
 export const ContactValueSchema: GenMessage<ContactValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 36);
+  messageDesc(file_folkmoot_v1_entry, 40);
 
 /**
  * An invitation into a group, for the invited user.
@@ -1849,7 +2085,7 @@ export type InvitationValue = Message<"folkmoot.v1.InvitationValue"> & {
  * Use `create(InvitationValueSchema)` to create a new message.
  */
 export const InvitationValueSchema: GenMessage<InvitationValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 37);
+  messageDesc(file_folkmoot_v1_entry, 41);
 
 /**
  * What one of two users wants.
@@ -1899,7 +2135,22 @@ export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
  * Use `create(ContactHalfSchema)` to create a new message.
  */
 export const ContactHalfSchema: GenMessage<ContactHalf> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 38);
+  messageDesc(file_folkmoot_v1_entry, 42);
+
+/**
+ * A message with a timer. The key of the row has the time and the seq.
+ *
+ * @generated from message folkmoot.v1.TimerValue
+ */
+export type TimerValue = Message<"folkmoot.v1.TimerValue"> & {
+};
+
+/**
+ * Describes the message folkmoot.v1.TimerValue.
+ * Use `create(TimerValueSchema)` to create a new message.
+ */
+export const TimerValueSchema: GenMessage<TimerValue> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_entry, 43);
 
 /**
  * What a user keeps for themselves about a group. In the user's self group.
@@ -1955,6 +2206,20 @@ export type OwnValue = Message<"folkmoot.v1.OwnValue"> & {
    * @generated from field: fixed64 muted_hlc = 7;
    */
   mutedHlc: bigint;
+
+  /**
+   * the folder in which the user keeps the group; empty: none
+   *
+   * @generated from field: string folder = 170;
+   */
+  folder: string;
+
+  /**
+   * the user wants to come back to the group
+   *
+   * @generated from field: bool marked_unread = 171;
+   */
+  markedUnread: boolean;
 };
 
 /**
@@ -1962,7 +2227,7 @@ export type OwnValue = Message<"folkmoot.v1.OwnValue"> & {
  * Use `create(OwnValueSchema)` to create a new message.
  */
 export const OwnValueSchema: GenMessage<OwnValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 39);
+  messageDesc(file_folkmoot_v1_entry, 44);
 
 /**
  * Entries that a user has deleted for themselves.
@@ -2004,7 +2269,7 @@ export type HiddenRange = Message<"folkmoot.v1.HiddenRange"> & {
  * Use `create(HiddenRangeSchema)` to create a new message.
  */
 export const HiddenRangeSchema: GenMessage<HiddenRange> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 40);
+  messageDesc(file_folkmoot_v1_entry, 45);
 
 /**
  * A line in a group that only one member sees.
@@ -2065,7 +2330,7 @@ export type PrivateNotice = Message<"folkmoot.v1.PrivateNotice"> & {
  * Use `create(PrivateNoticeSchema)` to create a new message.
  */
 export const PrivateNoticeSchema: GenMessage<PrivateNotice> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 41);
+  messageDesc(file_folkmoot_v1_entry, 46);
 
 /**
  * The reactions to a message: how many members reacted with each emoji. The value with the
@@ -2115,7 +2380,7 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
  * Use `create(ReactionsValueSchema)` to create a new message.
  */
 export const ReactionsValueSchema: GenMessage<ReactionsValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 42);
+  messageDesc(file_folkmoot_v1_entry, 47);
 
 /**
  * What the members have taken out of a red packet.
@@ -2158,7 +2423,7 @@ export type PacketValue = Message<"folkmoot.v1.PacketValue"> & {
  * Use `create(PacketValueSchema)` to create a new message.
  */
 export const PacketValueSchema: GenMessage<PacketValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 43);
+  messageDesc(file_folkmoot_v1_entry, 48);
 
 /**
  * The votes in a poll.
@@ -2196,7 +2461,7 @@ export type PollValue = Message<"folkmoot.v1.PollValue"> & {
  * Use `create(PollValueSchema)` to create a new message.
  */
 export const PollValueSchema: GenMessage<PollValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 44);
+  messageDesc(file_folkmoot_v1_entry, 49);
 
 /**
  * The share of a member in a red packet.
@@ -2222,7 +2487,7 @@ export type Taken = Message<"folkmoot.v1.Taken"> & {
  * Use `create(TakenSchema)` to create a new message.
  */
 export const TakenSchema: GenMessage<Taken> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 45);
+  messageDesc(file_folkmoot_v1_entry, 50);
 
 /**
  * @generated from message folkmoot.v1.ReactionCount
@@ -2244,7 +2509,7 @@ export type ReactionCount = Message<"folkmoot.v1.ReactionCount"> & {
  * Use `create(ReactionCountSchema)` to create a new message.
  */
 export const ReactionCountSchema: GenMessage<ReactionCount> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 46);
+  messageDesc(file_folkmoot_v1_entry, 51);
 
 /**
  * The reactions of one member to a message, and the member's vote or share of a red packet. The
@@ -2299,7 +2564,7 @@ export type ReactionValue = Message<"folkmoot.v1.ReactionValue"> & {
  * Use `create(ReactionValueSchema)` to create a new message.
  */
 export const ReactionValueSchema: GenMessage<ReactionValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 47);
+  messageDesc(file_folkmoot_v1_entry, 52);
 
 /**
  * The account of a user in the built-in ledger. In the user's self group. The value with the
@@ -2333,7 +2598,7 @@ export type AccountValue = Message<"folkmoot.v1.AccountValue"> & {
  * Use `create(AccountValueSchema)` to create a new message.
  */
 export const AccountValueSchema: GenMessage<AccountValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 48);
+  messageDesc(file_folkmoot_v1_entry, 53);
 
 /**
  * Money for a red packet that is not confirmed yet. It returns to the account by itself.
@@ -2366,7 +2631,7 @@ export type Hold = Message<"folkmoot.v1.Hold"> & {
  * Use `create(HoldSchema)` to create a new message.
  */
 export const HoldSchema: GenMessage<Hold> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 49);
+  messageDesc(file_folkmoot_v1_entry, 54);
 
 /**
  * A payment that the account contains already, so that it never counts twice.
@@ -2392,7 +2657,7 @@ export type PaymentValue = Message<"folkmoot.v1.PaymentValue"> & {
  * Use `create(PaymentValueSchema)` to create a new message.
  */
 export const PaymentValueSchema: GenMessage<PaymentValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 50);
+  messageDesc(file_folkmoot_v1_entry, 55);
 
 /**
  * @generated from message folkmoot.v1.Reaction
@@ -2421,7 +2686,7 @@ export type Reaction = Message<"folkmoot.v1.Reaction"> & {
  * Use `create(ReactionSchema)` to create a new message.
  */
 export const ReactionSchema: GenMessage<Reaction> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 51);
+  messageDesc(file_folkmoot_v1_entry, 56);
 
 /**
  * A row: a small CRDT value with a key in a group. Rows merge by the rules of their kind,
@@ -2460,6 +2725,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
     case: "cursor";
   } | {
     /**
+     * @generated from field: folkmoot.v1.DeliveredValue delivered = 150;
+     */
+    value: DeliveredValue;
+    case: "delivered";
+  } | {
+    /**
      * saved automerge document
      *
      * @generated from field: bytes profile = 5;
@@ -2472,6 +2743,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
      */
     value: ListedValue;
     case: "listed";
+  } | {
+    /**
+     * @generated from field: folkmoot.v1.DepartureValue departure = 140;
+     */
+    value: DepartureValue;
+    case: "departure";
   } | {
     /**
      * @generated from field: folkmoot.v1.PersonValue person = 7;
@@ -2502,6 +2779,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
      */
     value: ReactionValue;
     case: "reaction";
+  } | {
+    /**
+     * @generated from field: folkmoot.v1.TimerValue timer = 110;
+     */
+    value: TimerValue;
+    case: "timer";
   } | {
     /**
      * @generated from field: folkmoot.v1.AccountValue account = 12;
@@ -2540,6 +2823,24 @@ export type Row = Message<"folkmoot.v1.Row"> & {
     case: "bots";
   } | {
     /**
+     * @generated from field: folkmoot.v1.NoteValue note = 160;
+     */
+    value: NoteValue;
+    case: "note";
+  } | {
+    /**
+     * @generated from field: folkmoot.v1.StickersValue stickers = 161;
+     */
+    value: StickersValue;
+    case: "stickers";
+  } | {
+    /**
+     * @generated from field: folkmoot.v1.ScheduledValue scheduled = 162;
+     */
+    value: ScheduledValue;
+    case: "scheduled";
+  } | {
+    /**
      * @generated from field: folkmoot.v1.CredentialsValue credentials = 18;
      */
     value: CredentialsValue;
@@ -2558,7 +2859,7 @@ export type Row = Message<"folkmoot.v1.Row"> & {
  * Use `create(RowSchema)` to create a new message.
  */
 export const RowSchema: GenMessage<Row> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 52);
+  messageDesc(file_folkmoot_v1_entry, 57);
 
 /**
  * A tombstone that was collected, after all voters had it: a member left, or a group was
@@ -2593,7 +2894,7 @@ export type Tombstone = Message<"folkmoot.v1.Tombstone"> & {
  * Use `create(TombstoneSchema)` to create a new message.
  */
 export const TombstoneSchema: GenMessage<Tombstone> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 53);
+  messageDesc(file_folkmoot_v1_entry, 58);
 
 /**
  * @generated from enum folkmoot.v1.Kind
@@ -2668,7 +2969,7 @@ export enum Kind {
   MUTE = 9,
 
   /**
-   * the subject is removed and may not return
+   * the subject is removed and may not return; body: BanBody
    *
    * @generated from enum value: KIND_BAN = 10;
    */

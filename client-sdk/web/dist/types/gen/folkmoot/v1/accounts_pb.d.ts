@@ -54,6 +54,12 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
      */
     createdMs: bigint;
     /**
+     * the source and the id of the person for whom an import created the account
+     *
+     * @generated from field: string imported_as = 140;
+     */
+    importedAs: string;
+    /**
      * missing: there is none, or it was used
      *
      * @generated from field: folkmoot.v1.PasswordLink link = 9;

@@ -1,9 +1,14 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CreateWebhook, GetBots, GroupBots, NewWebhook, RevokeWebhook } from "./bots_pb.js";
-import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, MemberSelf, MemberValue, NotifyAbout, PacketValue, PollValue, ReactionCount, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
+import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PacketValue, PollValue, ReactionCount, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
 import type { AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBy, Joined, PreviewGroup } from "./invites_pb.js";
+import type { EnterMeeting, LeaveMeeting, Meet, Meeting } from "./nearby_pb.js";
 import type { GetOwn, OwnStates, TellMember, UpdateOwn } from "./own_pb.js";
 import type { GetPush, PushOffer, SetPush } from "./push_pb.js";
+import type { Search, SearchResults } from "./search_pb.js";
+import type { DeleteNote, GetNote, GetNotes, Notes, WriteNote } from "./notes_pb.js";
+import type { GetScheduled, Reschedule, Schedule, ScheduledValue } from "./scheduled_pb.js";
+import type { AddSticker, GetStickers, RemoveSticker, StickersValue } from "./stickers_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/client.proto.
@@ -192,6 +197,18 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
         case: "getMessages";
     } | {
         /**
+         * @generated from field: folkmoot.v1.PreviewLink preview_link = 150;
+         */
+        value: PreviewLink;
+        case: "previewLink";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.Search search = 130;
+         */
+        value: Search;
+        case: "search";
+    } | {
+        /**
          * @generated from field: folkmoot.v1.GetPeople get_people = 30;
          */
         value: GetPeople;
@@ -378,6 +395,66 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
         case: "revokeWebhook";
     } | {
         /**
+         * @generated from field: folkmoot.v1.GetNotes get_notes = 160;
+         */
+        value: GetNotes;
+        case: "getNotes";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetNote get_note = 161;
+         */
+        value: GetNote;
+        case: "getNote";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.WriteNote write_note = 162;
+         */
+        value: WriteNote;
+        case: "writeNote";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.DeleteNote delete_note = 163;
+         */
+        value: DeleteNote;
+        case: "deleteNote";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetStickers get_stickers = 164;
+         */
+        value: GetStickers;
+        case: "getStickers";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.AddSticker add_sticker = 165;
+         */
+        value: AddSticker;
+        case: "addSticker";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.RemoveSticker remove_sticker = 166;
+         */
+        value: RemoveSticker;
+        case: "removeSticker";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetScheduled get_scheduled = 167;
+         */
+        value: GetScheduled;
+        case: "getScheduled";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.Schedule schedule = 168;
+         */
+        value: Schedule;
+        case: "schedule";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.Reschedule reschedule = 169;
+         */
+        value: Reschedule;
+        case: "reschedule";
+    } | {
+        /**
          * @generated from field: folkmoot.v1.SetAway set_away = 37;
          */
         value: SetAway;
@@ -539,6 +616,18 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "messages";
     } | {
         /**
+         * @generated from field: folkmoot.v1.LinkPreview link_preview = 150;
+         */
+        value: LinkPreview;
+        case: "linkPreview";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.SearchResults search_results = 130;
+         */
+        value: SearchResults;
+        case: "searchResults";
+    } | {
+        /**
          * @generated from field: folkmoot.v1.People people = 24;
          */
         value: People;
@@ -609,6 +698,24 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
          */
         value: GroupBots;
         case: "groupBots";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.Notes notes = 160;
+         */
+        value: Notes;
+        case: "notes";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.StickersValue stickers = 161;
+         */
+        value: StickersValue;
+        case: "stickers";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.ScheduledValue scheduled = 162;
+         */
+        value: ScheduledValue;
+        case: "scheduled";
     } | {
         /**
          * @generated from field: folkmoot.v1.NewWebhook new_webhook = 59;
@@ -706,6 +813,14 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
          */
         value: GroupProfile;
         case: "profileChanged";
+    } | {
+        /**
+         * for sessions with the feature "chat"
+         *
+         * @generated from field: folkmoot.v1.Notes notes_changed = 163;
+         */
+        value: Notes;
+        case: "notesChanged";
     } | {
         /**
          * for sessions with the feature "chat"
@@ -1120,6 +1235,13 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      */
     expiresAtMs: bigint;
     /**
+     * A message, action or notice disappears this long after its commit: 1 second to 100 years.
+     * 0: it has no timer.
+     *
+     * @generated from field: uint64 keep_ms = 110;
+     */
+    keepMs: bigint;
+    /**
      * @generated from field: folkmoot.v1.Cipher cipher = 11;
      */
     cipher: Cipher;
@@ -1237,6 +1359,13 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      * @generated from field: folkmoot.v1.Error error = 7;
      */
     error?: Error;
+    /**
+     * Clients delete entries of this age; 0: of no age. It is the period of the group within the
+     * limits of the operator. After an entry that changes the period, activate the group again.
+     *
+     * @generated from field: uint64 keep_ms = 110;
+     */
+    keepMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.Activated.
@@ -1385,6 +1514,12 @@ export type Cursors = Message<"folkmoot.v1.Cursors"> & {
      * @generated from field: repeated folkmoot.v1.UserCursor cursors = 2;
      */
     cursors: UserCursor[];
+    /**
+     * in groups of up to 20 members, if the request names no users
+     *
+     * @generated from field: repeated folkmoot.v1.Row delivered = 150;
+     */
+    delivered: Row[];
 };
 /**
  * Describes the message folkmoot.v1.Cursors.
@@ -1997,6 +2132,23 @@ export type Messages = Message<"folkmoot.v1.Messages"> & {
  */
 export declare const MessagesSchema: GenMessage<Messages>;
 /**
+ * Asks the edge to read a page. Answered with a LinkPreview for Content.preview, which is empty if
+ * the page has none or cannot be reached. `forbidden`: the operator has turned previews off.
+ *
+ * @generated from message folkmoot.v1.PreviewLink
+ */
+export type PreviewLink = Message<"folkmoot.v1.PreviewLink"> & {
+    /**
+     * @generated from field: string url = 1;
+     */
+    url: string;
+};
+/**
+ * Describes the message folkmoot.v1.PreviewLink.
+ * Use `create(PreviewLinkSchema)` to create a new message.
+ */
+export declare const PreviewLinkSchema: GenMessage<PreviewLink>;
+/**
  * Asks for the names of up to 100 users.
  *
  * @generated from message folkmoot.v1.GetPeople
@@ -2047,6 +2199,13 @@ export type UpdateDetails = Message<"folkmoot.v1.UpdateDetails"> & {
      * @generated from field: optional string status = 2;
      */
     status?: string;
+    /**
+     * Others do not learn what has reached this user and what this user has read. In return, this
+     * user does not learn it of them.
+     *
+     * @generated from field: optional bool hides_receipts = 150;
+     */
+    hidesReceipts?: boolean;
 };
 /**
  * Describes the message folkmoot.v1.UpdateDetails.
@@ -2111,6 +2270,12 @@ export type Person = Message<"folkmoot.v1.Person"> & {
      * @generated from field: string data = 5;
      */
     data: string;
+    /**
+     * only of the user who asks, in the answer to GetDetails
+     *
+     * @generated from field: bool hides_receipts = 150;
+     */
+    hidesReceipts: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Person.
@@ -2377,6 +2542,13 @@ export type GetMembers = Message<"folkmoot.v1.GetMembers"> & {
      * @generated from field: string prefix = 6;
      */
     prefix: string;
+    /**
+     * For MEMBER_ORDER_USER, and only for admins: the banned users instead of the members. A page can
+     * be empty although more follow.
+     *
+     * @generated from field: bool banned = 170;
+     */
+    banned: boolean;
 };
 /**
  * Describes the message folkmoot.v1.GetMembers.
@@ -2830,6 +3002,13 @@ export type LastMessage = Message<"folkmoot.v1.LastMessage"> & {
      * @generated from field: string text = 6;
      */
     text: string;
+    /**
+     * When it disappears, by its timer or the period of the group; 0: never. 1: it has disappeared,
+     * and no earlier one is left.
+     *
+     * @generated from field: uint64 erase_at_ms = 110;
+     */
+    eraseAtMs: bigint;
     /**
      * @generated from field: bool recalled = 7;
      */
@@ -3466,145 +3645,6 @@ export type Settled = Message<"folkmoot.v1.Settled"> & {
  * Use `create(SettledSchema)` to create a new message.
  */
 export declare const SettledSchema: GenMessage<Settled>;
-/**
- * Finds the people nearby who typed the same four digits. The client repeats this every two
- * seconds. A person whose client stops is soon no longer shown to the others.
- *
- * @generated from message folkmoot.v1.Meet
- */
-export type Meet = Message<"folkmoot.v1.Meet"> & {
-    /**
-     * @generated from field: string digits = 1;
-     */
-    digits: string;
-    /**
-     * @generated from field: folkmoot.v1.Place place = 2;
-     */
-    place?: Place;
-};
-/**
- * Describes the message folkmoot.v1.Meet.
- * Use `create(MeetSchema)` to create a new message.
- */
-export declare const MeetSchema: GenMessage<Meet>;
-/**
- * The position of a device. Nodes keep it in memory while the meeting lasts, and send it to
- * no client.
- *
- * @generated from message folkmoot.v1.Place
- */
-export type Place = Message<"folkmoot.v1.Place"> & {
-    /**
-     * degrees
-     *
-     * @generated from field: double latitude = 1;
-     */
-    latitude: number;
-    /**
-     * degrees
-     *
-     * @generated from field: double longitude = 2;
-     */
-    longitude: number;
-    /**
-     * metres
-     *
-     * @generated from field: double accuracy = 3;
-     */
-    accuracy: number;
-};
-/**
- * Describes the message folkmoot.v1.Place.
- * Use `create(PlaceSchema)` to create a new message.
- */
-export declare const PlaceSchema: GenMessage<Place>;
-/**
- * Enters the group of the people who meet. The first one to enter creates it. A repeated request
- * changes nothing.
- *
- * @generated from message folkmoot.v1.EnterMeeting
- */
-export type EnterMeeting = Message<"folkmoot.v1.EnterMeeting"> & {
-    /**
-     * @generated from field: string digits = 1;
-     */
-    digits: string;
-    /**
-     * @generated from field: folkmoot.v1.Place place = 2;
-     */
-    place?: Place;
-};
-/**
- * Describes the message folkmoot.v1.EnterMeeting.
- * Use `create(EnterMeetingSchema)` to create a new message.
- */
-export declare const EnterMeetingSchema: GenMessage<EnterMeeting>;
-/**
- * Tells the others at once that this person has gone.
- *
- * @generated from message folkmoot.v1.LeaveMeeting
- */
-export type LeaveMeeting = Message<"folkmoot.v1.LeaveMeeting"> & {
-    /**
-     * @generated from field: string digits = 1;
-     */
-    digits: string;
-    /**
-     * @generated from field: folkmoot.v1.Place place = 2;
-     */
-    place?: Place;
-};
-/**
- * Describes the message folkmoot.v1.LeaveMeeting.
- * Use `create(LeaveMeetingSchema)` to create a new message.
- */
-export declare const LeaveMeetingSchema: GenMessage<LeaveMeeting>;
-/**
- * @generated from message folkmoot.v1.Meeting
- */
-export type Meeting = Message<"folkmoot.v1.Meeting"> & {
-    /**
-     * at most 100 others, in the order in which they came
-     *
-     * @generated from field: repeated folkmoot.v1.Attendee people = 1;
-     */
-    people: Attendee[];
-    /**
-     * all people, with the one who asks
-     *
-     * @generated from field: uint32 count = 2;
-     */
-    count: number;
-};
-/**
- * Describes the message folkmoot.v1.Meeting.
- * Use `create(MeetingSchema)` to create a new message.
- */
-export declare const MeetingSchema: GenMessage<Meeting>;
-/**
- * @generated from message folkmoot.v1.Attendee
- */
-export type Attendee = Message<"folkmoot.v1.Attendee"> & {
-    /**
-     * @generated from field: bytes user = 1;
-     */
-    user: Uint8Array;
-    /**
-     * @generated from field: string name = 2;
-     */
-    name: string;
-    /**
-     * this person has entered the group
-     *
-     * @generated from field: bool entered = 3;
-     */
-    entered: boolean;
-};
-/**
- * Describes the message folkmoot.v1.Attendee.
- * Use `create(AttendeeSchema)` to create a new message.
- */
-export declare const AttendeeSchema: GenMessage<Attendee>;
 /**
  * @generated from enum folkmoot.v1.ContactState
  */

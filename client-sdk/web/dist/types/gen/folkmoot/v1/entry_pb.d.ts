@@ -1,6 +1,9 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { PushValue } from "./push_pb.js";
+import type { NoteValue } from "./notes_pb.js";
+import type { ScheduledValue } from "./scheduled_pb.js";
+import type { StickersValue } from "./stickers_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/entry.proto.
@@ -129,9 +132,23 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     expiresAtMs: bigint;
     /**
+     * When the message disappears, in milliseconds since 1970; 0: it has no timer. Its edits have
+     * the same time. Nodes then hide its text, and append a recall without a sender.
+     *
+     * @generated from field: uint64 erase_at_ms = 110;
+     */
+    eraseAtMs: bigint;
+    /**
      * @generated from field: folkmoot.v1.Cipher cipher = 19;
      */
     cipher: Cipher;
+    /**
+     * Only in imported entries: when it was said, in milliseconds since 1970. The HLC has the same
+     * time, unless the log already had later entries. From apply version 15 on.
+     *
+     * @generated from field: uint64 said_ms = 140;
+     */
+    saidMs: bigint;
     /**
      * the user that this entry is about
      *
@@ -145,6 +162,12 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      * @generated from field: uint32 holds = 22;
      */
     holds: number;
+    /**
+     * the home posted the message at its time: the sender has read nothing
+     *
+     * @generated from field: bool scheduled = 160;
+     */
+    scheduled: boolean;
     /**
      * the key with which an application wrote the entry, also as a user
      *
@@ -281,12 +304,54 @@ export type Content = Message<"folkmoot.v1.Content"> & {
      * @generated from field: string data = 8;
      */
     data: string;
+    /**
+     * of a link in the text; an edit replaces it, or removes it
+     *
+     * @generated from field: folkmoot.v1.LinkPreview preview = 150;
+     */
+    preview?: LinkPreview;
 };
 /**
  * Describes the message folkmoot.v1.Content.
  * Use `create(ContentSchema)` to create a new message.
  */
 export declare const ContentSchema: GenMessage<Content>;
+/**
+ * What a page says about itself. The sender can write anything here: show the host of `url` too.
+ *
+ * @generated from message folkmoot.v1.LinkPreview
+ */
+export type LinkPreview = Message<"folkmoot.v1.LinkPreview"> & {
+    /**
+     * as it stands in the text; http or https, at most 2 KiB
+     *
+     * @generated from field: string url = 1;
+     */
+    url: string;
+    /**
+     * at most 200 characters
+     *
+     * @generated from field: string title = 2;
+     */
+    title: string;
+    /**
+     * at most 300 characters
+     *
+     * @generated from field: string description = 3;
+     */
+    description: string;
+    /**
+     * a JPEG of at most 8 KiB and 256 by 256 pixels; empty: none
+     *
+     * @generated from field: bytes picture = 4;
+     */
+    picture: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.LinkPreview.
+ * Use `create(LinkPreviewSchema)` to create a new message.
+ */
+export declare const LinkPreviewSchema: GenMessage<LinkPreview>;
 /**
  * A red packet: money for the members of the group. Each member can take one share.
  *
@@ -578,6 +643,8 @@ export type RoleBody = Message<"folkmoot.v1.RoleBody"> & {
  */
 export declare const RoleBodySchema: GenMessage<RoleBody>;
 /**
+ * All members can read the `reason` of a moderator. It has at most 300 characters.
+ *
  * @generated from message folkmoot.v1.MuteBody
  */
 export type MuteBody = Message<"folkmoot.v1.MuteBody"> & {
@@ -585,12 +652,36 @@ export type MuteBody = Message<"folkmoot.v1.MuteBody"> & {
      * @generated from field: uint64 until_ms = 1;
      */
     untilMs: bigint;
+    /**
+     * @generated from field: string reason = 170;
+     */
+    reason: string;
 };
 /**
  * Describes the message folkmoot.v1.MuteBody.
  * Use `create(MuteBodySchema)` to create a new message.
  */
 export declare const MuteBodySchema: GenMessage<MuteBody>;
+/**
+ * `until_ms` 0: without an end. Before apply version 15, no ban has an end.
+ *
+ * @generated from message folkmoot.v1.BanBody
+ */
+export type BanBody = Message<"folkmoot.v1.BanBody"> & {
+    /**
+     * @generated from field: uint64 until_ms = 1;
+     */
+    untilMs: bigint;
+    /**
+     * @generated from field: string reason = 2;
+     */
+    reason: string;
+};
+/**
+ * Describes the message folkmoot.v1.BanBody.
+ * Use `create(BanBodySchema)` to create a new message.
+ */
+export declare const BanBodySchema: GenMessage<BanBody>;
 /**
  * @generated from message folkmoot.v1.SlowBody
  */
@@ -599,6 +690,10 @@ export type SlowBody = Message<"folkmoot.v1.SlowBody"> & {
      * @generated from field: uint64 interval_ms = 1;
      */
     intervalMs: bigint;
+    /**
+     * @generated from field: string reason = 170;
+     */
+    reason: string;
 };
 /**
  * Describes the message folkmoot.v1.SlowBody.
@@ -711,6 +806,18 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      * @generated from field: folkmoot.v1.GroupRules rules = 9;
      */
     rules?: GroupRules;
+    /**
+     * Like those of GroupValue. In a direct group, both members change them.
+     *
+     * 0, or 1 second to 100 years
+     *
+     * @generated from field: optional uint64 keep_ms = 110;
+     */
+    keepMs?: bigint;
+    /**
+     * @generated from field: optional uint64 keep_messages = 111;
+     */
+    keepMessages?: bigint;
 };
 /**
  * Describes the message folkmoot.v1.SettingsChange.
@@ -787,6 +894,12 @@ export type ListedBody = Message<"folkmoot.v1.ListedBody"> & {
      * @generated from field: bytes peer = 6;
      */
     peer: Uint8Array;
+    /**
+     * when a member who took part has left, in milliseconds since 1970; otherwise 0
+     *
+     * @generated from field: uint64 left_ms = 140;
+     */
+    leftMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.ListedBody.
@@ -832,6 +945,10 @@ export type Floor = Message<"folkmoot.v1.Floor"> & {
      * @generated from field: bytes chain = 3;
      */
     chain: Uint8Array;
+    /**
+     * @generated from field: uint64 at_all = 4;
+     */
+    atAll: bigint;
 };
 /**
  * Describes the message folkmoot.v1.Floor.
@@ -924,12 +1041,36 @@ export type CursorValue = Message<"folkmoot.v1.CursorValue"> & {
      * @generated from field: uint64 at_all = 3;
      */
     atAll: bigint;
+    /**
+     * The member read this many of the last entries with receipts turned off. Other members see the
+     * cursor before them. From apply version 15 on.
+     *
+     * @generated from field: uint64 hidden = 150;
+     */
+    hidden: bigint;
 };
 /**
  * Describes the message folkmoot.v1.CursorValue.
  * Use `create(CursorValueSchema)` to create a new message.
  */
 export declare const CursorValueSchema: GenMessage<CursorValue>;
+/**
+ * The last message that has reached a device of a member, in groups of up to 20 members. The greater
+ * seq wins. What a member has read has reached them too, even if this row does not say so.
+ *
+ * @generated from message folkmoot.v1.DeliveredValue
+ */
+export type DeliveredValue = Message<"folkmoot.v1.DeliveredValue"> & {
+    /**
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.DeliveredValue.
+ * Use `create(DeliveredValueSchema)` to create a new message.
+ */
+export declare const DeliveredValueSchema: GenMessage<DeliveredValue>;
 /**
  * @generated from message folkmoot.v1.MemberAuthority
  */
@@ -991,6 +1132,12 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      * @generated from field: bool only_added = 10;
      */
     onlyAdded: boolean;
+    /**
+     * Of a banned user: from this time on, the user counts as one who has left; 0: never.
+     *
+     * @generated from field: uint64 banned_until_ms = 170;
+     */
+    bannedUntilMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.MemberAuthority.
@@ -1103,6 +1250,12 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     owner: Uint8Array;
     /**
+     * an import has created the group, and later ones may add to it
+     *
+     * @generated from field: bool imported = 140;
+     */
+    imported: boolean;
+    /**
      * like MemberAuthority.quiet
      *
      * @generated from field: uint64 quiet = 10;
@@ -1120,6 +1273,17 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: folkmoot.v1.GroupRules rules = 12;
      */
     rules?: GroupRules;
+    /**
+     * The period of the group: entries go at this age, or when this many messages follow them.
+     * 0: no such limit. The limits of the operator come first.
+     *
+     * @generated from field: uint64 keep_ms = 110;
+     */
+    keepMs: bigint;
+    /**
+     * @generated from field: uint64 keep_messages = 111;
+     */
+    keepMessages: bigint;
     /**
      * object id of the group's picture, in its smaller form if there is one
      *
@@ -1359,6 +1523,31 @@ export type ListedValue = Message<"folkmoot.v1.ListedValue"> & {
  */
 export declare const ListedValueSchema: GenMessage<ListedValue>;
 /**
+ * A group that the user of this self group has left. It outlasts the tombstones, so that the export
+ * of the user finds the group. The value with the higher `left_ms` wins.
+ *
+ * @generated from message folkmoot.v1.DepartureValue
+ */
+export type DepartureValue = Message<"folkmoot.v1.DepartureValue"> & {
+    /**
+     * milliseconds since 1970
+     *
+     * @generated from field: uint64 left_ms = 1;
+     */
+    leftMs: bigint;
+    /**
+     * of the group at that time
+     *
+     * @generated from field: string name = 2;
+     */
+    name: string;
+};
+/**
+ * Describes the message folkmoot.v1.DepartureValue.
+ * Use `create(DepartureValueSchema)` to create a new message.
+ */
+export declare const DepartureValueSchema: GenMessage<DepartureValue>;
+/**
  * What other users see of a user. In the user's self group. The value with the higher
  * (hlc, node) wins.
  *
@@ -1437,6 +1626,16 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      * @generated from field: fixed64 status_hlc = 13;
      */
     statusHlc: bigint;
+    /**
+     * as in UpdateDetails
+     *
+     * @generated from field: bool hides_receipts = 150;
+     */
+    hidesReceipts: boolean;
+    /**
+     * @generated from field: fixed64 receipts_hlc = 151;
+     */
+    receiptsHlc: bigint;
     /**
      * of the application: a JSON object of at most 1 KiB; empty: none
      *
@@ -1590,6 +1789,17 @@ export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
  */
 export declare const ContactHalfSchema: GenMessage<ContactHalf>;
 /**
+ * A message with a timer. The key of the row has the time and the seq.
+ *
+ * @generated from message folkmoot.v1.TimerValue
+ */
+export type TimerValue = Message<"folkmoot.v1.TimerValue"> & {};
+/**
+ * Describes the message folkmoot.v1.TimerValue.
+ * Use `create(TimerValueSchema)` to create a new message.
+ */
+export declare const TimerValueSchema: GenMessage<TimerValue>;
+/**
  * What a user keeps for themselves about a group. In the user's self group.
  *
  * @generated from message folkmoot.v1.OwnValue
@@ -1637,6 +1847,18 @@ export type OwnValue = Message<"folkmoot.v1.OwnValue"> & {
      * @generated from field: fixed64 muted_hlc = 7;
      */
     mutedHlc: bigint;
+    /**
+     * the folder in which the user keeps the group; empty: none
+     *
+     * @generated from field: string folder = 170;
+     */
+    folder: string;
+    /**
+     * the user wants to come back to the group
+     *
+     * @generated from field: bool marked_unread = 171;
+     */
+    markedUnread: boolean;
 };
 /**
  * Describes the message folkmoot.v1.OwnValue.
@@ -2068,6 +2290,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
         case: "cursor";
     } | {
         /**
+         * @generated from field: folkmoot.v1.DeliveredValue delivered = 150;
+         */
+        value: DeliveredValue;
+        case: "delivered";
+    } | {
+        /**
          * saved automerge document
          *
          * @generated from field: bytes profile = 5;
@@ -2080,6 +2308,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: ListedValue;
         case: "listed";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.DepartureValue departure = 140;
+         */
+        value: DepartureValue;
+        case: "departure";
     } | {
         /**
          * @generated from field: folkmoot.v1.PersonValue person = 7;
@@ -2110,6 +2344,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: ReactionValue;
         case: "reaction";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.TimerValue timer = 110;
+         */
+        value: TimerValue;
+        case: "timer";
     } | {
         /**
          * @generated from field: folkmoot.v1.AccountValue account = 12;
@@ -2146,6 +2386,24 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: BotsValue;
         case: "bots";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.NoteValue note = 160;
+         */
+        value: NoteValue;
+        case: "note";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.StickersValue stickers = 161;
+         */
+        value: StickersValue;
+        case: "stickers";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.ScheduledValue scheduled = 162;
+         */
+        value: ScheduledValue;
+        case: "scheduled";
     } | {
         /**
          * @generated from field: folkmoot.v1.CredentialsValue credentials = 18;
@@ -2261,7 +2519,7 @@ export declare enum Kind {
      */
     MUTE = 9,
     /**
-     * the subject is removed and may not return
+     * the subject is removed and may not return; body: BanBody
      *
      * @generated from enum value: KIND_BAN = 10;
      */

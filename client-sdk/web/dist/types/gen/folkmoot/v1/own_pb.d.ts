@@ -45,6 +45,18 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      * @generated from field: optional uint64 mute_for_ms = 6;
      */
     muteForMs?: bigint;
+    /**
+     * These two need apply version 15; before it, they stay as they are.
+     *
+     * at most 32 characters; empty: none
+     *
+     * @generated from field: optional string folder = 170;
+     */
+    folder?: string;
+    /**
+     * @generated from field: optional bool marked_unread = 171;
+     */
+    markedUnread?: boolean;
 };
 /**
  * Describes the message folkmoot.v1.UpdateOwn.

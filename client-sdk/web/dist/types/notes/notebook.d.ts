@@ -1,0 +1,30 @@
+import type { Folkmoot } from "../client.js";
+import { Emitter } from "../emitter.js";
+import type { Automerge } from "./automerge.js";
+import { Note } from "./note.js";
+import { type NoteSummary } from "./summary.js";
+export type NotebookEvents = {
+    /** The list of this group has changed. */
+    list: string;
+};
+/**
+ * The store has `list GROUP`, `saved GROUP NOTE` for a note as the group has it, and `unsent GROUP NOTE TAB RANDOM` for one
+ * with edits. Only one tab uses a key of the last kind, so tabs never overwrite each other's edits.
+ */
+export declare class Notebook extends Emitter<NotebookEvents> {
+    #private;
+    /** Make one for each client. It calls `loadAutomerge` when it opens a note, such as `() => import("@automerge/automerge")`. */
+    constructor(client: Folkmoot, loadAutomerge: () => Promise<Automerge>);
+    /** The notes of a group as far as they are known, the last changed one first. `refresh` reads them. */
+    list(group: string): readonly NoteSummary[];
+    /** Reads the list from the device, and then from the server. It stays up to date while the group is open. */
+    refresh(group: string): Promise<void>;
+    /** Opens a note, also without a connection if the device has kept it. Close it when the user leaves it. */
+    open(group: string, id: string): Promise<Note>;
+    /** Opens an empty note. The group has it after the first edit. */
+    create(group: string): Promise<Note>;
+    /** Deletes a note for all members. Only its creator and admins can do this. */
+    delete(group: string, id: string): Promise<void>;
+    /** Sends the edits that closed tabs and earlier runs have left in the store. Call it when the client starts. */
+    resume(): Promise<void>;
+}

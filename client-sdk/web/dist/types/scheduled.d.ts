@@ -1,0 +1,29 @@
+import { type Attachment } from "./attachments.js";
+import type { Folkmoot } from "./client.js";
+import { FolkmootError } from "./errors.js";
+import type { Post } from "./group_types.js";
+export interface ScheduledMessage {
+    readonly id: bigint;
+    /** In milliseconds since 1970. */
+    readonly time: number;
+    readonly text: string;
+    readonly attachments: readonly Attachment[];
+    readonly thread: number | undefined;
+    /** Why the group refused it at its time. It stays until the user cancels it or gives it another time. */
+    readonly error: FolkmootError | undefined;
+}
+export declare class Scheduled {
+    #private;
+    constructor(client: Folkmoot, group: string);
+    /** The messages of this user in the group, the earliest first. */
+    list(): Promise<readonly ScheduledMessage[]>;
+    /**
+     * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
+     * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
+     */
+    add(post: Omit<Post, "poll" | "preview" | "keepFor">, time: number, id?: bigint): Promise<bigint>;
+    /** Gives a message another time; a past one means now. Rejects with `target_not_found` if it is already sent. */
+    move(id: bigint, time: number): Promise<void>;
+    /** Rejects like `move`. */
+    cancel(id: bigint): Promise<void>;
+}

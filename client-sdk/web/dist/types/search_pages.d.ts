@@ -1,0 +1,48 @@
+import type { Reply, Request } from "./session.js";
+import type { Store } from "./store/store.js";
+import type { Message } from "./view.js";
+/** Narrows a search. All conditions must hold. */
+export interface SearchOptions {
+    /** Only in the group with this id. */
+    readonly group?: string | undefined;
+    /** Only from the user with this id. */
+    readonly sender?: string | undefined;
+    /** Only messages with at least one of these. `media` are pictures, videos and sounds. */
+    readonly has?: readonly ("media" | "file" | "link" | "poll")[] | undefined;
+    /** Both are exclusive, in milliseconds since 1970. */
+    readonly before?: number | undefined;
+    readonly after?: number | undefined;
+    /** Only messages that mention this user by name. */
+    readonly mentionsMe?: boolean | undefined;
+    /** Number of hits in a page, at most 100. Default: 50. */
+    readonly limit?: number | undefined;
+    /** `next` of the previous page. */
+    readonly page?: string | undefined;
+    /** Gets the hits of the store before the server has answered. The first page has them too. */
+    readonly onLocal?: ((hits: readonly SearchHit[]) => void) | undefined;
+}
+/** A message that a search has found, without its reactions. */
+export interface SearchHit extends Message {
+    readonly group: string;
+    /** The message has a word that differs by a letter or two. Such hits follow the others, if there are fewer than 10 of those. */
+    readonly similar: boolean;
+    /** What matched, in lower case and without accents. */
+    readonly words: readonly string[];
+}
+/** Some hits, the newest one first. */
+export interface SearchPage {
+    /** May be fewer than `limit` although more follow. */
+    readonly hits: readonly SearchHit[];
+    /** Selects the next page; undefined after the last one. */
+    readonly next: string | undefined;
+    /** Messages of groups with a home in these regions may be missing. */
+    readonly incompleteRegions: readonly string[];
+    /** No server has answered: these are only the hits of the store. */
+    readonly isLocal: boolean;
+}
+interface Searcher {
+    readonly store: Store | undefined;
+    request(request: Request, expect: "searchResults"): Promise<Reply<"searchResults">>;
+}
+export declare function search(client: Searcher, query: string, options: SearchOptions): Promise<SearchPage>;
+export {};

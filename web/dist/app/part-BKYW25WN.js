@@ -1,1 +1,0 @@
-import{a,b}from"./part-OFUFMSSP.js";import"./part-ZTVLN2GN.js";import"./part-KIB6XEWJ.js";import"./part-EUSU54PC.js";import"./part-ZIYT5U32.js";import"./part-AMWQHFEX.js";import"./part-AYHZPDM5.js";export{a as QrCode,b as QrDialog};

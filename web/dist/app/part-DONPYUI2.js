@@ -1,1 +1,0 @@
-import{a as r}from"./part-ZIYT5U32.js";import{c as n}from"./part-AYHZPDM5.js";var e=n(r(),1),s=(0,e.createContext)(void 0),t=s.Provider;function i(){let o=(0,e.useContext)(s);if(o===void 0)throw new Error("this component belongs into a conversation");return o}export{t as a,i as b};

@@ -1,1 +1,0 @@
-import{E as n}from"./part-YLWTB7YJ.js";var r=new WeakMap,e;function m(){return e??=import("./part-PLNEPFTL.js").then(({startAutomerge:o})=>o()),e.catch(()=>e=void 0),e}function k(o){let t=r.get(o)??new n(o,m);return r.set(o,t),t}export{k as a};

@@ -1,1 +1,0 @@
-import{a as m}from"./part-EUSU54PC.js";import{y as r}from"./part-ZIYT5U32.js";import{c as e}from"./part-AYHZPDM5.js";var o=e(r(),1);function i({icon:p,label:t,className:u="",size:n,...a}){return(0,o.jsx)("button",{type:"button",className:`icon-button ${u}`,"aria-label":t,title:t,...a,children:(0,o.jsx)(m,{name:p,...n===void 0?{}:{size:n}})})}export{i as a};

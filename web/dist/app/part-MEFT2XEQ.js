@@ -1,1 +1,0 @@
-import{a,b,c}from"./part-DNX7QPM4.js";import"./part-4K7AXC3X.js";import"./part-4LO54EEJ.js";import"./part-TTJNJAER.js";import"./part-UWVI2TEY.js";import"./part-AMWQHFEX.js";import"./part-YNTPWDD2.js";import"./part-4TCJMRAD.js";import"./part-YLWTB7YJ.js";import"./part-AYHZPDM5.js";export{b as LinkCard,c as LinkDraft,a as PreviewPicture};

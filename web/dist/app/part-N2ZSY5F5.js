@@ -1,1 +1,0 @@
-import{a,b}from"./part-PAMSJ5ED.js";import"./part-YNTPWDD2.js";import"./part-4TCJMRAD.js";import"./part-43EEADGO.js";import"./part-YLWTB7YJ.js";import"./part-AYHZPDM5.js";export{b as NamedEmoji,a as StickerPicture};

@@ -1,1 +1,0 @@
-import{a,b}from"./part-ZQBQGGAX.js";import"./part-MCABG4NI.js";import"./part-C5VAPTJX.js";import"./part-JLXZEXKQ.js";import"./part-J4LHVLH4.js";import"./part-TTJNJAER.js";import"./part-UWVI2TEY.js";import"./part-AMWQHFEX.js";import"./part-4TCJMRAD.js";import"./part-YLWTB7YJ.js";import"./part-AYHZPDM5.js";export{a as QrCode,b as QrDialog};
