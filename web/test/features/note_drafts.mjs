@@ -15,8 +15,9 @@ test("an edit never splits a character, and lies where the user typed", () => {
   assert.deepEqual([0, 2, 3, 9].map((position) => moved(position, [{ at: 2, deleted: 3, inserted: "x" }])), [0, 2, 3, 7]);
 });
 
+const valueOf = (generation, text) => ({ generation, changedMs: generation, changes: automerge.getAllChanges(automerge.from({ text })) });
+
 test("a draft keeps its edits through a restart, a lost answer and a new generation, each once", () => {
-  const valueOf = (generation, text) => ({ generation, changedMs: generation, changes: automerge.getAllChanges(automerge.from({ text })) });
   let draft = new NoteDraft(automerge);
   draft.read(0, valueOf(1n, "milk\nsalt\n"));
   draft.edit({ at: 0, deleted: 0, inserted: "oat " });
@@ -32,6 +33,19 @@ test("a draft keeps its edits through a restart, a lost answer and a new generat
   assert.equal(draft.text, "List\noat milk\n茶\nrice\n");
   const [atHome] = automerge.applyChanges(automerge.init(), [...renewed.changes, ...draft.nextWrite().changes]);
   assert.equal(atHome.text, draft.text);
+});
+
+test("new lines that begin alike stay whole in a new generation", () => {
+  const [first, renewed] = [valueOf(1n, "Names\nAnn\n"), valueOf(2n, "Names\nAnn\n")];
+  const changes = ["Anna\n", "Andy\n", "Annie\n"].flatMap((inserted) => {
+    const draft = new NoteDraft(automerge);
+    draft.read(0, first);
+    draft.edit({ at: 6, deleted: 0, inserted });
+    draft.read(0, renewed);
+    return draft.nextWrite().changes;
+  });
+  const [{ text }] = automerge.applyChanges(automerge.init(), [...renewed.changes, ...changes]);
+  assert.deepEqual([text.split("\n").slice(1, 4).sort(), text.slice(-5)], [["Andy", "Anna", "Annie"], "\nAnn\n"]);
 });
 
 // WRITERS=1000 tries a crowd.
