@@ -52,6 +52,9 @@ pub(crate) struct Options {
     /// The output of `costs --json` on your own machines [default: benches/costs.json]
     #[arg(long, value_name = "FILE", requires = "plan")]
     costs: Option<PathBuf>,
+    /// Simulate only a chat of two, with and without named heads
+    #[arg(long, conflicts_with_all = ["plan", "plots"])]
+    small_chat: bool,
     /// Up to a hundred nodes, and shorter
     #[arg(long)]
     quick: bool,
@@ -112,6 +115,7 @@ struct Simulated {
     gossip: Vec<swim::Figures>,
     states: Vec<states::Figures>,
     follow: Vec<follow::Figures>,
+    small_chats: Vec<follow::SmallChat>,
     rooms: Vec<RoomRun>,
     cursors: Vec<follow::Cursors>,
     clients: Vec<edge::Figures>,
@@ -167,6 +171,7 @@ fn measure(options: &Options) -> anyhow::Result<Report> {
     let (mut gossip, mut states) = (Vec::new(), Vec::new());
     let (mut follow, mut cursors) = (Vec::new(), Vec::new());
     let (mut clusters, mut arrivals) = (Vec::new(), Vec::new());
+    let mut small_chats = Vec::new();
     for nodes in &sizes {
         let topology = Topology::new(*nodes, options.seed);
         let plan = options.plan(*nodes);
@@ -180,6 +185,7 @@ fn measure(options: &Options) -> anyhow::Result<Report> {
         follow.extend(measured.figures);
         cursors.push(measured.cursors);
         arrivals = measured.arrivals;
+        small_chats.push(follow::small_chat(&topology)?);
         clusters.push(growth::cluster(&topology)?);
         progress.step("following");
     }
@@ -190,6 +196,7 @@ fn measure(options: &Options) -> anyhow::Result<Report> {
         gossip,
         states,
         follow,
+        small_chats,
         rooms: largest.rooms,
         cursors,
         clients: largest.clients,
@@ -287,6 +294,16 @@ fn rooms(simulated: &Simulated, shares: Shares) -> Vec<clients::Room> {
 pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
     if let Some(messages) = options.plan {
         return plan::run(messages as f64, options.costs.as_deref(), options.json);
+    }
+    if options.small_chat {
+        let simulate = |nodes| follow::small_chat(&Topology::new(nodes, options.seed));
+        let chats = options.sizes().into_iter().map(simulate);
+        let chats = chats.collect::<anyhow::Result<Vec<_>>>()?;
+        match options.json {
+            true => println!("{}", serde_json::to_string_pretty(&chats)?),
+            false => report::small_chats(&chats),
+        }
+        return Ok(());
     }
     let report = measure(options).context("scale")?;
     match options.json {

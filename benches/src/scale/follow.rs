@@ -88,11 +88,20 @@ pub(super) fn group() -> GroupId {
 }
 
 impl<'a> Room<'a> {
+    /// A group with members on every node.
     pub(super) fn open(topology: &'a Topology, wanting: &BTreeSet<NodeId>) -> anyhow::Result<Self> {
+        Self::named_by(topology, wanting, None)
+    }
+
+    fn named_by(
+        topology: &'a Topology,
+        wanting: &BTreeSet<NodeId>,
+        naming: Option<&BTreeSet<NodeId>>,
+    ) -> anyhow::Result<Self> {
         let placement = topology.placement();
         let shard = placement.birth_shard(&group()).context("a shard")?;
         let mut home = Home::open(shard, group())?;
-        let mut net = Net::new(topology, &placement, shard, group(), wanting)?;
+        let mut net = Net::new(topology, &placement, shard, group(), wanting, naming)?;
         net.run(DRAIN)?;
         for step in [Home::create, |home: &mut Home, ms| {
             home.join(ms, 1..MEMBERS)
@@ -255,6 +264,33 @@ pub(super) struct Measured {
     pub(super) figures: Vec<Figures>,
     pub(super) arrivals: Vec<(u32, u32, Arrivals)>,
     pub(super) cursors: Cursors,
+}
+
+/// The traffic of all nodes together for one message in a chat of two, in bytes.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+pub(super) struct SmallChat {
+    pub(super) nodes: u32,
+    /// Only the nodes of the two members name the group.
+    pub(super) named_bytes: f64,
+    /// Every node gets every head, as nodes of older releases do.
+    pub(super) unnamed_bytes: f64,
+}
+
+/// Simulates a chat with members in two other regions than its home. One of them has it open.
+pub(super) fn small_chat(topology: &Topology) -> anyhow::Result<SmallChat> {
+    let [reader, listener] = [1, 2].map(|region| topology.nodes_of(region).last().copied());
+    let wanting: BTreeSet<NodeId> = reader.into_iter().collect();
+    let naming: BTreeSet<NodeId> = reader.into_iter().chain(listener).collect();
+    let bytes = |naming| -> anyhow::Result<f64> {
+        // A message for each time at which feeds send heads, so that they gather none.
+        let figures = Room::named_by(topology, &wanting, naming)?.say(5, 50)?;
+        Ok(figures.inside.bytes + figures.between.bytes)
+    };
+    Ok(SmallChat {
+        nodes: topology.nodes,
+        named_bytes: bytes(Some(&naming))?,
+        unnamed_bytes: bytes(None)?,
+    })
 }
 
 /// Simulates a group with members on every node.

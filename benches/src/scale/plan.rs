@@ -29,8 +29,8 @@ const PUSHES: f64 = 0.6;
 const PUSH_MICROS: f64 = 328.0;
 /// Memory of a QUIC session, from `folkmoot-bench connections`.
 const SESSION_BYTES: f64 = 38.5 * 1024.0;
-/// Memory of a name at the edge, at its relay and at the voter.
-const NAME_BYTES: f64 = 300.0;
+/// Memory of a name at the edge, at its relay and at the voter, computed from their maps.
+const NAME_BYTES: f64 = 560.0;
 /// Memory of a node without sessions: the store's caches, heads, the system.
 const BASE_BYTES: f64 = 4e9;
 /// A message on a voter's disk, and on the wire.

@@ -2,6 +2,7 @@
 
 use comfy_table::{Cell, Color, Table};
 
+use super::follow::SmallChat;
 use super::limits::{self, Limit};
 use super::swim::{Newcomer, Start, Told};
 use super::{Computed, Report, Simulated};
@@ -44,6 +45,7 @@ pub(super) fn print(report: &Report) {
     gossip(simulated);
     states(simulated);
     follow(simulated);
+    small_chats(&simulated.small_chats);
     cursors(simulated);
     clients(simulated);
     rooms(&report.computed);
@@ -151,6 +153,18 @@ fn follow(simulated: &Simulated) {
     let entry = simulated.follow.first().map_or(0, |f| f.entry_bytes);
     let title = format!("Replication, simulated: bytes per message (an entry of {entry} bytes)");
     show(&title, table);
+}
+
+pub(super) fn small_chats(chats: &[SmallChat]) {
+    let mut table = titled(&["nodes", "named heads", "all heads to all nodes"]);
+    for chat in chats {
+        let figures = [f64::from(chat.nodes), chat.named_bytes, chat.unnamed_bytes];
+        table.add_row(figures.map(thousands));
+    }
+    show(
+        "A chat of two, simulated: bytes of all nodes per message",
+        table,
+    );
 }
 
 fn cursors(simulated: &Simulated) {

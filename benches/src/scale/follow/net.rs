@@ -13,7 +13,7 @@ use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_replication::relay::{Upstream, upstream};
 use folkmoot_storage::{MemStore, Read, Store};
-use folkmoot_wire::proto::{FollowPush, GroupPush};
+use folkmoot_wire::proto::{FollowPush, FollowUpdate, GroupPush};
 use folkmoot_wire::{GroupId, NodeId, limits};
 use prost::Message;
 
@@ -77,13 +77,15 @@ pub(super) struct Net<'a> {
 }
 
 impl<'a> Net<'a> {
-    /// All nodes follow the shard from its creation on; `wanting` have the group open.
+    /// All nodes follow the shard from its creation on; `wanting` have the group open. `naming`
+    /// need its head; with `None`, all nodes get all heads.
     pub(super) fn new(
         topology: &'a Topology,
         placement: &Placement,
         shard: &Shard,
         group: GroupId,
         wanting: &BTreeSet<NodeId>,
+        naming: Option<&BTreeSet<NodeId>>,
     ) -> anyhow::Result<Self> {
         let mut net = Self {
             topology,
@@ -111,10 +113,22 @@ impl<'a> Net<'a> {
             net.nodes.insert(node, node_state);
         }
         // A relay keeps everything that the nodes behind it need.
-        let mut full = wanting.clone();
-        full.extend(wanting.iter().filter_map(|node| upstreams.get(node)));
+        let with_relays = |nodes: &BTreeSet<NodeId>| -> BTreeSet<NodeId> {
+            let relays = nodes.iter().filter_map(|node| upstreams.get(node));
+            relays.chain(nodes).copied().collect()
+        };
+        let (full, naming) = (with_relays(wanting), naming.map(with_relays));
         for (node, from) in upstreams {
-            net.follow(node, from, full.contains(&node).then_some(group))?;
+            let wants = full.contains(&node).then_some(group);
+            net.follow(node, from, wants, naming.is_some())?;
+            if naming.as_ref().is_some_and(|naming| naming.contains(&node)) {
+                let update = FollowUpdate {
+                    add_heads: vec![group.to_bytes()],
+                    ..FollowUpdate::default()
+                };
+                let id = u64::from(node.0);
+                net.feed(from, feed::Event::Update { id, update });
+            }
         }
         let ticking: Vec<NodeId> = net.nodes.keys().copied().collect();
         for node in ticking {
@@ -125,7 +139,13 @@ impl<'a> Net<'a> {
         Ok(net)
     }
 
-    fn follow(&mut self, node: NodeId, from: NodeId, wants: Option<GroupId>) -> anyhow::Result<()> {
+    fn follow(
+        &mut self,
+        node: NodeId,
+        from: NodeId,
+        wants: Option<GroupId>,
+        named: bool,
+    ) -> anyhow::Result<()> {
         let Some(follows) = self.nodes.get_mut(&node).and_then(|n| n.follows.as_mut()) else {
             bail!("node {node} has no upstream");
         };
@@ -133,8 +153,7 @@ impl<'a> Net<'a> {
             let groups = vec![group];
             follows.follower.handle(follower::Event::Want { groups })?;
         }
-        // The worst case: every node has a member of the group, and needs its head.
-        let open = follows.follower.open_message(false);
+        let open = follows.follower.open_message(named);
         let far = self.topology.are_far(node, from);
         let stream = Stream {
             link: Link::new(far, u64::from(node.0))?,

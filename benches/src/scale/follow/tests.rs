@@ -50,3 +50,9 @@ fn nodes_without_a_viewer_receive_heads() {
     };
     assert!(bytes(&few) * 2.0 < bytes(&everybody));
 }
+
+#[test]
+fn names_keep_the_heads_of_a_small_chat_from_other_nodes() {
+    let chat = super::small_chat(&Topology::new(100, 1)).expect("a simulation");
+    assert!(chat.named_bytes * 5.0 < chat.unnamed_bytes, "{chat:?}");
+}
