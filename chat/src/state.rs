@@ -11,6 +11,7 @@ pub(crate) mod home_records;
 mod homes;
 pub(crate) mod order;
 pub(crate) mod outbox;
+pub(crate) mod released_body;
 pub(crate) mod request;
 mod row_value;
 pub(crate) mod sequence;

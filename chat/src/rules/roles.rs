@@ -8,6 +8,7 @@ use crate::answer::{Answer, ApplyError, refuse};
 use crate::state::authority::{Actor, MemberState};
 use crate::state::group::Group;
 use crate::state::order::Age;
+use crate::state::released_body::Released;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 
@@ -72,7 +73,7 @@ fn put_role(
 
 /// Mutes a member until some time. A time in the past ends the mute.
 pub(crate) fn mute(group: &mut Group, request: &Request) -> Answer {
-    let body: MuteBody = request.body()?;
+    let Released::<MuteBody>(body) = request.body()?;
     let (actor, subject) = group.require_rank_above_subject(request)?;
     if !subject.is_member() {
         return refuse(Code::Invalid, "only members can be muted");

@@ -17,6 +17,7 @@ use super::{posting, profile, reactions};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 use crate::state::order::Age;
+use crate::state::released_body::ReleasedProfileBody;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 
@@ -43,18 +44,17 @@ pub(crate) fn change(group: &mut Group, request: &Request) -> Answer {
     {
         return set_data(group, request, data);
     }
-    let body: ProfileBody = request.body()?;
+    let body: ProfileBody = match group.supports(version::APPLY_RETENTION) {
+        true => request.body()?,
+        false => request.body::<ReleasedProfileBody>()?.into(),
+    };
     match body.settings {
         Some(change) if group.supports(version::APPLY_CHAT) => set(group, request, change),
         _ => profile::change(group, request, &body.changes),
     }
 }
 
-fn set(group: &mut Group, request: &Request, mut change: SettingsChange) -> Answer {
-    if !group.supports(version::APPLY_RETENTION) {
-        // Older replicas do not know these fields.
-        (change.keep_ms, change.keep_messages) = (None, None);
-    }
+fn set(group: &mut Group, request: &Request, change: SettingsChange) -> Answer {
     let actor = group.require_member(request)?;
     posting::may_set(&actor.group, actor.sender.rank(), &change)?;
     check(&change, group.text_unit())?;

@@ -12,6 +12,7 @@ use crate::answer::{Answer, done, refuse};
 use crate::state::authority::Actor;
 use crate::state::group::Group;
 use crate::state::order::Age;
+use crate::state::released_body::Released;
 use crate::state::request::Request;
 use crate::state::sequence::committed;
 
@@ -28,7 +29,7 @@ pub fn must_wait(group: &GroupValue, who: &MemberAuthority, sent_ms: u64) -> Opt
 
 /// Sets the interval, or ends slow mode.
 pub(crate) fn set(group: &mut Group, request: &Request) -> Answer {
-    let body: SlowBody = request.body()?;
+    let Released::<SlowBody>(body) = request.body()?;
     let most = limits::SLOW_MAX.as_millis() as u64;
     if body.interval_ms > most {
         return refuse(Code::Invalid, format!("interval_ms can be at most {most}"));

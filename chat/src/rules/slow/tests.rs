@@ -152,3 +152,27 @@ fn the_interval_is_limited() {
     assert_eq!(slow(&mut home, 1, most + 1), Got::No(Code::Invalid));
     assert!(matches!(slow(&mut home, 1, most), Got::Seq(_)));
 }
+
+/// Older voters commit these entries, so newer ones must do the same.
+#[test]
+fn a_malformed_new_field_does_not_change_the_outcome_beside_older_voters() {
+    let mut home = talkers();
+    home.raise(folkmoot_wire::version::APPLY_CHAT);
+    let number_as_reason: &[u8] = &[0x08, 0x64, 0xd0, 0x0a, 0x01];
+    let bytes_as_period: &[u8] = &[0x12, 0x06, 0x0a, 0x01, b'a', 0xf2, 0x06, 0x00];
+    for (kind, body) in [
+        (Kind::Slow, number_as_reason),
+        (Kind::Profile, bytes_as_period),
+    ] {
+        let append = Append {
+            body: body.into(),
+            ..home.fresh(user(1), kind)
+        };
+        assert!(
+            matches!(home.one(group(1), append), Got::Seq(_)),
+            "{kind:?}"
+        );
+    }
+    let value = home.group_value(group(1));
+    assert_eq!((value.slow_ms, value.name.as_str()), (100, "a"));
+}
