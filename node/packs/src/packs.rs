@@ -1,6 +1,6 @@
 //! Starts imports and exports, and limits how many run at the same time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufWriter, Write};
 use std::sync::Arc;
 
@@ -24,6 +24,7 @@ use crate::report::Report;
 use crate::services::{Services, wait};
 use crate::zip_output::ZipOutput;
 
+const TOO_MANY_EXPORTS: &str = "too many exports run: try again later";
 const HOUR_MS: u64 = 3_600_000;
 /// Size of the pieces of a download, in bytes.
 const PIECE: usize = 64 * 1024;
@@ -36,6 +37,17 @@ pub struct Packs {
     exports: Arc<Semaphore>,
     /// The current hour since 1970, and how many exports each user has begun in it.
     own_exports: Mutex<(u64, BTreeMap<UserId, u32>)>,
+    /// The users who download their own data now.
+    downloading: Arc<Mutex<BTreeSet<UserId>>>,
+}
+
+/// Keeps a user in [`Packs::downloading`].
+struct Downloading(UserId, Arc<Mutex<BTreeSet<UserId>>>);
+
+impl Drop for Downloading {
+    fn drop(&mut self) {
+        self.1.lock().remove(&self.0);
+    }
 }
 
 /// What the command needs to know before and during an import.
@@ -60,6 +72,7 @@ impl Packs {
             progress: Arc::default(),
             exports: Arc::new(Semaphore::new(EXPORTS_AT_ONCE)),
             own_exports: Mutex::default(),
+            downloading: Arc::default(),
         }
     }
 
@@ -126,11 +139,26 @@ impl Packs {
         self.download(move |services, zip| export::person(services, zip, user, options))
     }
 
-    /// Counts that users ask for their own data, which reads all their groups.
+    /// The data of a user who asks for it. A slow download keeps its turn, so a user has only one,
+    /// and users leave one to operators and applications.
     ///
     /// # Errors
-    /// `too_many_requests`.
-    pub fn count_own_export(&self, user: UserId) -> Result<(), Fault> {
+    /// `busy` or `too_many_requests`. A later failure ends the stream with an error.
+    pub fn export_own(&self, user: UserId) -> Result<FileBytes, Fault> {
+        let mut users = self.downloading.lock();
+        if users.len() + 1 >= EXPORTS_AT_ONCE || !users.insert(user) {
+            return Err(Fault::new(Code::Busy, TOO_MANY_EXPORTS));
+        }
+        drop(users);
+        let downloading = Downloading(user, Arc::clone(&self.downloading));
+        self.count_own_export(user)?;
+        self.download(move |services, zip| {
+            let _downloading = downloading;
+            export::person(services, zip, user, PersonOptions::default())
+        })
+    }
+
+    fn count_own_export(&self, user: UserId) -> Result<(), Fault> {
         let now_ms = self.services.cluster_port.wall_ms();
         let (hour, counts) = &mut *self.own_exports.lock();
         if std::mem::replace(hour, now_ms / HOUR_MS) != now_ms / HOUR_MS {
@@ -153,8 +181,7 @@ impl Packs {
         write: impl FnOnce(&Services, &mut ZipOutput) -> anyhow::Result<()> + Send + 'static,
     ) -> Result<FileBytes, Fault> {
         let turn = Arc::clone(&self.exports).try_acquire_owned();
-        let turn =
-            turn.map_err(|_| Fault::new(Code::Busy, "too many exports run: try again later"))?;
+        let turn = turn.map_err(|_| Fault::new(Code::Busy, TOO_MANY_EXPORTS))?;
         let services = Arc::clone(&self.services);
         let (sender, mut receiver) = mpsc::channel(2);
         let written = spawn_blocking(move || {

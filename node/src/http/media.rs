@@ -54,7 +54,9 @@ async fn identify(State(node): State<Arc<Node>>, request: Request, next: Next) -
 
 async fn user_of(node: &Node, request: &Parts) -> Result<UserId, Fault> {
     let header = request.headers.get(header::AUTHORIZATION);
-    if let Some(header) = header.and_then(|header| header.to_str().ok()) {
+    if let Some(header) = header {
+        // Routes that refuse keys rely on this: with any such header, only the token counts.
+        let header = header.to_str().unwrap_or_default();
         let (scheme, token) = header.split_once(' ').unwrap_or_default();
         return match scheme.eq_ignore_ascii_case("bearer") {
             true => node.edge.authenticate(token.trim()).await,

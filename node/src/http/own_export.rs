@@ -11,7 +11,7 @@ use axum::routing::get;
 use folkmoot_api::zip_response;
 use folkmoot_media::Refusal;
 use folkmoot_outgoing::Networks;
-use folkmoot_packs::{Packs, PersonOptions};
+use folkmoot_packs::Packs;
 use folkmoot_wire::{Code, Fault, UserId};
 
 use crate::app::accounts::behind_proxies;
@@ -46,10 +46,7 @@ async fn export(
     if !headers.contains_key(header::AUTHORIZATION) {
         return Err(Fault::from(Code::TokenMissing).into());
     }
-    exports.packs.count_own_export(user)?;
-    let zip = exports
-        .packs
-        .export_person(user, PersonOptions::default())?;
+    let zip = exports.packs.export_own(user)?;
     let entry = Entry::by_person(user, "person.export").target(user.to_string());
     let address = behind_proxies(&exports.proxies, peer.ip(), &headers);
     exports.audit.record(entry.from(address)).await?;
