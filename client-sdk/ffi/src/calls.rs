@@ -73,7 +73,7 @@ impl Calls {
             }
             Request::Search { text, limit } => {
                 let client = self.client().await?;
-                let found = client.search(&text, limit as usize).await;
+                let found = client.search_all(&text, limit as usize).await;
                 let row = |message| MessageRow::new(message, client.user());
                 Ok(Answer::Found {
                     groups: (found.iter().map(|found| found.entry.group.to_string())).collect(),

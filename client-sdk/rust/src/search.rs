@@ -74,16 +74,15 @@ pub struct SearchPage {
 }
 
 impl Client {
-    /// The newest messages with this text. It also looks into file names and polls, and ignores
-    /// case and accents. It joins the hits of the local store with up to 100 of the server, so
-    /// without a connection it finds only what the user has seen.
+    /// The newest messages with this text in the local store: what the user has seen. It also looks
+    /// into file names and polls, and ignores case and accents.
     pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
-        self.search_in(text, None, limit).await
+        self.search_store_in(text, None, limit).await
     }
 
-    /// The same in the local store alone, which answers at once.
-    pub async fn search_store(&self, text: &str, limit: usize) -> Vec<Message> {
-        self.search_store_in(text, None, limit).await
+    /// The same, joined with up to 100 hits of the server while there is a connection.
+    pub async fn search_all(&self, text: &str, limit: usize) -> Vec<Message> {
+        self.search_in(text, None, limit).await
     }
 
     /// Finds a page of messages on the server, also those that this device never had. The server
@@ -158,6 +157,13 @@ impl Client {
 impl Group {
     /// The newest messages of this group with this text. See [`Client::search`].
     pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
+        self.client
+            .search_store_in(text, Some(self.id), limit)
+            .await
+    }
+
+    /// The same with the hits of the server. See [`Client::search_all`].
+    pub async fn search_all(&self, text: &str, limit: usize) -> Vec<Message> {
         self.client.search_in(text, Some(self.id), limit).await
     }
 }

@@ -217,7 +217,7 @@ fn users_find_what_they_can_read_in_all_regions() {
         finds(&ann, "上海 from:me", &[]).await;
         finds(&ann, "上海 before:2020-01-01", &[]).await;
         finds(&bob, "mentions:me has:link", &[link]).await;
-        assert_eq!(bob.search("KUBERNETES", 9).await.len(), 1);
+        assert_eq!(bob.search_all("KUBERNETES", 9).await.len(), 1);
         let history = visible_history(&bob, &groups).await;
         assert_same_as_scan(&bob, &history).await;
         check_bad_input(&bob, secret.id()).await;
