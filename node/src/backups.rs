@@ -346,6 +346,11 @@ impl Backups {
 
     async fn save_kit(&self, repository: &Repository) -> anyhow::Result<()> {
         if self.folder.ca()?.is_none() {
+            // A living founder saves it, and reports its own failures.
+            anyhow::ensure!(
+                self.node.cluster.reaches(FOUNDER) || Kit::exists(repository).await?,
+                "no restore is possible without the keys that only node {FOUNDER} has: start this node"
+            );
             return Ok(());
         }
         let kit = Kit {
@@ -382,14 +387,20 @@ impl Backups {
         }
     }
 
-    /// This node, and on the founder also the nodes that have left.
+    /// The nodes whose files this node has. With a shared bucket, the founder has those of removed
+    /// nodes. Otherwise their copies in the backup are the last ones, and nobody may drop them.
     fn owners_of_files(&self) -> Vec<NodeId> {
         let (placement, me) = (
             self.node.cluster.view.placement(),
             self.node.cluster.peers.me(),
         );
         let nodes = (FOUNDER.0..placement.state().next_node).map(NodeId);
-        let is_mine = |node: &NodeId| *node == me || (me == FOUNDER && placement.has_left(*node));
+        let media = self.node.media.as_ref();
+        let adopts = me == FOUNDER && media.is_some_and(|(media, _)| media.objects().is_shared());
+        let is_mine = |node: &NodeId| {
+            folkmoot_ports::restored::owner_of_files(placement.state(), *node) == me
+                || (adopts && placement.has_left(*node))
+        };
         nodes.filter(is_mine).collect()
     }
 
@@ -448,8 +459,9 @@ impl Backups {
         if is_paused(self.node.cluster.view.placement().state()) {
             return Some("this cluster was restored from a backup: pushes, hooks, bots, payments and backups wait for `folkmoot restore --go-live`".to_owned());
         }
-        let (why, _) = self.failure()?;
-        Some(format!("the backup fails: {why}"))
+        // Without the reason, which names the bucket: `/readyz` needs no key.
+        self.failure()?;
+        Some("the backup fails: `folkmoot backup ls` shows why".to_owned())
     }
 
     pub(crate) fn figures(&self) -> Figures {

@@ -37,7 +37,10 @@ impl NodePort {
 
 /// Whether a command adds content. Recalls, moderation and changes of members use the reserve.
 fn needs_space(op: &command::Op) -> bool {
-    if matches!(op, command::Op::AddHistory(_)) {
+    use command::Op::{AddHistory, AddScheduled, EditNote, SetSticker};
+    if matches!(op, AddHistory(_) | AddScheduled(_) | EditNote(_))
+        || matches!(op, SetSticker(set) if !set.removed)
+    {
         return true;
     }
     op.append().is_some_and(|append| {

@@ -23,7 +23,16 @@ pub async fn delete_old(repository: &Repository, now_ms: u64) -> anyhow::Result<
     };
     let listed = storage.list(WEEKS).await?;
     let (old, kept): (Vec<Listed>, Vec<Listed>) = listed.into_iter().partition(is_old);
-    if Catalog::of(kept).periods().is_empty() {
+    let (before, after) = (Catalog::of(old.clone()), Catalog::of(kept));
+    // A shard whose region was away for weeks has its last state among the old objects.
+    let loses_state = after
+        .series
+        .last_key_value()
+        .is_some_and(|(series, shards)| {
+            let mut former = before.series.get(series).into_iter().flatten();
+            former.any(|(id, _)| shards.get(id).is_none_or(|shard| shard.points.is_empty()))
+        });
+    if loses_state || after.periods().is_empty() {
         return Ok(0);
     }
     let mut old: Vec<String> = old.into_iter().map(|object| object.name).collect();

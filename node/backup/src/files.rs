@@ -18,6 +18,8 @@ use crate::repository::{AT_ONCE, Damaged, Reader, Repository};
 
 const PART_BYTES: u64 = 4 * 1024 * 1024;
 
+/// After this many failed files the repository is the likely cause, and the round ends.
+const FAILURES_MAX: usize = 10;
 /// What the backup has of one object.
 #[derive(Default)]
 pub(crate) struct FileCopy {
@@ -86,6 +88,7 @@ pub async fn save(
     let storage = &repository.storage;
     let mut copies = copies(storage.list(&format!("{FILES}/{folder}")).await?);
     let originals: Result<Vec<Listed>, _> = media.list(folder).try_collect().await;
+    let (mut result, mut failures) = (Ok(()), 0);
     for original in originals.context("cannot list the uploaded files")? {
         let copy = copies.remove(&original.name).unwrap_or_default();
         // A restore has brought the file back.
@@ -93,7 +96,13 @@ pub async fn save(
             storage.delete(marker).await?;
         }
         if !copy.is_complete() {
-            save_parts(repository, media, &original, &copy).await?;
+            // One unreadable file must not keep the others out.
+            let saved = save_parts(repository, media, &original, &copy).await;
+            failures += usize::from(saved.is_err());
+            result = result.and(saved);
+            if failures >= FAILURES_MAX {
+                return result;
+            }
         }
     }
     for (original, copy) in copies {
@@ -106,7 +115,7 @@ pub async fn save(
             }
         }
     }
-    Ok(())
+    result
 }
 
 async fn save_parts(

@@ -23,6 +23,14 @@ pub struct Kit {
 }
 
 impl Kit {
+    /// Whether the repository has a kit.
+    ///
+    /// # Errors
+    /// When the repository fails.
+    pub async fn exists(repository: &Repository) -> anyhow::Result<bool> {
+        Ok(!list(&repository.storage).await?.is_empty())
+    }
+
     /// Adds this kit to a backup.
     ///
     /// # Errors

@@ -169,6 +169,9 @@ impl Media {
         files: Files,
         recalled: &BTreeSet<u64>,
     ) -> Result<(), Fault> {
+        if restored::is_paused(self.cluster_port.placement().state()) {
+            return Ok(());
+        }
         let files = self.without_files_of_rows(group, files).await?;
         let Some(after) = files.iter().map(|(_, record)| record.searched).min() else {
             return Ok(());

@@ -195,6 +195,9 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
             .expect("an answer");
         let with_key = format!("/v1/media/export?key={}", key.text().await.expect("a key"));
         assert_eq!(answer(own.without_key(Method::GET, &with_key)).await.0, 401);
+        let unreadable = own.without_key(Method::GET, &with_key);
+        let unreadable = unreadable.header("authorization", "é".as_bytes());
+        assert_eq!(answer(unreadable).await.0, 401);
 
         for (sub, sees_others) in [("sub:ann", true), ("sub:cy", false), ("sub:bob", false)] {
             old.json(&[
