@@ -395,6 +395,11 @@ impl FeedTask {
                 self.subscribers.clear();
                 self.wanted.send_modify(BTreeSet::clear);
                 self.publisher.publish(self.shard.id, FeedEvent::Replaced);
+                // The snapshot may contain messages of which the sessions have not heard.
+                let names: Vec<_> = self.feed.names().map(|group| (group, true)).collect();
+                let heads = self.feed.name_own(&names);
+                self.publisher
+                    .publish(self.shard.id, FeedEvent::Pushes(&heads));
                 self.tell(true);
             }
             Err(error) => {

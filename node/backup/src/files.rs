@@ -20,6 +20,7 @@ const PART_BYTES: u64 = 4 * 1024 * 1024;
 
 /// After this many failed files the repository is the likely cause, and the round ends.
 const FAILURES_MAX: usize = 10;
+
 /// What the backup has of one object.
 #[derive(Default)]
 pub(crate) struct FileCopy {
