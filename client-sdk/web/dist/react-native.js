@@ -12772,9 +12772,7 @@ var NoteDraft = class {
     const progress = this.#progress;
     const typed = progress.typed.splice(0);
     if (typed.length === 0) return;
-    const [local, changes] = this.#changed(this.#local, (doc) => {
-      for (const { at, deleted, inserted } of typed) this.#automerge.splice(doc, TEXT, at, deleted, inserted);
-    });
+    const [local, changes] = this.#spliced(this.#local, typed);
     this.#local = local;
     progress.unsent.push(...changes);
     progress.mustReload ||= progress.unsent.reduce((sum, change) => sum + change.length, 0) > UNSENT_MOST && progress.unsent.length > 1;
@@ -12788,25 +12786,40 @@ var NoteDraft = class {
     const change = after === before ? void 0 : this.#automerge.getLastLocalChange(after);
     return [after, change === void 0 ? [] : [change]];
   }
+  #spliced(before, splices) {
+    return this.#changed(before, (doc) => {
+      for (const { at, deleted, inserted } of splices) this.#automerge.splice(doc, TEXT, at, deleted, inserted);
+    });
+  }
   /** Adds changes of others to the local document. */
   #merge(changes) {
-    const automerge = this.#automerge;
-    const before = automerge.getHeads(this.#local);
-    [this.#local] = automerge.applyChanges(this.#local, changes);
-    return automerge.diff(this.#local, before, automerge.getHeads(this.#local)).flatMap(({ action, path: [, at], value, length = 1 }) => {
+    const before = this.#automerge.getHeads(this.#local);
+    [this.#local] = this.#automerge.applyChanges(this.#local, changes);
+    return this.#editsSince(before);
+  }
+  /** The edits that lead from an earlier state of the local document to the current one. */
+  #editsSince(heads) {
+    const patches = this.#automerge.diff(this.#local, heads, this.#automerge.getHeads(this.#local));
+    return patches.flatMap(({ action, path: [, at], value, length = 1 }) => {
       if (typeof at !== "number") return [];
       return action === "del" ? [{ at, deleted: length, inserted: "" }] : action === "splice" ? [{ at, deleted: 0, inserted: String(value) }] : [];
     });
   }
   /**
    * Continues on another history. What the others have written meanwhile becomes a change of the old one, where automerge
-   * merges it with the unsent edits. The result is one new edit.
+   * merges it with the unsent edits. That gives the places of these edits in the new text.
    */
   #rebase(theirs) {
     const [progress, automerge] = [this.#progress, this.#automerge];
-    const withText = (doc, text = "") => this.#changed(automerge.clone(doc), (copy) => automerge.updateText(copy, TEXT, text));
-    const splices = this.exists ? this.#merge(withText(this.#confirmed, theirs.text)[1]) : [];
-    [this.#local, progress.unsent] = progress.unsent.length > 0 ? withText(theirs, this.#local.text) : [automerge.clone(theirs), []];
+    let splices = [];
+    let mine = [{ at: 0, deleted: 0, inserted: this.#local.text ?? "" }];
+    if (this.exists) {
+      const [updated, changes] = this.#changed(automerge.clone(this.#confirmed), (doc) => automerge.updateText(doc, TEXT, theirs.text ?? ""));
+      splices = this.#merge(changes);
+      mine = this.#editsSince(automerge.getHeads(updated));
+    }
+    const local = automerge.clone(theirs);
+    [this.#local, progress.unsent] = progress.unsent.length > 0 ? this.#spliced(local, mine) : [local, []];
     this.#confirmed = theirs;
     progress.mustReload = false;
     return splices;

@@ -1,1 +1,0 @@
-import{a,b}from"./part-T7KGV4DU.js";import"./part-OD4WP27E.js";import"./part-4TCJMRAD.js";import"./part-AUWRVFHU.js";import"./part-JAX4EREP.js";import"./part-OEO2BQ3Q.js";import"./part-SDF3Y32G.js";import"./part-AYHZPDM5.js";export{b as NamedEmoji,a as StickerPicture};
