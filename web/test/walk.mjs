@@ -1,6 +1,10 @@
 // A new user's first minutes on a phone, with a screenshot of each step.
 // FOLKMOOT=PROGRAM SCREENSHOTS=FOLDER npm run walk
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import test from "node:test";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
@@ -20,7 +24,23 @@ const PASTE_PHOTO = `(async () => {
   document.querySelector(".composer textarea").dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
 })()`;
 
-test("a new user creates a group, invites two others, sends a photo, answers in a thread and finds a message", { timeout: 600_000 }, async (t) => {
+/** Imports a channel in which Ben wrote a week ago. Mia's device has never opened it. */
+function importLastWeek(t, node) {
+  const folder = mkdtempSync(join(tmpdir(), "folkmoot-walk-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const time = Math.floor(Date.now() / 1000) - 7 * 86_400;
+  const texts = ["The night train to Vienna takes bicycles.", "I have booked it."];
+  mkdirSync(join(folder, "travel"));
+  for (const [name, content] of Object.entries({
+    "users.json": [{ id: "U1", name: "mia" }, { id: "U2", name: "ben", real_name: "Ben Okafor" }],
+    "channels.json": [{ id: "C1", name: "travel", created: time - 60, creator: "U2", members: ["U1", "U2"] }],
+    "travel/2000-01-01.json": texts.map((text, at) => ({ type: "message", user: "U2", text, ts: `${time + at}.000100` })),
+  })) writeFileSync(join(folder, name), JSON.stringify(content));
+  writeFileSync(join(folder, "people.csv"), "U1,sub:Mia\nU2,sub:ben\n");
+  execFileSync(process.env.FOLKMOOT, ["--at-admin", node.admin, "import", "slack", folder, "--map", join(folder, "people.csv")]);
+}
+
+test("a new user creates a group, invites two others, sends a photo, answers in a thread and finds last week's message", { timeout: 600_000 }, async (t) => {
   const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback"] });
   t.after(() => server.stop());
   const api = await apiOf(server);
@@ -121,6 +141,7 @@ test("a new user creates a group, invites two others, sends a photo, answers in 
   await mia.reads("👍", ".timeline");
   await shot("desk-direct");
 
+  importLastWeek(t, server.node);
   await browser.view(390, 780, false);
   await browser.value(`void (location.hash = "#/")`);
   await mia.menu(".entry", "Hiking club");
@@ -129,10 +150,13 @@ test("a new user creates a group, invites two others, sends a photo, answers in 
   await mia.press("Create", "dialog");
   await mia.reads("Outdoors", ".list-filter");
   await shot("list");
+  // The index finds a message after a few seconds.
+  while ((await api("GET", "search?as=sub:Mia&q=Vienna")).hits.length === 0) await new Promise((resolve) => setTimeout(resolve, 200));
   await mia.write("train", ".search-box input");
   await mia.reads("platform 4", ".sidebar");
+  await mia.reads("Vienna", ".sidebar");
   await shot("search");
-  await mia.choose(".sidebar .entry", "platform 4");
-  await mia.reads("platform 4", ".is-marked");
+  await mia.choose(".sidebar .entry", "Vienna");
+  await mia.reads("Vienna", ".is-marked");
   assert.deepEqual(mia.faults, []);
 });
