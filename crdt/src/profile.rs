@@ -190,6 +190,9 @@ impl Profile {
         if changed {
             if let Some(max) = max {
                 guard::contain("change", || Ok::<_, ProfileError>(next.check(max)))??;
+                // The library accepts some damaged changes, and then cannot load what it saves.
+                let saved = guard::contain("change", || Ok::<_, ProfileError>(next.save()))?;
+                Self::load(&saved, max)?;
             }
             *self = next;
         }

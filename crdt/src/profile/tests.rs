@@ -172,6 +172,19 @@ proptest! {
     }
 }
 
+/// A profile that cannot be loaded would stop all voters of its shard.
+#[test]
+fn no_damaged_byte_makes_a_profile_that_cannot_be_loaded() {
+    let (_, changes) = history(&[(0, Write::Announcement("ééé".into()), false)]);
+    for at in 0..changes[0].len() {
+        let (mut profile, mut damaged) = (Profile::new(), changes[0].clone());
+        damaged[at] ^= 4;
+        if profile.apply(&[damaged], MAX).is_ok() {
+            assert!(Profile::load(&profile.save(), MAX).is_ok(), "byte {at}");
+        }
+    }
+}
+
 fn content_at(bytes: &[u8]) -> usize {
     let mut at = 9;
     while bytes.get(at).is_some_and(|b| b & 0x80 != 0) {
