@@ -154,7 +154,7 @@ export class FakeLog {
     const key = new Uint8Array(17);
     key[0] = 4;
     key.set(userIdBytes(user), 1);
-    const row = create(RowSchema, { key, value: { case: "cursor", value: { $typeName: "folkmoot.v1.CursorValue", ...this.cursorValue(user) } } });
+    const row = create(RowSchema, { key, value: { case: "cursor", value: { $typeName: "folkmoot.v1.CursorValue", hidden: 0n, ...this.cursorValue(user) } } });
     for (const listener of [...this.listeners]) listener({ log: this, seq: 0, rows: [row] });
   }
 }
