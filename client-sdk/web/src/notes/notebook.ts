@@ -29,7 +29,7 @@ export class Notebook extends Emitter<NotebookEvents> {
   /** The open notes, and those that still send edits. */
   readonly #notes = new Set<Note>();
 
-  /** Make one for each client. It calls `loadAutomerge` when it opens a note, such as `() => import("@automerge/automerge")`. */
+  /** Make one for each client. It calls `loadAutomerge` when it opens a note: import `@automerge/automerge` there. */
   constructor(client: Folkmoot, loadAutomerge: () => Promise<Automerge>) {
     super();
     this.#client = client;

@@ -13,7 +13,7 @@ export type NotebookEvents = {
  */
 export declare class Notebook extends Emitter<NotebookEvents> {
     #private;
-    /** Make one for each client. It calls `loadAutomerge` when it opens a note, such as `() => import("@automerge/automerge")`. */
+    /** Make one for each client. It calls `loadAutomerge` when it opens a note: import `@automerge/automerge` there. */
     constructor(client: Folkmoot, loadAutomerge: () => Promise<Automerge>);
     /** The notes of a group as far as they are known, the last changed one first. `refresh` reads them. */
     list(group: string): readonly NoteSummary[];

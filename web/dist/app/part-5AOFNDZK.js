@@ -1,1 +1,0 @@
-import{a,b}from"./part-NTNOBCFE.js";import"./part-KZSRTHDV.js";import"./part-E3PL5YFL.js";import"./part-JLXZEXKQ.js";import"./part-J4LHVLH4.js";import"./part-TTJNJAER.js";import"./part-MWCIO6MX.js";import"./part-AMWQHFEX.js";import"./part-4TCJMRAD.js";import"./part-OEO2BQ3Q.js";import"./part-SDF3Y32G.js";import"./part-AYHZPDM5.js";export{a as QrCode,b as QrDialog};

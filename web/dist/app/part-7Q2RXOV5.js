@@ -1,1 +1,0 @@
-import{a,b}from"./part-C6GAYIRC.js";import"./part-OD4WP27E.js";import"./part-4TCJMRAD.js";import"./part-GNPPWIEV.js";import"./part-ZO22GZBD.js";import"./part-OEO2BQ3Q.js";import"./part-SDF3Y32G.js";import"./part-AYHZPDM5.js";export{b as NamedEmoji,a as StickerPicture};

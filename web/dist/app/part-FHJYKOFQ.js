@@ -1,1 +1,0 @@
-import{a,b,c}from"./part-PN2QSBBZ.js";import"./part-2X5PKYXO.js";import"./part-4LO54EEJ.js";import"./part-TTJNJAER.js";import"./part-MWCIO6MX.js";import"./part-AMWQHFEX.js";import"./part-OD4WP27E.js";import"./part-4TCJMRAD.js";import"./part-OEO2BQ3Q.js";import"./part-SDF3Y32G.js";import"./part-AYHZPDM5.js";export{b as LinkCard,c as LinkDraft,a as PreviewPicture};

@@ -1,1 +1,0 @@
-import{a,b,c}from"./part-GNPPWIEV.js";import"./part-ZO22GZBD.js";import"./part-OEO2BQ3Q.js";import"./part-SDF3Y32G.js";import"./part-AYHZPDM5.js";export{a as KnownStickers,c as findOwnEmoji,b as stickersOf};
