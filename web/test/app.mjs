@@ -169,7 +169,7 @@ for (const [Ann, Bob] of [[Browser, Firefox], [Firefox, Browser]]) test(`ann in 
     // On a slow machine, the first try can fail. Then people press the button again.
     await bob.sees(`(() => {
       const audio = document.querySelector(".timeline audio");
-      if (audio === null) document.querySelector('.timeline [aria-label="Play: Voice message"]:enabled')?.click();
+      if (!audio?.src || audio.error) document.querySelector('.timeline [aria-label="Play: Voice message"]:enabled')?.click();
       return audio?.duration > 0;
     })()`, "the voice");
   });
