@@ -18,14 +18,14 @@ import { useMe, useName, useNames, withBotLabel } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
 import { Icon } from "./parts/icon.tsx";
-import { lazyPart } from "./parts/lazy.ts";
+import { lazyPart, optionalPart } from "./parts/lazy.ts";
 import { anchorOf, pointOf, type Anchor } from "./parts/popover.tsx";
 import { short, t } from "./preferences.ts";
 import { go } from "./route.ts";
 import { badge, type Conversation } from "./sdk.ts";
 import { useSession } from "./session.ts";
 
-const FoundPeople = lazyPart(() => import("./people/found.tsx"), "FoundPeople");
+const FoundPeople = optionalPart(() => import("./people/found.tsx"), "FoundPeople");
 const Hits = lazyPart(() => import("./search/hits.tsx"), "Hits");
 
 /** Height of a conversation in the list. */

@@ -13,7 +13,7 @@ import { canRecord, Recorder } from "../media/recorder.tsx";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { lazyPart } from "../parts/lazy.ts";
+import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { anchorOf, Menu, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group, LinkPreview, Message, Post, UploadOptions } from "../sdk.ts";
@@ -25,10 +25,10 @@ import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx"
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const ExpiryDialog = lazyPart(() => import("../group/expiry.tsx"), "ExpiryDialog");
-const LinkDraft = lazyPart(() => import("../links/card.tsx"), "LinkDraft");
+const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
 const NewPacketDialog = lazyPart(() => import("../packets/new_packet.tsx"), "NewPacketDialog");
 const SendLater = lazyPart(() => import("../later/send_later.tsx"), "SendLater");
-const WaitingMessages = lazyPart(() => import("../later/waiting.tsx"), "WaitingMessages");
+const WaitingMessages = optionalPart(() => import("../later/waiting.tsx"), "WaitingMessages");
 const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
 
 /** Others see "typing" for six seconds. */

@@ -18,3 +18,8 @@ export function lazyPart<Name extends string, Module extends Record<Name, Compon
   });
   return part as unknown as Module[Name];
 }
+
+/** The same for a part that appears by itself. If it cannot load, the chat goes on without it. */
+export function optionalPart<Name extends string, Module extends Record<Name, ComponentType<never>>>(load: () => Promise<Module>, name: Name): Module[Name] {
+  return lazyPart(() => load().catch(() => ({ [name]: () => null }) as unknown as Module), name);
+}

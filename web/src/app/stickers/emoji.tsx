@@ -1,10 +1,10 @@
 /** Finds the own emoji of a group in texts and reactions. What shows them loads only if there are any. */
 import { Suspense, type ReactNode } from "react";
-import { lazyPart } from "../parts/lazy.ts";
+import { optionalPart } from "../parts/lazy.ts";
 import type { Group } from "../sdk.ts";
 
-const NamedEmoji = lazyPart(() => import("./picture.tsx"), "NamedEmoji");
-export const StickerPicture = lazyPart(() => import("./picture.tsx"), "StickerPicture");
+const NamedEmoji = optionalPart(() => import("./picture.tsx"), "NamedEmoji");
+export const StickerPicture = optionalPart(() => import("./picture.tsx"), "StickerPicture");
 
 /** Not the middle of a time such as 12:30:45. */
 const NAME = /((?<!\d):[\p{L}\p{N}_-]{1,32}:)/u;

@@ -15,7 +15,7 @@ import { PacketCard } from "../packets/packet.tsx";
 import { Avatar, colorOf } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
-import { lazyPart } from "../parts/lazy.ts";
+import { optionalPart } from "../parts/lazy.ts";
 import { anchorOf } from "../parts/popover.tsx";
 import { PollCard } from "../polls/poll.tsx";
 import { clock, dayAndTime, moment, short, t } from "../preferences.ts";
@@ -25,7 +25,7 @@ import { ReactionButton } from "./reaction.tsx";
 import { receiversOf } from "./readers.ts";
 import { useTouches } from "./touch.ts";
 
-const LinkCard = lazyPart(() => import("../links/card.tsx"), "LinkCard");
+const LinkCard = optionalPart(() => import("../links/card.tsx"), "LinkCard");
 
 export const QUICK_REACTIONS = ["👍", "❤️", "😂"];
 

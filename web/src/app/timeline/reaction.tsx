@@ -1,12 +1,12 @@
 /** A reaction below a message. A resting pointer, the keyboard's focus or a long press shows who has reacted. */
 import { Suspense, useEffect, useId, useRef, useState } from "react";
-import { lazyPart } from "../parts/lazy.ts";
+import { optionalPart } from "../parts/lazy.ts";
 import { anchorOf, type Anchor } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Reaction } from "../sdk.ts";
 import { withOwnEmoji } from "../stickers/emoji.tsx";
 
-const WhoReacted = lazyPart(() => import("./who_reacted.tsx"), "WhoReacted");
+const WhoReacted = optionalPart(() => import("./who_reacted.tsx"), "WhoReacted");
 
 const SHOW_AFTER_MS = 400;
 

@@ -1,1 +1,0 @@
-import{a as s}from"./part-KF6DZQNH.js";import{c as r}from"./part-AYHZPDM5.js";var o=r(s(),1),t;function l(n){t=new Promise(e=>{document.head.append(Object.assign(document.createElement("link"),{rel:"stylesheet",href:n,onload:e,onerror:e}))})}function m(n,e){return(0,o.lazy)(async()=>{let[a]=await Promise.all([n(),t]);return{default:a[e]}})}export{l as a,m as b};
