@@ -23,7 +23,7 @@ use crate::stats::Spread;
 use crate::table::{align, thousands, titled};
 
 /// Requests of a client that wait for their answers at the same time.
-const AT_ONCE: usize = 100;
+const AT_ONCE: usize = 64;
 /// Nodes send notices and read marks at most once a second, so their work ends within this pause.
 const SETTLE: Duration = Duration::from_millis(1_200);
 /// Groups on the list of a user who signs in.

@@ -99,6 +99,8 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await other.browser.value(`void (window.hasPlayed = false, new MutationObserver(() => {
       window.hasPlayed ||= !document.querySelector(".voice audio").paused && document.querySelector(".waves i:not(.is-ahead) + .is-ahead") !== null;
     }).observe(document.querySelector(".voice"), { attributes: true, subtree: true }))`);
+    // Firefox plays a sound only if it is muted, or if the machine has a speaker.
+    await other.browser.value(`void (document.querySelector(".voice audio").muted = true)`);
     await other.click(".voice .file-icon");
     await other.sees("window.hasPlayed", "the waveform while it plays");
     await other.shot(`voice-${other.sub}`);
