@@ -6,6 +6,7 @@ import { seal } from "../../client-sdk/web/src/entry.ts";
 import { ClientFrameSchema, GroupSummarySchema } from "../../client-sdk/web/src/gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, EntryHeaderSchema, Kind, type SealedEntry } from "../../client-sdk/web/src/gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText } from "../../client-sdk/web/src/ids.ts";
+import { OWN_WAIT_MS } from "../../client-sdk/web/src/limits.ts";
 import { Own } from "../../client-sdk/web/src/own.ts";
 import type { Session } from "../../client-sdk/web/src/session.ts";
 import { BrowserStore } from "../../client-sdk/web/src/store/browser.ts";
@@ -76,7 +77,8 @@ async function open(groups: readonly number[]): Promise<{ list: number; timeline
   const client = Folkmoot.connect({ urls: [NOWHERE], token: "none", store: new BrowserStore() });
   await listed(client.conversations, (list) => list.length === GROUPS);
   const list = performance.now() - begin;
-  await new Promise((resolve) => setTimeout(resolve, 500)); // the user looks at the list
+  // The user looks at the list. This store has never heard what the user has deleted, so the client waits for that.
+  await new Promise((resolve) => setTimeout(resolve, OWN_WAIT_MS));
   const timelines: number[] = [];
   for (const n of groups) {
     const start = performance.now();
