@@ -8,7 +8,7 @@ fn the_cost_of_following_again_grows_with_the_groups() {
     let room = Room::open(&topology, &topology.ids().collect()).expect("opens");
     let few = groups(room.home(), 500).expect("follows");
     let many = groups(room.home(), 2_000).expect("follows");
-    assert_eq!((few.frames, many.frames), (1, 4));
+    assert_eq!((few.frames, many.frames), (1, 3));
     let ratio = many.bytes_inside as f64 / few.bytes_inside as f64;
     assert!((3.8..4.2).contains(&ratio), "{ratio}");
     // Hashes do not compress.

@@ -1,8 +1,9 @@
 //! How far members have read, and what has reached them.
 
 use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
-    Cursors, GetCursors, MarkRead, Ok as Done, Row, UserCursor, row, server_frame,
+    Cursors, GetCursors, LastMessage, MarkRead, Ok as Done, Row, UserCursor, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -63,12 +64,18 @@ pub(super) async fn mark_read(
     Ok(server_frame::Body::Ok(Done {}))
 }
 
-/// Notes that the message `seq` is in the answer to a request of this session. A request shows that
+/// Older messages get no mark, in milliseconds. Nobody waits for it any longer, and after an upgrade
+/// or an import, each list would otherwise write a row into every old chat.
+const DELIVERY_AGE_MS: u64 = 30 * 24 * 3_600_000;
+
+/// Notes that a message is in the answer to a request of this session. A request shows that
 /// the device is there, while a push may wait in the queue of a dead connection.
-pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, seq: u64) {
-    if members <= limits::DELIVERY_GROUP && session.recipient.has_receipts() {
+pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, last: &LastMessage) {
+    let now_ms = session.core.cluster_port.wall_ms();
+    let is_recent = now_ms.saturating_sub(Hlc::from_u64(last.hlc).millis()) < DELIVERY_AGE_MS;
+    if is_recent && members <= limits::DELIVERY_GROUP && session.recipient.has_receipts() {
         let progress = Progress {
-            delivered: seq,
+            delivered: last.seq,
             ..Progress::default()
         };
         // Without room, the message counts as sent until the user reads it.

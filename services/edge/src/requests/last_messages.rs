@@ -47,7 +47,7 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
         if let (Some(last), Ok(group)) = (&details.last, GroupId::from_slice(&summary.group))
             && summary.unread > 0
         {
-            note_delivery(session, group, details.members, last.seq);
+            note_delivery(session, group, details.members, last);
         }
         summary.last = details.last;
         summary.applicants = details.applicants;
