@@ -59,7 +59,8 @@ async function dayOffline(browser, node, user) {
   return connect(`message ${NEW_MESSAGES}`, NEW_MESSAGES + 1);
 }
 
-const node = await RealNode.start();
+// With the usual limit for a user, writing the messages takes minutes.
+const node = await RealNode.start({ flags: ["--sends-per-second", "100000"] });
 const table = {};
 for (const Kind of [Browser, Firefox]) {
   const browser = await Kind.start();
