@@ -25,7 +25,7 @@ pub enum Plan {
     Rest,
 }
 
-/// What has expired in a group, and is still there.
+/// The expired data that a group still has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Expired {
     pub entries: u64,

@@ -289,7 +289,7 @@ impl Backups {
             for (writer, saved) in writers.iter().zip(join_all(saves).await) {
                 match saved {
                     Err(error) if error.is::<Diverged>() => {
-                        tracing::warn!("{error}: all shards save their states anew");
+                        tracing::warn!("{error}: all shards save their states again");
                         let settings = settings.clone().with_new_series(cluster);
                         return Ok(settings.store(cluster).await?);
                     }

@@ -55,7 +55,7 @@ impl From<Limits> for RetentionLimits {
     }
 }
 
-/// What has expired and is still stored.
+/// The expired data that the nodes still store.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Report {

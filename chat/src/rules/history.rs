@@ -86,8 +86,8 @@ fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
     })
 }
 
-/// The id of an imported group is no secret. Who has created a group with this id in another way
-/// must not receive the history.
+/// The id of an imported group is no secret. A user who has created a group with this id in
+/// another way must not receive the history.
 fn require_importable(group: &mut Group) -> Checked<GroupValue> {
     let value = group.value()?.ok_or(Code::NotFound)?;
     if value.dissolved {

@@ -235,7 +235,7 @@ impl ShardWriter {
         {
             tracing::warn!(
                 shard = self.shard.0,
-                "the shard has purged log entries before the backup got them: saving its state anew. The time in between cannot be restored"
+                "the shard has purged log entries before the backup got them: saving its state again. The backup cannot restore the time in between"
             );
         }
     }

@@ -102,7 +102,7 @@ record! {
         sub: String,
         issuer: String,
         disabled: bool,
-        /// Who the person is in the cluster, if the operator has said so.
+        /// The user to whom the operator has mapped this person, if any.
         target: String,
     }
 }

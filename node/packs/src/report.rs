@@ -69,7 +69,7 @@ pub struct Report {
     pub skipped: Skipped,
 }
 
-/// Who a person of the pack is in the cluster.
+/// A person of the pack, and their user in the cluster.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct PersonReport {
     /// The id in the pack.

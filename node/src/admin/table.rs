@@ -47,7 +47,7 @@ fn cluster() -> Vec<Route> {
     ]
 }
 
-/// Whoever chooses the place and the key of the backup can read all messages.
+/// A person who chooses the place and the key of the backup can read all messages.
 #[rustfmt::skip]
 fn of_backups() -> Vec<Route> {
     vec![

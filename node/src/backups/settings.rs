@@ -39,7 +39,7 @@ impl Settings {
         set(cluster, BACKUP, json).await
     }
 
-    /// The same settings with a series that begins now, so that all shards save their states anew.
+    /// The same settings with a series that begins now, so that all shards save their states again.
     pub(crate) fn with_new_series(self, cluster: &Cluster) -> Self {
         let series = Some(Series {
             began_ms: cluster.stamps.wall_ms(),

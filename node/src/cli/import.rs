@@ -61,7 +61,7 @@ fn with_archive(command: Command) -> Command {
         .arg(
             path("map")
                 .long("map")
-                .help("Who people are here: lines such as ada@example.org,account:ada"),
+                .help("Maps people to users: lines such as ada@example.org,account:ada"),
         )
         .arg(path("links").long("links").help(
             "Write a password link for each imported account without a password into this CSV file",

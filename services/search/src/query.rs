@@ -111,7 +111,7 @@ impl Query {
         let offset_ms = i64::from(search.utc_offset_minutes) * 60_000;
         let (mut has_text, mut ends_with_word) = (false, false);
         for token in tokens(&search.query) {
-            // What only looks like a filter is text, such as "re:hello" or "before:lunch".
+            // A word that only looks like a filter is text, such as "re:hello" or "before:lunch".
             let filter = token.split_once(':');
             ends_with_word = filter
                 .and_then(|(name, value)| query.add_filter(name, value, me, offset_ms))
@@ -183,7 +183,7 @@ impl Query {
         self.groups.iter().all(is_named)
     }
 
-    /// What matches in a message; `None` if the message is no hit. It checks only what an edit can
+    /// The matches in a message; `None` if the message is no hit. It checks only what an edit can
     /// change. With `is_similar`, a hit needs a similar word in the place of a part.
     pub(crate) fn words_in(&self, document: &Document, is_similar: bool) -> Option<Vec<String>> {
         if self.holds.iter().any(|bits| bits & document.holds == 0) {

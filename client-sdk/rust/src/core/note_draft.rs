@@ -91,7 +91,7 @@ impl NoteDraft {
         Ok(())
     }
 
-    /// The home has refused the write for good. Its edits stay.
+    /// The home has refused the write permanently. Its edits stay.
     pub(crate) fn refused(&mut self, code: Code) {
         if let Some(sent) = self.sent.take() {
             self.unsent.splice(0..0, sent.changes);

@@ -53,7 +53,7 @@ impl<'a, 'l> Messages<'a, 'l> {
         Self {
             import,
             contents: Contents::new(import, log.group),
-            // What retention has deleted must not return, also if the period is longer now.
+            // Deleted messages must not return, even if the period is longer now.
             kept_since_ms: kept_since_ms.max(log.cut_ms),
             log,
             stand_ins: BTreeMap::new(),

@@ -1,4 +1,4 @@
-//! Who gets previews of links, and how many.
+//! Rights and limits of link previews.
 
 use std::sync::Arc;
 
