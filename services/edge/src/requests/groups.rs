@@ -357,29 +357,41 @@ pub(super) async fn remove_unlisted(
 /// the user.
 pub(crate) async fn follow_own_list(session: &Arc<Session>) {
     let own = session.user.self_group();
-    let mut pause = RETRY.0;
-    let subscription = loop {
-        match session.core.subscriptions.subscribe(own).await {
-            Ok(subscription) => break subscription,
-            Err(_) => sleep(pause).await,
-        }
-        pause = (pause * 2).min(RETRY.1);
-    };
-    // Add the groups that were listed after the session had read the list.
-    if session.recipient.bumps
-        && let Ok((groups, _)) = whole_list(session).await
-    {
-        for (group, listed) in groups {
-            let recipient = &session.recipient;
-            let is_known = recipient.groups.lock().passive.contains(&group);
-            if listed.listed && !is_known {
-                let fanout = &session.core.fanout;
-                fanout.add_passive(recipient, group, None, None);
-            }
-        }
+    let subscription = until_done(|| session.core.subscriptions.subscribe(own)).await;
+    if session.recipient.bumps && add_listed(session).await.is_err() {
+        // The Welcome may have lacked the list too, and then the session has no passive group.
+        let retrying = Arc::clone(session);
+        session.spawn(async move { until_done(|| add_listed(&retrying)).await });
     }
     // The session keeps the subscription, so that no task has to wait for its end.
     let _ = session.own_list.set(subscription);
+}
+
+/// Repeats `attempt` with growing pauses until it succeeds.
+async fn until_done<T, F>(attempt: impl Fn() -> F) -> T
+where
+    F: Future<Output = Result<T, Fault>>,
+{
+    let mut pause = RETRY.0;
+    loop {
+        if let Ok(done) = attempt().await {
+            return done;
+        }
+        sleep(pause).await;
+        pause = (pause * 2).min(RETRY.1);
+    }
+}
+
+/// Makes the listed groups passive that the session does not have yet.
+async fn add_listed(session: &Session) -> Result<(), Fault> {
+    let (fanout, recipient) = (&session.core.fanout, &session.recipient);
+    for (group, listed) in whole_list(session).await?.0 {
+        let is_known = recipient.groups.lock().passive.contains(&group);
+        if listed.listed && !is_known {
+            fanout.add_passive(recipient, group, None, None);
+        }
+    }
+    Ok(())
 }
 
 /// How many of the unread entries of a group the user has deleted.

@@ -56,6 +56,26 @@ async fn welcome_does_not_wait_for_an_unreachable_home() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_session_that_began_without_its_list_gets_bumps_once_the_list_is_readable() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let tea = ann.create("tea", |_| {}).await;
+    Client::connect(&world, "bob").await.join(tea, "bob").await;
+    world.refuses_rows.store(true, Ordering::Relaxed);
+    let (mut bob, welcome) = Client::hello(&world, hello("bob")).await;
+    assert_eq!(welcome.changed.unwrap().groups, []);
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    world.refuses_rows.store(false, Ordering::Relaxed);
+    ann.say(tea, "news").await;
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    let bump = bob.push_of(|push| match push {
+        Body::Bump(bump) => Some((bump.group, bump.unread)),
+        _ => None,
+    });
+    assert_eq!(bump.await, (tea.to_bytes(), 1));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_client_with_newer_entries_has_to_retry_later() {
     let world = World::new();
     let mut ann = Client::connect(&world, "ann").await;

@@ -66,6 +66,8 @@ pub(super) struct World {
     pub(super) users: Mutex<BTreeMap<String, UserId>>,
     /// If set, homes are unreachable with this fault.
     pub(super) homes_unreachable: Mutex<Option<Fault>>,
+    /// The lease of the homes has ended, so that the node refuses to read pages of rows.
+    pub(super) refuses_rows: AtomicBool,
     pub(super) hold_pushes: AtomicBool,
     pub(super) held_pushes: Mutex<Vec<GroupPush>>,
     meetings: Mutex<Meetings>,
@@ -109,6 +111,7 @@ impl World {
             home: Mutex::new(Home::new(ShardId(1), 1, BOUNDS)),
             users: Mutex::default(),
             homes_unreachable: Mutex::default(),
+            refuses_rows: AtomicBool::default(),
             hold_pushes: AtomicBool::new(false),
             held_pushes: Mutex::default(),
             meetings: Mutex::default(),

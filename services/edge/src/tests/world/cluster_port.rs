@@ -194,6 +194,9 @@ impl ClusterPort for World {
         after: Bytes,
         limit: u32,
     ) -> Result<(Vec<Row>, Bytes), Fault> {
+        if self.refuses_rows.load(Ordering::Relaxed) {
+            return Err(Code::Unavailable.into());
+        }
         let (mut from, to) = match kind {
             Some(kind) => keys::rows::kind_range(&group, kind),
             None => keys::rows::group_range(&group),
