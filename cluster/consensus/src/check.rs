@@ -48,7 +48,10 @@ pub fn check(shard: ShardId, stored: Stored<'_>) -> Result<u64, ConsensusError> 
 }
 
 /// Checks that the state contains all purged entries: nothing could apply them again.
-pub(crate) fn check_purge_mark(shard: ShardId, stored: Stored<'_>) -> Result<(), ConsensusError> {
+///
+/// # Errors
+/// If it does not, or a record is unreadable.
+pub fn check_purge_mark(shard: ShardId, stored: Stored<'_>) -> Result<(), ConsensusError> {
     let purged: Option<LogId> = record(stored.journal, "the purge mark", &keys::purged(shard))?;
     let applied = last_in_state(shard, stored.state)?.map(|applied| applied.index);
     match purged {

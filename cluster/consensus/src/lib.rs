@@ -35,7 +35,7 @@ mod types;
 mod uncancellable;
 mod wire;
 
-pub use check::check;
+pub use check::{check, check_purge_mark};
 pub use codec::entry_author;
 pub use membership::Membership;
 pub use options::{ConsensusError, RaftOptions};

@@ -80,6 +80,15 @@ impl MemStore {
         Self::from_state(state.crash(keep))
     }
 
+    /// The data that would survive every crash, even if the store has failed since.
+    #[must_use]
+    pub fn synced(&self) -> impl Read + use<> {
+        MemSnapshot {
+            maps: self.state.lock().synced(),
+            state: Arc::default(),
+        }
+    }
+
     /// Opens a closed store again, without losing writes.
     #[must_use]
     pub fn reopen(&self) -> Self {

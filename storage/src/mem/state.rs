@@ -165,6 +165,18 @@ impl State {
         synced
     }
 
+    /// The tables as they were at the last sync.
+    pub(super) fn synced(&self) -> Maps {
+        let mut maps = self.maps.clone();
+        for Undo { table, key, before } in self.undo.iter().flatten().rev() {
+            match before {
+                Some(value) => maps.of_mut(*table).insert(key.clone(), value.clone()),
+                None => maps.of_mut(*table).remove(key),
+            };
+        }
+        maps
+    }
+
     /// Closes this state. Returns the state in which only the first `keep` unsynced batches
     /// survive.
     pub(super) fn crash(&mut self, keep: usize) -> Self {

@@ -176,3 +176,23 @@ fn a_cancelled_fault_does_not_happen() {
     store.write(one("a")).unwrap();
     store.sync().unwrap();
 }
+
+#[test]
+fn the_synced_data_has_no_later_write() {
+    let store = MemStore::new();
+    let put = |key: &'static str, value: &'static str| {
+        let mut batch = Batch::new();
+        batch.put(Table::Node, key, value);
+        store.write(batch).unwrap();
+    };
+    put("changed", "first");
+    store.sync().unwrap();
+    put("changed", "second");
+    put("changed", "third");
+    put("new", "first");
+    let synced = store.synced();
+    let value = |store: &dyn Read, key: &[u8]| store.get(Table::Node, key).unwrap();
+    assert_eq!(value(&synced, b"changed").unwrap(), "first");
+    assert_eq!(value(&synced, b"new"), None);
+    assert_eq!(value(&store, b"changed").unwrap(), "third");
+}

@@ -13,7 +13,7 @@ use folkmoot_wire::proto::{Head, ReactionValue, Row, row};
 use folkmoot_wire::row::RowKey;
 
 use super::faults::DiskFault;
-use super::invariants::clocks;
+use super::invariants::{clocks, purges};
 use super::oracle::Oracle;
 use super::sometimes::State;
 
@@ -33,6 +33,8 @@ pub struct Disk {
     mem: Arc<MemStore>,
     /// In a state store, it holds the writes since the last checkpoint.
     write_back: Option<Arc<WriteBack>>,
+    /// In a journal, the state store of the same machine.
+    state: Option<Arc<MemStore>>,
     /// Whether a part of a Raft log is written and not synced.
     mid_write: AtomicBool,
     oracle: Oracle,
@@ -46,6 +48,7 @@ impl Disk {
             machine,
             mem: Arc::default(),
             write_back: None,
+            state: None,
             mid_write: AtomicBool::new(false),
             oracle,
         }
@@ -56,6 +59,15 @@ impl Disk {
     pub fn with_checkpoints(self) -> Self {
         Self {
             write_back: Some(WriteBack::over(self.mem.clone(), CHECKPOINTS)),
+            ..self
+        }
+    }
+
+    /// The same store as the journal of `state`.
+    #[must_use]
+    pub fn journal_of(self, state: &Self) -> Self {
+        Self {
+            state: Some(state.mem.clone()),
             ..self
         }
     }
@@ -153,6 +165,10 @@ impl Store for Disk {
         clocks::never_go_back(self.machine, &batch, self.store(), &of_clocks);
         let kept = batch.clone();
         self.store().write(batch)?;
+        if let Some(state) = &self.state {
+            let findings = self.oracle.findings.under("purges");
+            purges::follow_the_synced_state(self.machine, &kept, (self.store(), state), &findings);
+        }
         self.oracle.trace.write(self.machine, &kept);
         self.oracle.appenders.look(self.machine, &kept);
         self.oracle.texts.look(&kept);

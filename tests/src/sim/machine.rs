@@ -153,8 +153,8 @@ impl Machine {
             region: parts.region,
             ip: parts.ip,
             clock: parts.clock,
+            journal: Arc::new(parts.journal.journal_of(&parts.disk)),
             disk: Arc::new(parts.disk.with_checkpoints()),
-            journal: Arc::new(parts.journal),
             node: None,
             net: parts.net,
             weather: parts.weather,
@@ -457,7 +457,8 @@ impl Machine {
         self.net.kill(self.ip);
         let unsynced = self.disk.unsynced() + self.journal.unsynced();
         self.disk = Arc::new(self.disk.crash(crash));
-        self.journal = Arc::new(self.journal.crash(crash.independent()));
+        let journal = self.journal.crash(crash.independent());
+        self.journal = Arc::new(journal.journal_of(&self.disk));
         self.commits.clear();
         if let Some(watcher) = self.watcher.take() {
             watcher.abort();

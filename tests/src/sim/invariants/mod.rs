@@ -20,6 +20,7 @@ pub mod order;
 pub mod outsiders;
 pub mod own;
 pub mod profiles;
+pub mod purges;
 pub mod retention;
 pub mod rows;
 pub mod sequence;
