@@ -2,6 +2,7 @@
 //! leaders, nodes and itself fail.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -12,6 +13,7 @@ use folkmoot_wire::{Code, Fault};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
+use super::retention::{AT_LEAST_MS, Purpose};
 use crate::sim::draw::Draw;
 use crate::sim::findings::Findings;
 use crate::sim::quiet;
@@ -22,12 +24,19 @@ use crate::sim::world::World;
 pub const CONSUMER: u32 = 1;
 /// After the end of everything else, the last events arrive within this time.
 const WITHIN: Duration = Duration::from_secs(90);
+/// An outage lasts longer than the messages of the refused group stay.
+const OUTAGE: Duration = Duration::from_millis(2 * AT_LEAST_MS + 4_000);
+/// An outage begins at this event, which is one of the group's first messages.
+const OUTAGE_FROM_SEQ: u64 = 4;
 
 /// The system. It outlives all nodes, which share it.
 pub struct Events {
     findings: Findings,
     sometimes: Sometimes,
     draw: Mutex<Draw>,
+    /// Whether it refuses the events of one expiring group for a while, and since when.
+    has_outage: bool,
+    outage_start: OnceLock<Instant>,
     /// The ids of the events of each group, in order.
     heard: Mutex<BTreeMap<GroupId, Vec<String>>>,
 }
@@ -40,8 +49,17 @@ impl Events {
             findings,
             sometimes,
             draw: Mutex::new(Draw::of(seed, "events")),
+            has_outage: Draw::of(seed, "outage of events").one_in(3),
+            outage_start: OnceLock::new(),
             heard: Mutex::default(),
         }
+    }
+
+    fn refuses(&self, event: &Event) -> bool {
+        self.has_outage
+            && Purpose::of(&event.group) == Some(Purpose::TooShort)
+            && event.header.seq >= OUTAGE_FROM_SEQ
+            && self.outage_start.get_or_init(Instant::now).elapsed() < OUTAGE
     }
 
     fn hear(&self, event: &Event) {
@@ -116,7 +134,7 @@ impl Consumer for Events {
         };
         sleep(wait).await;
         for (taken, event) in events.iter().enumerate() {
-            if fails_at == Some(taken) {
+            if fails_at == Some(taken) || self.refuses(event) {
                 let why = Fault::from(Code::Unavailable);
                 return Err(NotTaken { taken, why });
             }
