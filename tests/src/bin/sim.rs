@@ -11,6 +11,10 @@ use tracing_subscriber::EnvFilter;
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::FormatTime;
 
+/// The allocator of the product.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// Runs histories of a simulated cluster, and reports what was wrong
 #[derive(Parser)]
 struct Options {
@@ -115,6 +119,11 @@ fn show(history: &History, options: &Options) {
         println!("{}", Plan::cut_down(history.seed, &history.cut));
     }
     if !history.findings.is_empty() {
-        eprint!("{}", failure::report(history));
+        // Shrinking takes as long as dozens of seeds, and one fault often shows in many.
+        let report = match options.seeds {
+            1 => failure::report,
+            _ => failure::short_report,
+        };
+        eprint!("{}", report(history));
     }
 }

@@ -11,14 +11,22 @@ use super::run::{History, run};
 /// Maximum number of histories for shrinking one plan.
 const TRIES: usize = 40;
 
-/// The report.
+/// The findings and the command. It runs no further history.
 #[must_use]
-pub fn report(history: &History) -> String {
+pub fn short_report(history: &History) -> String {
     let mut text = String::new();
     let _ = writeln!(text, "{history}");
     for finding in &history.findings {
         let _ = writeln!(text, "    ! {finding}");
     }
+    let _ = writeln!(text, "  again: {}", again(history.seed, &history.cut));
+    text
+}
+
+/// The whole report.
+#[must_use]
+pub fn report(history: &History) -> String {
+    let mut text = short_report(history);
     let cut = shrink(history);
     let plan = Plan::cut_down(history.seed, &cut);
     let _ = writeln!(text, "  it takes no more than this:\n{plan}");
@@ -35,7 +43,6 @@ pub fn report(history: &History) -> String {
             let _ = writeln!(text, "  the trace could not be written: {error}");
         }
     }
-    let _ = writeln!(text, "  again: {}", again(history.seed, &history.cut));
     let _ = writeln!(text, "  again, shrunk: {}", again(history.seed, &cut));
     text
 }
