@@ -10,7 +10,7 @@ sources=$(mktemp -d)
 trap 'rm -rf "$sources"' EXIT
 
 build_released() {
-    echo "==> Building the released version $1, once: up to 15 minutes on two cores"
+    echo "==> Building the released version $1, once: up to 10 minutes on two cores"
     mkdir "$sources/$1"
     # With the time of now: the versions share a build folder, and Cargo compares times.
     git archive "$1" | tar -x --touch -C "$sources/$1"
@@ -21,7 +21,10 @@ build_released() {
             export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1
         fi
         cd "$sources/$1"
-        CARGO_TARGET_DIR=$target/released/build cargo build --locked --package folkmoot-node --bin folkmoot
+        # With one profile, the versions share their compiled dependencies.
+        export CARGO_PROFILE_DEV_OPT_LEVEL=s CARGO_PROFILE_DEV_LTO=off CARGO_INCREMENTAL=0
+        CARGO_TARGET_DIR=$target/released/build cargo build --locked --package folkmoot-node --bin folkmoot \
+            --config 'profile.dev.package."*".opt-level="s"'
     )
     mkdir -p "$target/released/$1"
     mv "$target/released/build/debug/folkmoot" "$target/released/$1/folkmoot"
