@@ -99,6 +99,8 @@ pub struct NewEntries {
     pub at: Position,
     /// Groups, each with the first and the last new entry.
     pub groups: Vec<(GroupId, (u64, u64))>,
+    /// Whether the batch has changed the head of a group, with or without an entry.
+    pub changes_heads: bool,
 }
 
 /// The status of a feed.
@@ -522,6 +524,7 @@ impl Applied {
         let groups = owed.chain(new);
         NewEntries {
             at: self.position,
+            changes_heads: !self.pushes.is_empty(),
             groups: groups
                 .filter(|(group, _)| group.self_user().is_none())
                 .collect(),

@@ -114,6 +114,9 @@ impl Backlog {
 
     /// Notes the new entries of a batch.
     pub(super) fn add(&mut self, news: &NewEntries) {
+        // While a head is newer than the position, entries whose HLC is ahead of their batch count
+        // as missing, and no cut would delete them.
+        self.changed |= news.changes_heads;
         for &(group, (first, last)) in &news.groups {
             self.changed = true;
             if let Some(waiting) = self.groups.get_mut(&group) {

@@ -22,6 +22,7 @@ fn news(index: u64, groups: &[(u8, u64)]) -> NewEntries {
     let one = |&(n, seq)| (group(n), (seq, seq));
     NewEntries {
         at: at(index),
+        changes_heads: !groups.is_empty(),
         groups: groups.iter().map(one).collect(),
     }
 }
@@ -55,6 +56,17 @@ fn a_position_waits_for_all_entries_before_it() {
     backlog.add(&news(15, &[]));
     assert_eq!(backlog.next_kept(), None);
     assert_eq!(backlog.status(), (0, 0));
+}
+
+#[test]
+fn the_position_follows_a_head_that_changes_without_an_entry() {
+    let mut backlog = caught_up();
+    backlog.add(&NewEntries {
+        changes_heads: true,
+        ..news(11, &[])
+    });
+    assert_eq!(backlog.next_kept(), Some(at(11)));
+    assert_eq!(backlog.next_kept(), None);
 }
 
 #[test]
