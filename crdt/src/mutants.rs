@@ -74,8 +74,10 @@ mod on {
         FsyncBeforeAck = "fsync before ack";
         VoteOnDisk = "vote on disk before it counts";
         SyncBeforePurge = "sync of the state before a purge of the log";
+        FrozenRead = "a read sees the writes that wait for a checkpoint";
         EpochCheck = "epoch check of an append";
         Dedup = "dedup at apply";
+        StoredIds = "dedup knows the ids from before a restart or a snapshot";
         MoveFence = "fence before a group moves";
         DriftBound = "drift bound at the sequencer";
         ClockBound = "bound of stamps on disk";

@@ -14,6 +14,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_wire::without;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{Notify, oneshot};
 
@@ -69,6 +70,7 @@ impl Pending {
     /// `None`: only the store below knows the key.
     fn get(&self, table: Table, key: &[u8]) -> Option<Option<Bytes>> {
         let open = self.open.get(table, key);
+        without!(FrozenRead => { return open; });
         open.or_else(|| self.frozen.get(table, key))
     }
 }

@@ -8,7 +8,7 @@
 use std::collections::hash_map::Entry;
 
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys};
-use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, UserId};
+use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, UserId, without};
 
 use super::view::Map;
 
@@ -73,6 +73,7 @@ impl DedupWatermark {
 }
 
 fn highest(store: &dyn Read, group: &GroupId) -> Result<Option<ClientMsgId>, StoreError> {
+    without!(StoredIds => { return Ok(None); });
     let (from, to) = keys::dedup::group_range(group);
     let last = store.scan(Table::Dedup, &from, &to, 1, Direction::Backward)?;
     let parsed = last.first().map(|(key, _)| keys::dedup::parse(key));
