@@ -23,11 +23,7 @@ impl RaftShard {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let is_confirmed = match metrics.state.is_leader() {
-            true => leads(
-                &metrics,
-                metrics.membership_config.voter_ids().count(),
-                patience,
-            ),
+            true => leads(&metrics, patience),
             false => self
                 .inbound
                 .heard()

@@ -27,7 +27,7 @@ pub(crate) fn status_of(shard: ShardId, raft: &Raft<Types, Applier>, lease: Dura
         shard,
         leader: metrics.current_leader.map(NodeId),
         term: metrics.current_term,
-        is_leader: leads(&metrics, voters.len(), lease),
+        is_leader: leads(&metrics, lease),
         last_log: metrics.last_log_index.unwrap_or(0),
         last_applied: metrics.last_applied.map_or(0, |applied| applied.index),
         voters,
@@ -36,10 +36,17 @@ pub(crate) fn status_of(shard: ShardId, raft: &Raft<Types, Applier>, lease: Dura
 
 /// A leader that no quorum answered for `lease` has probably been replaced without
 /// knowing it.
-pub(crate) fn leads(metrics: &RaftMetrics<Types>, voters: usize, lease: Duration) -> bool {
+pub(crate) fn leads(metrics: &RaftMetrics<Types>, lease: Duration) -> bool {
+    // `voter_ids` would build a set, and every proposal asks this.
+    let mut voters = metrics
+        .membership_config
+        .get_joint_config()
+        .iter()
+        .flatten();
+    let first = voters.next();
     metrics.running_state.is_ok()
         && metrics.state.is_leader()
-        && (voters <= 1
+        && (voters.all(|voter| Some(voter) == first)
             || metrics
                 .last_quorum_acked
                 .as_ref()
@@ -56,12 +63,8 @@ pub(crate) async fn wait_until_leading(raft: &Raft<Types, Applier>, lease: Durat
     let (mut metrics, mut server) = (raft.metrics(), raft.server_metrics());
     loop {
         let is_elected = server.borrow_and_update().state.is_leader();
-        {
-            let metrics = metrics.borrow_and_update();
-            let voters = metrics.membership_config.voter_ids().count();
-            if leads(&metrics, voters, lease) {
-                return;
-            }
+        if leads(&metrics.borrow_and_update(), lease) {
+            return;
         }
         let changed = match is_elected {
             true => metrics.changed().await,

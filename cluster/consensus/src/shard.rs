@@ -21,7 +21,7 @@ use crate::durable::sync;
 use crate::inbound::Inbound;
 use crate::log::ShardLog;
 use crate::network::Network;
-use crate::report::{publish_status, report, status_of, wait_until_leading};
+use crate::report::{leads, publish_status, report, status_of, wait_until_leading};
 use crate::snapshot::receiver::SnapshotReceiver;
 use crate::snapshot::stats::SnapshotCounters;
 use crate::timekeeper::{Heard, keep_time};
@@ -320,6 +320,19 @@ impl RaftShard {
         let mut leader = self.leader.clone();
         leader.mark_unchanged();
         leader
+    }
+
+    /// The leader that this replica knows. Cheaper than the whole status.
+    #[must_use]
+    pub fn leader(&self) -> Option<NodeId> {
+        let metrics = self.raft.metrics();
+        metrics.borrow_watched().current_leader.map(NodeId)
+    }
+
+    /// As [`Status::is_leader`]. Cheaper than the whole status.
+    #[must_use]
+    pub fn is_leader(&self) -> bool {
+        leads(&self.raft.metrics().borrow_watched(), self.election_max)
     }
 
     /// Makes [`purge`](Self::purge) wait with the entries after `index`, because a backup still has

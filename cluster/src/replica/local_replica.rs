@@ -84,7 +84,7 @@ impl LocalReplica {
 
     /// Whether this node leads a new shard that would still refuse the newer commands.
     pub(crate) fn is_setting_up(&self) -> bool {
-        !self.is_set_up.load(Ordering::Relaxed) && self.raft.status().is_leader
+        !self.is_set_up.load(Ordering::Relaxed) && self.raft.is_leader()
     }
 
     /// Counts deleted tombstones.
@@ -125,10 +125,10 @@ impl LocalReplica {
     }
 
     fn check_leads(&self) -> Result<(), NotDone> {
-        let status = self.raft.status();
-        if status.is_leader {
+        if self.raft.is_leader() {
             return Ok(());
         }
+        let status = self.raft.status();
         Err(NotDone::NotLeader(NotLeader {
             shard: self.id.0,
             leader: status.leader.map_or(0, |node| node.0),
@@ -209,7 +209,7 @@ impl LocalReplicas {
     /// The leader of a shard, if a replica of this node knows it.
     #[must_use]
     pub fn leader(&self, shard: ShardId) -> Option<NodeId> {
-        self.0.read().get(&shard)?.raft.status().leader
+        self.0.read().get(&shard)?.raft.leader()
     }
 
     /// Proposes commands, and waits for their outcomes. A call without commands writes nothing:
