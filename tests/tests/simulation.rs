@@ -45,6 +45,13 @@ fn a_plan_can_be_cut_down() {
     );
 }
 
+/// A new replica had published a change of a user's list, and a new session then read the list at a
+/// voter that was behind.
+#[test]
+fn a_session_misses_no_group_that_a_new_replica_has_listed() {
+    assert_eq!(run(&Plan::of(87)).unwrap().findings, []);
+}
+
 /// Histories that once failed, with the faults and steps that they need.
 #[test]
 fn histories_that_once_failed_now_hold() {

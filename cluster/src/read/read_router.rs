@@ -53,7 +53,17 @@ impl ReadRouter {
         }
         let (here, lease) = (self.local_head(shard, group)?, self.leases.check(shard.id));
         let held = is_whole(here.as_ref());
-        match self.ask(shard, group, request).await {
+        // A replica without a vote may be ahead of a voter, and has published its rows already. A
+        // session that reads older ones would never hear of the difference.
+        let replica = self.local_replicas.kept(shard.id).and(here.as_ref());
+        let enough = |reply: &node_reply::Reply| match (reply, replica) {
+            (node_reply::Reply::Rows(page), Some(here)) => {
+                page.head.as_ref().map_or(0, |head| head.version) >= here.version
+            }
+            _ => true,
+        };
+        let reply = self.ask_until(shard, request, enough).await;
+        match reply.and_then(|reply| self.check_moved(shard, group, reply)) {
             Ok(reply) => Ok(Some(reply)),
             Err(fault) if fault.code == Code::Moved => Err(fault),
             Err(fault) if held && fault.code.temporary() => lease.map(|()| None),
