@@ -7,8 +7,8 @@ use clap::{Parser, Subcommand};
 
 use crate::crowd::{FloorOptions, serve_floor};
 use crate::{
-    all, costs, counts, cursors, download, failover, fanout, idle, local_store, members, path,
-    process, push, scale, search_index, split, storm,
+    all, costs, counts, cursors, download, failover, fanout, groups, idle, local_store, members,
+    path, process, push, scale, search_index, split, storm,
 };
 
 /// Measures Folkmoot, and other systems on the same machine
@@ -43,6 +43,8 @@ enum What {
     /// Measure a group of up to a million members: joins per second, member lists, disk
     /// space
     Members(members::Options),
+    /// Create a hundred thousand groups on one node, and measure the memory of all nodes
+    Groups(groups::Options),
     /// Measure one message to a large group whose members get push notifications
     Push(push::Options),
     /// Replay days of a real channel, a thousand times as fast, to thousands of
@@ -92,6 +94,7 @@ pub(crate) fn main() -> ExitCode {
         What::Counts(options) => counts::run(&options),
         What::Cursors(options) => cursors::run(&options),
         What::Members(options) => members::run(&options),
+        What::Groups(options) => groups::run(&options),
         What::Push(options) => push::run(&options),
         What::Storm(options) => storm::run(&options),
         What::Connections(options) => idle::run(&options),

@@ -8,6 +8,7 @@
 //! | [`failover`], [`split`] | pauses when a leader dies or a shard is split |
 //! | [`fanout`], [`idle`] | many listeners, idle connections |
 //! | [`counts`], [`cursors`], [`members`] | unread counts, read marks, large groups |
+//! | [`groups`] | the memory of nodes beside very many groups |
 //! | [`download`] | a large file from another region |
 //! | [`push`] | notifications to a large group |
 //! | [`storm`] | a real channel at high speed, over several regions |
@@ -31,6 +32,7 @@ mod download;
 mod failover;
 mod fanout;
 mod flags;
+mod groups;
 mod idle;
 mod load;
 mod local_store;

@@ -63,6 +63,9 @@ pub(crate) struct Options {
     /// Shards for Folkmoot's groups, a power of two [default: as in a new region]
     #[arg(long, value_parser = shards)]
     shards: Option<usize>,
+    /// Let Folkmoot index the messages for search, which the other systems do not
+    #[arg(long)]
+    search: bool,
     /// Measure only these
     #[arg(long, value_delimiter = ',', value_name = "PEERS")]
     only: Vec<Which>,
@@ -133,7 +136,7 @@ impl Options {
     }
 
     fn build(&self, program: Option<PathBuf>) -> anyhow::Result<Box<dyn Peer>> {
-        let folkmoot = Folkmoot::new(program)?;
+        let folkmoot = Folkmoot::new(program)?.with_search(self.search);
         Ok(Box::new(match self.shards {
             Some(shards) => folkmoot.with_shards(shards),
             None => folkmoot,

@@ -51,6 +51,14 @@ fn the_parts_of_a_message_are_measured() {
 }
 
 #[test]
+fn the_memory_of_each_node_is_measured_beside_new_groups() {
+    let report = report(&["groups", "--groups", "30"]);
+    for node in 0..3 {
+        assert!(report["after"][node].as_u64() > Some(0), "{report}");
+    }
+}
+
+#[test]
 fn two_builds_are_compared_in_turns() {
     let bench = Path::new(env!("CARGO_BIN_EXE_folkmoot-bench"));
     let baseline = bench.with_file_name("folkmoot").display().to_string();

@@ -28,6 +28,7 @@ pub(crate) struct Folkmoot {
     shards: usize,
     /// Voters of each shard; `None`: all nodes.
     voters: Option<usize>,
+    has_search: bool,
 }
 
 impl Folkmoot {
@@ -41,6 +42,7 @@ impl Folkmoot {
             program,
             shards: SHARDS,
             voters: None,
+            has_search: true,
         })
     }
 
@@ -53,6 +55,12 @@ impl Folkmoot {
     /// The same with this many voters for each shard.
     pub(crate) fn with_voters(mut self, voters: usize) -> Self {
         self.voters = Some(voters);
+        self
+    }
+
+    /// The same with or without the search index.
+    pub(crate) fn with_search(mut self, has_search: bool) -> Self {
+        self.has_search = has_search;
         self
     }
 
@@ -86,8 +94,9 @@ impl Peer for Folkmoot {
             1 => "one shard".to_owned(),
             shards => format!("{shards} shards"),
         };
+        let search = if self.has_search { "with" } else { "no" };
         format!(
-            "acknowledged after fsync on {of} and apply; dedup by client_msg_id; QUIC with TLS; {shards}"
+            "acknowledged after fsync on {of} and apply; dedup by client_msg_id; QUIC with TLS; {shards}; {search} search index"
         )
     }
 
@@ -116,7 +125,11 @@ impl Peer for Folkmoot {
 
 impl Folkmoot {
     async fn run(&self, setup: &Setup) -> anyhow::Result<Running> {
-        let mut cluster = Cluster::start(self, setup, Vec::new()).await?;
+        let flags = match self.has_search {
+            true => Vec::new(),
+            false => limits::flags_without_search(&self.program).await?,
+        };
+        let mut cluster = Cluster::start(self, setup, flags).await?;
         let groups = clients::make_groups(&mut cluster, setup)
             .await
             .context("creating the groups")?;

@@ -22,13 +22,27 @@ const LIMITS: [(&str, u32); 7] = [
 /// The flags that lift the limits of `program`. Older versions have fewer limits, and refuse
 /// the flags of the others.
 pub(crate) async fn flags_without_limits(program: &Path) -> anyhow::Result<Vec<String>> {
-    let help = process::output(program, &["start".to_owned(), "--help".to_owned()]).await?;
-    Ok(flags_named_in(&help))
+    Ok(flags_named_in(&help_of(program).await?))
+}
+
+/// The flags that switch the search index off. Older versions have none.
+pub(super) async fn flags_without_search(program: &Path) -> anyhow::Result<Vec<String>> {
+    let has_search = is_named("--search", &help_of(program).await?);
+    Ok(Vec::from_iter(
+        has_search.then(|| "--search=off".to_owned()),
+    ))
+}
+
+async fn help_of(program: &Path) -> anyhow::Result<String> {
+    process::output(program, &["start".to_owned(), "--help".to_owned()]).await
+}
+
+fn is_named(flag: &str, help: &str) -> bool {
+    help.split_whitespace().any(|word| word == flag)
 }
 
 fn flags_named_in(help: &str) -> Vec<String> {
-    let is_named = |flag: &str| help.split_whitespace().any(|word| word == flag);
-    let known = LIMITS.iter().filter(|(flag, _)| is_named(flag));
+    let known = LIMITS.iter().filter(|(flag, _)| is_named(flag, help));
     known
         .map(|(flag, value)| format!("{flag}={value}"))
         .collect()
