@@ -19,7 +19,7 @@ const NODES: usize = 3;
 /// Groups that one user creates.
 const PER_USER: usize = 500;
 /// Groups that are being created at the same time.
-const AT_ONCE: usize = 128;
+const AT_ONCE: usize = 64;
 /// Nodes send their news within this pause.
 const SETTLE: Duration = Duration::from_secs(3);
 
