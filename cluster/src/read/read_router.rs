@@ -51,7 +51,7 @@ impl ReadRouter {
         if self.is_up_to_date(shard, group)? {
             return Ok(None);
         }
-        let (here, lease) = (self.local_head(shard, group)?, self.leases.check(shard.id));
+        let here = self.local_head(shard, group)?;
         let held = is_whole(here.as_ref());
         // A replica without a vote may be ahead of a voter, and has published its rows already. A
         // session that reads older ones would never hear of the difference.
@@ -66,7 +66,10 @@ impl ReadRouter {
         match reply.and_then(|reply| self.check_moved(shard, group, reply)) {
             Ok(reply) => Ok(Some(reply)),
             Err(fault) if fault.code == Code::Moved => Err(fault),
-            Err(fault) if held && fault.code.temporary() => lease.map(|()| None),
+            // The lease may have ended while this node waited for the home.
+            Err(fault) if held && fault.code.temporary() => {
+                self.leases.check(shard.id).map(|()| None)
+            }
             Err(fault) => Err(fault),
         }
     }
