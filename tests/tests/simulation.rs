@@ -52,6 +52,13 @@ fn a_session_misses_no_group_that_a_new_replica_has_listed() {
     assert_eq!(run(&Plan::of(87)).unwrap().findings, []);
 }
 
+/// The first region was away for long, and the second one got two of its three votes. Then the
+/// second region was cut off, and rightly went on serving the groups of the first.
+#[test]
+fn a_region_with_most_voters_needs_no_contact_to_others() {
+    assert_eq!(run(&Plan::of(9_800_957)).unwrap().findings, []);
+}
+
 /// Histories that once failed, with the faults and steps that they need.
 #[test]
 fn histories_that_once_failed_now_hold() {

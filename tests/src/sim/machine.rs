@@ -33,6 +33,7 @@ use super::disk::Disk;
 use super::draw;
 use super::faults::DiskFault;
 use super::invariants::events::{CONSUMER, Events};
+use super::invariants::leases::Leases;
 use super::net::{GOSSIP, PORT, Packets, REGIONS};
 use super::plan::Shape;
 use super::weather::Weather;
@@ -113,6 +114,7 @@ pub struct Machine {
     watcher: Option<JoinHandle<()>>,
     failed: mpsc::UnboundedSender<Failed>,
     events: Arc<Events>,
+    leases: Arc<Leases>,
     folder: Option<Folder>,
     lives: u64,
 }
@@ -142,6 +144,8 @@ pub struct MachineParts {
     pub failed: mpsc::UnboundedSender<Failed>,
     /// Receives the events of all nodes.
     pub events: Arc<Events>,
+    /// Learns from each node where the voters are.
+    pub leases: Arc<Leases>,
 }
 
 impl Machine {
@@ -166,6 +170,7 @@ impl Machine {
             watcher: None,
             failed: parts.failed,
             events: parts.events,
+            leases: parts.leases,
             folder: None,
             lives: 0,
         }
@@ -328,6 +333,7 @@ impl Machine {
         let node = Node::start(parts).await?;
         let events = Arc::clone(&self.events);
         node.cluster.consumers.add(CONSUMER, events);
+        self.leases.started(self.ip, &node);
         self.watch(&node, [&commit, &journal_commit]);
         self.node = Some(node);
         Ok(())

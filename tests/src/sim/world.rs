@@ -195,6 +195,7 @@ fn machines(
                 weather: Arc::clone(&parts.weather),
                 failed: tell.clone(),
                 events: Arc::clone(&parts.oracle.events),
+                leases: Arc::clone(&parts.oracle.leases),
                 seed: plan.seed,
                 shape: plan.shape,
                 // A fast disk, one that is slower than its region's network, or a slow

@@ -1,10 +1,16 @@
 //! A region without contact to all others for longer than a lease serves no groups of
 //! other regions, because its copy of members and bans is too old.
+//!
+//! The exception is a region with a majority of a shard's voters, which it gets when the home
+//! region is away for long. It commits without the others, so its copy is the newest.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use folkmoot_client::GroupId;
+use folkmoot_client::{GroupId, NodeId};
+use folkmoot_node::node::Node;
 use folkmoot_transport::sim::{Delivered, Delivery};
 use folkmoot_wire::proto::ServerFrame;
 use folkmoot_wire::proto::server_frame::Body;
@@ -15,7 +21,7 @@ use tokio::time::Instant;
 use crate::sim::faults::{Fault, Planned};
 use crate::sim::findings::Findings;
 use crate::sim::machine::SHORT_LEASE;
-use crate::sim::net::region_of;
+use crate::sim::net::{REGIONS, region_of};
 use crate::sim::plan::Plan;
 use crate::sim::sometimes::{Sometimes, State};
 
@@ -38,6 +44,8 @@ struct Seen {
     heard: BTreeMap<usize, Instant>,
     /// The home regions of groups that never move.
     homes: BTreeMap<GroupId, usize>,
+    /// The last process of each machine.
+    nodes: BTreeMap<IpAddr, Weak<Node>>,
 }
 
 impl Leases {
@@ -55,6 +63,11 @@ impl Leases {
     /// Records a group that stays in its region.
     pub fn stays(&self, group: GroupId, region: usize) {
         self.seen.lock().homes.insert(group, region);
+    }
+
+    /// Records the start of a node.
+    pub fn started(&self, ip: IpAddr, node: &Arc<Node>) {
+        self.seen.lock().nodes.insert(ip, Arc::downgrade(node));
     }
 
     /// Records data from one node to another.
@@ -81,13 +94,29 @@ impl Leases {
         let Some(group) = served(delivery.bytes) else {
             return;
         };
-        self.findings.check(!elsewhere(&group), || {
+        let allowed = !elsewhere(&group) || self.has_majority(delivery.from.ip(), &group);
+        self.findings.check(allowed, || {
             format!(
                 "{} serves {group}, but its region has had no contact for {} ms",
                 delivery.from.ip(),
                 silence.as_millis()
             )
         });
+    }
+
+    /// Whether the region of an edge has a majority of the group's voters, as far as the edge knows.
+    fn has_majority(&self, edge: IpAddr, group: &GroupId) -> bool {
+        let Some(node) = self.seen.lock().nodes.get(&edge).and_then(Weak::upgrade) else {
+            return false;
+        };
+        let placement = node.cluster.view.placement();
+        let region = Some(REGIONS[region_of(edge)]);
+        let is_here = |voter: &&NodeId| placement.region_of_node(**voter) == region;
+        let most_here =
+            |voters: &[NodeId]| voters.iter().filter(is_here).count() > voters.len() / 2;
+        // The planned voters may decide before the meta shard records the end of the change.
+        let home = node.cluster.view.home_in(group, &placement);
+        home.is_some_and(|home| most_here(&home.voters) || most_here(&home.next))
     }
 
     /// The time since a region last received data, and the groups of other regions.
