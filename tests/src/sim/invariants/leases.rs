@@ -9,15 +9,18 @@ use std::net::IpAddr;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_client::{GroupId, NodeId};
 use folkmoot_node::node::Node;
 use folkmoot_transport::sim::{Delivered, Delivery};
-use folkmoot_wire::proto::ServerFrame;
+use folkmoot_wire::limits;
 use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Activated, ServerFrame};
 use parking_lot::Mutex;
 use prost::Message;
 use tokio::time::Instant;
 
+use crate::sim::book::inflated;
 use crate::sim::faults::{Fault, Planned};
 use crate::sim::findings::Findings;
 use crate::sim::machine::SHORT_LEASE;
@@ -33,8 +36,8 @@ const SLACK: Duration = Duration::from_secs(2);
 pub struct Leases {
     findings: Findings,
     sometimes: Sometimes,
-    /// Whether to check: only if leases are short and no clock extends them.
-    looks: bool,
+    /// The regions to check.
+    regions: BTreeSet<usize>,
     seen: Mutex<Seen>,
 }
 
@@ -55,7 +58,7 @@ impl Leases {
         Self {
             findings,
             sometimes,
-            looks: plan.shape.short_leases && outlive_no_restart(&plan.faults),
+            regions: regions_to_check(plan),
             seen: Mutex::default(),
         }
     }
@@ -80,10 +83,10 @@ impl Leases {
 
     /// Checks data from an edge to a client.
     pub fn to_client(&self, delivery: &Delivery<'_>) {
-        if !self.looks || delivery.what != Delivered::Frame {
+        let edge = region_of(delivery.from.ip());
+        if !self.regions.contains(&edge) || delivery.what != Delivered::Frame {
             return;
         }
-        let edge = region_of(delivery.from.ip());
         let Some((silence, elsewhere)) = self.silence(edge, delivery.at) else {
             return;
         };
@@ -91,17 +94,16 @@ impl Leases {
             return;
         }
         self.sometimes.saw(State::LeaseOver);
-        let Some(group) = served(delivery.bytes) else {
-            return;
-        };
-        let allowed = !elsewhere(&group) || self.has_majority(delivery.from.ip(), &group);
-        self.findings.check(allowed, || {
-            format!(
-                "{} serves {group}, but its region has had no contact for {} ms",
-                delivery.from.ip(),
-                silence.as_millis()
-            )
-        });
+        for group in served(&inflated(delivery), silence) {
+            let allowed = !elsewhere(&group) || self.has_majority(delivery.from.ip(), &group);
+            self.findings.check(allowed, || {
+                format!(
+                    "{} serves {group}, but its region has had no contact for {} ms",
+                    delivery.from.ip(),
+                    silence.as_millis()
+                )
+            });
+        }
     }
 
     /// Whether the region of an edge has a majority of the group's voters, as far as the edge knows.
@@ -134,37 +136,54 @@ impl Leases {
     }
 }
 
-/// Whether no node restarts with another clock. Otherwise a lease may be longer by the
-/// time that the clock was set back.
-fn outlive_no_restart(faults: &[Planned]) -> bool {
-    let stepped = faults.iter().filter_map(|planned| match planned.fault {
-        Fault::Step { machine, by_ms } if by_ms.unsigned_abs() > 1_000 => Some(machine),
-        _ => None,
-    });
-    let mut restarted = BTreeSet::new();
-    for planned in faults {
-        match planned.fault {
-            Fault::Crash { machine, .. }
-            | Fault::Disk { machine, .. }
-            | Fault::Lie { machine, .. } => {
-                restarted.insert(machine);
-            }
-            // A lost region restarts with the clocks of all its machines.
-            Fault::RegionLost { .. } => return stepped.count() == 0,
-            _ => {}
+/// Whether a machine may restart with another clock. Its leases are then longer by the time that
+/// the clock was set back.
+fn restarts_with_other_clock(faults: &[Planned], index: usize, region: usize) -> bool {
+    let steps = |planned: &Planned| match planned.fault {
+        Fault::Step { machine, by_ms } => machine == index && by_ms.unsigned_abs() > 1_000,
+        _ => false,
+    };
+    let restarts = |planned: &Planned| match planned.fault {
+        Fault::Crash { machine, .. } | Fault::Disk { machine, .. } | Fault::Lie { machine, .. } => {
+            machine == index
         }
-    }
-    !stepped
-        .into_iter()
-        .any(|machine| restarted.contains(&machine))
+        Fault::RegionLost { region: lost, .. } => lost == region,
+        _ => false,
+    };
+    faults.iter().any(steps) && faults.iter().any(restarts)
 }
 
-/// The group in a frame to a client.
-fn served(frame: &[u8]) -> Option<GroupId> {
-    let group = match ServerFrame::decode(frame).ok()?.body? {
-        Body::Deliver(deliver) => deliver.group,
-        Body::Activated(activated) if activated.error.is_none() => activated.group,
-        _ => return None,
+/// The regions whose leases are short, and are extended by no clock.
+fn regions_to_check(plan: &Plan) -> BTreeSet<usize> {
+    let mut regions = BTreeSet::new();
+    let mut first = 0;
+    for (region, count) in plan.shape.nodes.into_iter().enumerate() {
+        let extends = |machine| restarts_with_other_clock(&plan.faults, machine, region);
+        if plan.shape.short_leases && !(first..first + count).any(extends) {
+            regions.insert(region);
+        }
+        first += count;
+    }
+    regions
+}
+
+/// The groups in a frame to a client that the edge must have read after the end of its lease.
+fn served(frame: &[u8], silence: Duration) -> Vec<GroupId> {
+    let activated = |answers: Vec<Activated>| {
+        // The answer for one group waits for the other groups of its request.
+        let is_late = silence > SHORT_LEASE + SLACK + limits::ACTIVATE_DEADLINE;
+        let serves = |answer: &Activated| is_late && answer.error.is_none();
+        let answers = answers.into_iter().filter(serves);
+        answers.map(|answer| answer.group).collect()
     };
-    GroupId::from_slice(&group).ok()
+    let groups = match ServerFrame::decode(frame).ok().and_then(|frame| frame.body) {
+        Some(Body::Deliver(deliver)) => vec![deliver.group],
+        Some(Body::Log(page)) => vec![page.group],
+        Some(Body::Tentative(push)) if !push.entries.is_empty() => vec![push.group],
+        Some(Body::Activated(answer)) => activated(vec![answer]),
+        Some(Body::Welcome(welcome)) => activated(welcome.active),
+        _ => Vec::new(),
+    };
+    let id = |group: &Bytes| GroupId::from_slice(group).ok();
+    groups.iter().filter_map(id).collect()
 }
