@@ -62,6 +62,17 @@ impl Disk {
         }
     }
 
+    /// Removes the file that the node would delete to start on a full disk.
+    ///
+    /// # Errors
+    /// If the file exists and cannot be removed.
+    pub fn remove_node_ballast(&self) -> anyhow::Result<()> {
+        match fs::remove_file(self.data().join("ballast")) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+            removed => removed.context("the node's ballast"),
+        }
+    }
+
     /// Frees the space again.
     ///
     /// # Errors

@@ -156,7 +156,7 @@ async fn clock(machine: &Machine, fault: &Fault) -> anyhow::Result<String> {
 }
 
 /// A node without disk space stops when it needs some. After a restart it needs some at
-/// once.
+/// once, and without its ballast file it cannot make any.
 async fn full(field: &Field, machine: &Machine, fault: &Fault) -> anyhow::Result<String> {
     machine.disk.fill()?;
     let ended = machine.ends_within(fault.hold).await?;
@@ -170,6 +170,7 @@ async fn full(field: &Field, machine: &Machine, fault: &Fault) -> anyhow::Result
     }
     // When RocksDB closes, it frees the space that it had reserved.
     machine.kill().await?;
+    machine.disk.remove_node_ballast()?;
     machine.disk.fill()?;
     let refused = cannot_start(field, machine).await;
     machine.disk.empty()?;
