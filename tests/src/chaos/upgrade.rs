@@ -12,6 +12,8 @@ use std::process::Command;
 use anyhow::{Context, bail};
 
 use super::field::{Field, PATIENCE};
+use super::machine::Machine;
+use super::rejoin;
 
 /// The version of this build.
 const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -23,23 +25,33 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 pub async fn roll(field: &Field) -> anyhow::Result<String> {
     let now = field.binary();
     let next = field.change_binary();
+    let mut notes = vec![format!("{} to {}", version(&now)?, version(&next)?)];
     for machine in &field.machines {
-        let status = machine.stop().await?;
-        if !status.success() {
-            bail!(
-                "{} ended with {status}: {}",
-                machine.name(),
-                machine.last_words()
-            );
-        }
-        machine.start(&next, &[])?;
-        machine.becomes_ready(PATIENCE).await?;
-        let runs = machine.runs()?;
-        if runs != next {
-            bail!("{} runs {}", machine.name(), runs.display());
+        match restart(machine, &next).await {
+            // The node has only now read the bytes that an earlier fault changed.
+            Err(_) if machine.gave_up() => notes.extend(rejoin::late(field).await?),
+            restarted => restarted?,
         }
     }
-    Ok(format!("{} to {}", version(&now)?, version(&next)?))
+    Ok(notes.join("; "))
+}
+
+async fn restart(machine: &Machine, next: &Path) -> anyhow::Result<()> {
+    let status = machine.stop().await?;
+    if !status.success() {
+        bail!(
+            "{} ended with {status}: {}",
+            machine.name(),
+            machine.last_words()
+        );
+    }
+    machine.start(next, &[])?;
+    machine.becomes_ready(PATIENCE).await?;
+    let runs = machine.runs()?;
+    if runs != next {
+        bail!("{} runs {}", machine.name(), runs.display());
+    }
+    Ok(())
 }
 
 /// The version that a binary reports.
