@@ -1,13 +1,19 @@
 //! Data and programs of released versions work with this version.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::{SystemTime, UNIX_EPOCH};
 
-use serde_json::Value;
+use folkmoot_tests::chaos::enclosure::faketime;
+use reqwest::RequestBuilder;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use super::api::answer;
 use super::node::{Node, Running, command, json, until};
+use super::people::runtime;
 
 const REGIONS: [&str; 3] = ["eu", "us", "ap"];
 
@@ -73,6 +79,167 @@ fn start_regions(folder: &Path, first_port: u16) -> Vec<Node> {
         until("a node that is ready", || node.at.ready().then_some(()));
     }
     nodes
+}
+
+/// The unpacked data of 87febcc, and what that version showed.
+struct Of87febcc {
+    folder: TempDir,
+    given: Value,
+    shown: BTreeMap<String, Value>,
+    /// Seconds from the real clock to that of the nodes.
+    offset: i128,
+}
+
+impl Of87febcc {
+    const URL: &str = "http://localhost:28503";
+    /// Two hours after the data was made, in seconds since 1970.
+    const CLOCK: i128 = 1_755_007_200;
+
+    fn unpack() -> Self {
+        let release = released("87febcc");
+        let shown = read(&release.join("shown.jsonl"));
+        let pair = |line| serde_json::from_str::<(String, Value)>(line).expect("JSON");
+        let now = SystemTime::now().duration_since(UNIX_EPOCH);
+        Self {
+            folder: unpack(&release.join("three-regions.tar.gz")),
+            given: serde_json::from_str(&read(&release.join("given.json"))).expect("JSON"),
+            shown: shown.lines().map(pair).collect(),
+            offset: Self::CLOCK - i128::from(now.expect("a clock").as_secs()),
+        }
+    }
+
+    fn command(&self) -> Command {
+        let mut command = command();
+        command
+            // The nodes continue the backup in their working folder.
+            .current_dir(self.folder.path())
+            .env("LD_PRELOAD", faketime().expect("libfaketime"))
+            .env("FAKETIME", format!("{:+}", self.offset))
+            .env("FAKETIME_DONT_FAKE_MONOTONIC", "1")
+            .env("NO_FAKE_STAT", "1");
+        command
+    }
+
+    fn start(&self, name: &str, first_port: u16, flag: &str) -> Node {
+        let url = format!("--url={}", Self::URL);
+        let http = format!("--local-http=127.0.0.1:{}", first_port + 3);
+        let flags = [
+            flag,
+            &url,
+            &http,
+            "--swim=lan",
+            "--acme=off",
+            "--link-previews=off",
+        ];
+        let data = self.folder.path().join(name);
+        Node::spawn_at(ports(first_port), self.command(), &data, &flags, &[])
+    }
+
+    /// Waits until `look` finds what that version showed.
+    fn shows(&self, what: &str, look: impl Fn() -> Value) {
+        let mut last = Value::Null;
+        until(what, || {
+            let found = look();
+            if has_all_of(&found, &self.shown[what]) {
+                return Some(());
+            }
+            if found != last {
+                eprintln!("{what}: {found}");
+            }
+            last = found;
+            None
+        });
+    }
+
+    /// Compares these groups, the accounts, and what operators have set.
+    fn compare(&self, node: &Node, groups: &[&str]) {
+        let runtime = runtime();
+        let http = reqwest::Client::builder().no_proxy().build();
+        let http = http.expect("a client");
+        let send = |request: RequestBuilder| match runtime.block_on(answer(request)) {
+            (200, body) => body,
+            (status, body) => {
+                let name = body["error"]["name"].as_str().unwrap_or_default();
+                format!("{status} {name}").into()
+            }
+        };
+        let get = |key: &str, path: &str| {
+            let key = self.given["keys"][key]["key"].as_str().expect("a key");
+            send(http.get(format!("{}{path}", Self::URL)).bearer_auth(key))
+        };
+        let post = |path: &str, body: Value| http.post(format!("{}{path}", Self::URL)).json(&body);
+
+        for name in groups {
+            let id = self.given["groups"][name].as_str().expect("an id");
+            self.shows(&format!("log of {name}"), || log_of(node, id).into());
+            let path = format!("/v1/groups/{id}");
+            self.shows(&format!("group {name}"), || get("shop", &path));
+            self.shows(&format!("messages of {name}"), || {
+                get("shop", &format!("{path}/messages?limit=100"))["entries"].clone()
+            });
+        }
+        for (name, account) in self.given["accounts"].as_object().expect("accounts") {
+            let cookie = account["cookie"].as_str().expect("a cookie");
+            self.shows(&format!("the session of {name}"), || {
+                send(post("/v1/sign-in/token", json!({})).header("cookie", cookie))
+            });
+            self.shows(&format!("the password of {name}"), || {
+                let form = json!({ "name": name, "password": account["password"] });
+                send(post("/v1/sign-in", form))
+            });
+        }
+        let admin = |path: &str| get("owner", &format!("/admin/v1/{path}"));
+        self.shows("keys", || admin("keys")["keys"].clone());
+        self.shows("roles", || admin("roles")["roles"].clone());
+        self.shows("retention", || admin("retention"));
+        self.shows("holds", || admin("holds"));
+        self.shows("audit of roles", || {
+            admin("audit?action=role.set")["entries"].clone()
+        });
+    }
+}
+
+/// Equality, except that a later version may add fields, and a node may have learned a `sub`.
+fn has_all_of(found: &Value, wanted: &Value) -> bool {
+    match (found, wanted) {
+        (Value::Object(_), Value::Object(wanted)) => wanted.iter().all(|(name, wanted)| {
+            (name.ends_with("sub") && wanted.is_null()) || has_all_of(&found[name], wanted)
+        }),
+        (Value::Array(found), Value::Array(wanted)) => {
+            found.len() == wanted.len() && found.iter().zip(wanted).all(|(a, b)| has_all_of(a, b))
+        }
+        _ => found == wanted,
+    }
+}
+
+#[test]
+fn data_of_87febcc_opens_whole_with_the_messages_that_only_a_journal_has() {
+    let release = Of87febcc::unpack();
+    for region in REGIONS {
+        let verified = verify(&release.folder.path().join(region));
+        assert_eq!(verified["opens"], true, "{region}");
+    }
+    let nodes = [("eu", 28500), ("us", 28510), ("ap", 28520)]
+        .map(|(region, port)| release.start(region, port, &format!("--region={region}")));
+    for node in &nodes {
+        until("a node that is ready", || node.at.ready().then_some(()));
+    }
+    release.compare(&nodes[0], &["journal", "team", "orders", "short", "held"]);
+}
+
+#[test]
+fn the_backup_of_87febcc_restores() {
+    let release = Of87febcc::unpack();
+    let restored = release
+        .command()
+        .args(["--json", "restore", "--key=recovery.txt", "--data=restored"])
+        .arg(release.folder.path().join("backup"))
+        .output();
+    let restored = json(&restored.expect("the command runs"));
+    assert_eq!(restored["lost_files"], json!([]));
+    let node = release.start("restored", 28500, "--config=restored/restored.toml");
+    until("a node that is ready", || node.at.ready().then_some(()));
+    release.compare(&node, &["team", "orders", "short", "held"]);
 }
 
 #[test]
