@@ -39,14 +39,14 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use clap::parser::ValueSource;
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_node_core::config::KEYS;
+use folkmoot_node_core::node::Removed;
 use folkmoot_ops::AdminClient;
 use folkmoot_wire::limits;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::config::KEYS;
-use crate::node::Removed;
-use crate::processor;
+use crate::{pages, processor};
 use output::{ReaderGone, note, print_without_waiting};
 use signals::StopSignals;
 
@@ -339,7 +339,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("console", _)) => login::console(&api).await,
         Some(("log", args)) => log::run(&api, args).await,
         Some(("chat", args)) => chat::run(&api, args).await,
-        Some(("demo", args)) => folkmoot_demo::run(args, api.json).await,
+        Some(("demo", args)) => folkmoot_demo::run(args, api.json, pages::DEMO).await,
         _ => bail!("unknown command"),
     }
 }

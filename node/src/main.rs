@@ -2,10 +2,6 @@
 
 use std::process::ExitCode;
 
-/// A node makes and drops millions of small buffers a second.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 fn main() -> ExitCode {
-    folkmoot_node::cli::main()
+    folkmoot_node::main()
 }

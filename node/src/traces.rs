@@ -6,6 +6,7 @@
 use std::fmt::Debug;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use folkmoot_node_core::config::Config;
 use folkmoot_ops::Identity;
 use folkmoot_ports::spans;
 use serde_json::{Value, json};
@@ -13,8 +14,6 @@ use tokio::sync::mpsc;
 use tracing::field::{Field, Visit};
 use tracing::{Event, Subscriber};
 use tracing_subscriber::layer::{Context, Layer};
-
-use crate::config::Config;
 
 /// Most spans that wait for the collector. The node drops further ones.
 const WAITING_MAX: usize = 4_096;

@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    folkmoot_node::cli::main()
+    folkmoot_node::main()
 }

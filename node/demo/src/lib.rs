@@ -45,6 +45,7 @@ use verify::Witness;
 use wan::{Sample, Wan};
 
 pub use options::command;
+pub use page::PageFiles;
 
 /// Flags that raise the limits per user: one user sends for all users without a client, and
 /// adds up to a million members.
@@ -75,7 +76,7 @@ struct Played {
 ///
 /// # Errors
 /// When the demo cannot run, or when a region has a wrong log.
-pub async fn run(args: &ArgMatches, json: bool) -> anyhow::Result<()> {
+pub async fn run(args: &ArgMatches, json: bool, files: PageFiles) -> anyhow::Result<()> {
     if let Some(error) = options::as_node(args) {
         return Err(error);
     }
@@ -113,7 +114,7 @@ pub async fn run(args: &ArgMatches, json: bool) -> anyhow::Result<()> {
         _ = terminate.recv() => Ok(None),
         _ = interrupt.recv() => Ok(None),
         error = supervisor.watch() => Err(error),
-        played = play(&options, cluster, logs, &wan, json) => played.map(Some),
+        played = play(&options, cluster, logs, &wan, json, files) => played.map(Some),
     };
     say(json, format_args!("stopping the nodes"));
     let ended = supervisor.stop().await;
@@ -146,6 +147,7 @@ async fn play(
     logs: Vec<replay::Log>,
     wan: &Arc<Wan>,
     json: bool,
+    files: PageFiles,
 ) -> anyhow::Result<Played> {
     let cluster = Arc::new(cluster);
     let replay = Arc::new(Replay::prepare(Arc::clone(&cluster), logs).await?);
@@ -159,7 +161,8 @@ async fn play(
         true => None,
         false => {
             let conversations = Conversations::of(&replay);
-            let page = page::serve(&replay, crowd.as_ref(), wan, &conversations, options).await?;
+            let page =
+                page::serve(&replay, crowd.as_ref(), wan, &conversations, options, files).await?;
             println!("the page: http://{}/", page.addr);
             for (region, app) in &page.apps {
                 println!("the app in {region}: {app}");

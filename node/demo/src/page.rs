@@ -36,14 +36,22 @@ use super::replay::Replay;
 use super::report::round_trips;
 use super::wan::Wan;
 
-const INDEX: &[u8] = include_bytes!("../../../web/dist/index.html");
-const STYLE: &[u8] = include_bytes!("../../../web/dist/demo.css");
-const SCRIPT: &[u8] = include_bytes!("../../../web/dist/demo.js");
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; \
     connect-src 'self' ws:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 /// Frames on their way in one direction.
 const FRAMES: usize = 256;
+
+/// The built files of the page.
+#[derive(Clone, Copy)]
+pub struct PageFiles {
+    /// `index.html`
+    pub index: &'static [u8],
+    /// `demo.css`
+    pub style: &'static [u8],
+    /// `demo.js`
+    pub script: &'static [u8],
+}
 
 /// The user of a pane.
 struct Visitor {
@@ -83,6 +91,7 @@ pub(super) async fn serve(
     wan: &Arc<Wan>,
     conversations: &Conversations,
     options: &Options,
+    files: PageFiles,
 ) -> anyhow::Result<Page> {
     let port = options.port;
     let large = crowd.map(|crowd| crowd.group);
@@ -118,19 +127,19 @@ pub(super) async fn serve(
     let app = Router::new()
         .route(
             "/",
-            get(|| async { asset("text/html; charset=utf-8", INDEX) }),
+            get(move || async move { asset("text/html; charset=utf-8", files.index) }),
         )
         .route(
             "/index.html",
-            get(|| async { asset("text/html; charset=utf-8", INDEX) }),
+            get(move || async move { asset("text/html; charset=utf-8", files.index) }),
         )
         .route(
             "/demo.css",
-            get(|| async { asset("text/css; charset=utf-8", STYLE) }),
+            get(move || async move { asset("text/css; charset=utf-8", files.style) }),
         )
         .route(
             "/demo.js",
-            get(|| async { asset("text/javascript; charset=utf-8", SCRIPT) }),
+            get(move || async move { asset("text/javascript; charset=utf-8", files.script) }),
         )
         .route("/demo.json", get(settings))
         .route("/regions/{number}/cut", post(cut))

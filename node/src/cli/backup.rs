@@ -7,6 +7,7 @@ use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::catalog::{CLOCKS_DIFFER_MS, Catalog, Period};
 use folkmoot_backup::keys::RecoveryKey;
+use folkmoot_node_admin::admin::size;
 use folkmoot_ops::AdminClient;
 use serde_json::{Value, json};
 use tokio::time::sleep;
@@ -15,7 +16,6 @@ use super::backup_check::{self, key_arg, location, recovery_key};
 use super::output::{json_lines, note, out};
 use super::table::{self, Column};
 use super::views::text;
-use crate::admin::size;
 
 const PERIODS: &[Column] = &[("every second from", "from"), ("to", "until")];
 /// Time between two questions about the progress.

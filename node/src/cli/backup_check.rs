@@ -15,6 +15,8 @@ use folkmoot_backup::location::Location;
 use folkmoot_backup::repository::Reader;
 use folkmoot_backup::restore::{Plan, Wanted, restore_store};
 use folkmoot_cluster::environment::{Clock, SystemClock};
+use folkmoot_node_admin::admin::size;
+use folkmoot_node_core::config::expand_home;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::inspect::Inspected;
 use folkmoot_replication::placement::{FOUNDER, Placement};
@@ -23,8 +25,6 @@ use serde_json::{Value, json};
 
 use super::output::{end_progress, json_lines, out, progress};
 use super::views::text;
-use crate::admin::size;
-use crate::config::expand_home;
 
 pub(super) fn command() -> Command {
     Command::new("check")

@@ -2,12 +2,12 @@
 
 use clap::Command;
 use folkmoot_backup::calendar::second;
+use folkmoot_node_admin::admin::size;
 use folkmoot_ops::AdminClient;
 use serde_json::{Value, json};
 
 use super::output::{json_lines, out};
 use super::table::{self, Column};
-use crate::admin::size;
 
 const NODES: &[Column] = &[
     ("node", "node"),

@@ -2,13 +2,13 @@
 
 use anyhow::bail;
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_node_admin::access::Role;
+use folkmoot_node_admin::api_keys;
 use serde_json::json;
 
 use super::output::{json_lines, note, out};
 use super::table::Column;
 use super::views;
-use crate::access::Role;
-use crate::api_keys;
 use folkmoot_ops::{AdminClient, find_group};
 
 const KEYS: &[Column] = &[

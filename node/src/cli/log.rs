@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_node_core::config::expand_home;
 use folkmoot_wire::limits;
 
 use super::output::{json_line, note, out, printable};
 use super::{groups, views};
-use crate::config::expand_home;
 use folkmoot_ops::{
     AdminClient, EntryLine, find_group, find_group_offline, open_offline, read_offline,
 };

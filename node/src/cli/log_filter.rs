@@ -16,6 +16,9 @@ const SPLIT_OFF: [&str; 5] = [
     "folkmoot_ops",
     "folkmoot_demo",
 ];
+/// The crates that have its other modules, under the same names. Their names begin with that of the
+/// crate, so a directive for the whole crate applies to them.
+const PARTS: [&str; 2] = ["folkmoot_node_core", "folkmoot_node_admin"];
 /// Modules that became crates.
 const MODULES: [(&str, &str); 2] = [
     ("folkmoot_node::edge", "folkmoot_edge"),
@@ -37,13 +40,22 @@ fn expand(text: &str) -> String {
     let of_crate = directives()
         .filter_map(|directive| options_of(directive, NODE))
         .flat_map(|options| SPLIT_OFF.map(|target| format!("{target}{options}")));
-    let of_modules = directives().filter_map(|directive| {
-        let renamed = |(old, new)| Some(format!("{new}{}", options_of(directive, old)?));
-        MODULES.into_iter().find_map(renamed)
-    });
+    let of_modules = directives().flat_map(for_moved_module);
     let original = directives().map(str::to_owned);
     let all: Vec<String> = of_crate.chain(of_modules).chain(original).collect();
     all.join(",")
+}
+
+/// The same directive for the places to which a module of the crate may have moved.
+fn for_moved_module(directive: &str) -> Vec<String> {
+    let renamed = |(old, new)| Some(format!("{new}{}", options_of(directive, old)?));
+    if let Some(of_crate) = MODULES.into_iter().find_map(renamed) {
+        return vec![of_crate];
+    }
+    match directive.split_once("::") {
+        Some((NODE, module)) => PARTS.map(|part| format!("{part}::{module}")).into(),
+        _ => Vec::new(),
+    }
 }
 
 /// The span and the level of a directive, if its target is `target`.
@@ -63,13 +75,26 @@ mod tests {
         let filter = parse("folkmoot_node=debug,warn").expect("a valid filter");
         let subscriber = tracing_subscriber::fmt().with_env_filter(filter).finish();
         tracing::subscriber::with_default(subscriber, || {
-            assert!(tracing::enabled!(target: "folkmoot_node::boot", Level::DEBUG));
+            assert!(tracing::enabled!(target: "folkmoot_node_core::boot", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_ports", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_edge::session", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_cluster::leader", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_ops", Level::DEBUG));
             assert!(tracing::enabled!(target: "folkmoot_demo", Level::DEBUG));
             assert!(!tracing::enabled!(target: "folkmoot_gossip", Level::INFO));
+        });
+    }
+
+    #[test]
+    fn a_filter_for_a_module_follows_it_into_another_crate() {
+        let text = "folkmoot_node::boot=debug,folkmoot_node::http=off,folkmoot_node=info";
+        let filter = parse(text).expect("a valid filter");
+        let subscriber = tracing_subscriber::fmt().with_env_filter(filter).finish();
+        tracing::subscriber::with_default(subscriber, || {
+            assert!(tracing::enabled!(target: "folkmoot_node_core::boot::sockets", Level::DEBUG));
+            assert!(!tracing::enabled!(target: "folkmoot_node_core::audit", Level::DEBUG));
+            assert!(!tracing::enabled!(target: "folkmoot_node_admin::http", Level::ERROR));
+            assert!(tracing::enabled!(target: "folkmoot_node_admin::app", Level::INFO));
         });
     }
 

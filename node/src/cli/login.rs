@@ -8,6 +8,7 @@ use std::time::Duration;
 use anyhow::Context;
 use clap::{Arg, ArgMatches, Command};
 use folkmoot_cluster::environment::SystemRandom;
+use folkmoot_node_admin::api_keys;
 use folkmoot_ops::{AdminClient, Folder};
 use folkmoot_transport::Trust;
 use serde::{Deserialize, Serialize};
@@ -15,7 +16,6 @@ use serde_json::json;
 
 use super::output::{json_lines, note, out};
 use super::{table, views};
-use crate::api_keys;
 
 const FILE: &str = "login.json";
 /// How often `login` asks whether the person has confirmed the code.

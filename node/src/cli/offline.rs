@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command};
+use folkmoot_node_core::config::expand_home;
 use folkmoot_replication::placement::Placement;
 use folkmoot_storage::{Journal, Read, RocksOptions, RocksStore, Store, StoreError};
 use folkmoot_wire::{NodeId, ShardId};
@@ -12,7 +13,6 @@ use serde_json::{Value, json};
 
 use super::output::{end_progress, json_lines, note, out, progress};
 use super::table::{self, Column};
-use crate::config::expand_home;
 use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_ops::inspect::{Found, Inspected};
 use folkmoot_ops::repair::{

@@ -4,14 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Command;
+use folkmoot_node_admin::access::check_upgraded;
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::roles::has_owner;
 use folkmoot_ops::AdminClient;
 use serde_json::json;
 use tokio::time::sleep;
 
 use super::output::{json_lines, note, out, print_without_waiting};
-use crate::access::check_upgraded;
-use crate::boot::Running;
-use crate::roles::has_owner;
 
 const ADVICE: &str = "Open it to become an owner of this server. It works once, for a day";
 /// The first and the longest pause until a starting cluster can store the link.

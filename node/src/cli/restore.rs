@@ -10,6 +10,9 @@ use folkmoot_backup::calendar::{parse_time, second};
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::repository::{Damaged, Reader};
 use folkmoot_backup::restore::{Plan, Wanted};
+use folkmoot_node_admin::admin::size;
+use folkmoot_node_core::boot::restored_folder::{self, CONFIGURATION, Restore};
+use folkmoot_node_core::config::{Config, KEYS, Layers};
 use folkmoot_ops::{AdminClient, Folder};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -19,9 +22,6 @@ use super::output::{end_progress, json_lines, note, out, progress};
 use super::signals::StopSignals;
 use super::views::text;
 use super::{start, table};
-use crate::admin::size;
-use crate::boot::restored_folder::{self, CONFIGURATION, Restore};
-use crate::config::{Config, KEYS, Layers};
 
 /// The whole configuration of a copy, besides its folder and the issuer of its users. It reaches no
 /// bucket and no other system of the real cluster.

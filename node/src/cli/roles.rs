@@ -3,13 +3,13 @@
 use anyhow::bail;
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgMatches, Command};
+use folkmoot_node_admin::access::Role;
 use folkmoot_ops::AdminClient;
 use serde_json::json;
 
 use super::output::{json_lines, out};
 use super::table::{self, Column};
 use super::views;
-use crate::access::Role;
 
 const ROLES: &[Column] = &[("role", "role"), ("name", "name"), ("id", "user")];
 

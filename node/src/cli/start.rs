@@ -6,6 +6,11 @@ use std::sync::Arc;
 use anyhow::Context;
 use clap::ArgMatches;
 use clap::parser::ValueSource;
+use folkmoot_node_admin::admin::{self, Admin};
+use folkmoot_node_admin::app::{App, Reach, link};
+use folkmoot_node_admin::http;
+use folkmoot_node_core::boot;
+use folkmoot_node_core::config::{Config, KEYS, Layers, expand_home};
 use folkmoot_ports::spans;
 use tokio_util::task::AbortOnDropHandle;
 use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
@@ -16,11 +21,7 @@ use super::log_filter;
 use super::output::{note, print_without_waiting};
 use super::owner;
 use super::signals::StopSignals;
-use crate::admin::{self, Admin};
-use crate::app::{App, Reach, link};
-use crate::boot;
-use crate::config::{Config, KEYS, Layers, expand_home};
-use crate::http;
+use crate::pages;
 use crate::traces::{self, Sampler};
 use folkmoot_ops::Kind;
 
@@ -123,7 +124,7 @@ pub(super) async fn run_node(
         started = boot::start(&config) => started?,
     };
     let running = Arc::new(running);
-    let _reports = crate::report::start(&running);
+    let _reports = folkmoot_node_admin::report::start(&running);
     let exports = exporter.map(|exporter| exporter.run(running.identity.clone()));
     let _exports = exports.map(|exports| AbortOnDropHandle::new(tokio::spawn(exports)));
     let app = App::of(&config, &running);
@@ -134,6 +135,7 @@ pub(super) async fn run_node(
         &running,
         app.as_ref(),
         &shared,
+        pages::NODE,
     )?;
     if let Some(listener) = sockets.metrics {
         let routes = admin::monitoring().with_state(Arc::clone(&shared));

@@ -15,7 +15,7 @@ use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_consensus::RaftOptions;
 use folkmoot_edge::Auth;
 use folkmoot_gossip::{Keyring, StateKind, SwimConfig};
-use folkmoot_node::node::{Node, NodeParts};
+use folkmoot_node_core::node::{Node, NodeParts};
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_storage::{Commit, CommitOptions, Crash, Indexed, Store, TaskCommit};
 use folkmoot_transport::sim::{SimNet, SimOptions};

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use folkmoot_consensus::Sequencer;
-use folkmoot_node::node::Node;
+use folkmoot_node_core::node::Node;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::proto::{DrainNode, JoinReply, MetaCommand, meta_command};
 use folkmoot_wire::{Code, NodeId, ShardId, Slot};

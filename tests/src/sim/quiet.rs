@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use folkmoot_chat::{HomeRecord, away_groups, dues, home_records, moved_groups};
 use folkmoot_client::{GroupId, UserId};
-use folkmoot_node::node::Node;
+use folkmoot_node_core::node::Node;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Keyspace, Place, Read, Table, keys, log, value};
 use folkmoot_wire::ShardId;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use folkmoot_cluster::environment::SeededRandom;
 use folkmoot_cluster::join::{JoinToken, Numeric, ask};
-use folkmoot_node::node::Node;
+use folkmoot_node_core::node::Node;
 use folkmoot_transport::sim::{SIM_CA, SimNet, SimOptions};
 use folkmoot_wire::limits;
 use folkmoot_wire::proto::{JoinReply, JoinRequest};

@@ -5,8 +5,11 @@ use bytes::Bytes;
 use folkmoot_client::proto::{Append, Content, Kind, command};
 use folkmoot_client::{Client, ClientMsgId, MessageId, NewGroup, NodeId, Post, Upload};
 use folkmoot_edge::{Grant, SigningKey, issue};
-use folkmoot_node::config::{Config, Layers};
-use folkmoot_node::{boot, http};
+use folkmoot_node_admin::admin::Admin;
+use folkmoot_node_admin::app::Pages;
+use folkmoot_node_admin::http;
+use folkmoot_node_core::boot;
+use folkmoot_node_core::config::{Config, Layers};
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::ObjectId;
 use prost::Message;
@@ -34,8 +37,16 @@ fn files_that_no_message_names_disappear_after_a_day() {
     runtime().block_on(async {
         let (running, sockets) = boot::start(&config).await.expect("a node");
         let running = std::sync::Arc::new(running);
-        let admin = folkmoot_node::admin::Admin::of(&config, &running).expect("a key");
-        let http = http::serve(sockets.https, None, &running, None, &admin).expect("a server");
+        let admin = Admin::of(&config, &running).expect("a key");
+        let http = http::serve(
+            sockets.https,
+            None,
+            &running,
+            None,
+            &admin,
+            Pages::default(),
+        )
+        .expect("a server");
         let cluster_port = &running.node.cluster.cluster_port;
         let now = cluster_port.wall_ms();
         let grant = Grant {

@@ -60,7 +60,7 @@ const SIMULATED: &[&str] = &[
     "cluster/ports/src/",
     "services/edge/src/",
     "cluster/src/",
-    "node/src/",
+    "node/core/src/",
     "cluster/consensus/src/",
     "gossip/src/",
     "storage/src/",
@@ -74,12 +74,9 @@ const SIMULATED_IMPURE: &[&str] = &[
     "getrandom",
     "OsRng",
 ];
-/// Where the system's clock and chance are taken, and what never runs there.
+/// Where the system's clock and chance are taken.
 const OUTSIDE: &[&str] = &[
     "cluster/src/environment.rs",
-    "node/src/cli",
-    "node/src/doctor",
-    "node/src/traces.rs",
 ];
 
 pub(super) fn places() -> Vec<&'static str> {

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use super::Finding;
 use crate::repo::{Repo, resolve};
 
-const KEYS: &str = "node/src/config/keys.rs";
+const KEYS: &str = "node/core/src/config/keys.rs";
 const OPERATING: &str = "docs/operating/configuration.md";
 const CODES: &str = "wire/src/error.rs";
 const SCHEMA: &str = "wire/proto/folkmoot/v1/client.proto";

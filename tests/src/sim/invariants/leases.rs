@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_client::{GroupId, NodeId};
-use folkmoot_node::node::Node;
+use folkmoot_node_core::node::Node;
 use folkmoot_transport::sim::{Delivered, Delivery};
 use folkmoot_wire::limits;
 use folkmoot_wire::proto::server_frame::Body;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use folkmoot_dns::{Transport, Zone, answer};
-use folkmoot_node::edge_directory::directory;
+use folkmoot_node_core::edge_directory::directory;
 use folkmoot_steering::{Load, Steering};
 use hickory_proto::op::{Message, Query};
 use hickory_proto::rr::{Name, RData, RecordType};

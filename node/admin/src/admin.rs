@@ -1,0 +1,113 @@
+//! The admin API, which the commands and the console use. Its routes are in `table.rs`. They are below
+//! `/v1` on the admin port, which is plain HTTP and by default on loopback, and below `/admin/v1` on
+//! the clients' port. Each request passes the gate in `gate.rs`.
+
+mod audit;
+mod backup;
+mod callers;
+mod console;
+mod console_host;
+mod copies;
+mod doctor;
+mod gate;
+mod groups;
+mod holders;
+mod homes;
+mod hooks;
+mod keys;
+mod laptops;
+mod login;
+mod nodes;
+mod openapi;
+mod owner_link;
+mod packs;
+mod pending_laptops;
+mod providers;
+mod regions;
+mod remote_metrics;
+mod retention;
+mod roles;
+mod route;
+mod search_index;
+mod session;
+mod shards;
+mod state;
+mod table;
+mod ticket;
+mod views;
+
+use std::future::ready;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use axum::middleware::from_fn_with_state;
+use axum::routing::get;
+use axum::{Json, Router};
+
+use crate::access::Right;
+use callers::Port;
+use gate::Gate;
+use route::Route;
+
+pub use console::words::size;
+pub use session::development_link;
+pub use state::{Admin, Refusal};
+
+/// Serves the admin port on a non-blocking socket, until the task is aborted.
+///
+/// # Errors
+/// If the socket is unusable.
+pub fn serve(
+    listener: std::net::TcpListener,
+    admin: Arc<Admin>,
+) -> anyhow::Result<tokio::task::JoinHandle<()>> {
+    let listener = tokio::net::TcpListener::from_std(listener)?;
+    let routes = operations(&admin, Port::Admin, "/v1").merge(monitoring());
+    let routes: Router = routes.with_state(admin);
+    let service = routes.into_make_service_with_connect_info::<SocketAddr>();
+    Ok(tokio::spawn(async move {
+        if let Err(error) = axum::serve(listener, service).await {
+            tracing::error!(%error, "the admin API stopped: restart the node to use commands and metrics again");
+        }
+    }))
+}
+
+/// Adds the admin API and the metrics to all other routes of the clients' port, and keeps the console
+/// to its address.
+pub fn beside(clients: Router, admin: &Arc<Admin>) -> Router {
+    let own = operations(admin, Port::Clients, "/admin/v1").merge(remote_metrics::routes());
+    let all = clients.merge(own.with_state(Arc::clone(admin)));
+    match &admin.console {
+        console_host::ConsoleHost::Any => all,
+        console => all.layer(from_fn_with_state(console.clone(), console_host::confine)),
+    }
+}
+
+fn operations(admin: &Arc<Admin>, port: Port, prefix: &str) -> Router<Arc<Admin>> {
+    let mut routes = table::routes();
+    let document = Arc::new(openapi::document(routes.iter().map(|route| &route.rule)));
+    let describe = move || ready(Json(serde_json::Value::clone(&document)));
+    let summary = "Describes the admin API";
+    routes.push(Route::read(
+        "/openapi.json",
+        Right::Public,
+        summary,
+        describe,
+    ));
+    let mut router = Router::new();
+    for Route { rule, handler } in routes {
+        let path = format!("{prefix}{}", rule.path);
+        let (admin, rule) = (Arc::clone(admin), Arc::new(rule));
+        let gate = from_fn_with_state(Gate { admin, port, rule }, gate::pass);
+        router = router.route(&path, handler.route_layer(gate));
+    }
+    router
+}
+
+/// The routes of the address `metrics`, which change nothing and need no key.
+pub fn monitoring() -> Router<Arc<Admin>> {
+    Router::new()
+        .route("/livez", get(|| async { "ok" }))
+        .route("/readyz", get(views::ready))
+        .route("/metrics", get(views::metrics))
+}

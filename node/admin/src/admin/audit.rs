@@ -1,0 +1,91 @@
+//! Lists and exports the audit log.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use axum::extract::{Query, State};
+use axum::{Extension, Json};
+use folkmoot_node_core::audit::Filter;
+use folkmoot_ops::audit_export::Line;
+use folkmoot_ports::LogRange;
+use folkmoot_wire::proto::LogSlice;
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::roles::{find_person, names_of};
+use super::state::{Admin, Refusal};
+use crate::access::{Caller, Right};
+
+pub(super) async fn list(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Query(mut filter): Query<Filter>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    // An id needs no search, which could fail while a region is cut off.
+    if !filter.person.is_empty() && filter.person.parse::<UserId>().is_err() {
+        filter.person = find_person(running, &filter.person).await?.to_string();
+    }
+    if !caller.may(Right::ReadWholeAudit) {
+        let (field, own) = match caller.user {
+            Some(user) => (&mut filter.person, user.to_string()),
+            None => (&mut filter.key, caller.key.clone().ok_or(Code::Internal)?),
+        };
+        if !field.is_empty() && *field != own {
+            caller.require(Right::ReadWholeAudit)?;
+        }
+        *field = own;
+    }
+    let page = running.audit.search(&filter).await?;
+    let mut people = BTreeSet::new();
+    for action in &page.entries {
+        let person = action.entry.person.as_deref().unwrap_or_default();
+        for text in action.entry.target.split(' ').chain([person]) {
+            people.extend(text.parse::<UserId>());
+        }
+    }
+    let names = names_of(running, people).await;
+    let mut answer = json!(page);
+    answer["names"] = json!(names);
+    Ok(Json(answer))
+}
+
+#[derive(Deserialize)]
+pub(super) struct ExportQuery {
+    region: String,
+    #[serde(default)]
+    after: u64,
+}
+
+pub(super) async fn export(
+    State(admin): State<Arc<Admin>>,
+    Query(query): Query<ExportQuery>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    let placement = running.node.cluster.view.placement();
+    let region = placement.region_id(&query.region);
+    let record = GroupId::audit_log(region.ok_or(Code::UnknownRegion)?);
+    let range = LogRange {
+        after: query.after,
+        before: 0,
+        limit: limits::PAGE_ENTRIES,
+        max_bytes: limits::PAGE_BYTES,
+        backward: false,
+        reader: None,
+    };
+    // A region that waits for its first nodes has no shard, and so no record.
+    let slice = match running.node.cluster.view.home_of(&record) {
+        Some(_) => running.audit.read(record, range).await?,
+        None => LogSlice::default(),
+    };
+    let line = |sealed| Line::of(&running.identity.cluster, record, sealed);
+    let lines: Option<Vec<Line>> = slice.entries.iter().map(line).collect();
+    let lines = lines.ok_or_else(|| Fault::new(Code::Internal, "an entry does not decode"))?;
+    Ok(Json(json!({
+        "record": record.to_string(),
+        "lines": lines,
+        "head": slice.head.map_or(0, |head| head.seq),
+        "waiting": running.audit.waiting(),
+    })))
+}

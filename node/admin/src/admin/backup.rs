@@ -1,0 +1,241 @@
+//! Sets up, shows and checks the backup, and lets a restored cluster go live.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Json;
+use axum::extract::State;
+use folkmoot_backup::catalog::Catalog;
+use folkmoot_backup::check::{self, Report};
+use folkmoot_backup::keys::PublicKey;
+use folkmoot_backup::location::Location;
+use folkmoot_backup::repository::Repository;
+use folkmoot_cluster::Cluster;
+use folkmoot_node_core::backups::settings::{self, CHECKED, Settings};
+use folkmoot_node_core::backups::{PROGRESS, Progress, Request, TRY_OUT};
+use folkmoot_node_core::boot::restored_folder::is_copy;
+use folkmoot_node_core::questions;
+use folkmoot_ports::restored::{PAUSED, is_paused, setting};
+use folkmoot_wire::{Code, Fault};
+use futures_util::future::join_all;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::state::{Admin, Refusal};
+
+/// How long a node may take to write and read an object.
+const TRY_OUT_WAIT: Duration = Duration::from_secs(60);
+/// The most bytes of a URL with its access key.
+const LOCATION_MAX: usize = 2_048;
+
+#[derive(Deserialize)]
+pub(super) struct SetRequest {
+    #[serde(flatten)]
+    location: Location,
+    /// `None`: the one that the cluster has.
+    public_key: Option<String>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct NowRequest {
+    #[serde(default)]
+    state: bool,
+}
+
+fn conflict(detail: impl Into<String>) -> Fault {
+    Fault::new(Code::Conflict, detail)
+}
+
+fn refused(error: anyhow::Error) -> Fault {
+    conflict(format!("{error:#}"))
+}
+
+fn current(cluster: &Cluster) -> Result<Settings, Fault> {
+    let detail = "this cluster has no backup: begin one with `folkmoot backup URL`";
+    let settings = Settings::of(cluster.view.placement().state());
+    settings.ok_or_else(|| Fault::new(Code::NotFound, detail))
+}
+
+fn check_not_paused(cluster: &Cluster) -> Result<(), Fault> {
+    match is_paused(cluster.view.placement().state()) {
+        true => Err(conflict(
+            "a restored cluster writes no backups before `folkmoot restore --go-live`",
+        )),
+        false => Ok(()),
+    }
+}
+
+/// Begins a backup, or changes its place or its access key, once all living nodes can use it.
+pub(super) async fn set(
+    State(admin): State<Arc<Admin>>,
+    Json(request): Json<SetRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let (cluster, location) = (&admin.running.node.cluster, request.location);
+    check_not_paused(cluster)?;
+    if location.url.len() + location.key_id.len() + location.secret.len() > LOCATION_MAX {
+        let detail = format!("the URL and the access key can have {LOCATION_MAX} bytes together");
+        return Err(Fault::new(Code::TooLarge, detail).into());
+    }
+    let public_key = match request.public_key {
+        Some(text) => text,
+        None => current(cluster)?.public_key,
+    };
+    let key = PublicKey::parse(&public_key).map_err(refused)?;
+    let created = Repository::create(&location, key, &admin.running.identity.cluster).await;
+    created.map_err(refused)?;
+    let is_same =
+        |former: &Settings| former.location.url == location.url && former.public_key == public_key;
+    let series = current(cluster)
+        .ok()
+        .filter(is_same)
+        .and_then(|former| former.series);
+    let mut settings = Settings {
+        location,
+        public_key,
+        series,
+    };
+    try_out_everywhere(cluster, &settings).await?;
+    if series.is_none() {
+        settings = settings.with_new_series(cluster);
+    }
+    settings.store(cluster).await?;
+    Ok(Json(json!({ "url": settings.location.url })))
+}
+
+async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<(), Fault> {
+    let placement = cluster.view.placement();
+    let mut nodes: Vec<_> = placement.nodes().map(|(id, _)| id).collect();
+    nodes.retain(|id| cluster.view.alive(*id) || *id == cluster.peers.me());
+    let mut trials = Vec::new();
+    for node in &nodes {
+        let trial =
+            questions::ask::<Option<String>>(cluster, *node, TRY_OUT, settings, TRY_OUT_WAIT);
+        trials.push(trial);
+    }
+    for (node, answer) in nodes.iter().zip(join_all(trials).await) {
+        let why = match answer {
+            Ok(None) => continue,
+            Ok(Some(why)) => format!("{why}. All nodes must reach the same folder or bucket"),
+            Err(fault) if fault.code == Code::UnknownRequest => {
+                "it runs an older version. Finish the upgrade".to_owned()
+            }
+            Err(fault) => fault.to_string(),
+        };
+        return Err(conflict(format!(
+            "node {node} cannot write the backup: {why}"
+        )));
+    }
+    Ok(())
+}
+
+/// The place and the key stay, so that the same URL continues the backup.
+pub(super) async fn turn_off(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let settings = Settings {
+        series: None,
+        ..current(cluster)?
+    };
+    settings.store(cluster).await?;
+    Ok(Json(json!({ "url": settings.location.url, "on": false })))
+}
+
+pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    Json(progress(&admin.running.node.cluster, None).await)
+}
+
+/// Starts a round on all nodes, and does not wait for it.
+pub(super) async fn now(
+    State(admin): State<Arc<Admin>>,
+    Json(NowRequest { state }): Json<NowRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    check_not_paused(cluster)?;
+    if current(cluster)?.series.is_none() {
+        return Err(conflict("backups are off: turn them on with `folkmoot backup URL`").into());
+    }
+    let version = cluster.view.placement().state().version;
+    Ok(Json(
+        progress(cluster, Some(Request { version, state })).await,
+    ))
+}
+
+async fn progress(cluster: &Cluster, request: Option<Request>) -> Value {
+    let now_ms = cluster.stamps.wall_ms();
+    let answers = questions::ask_all::<Progress>(cluster, PROGRESS, &request).await;
+    let (mut is_busy, mut saved) = (false, BTreeMap::new());
+    let (mut errors, mut silent_nodes) = (Vec::new(), Vec::new());
+    for (node, answer) in answers {
+        let Ok(progress) = answer else {
+            silent_nodes.push(node.0);
+            continue;
+        };
+        is_busy |= progress.is_busy;
+        errors.extend(progress.error.map(|why| format!("node {node}: {why}")));
+        saved.extend(progress.shards);
+    }
+    let placement = cluster.view.placement();
+    let shards = placement.all_shards().map(|shard| shard.id.0);
+    let unsaved: Vec<u32> = shards.filter(|id| !saved.contains_key(id)).collect();
+    let settings = Settings::of(placement.state());
+    json!({
+        "url": settings.as_ref().map(|settings| &settings.location.url),
+        "on": settings.as_ref().is_some_and(|settings| settings.series.is_some()),
+        "paused": is_paused(placement.state()),
+        "now_ms": now_ms,
+        "saved_ms": saved.values().min().filter(|_| unsaved.is_empty()),
+        "checked_ms": setting(placement.state(), CHECKED).parse::<u64>().ok(),
+        "busy": is_busy,
+        "unsaved_shards": unsaved,
+        "silent_nodes": silent_nodes,
+        "errors": errors,
+    })
+}
+
+pub(super) async fn periods(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+    let settings = current(&admin.running.node.cluster)?;
+    let repository = settings.open().await.map_err(refused)?;
+    let catalog = Catalog::read(&repository.storage).await.map_err(refused)?;
+    Ok(Json(
+        json!({ "periods": catalog.periods(), "bytes": catalog.bytes }),
+    ))
+}
+
+/// Damage is a refusal, so that the audit log shows it.
+pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Report>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let repository = current(cluster)?.open().await.map_err(refused)?;
+    let report = check::check(&repository, cluster.stamps.wall_ms()).await;
+    let report = report.and_then(Report::passed).map_err(refused)?;
+    note_check(cluster).await?;
+    Ok(Json(report))
+}
+
+pub(super) async fn checked(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+    note_check(&admin.running.node.cluster).await?;
+    Ok(Json(json!({ "checked": true })))
+}
+
+async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
+    settings::set(cluster, CHECKED, cluster.stamps.wall_ms().to_string()).await
+}
+
+pub(super) async fn go_live(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    if !is_paused(cluster.view.placement().state()) {
+        return Err(conflict("this cluster is live already").into());
+    }
+    if is_copy(admin.running.data_folder()) {
+        let detail = "this node is a copy from `restore --beside`, and cannot go live";
+        return Err(conflict(detail).into());
+    }
+    let settings = current(cluster)
+        .ok()
+        .filter(|settings| settings.series.is_some());
+    if let Some(settings) = settings.clone() {
+        settings.with_new_series(cluster).store(cluster).await?;
+    }
+    settings::set(cluster, PAUSED, String::new()).await?;
+    let url = settings.map(|settings| settings.location.url);
+    Ok(Json(json!({ "live": true, "backup": url })))
+}

@@ -1,0 +1,284 @@
+//! Finds out who sent a request: by the key of the node's machine, by a key with a role, or by the
+//! cookie of the console. The role comes from the meta state at each request.
+
+use std::net::{IpAddr, Ipv4Addr};
+use std::time::Duration;
+
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, header};
+use folkmoot_node_core::audit::Way;
+use folkmoot_node_core::boot::Running;
+use folkmoot_wire::proto::ApiKey;
+use folkmoot_wire::{Code, Fault, UserId};
+use tokio::time::timeout;
+
+use super::console_host::authority;
+use super::state::{Admin, Refusal};
+use super::ticket::Ticket;
+use crate::access::{Caller, Role, role_of};
+use crate::api_keys;
+
+/// How long to wait for a copy of a person's data while their home is cut off.
+const COPY_WAIT: Duration = Duration::from_millis(500);
+
+/// The port at which a request arrived.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Port {
+    /// The address `admin`, for the node's machine.
+    Admin,
+    /// The ports of clients, which everybody reaches.
+    Clients,
+}
+
+/// The address from which a request without a caller came; `None`: loopback.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Address(pub(super) Option<IpAddr>);
+
+/// Refuses requests of foreign web pages. The admin port serves no page at all.
+pub(super) fn check_page(admin: &Admin, port: Port, parts: &Parts) -> Result<(), Fault> {
+    let url = admin.running.sign_in.url().map(|url| url.origin());
+    let refusal = match port {
+        Port::Admin if is_from_a_page(&parts.headers) => {
+            "the admin API does not accept requests from web pages: use an IP address and no Origin header"
+        }
+        Port::Clients if is_from_another_site(parts, admin.console.other_origin(url)) => {
+            "the admin API accepts no requests from pages of other addresses. A proxy must pass on the header Host"
+        }
+        Port::Admin | Port::Clients => return Ok(()),
+    };
+    Err(Fault::new(Code::Forbidden, refusal))
+}
+
+/// A browser adds an origin to the request of a page, or the page uses a host name that resolves to
+/// this machine. The command line does neither.
+fn is_from_a_page(headers: &HeaderMap) -> bool {
+    let host = headers
+        .get(header::HOST)
+        .and_then(|host| host.to_str().ok());
+    let host = host.unwrap_or_default();
+    let name = host.rsplit_once(':').map_or(host, |(name, _)| name);
+    let foreign = name.contains('.') && name.parse::<Ipv4Addr>().is_err();
+    foreign || headers.contains_key(header::ORIGIN)
+}
+
+/// Cookies ignore ports, so a page on another port of the same host counts as foreign too.
+fn is_from_another_site(parts: &Parts, own_origin: Option<&str>) -> bool {
+    let site = parts.headers.get("sec-fetch-site");
+    if site.is_some_and(|site| site != "same-origin" && site != "none") {
+        return true;
+    }
+    let Some(origin) = parts.headers.get(header::ORIGIN) else {
+        return false;
+    };
+    let origin = origin.to_str().unwrap_or_default();
+    let host = origin.split_once("://").map(|(_, host)| host);
+    let is_own = host.is_some_and(|host| host.eq_ignore_ascii_case(authority(parts)));
+    !is_own && own_origin != Some(origin)
+}
+
+/// The secret in the header `Authorization`.
+pub(super) fn bearer(headers: &HeaderMap) -> Option<&str> {
+    let header = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+    let (scheme, secret) = header.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| secret.trim())
+}
+
+pub(super) async fn identify(
+    admin: &Admin,
+    port: Port,
+    parts: &Parts,
+    address: Option<IpAddr>,
+) -> Result<Caller, Refusal> {
+    let running = &admin.running;
+    let caller = match (port, bearer(&parts.headers)) {
+        (_, Some(secret)) if secret.starts_with(api_keys::PREFIX) => {
+            of_key(running, &key(running, secret)?).await?
+        }
+        (Port::Admin, secret) => {
+            if let Some(login) = &admin.login
+                && !secret.is_some_and(|secret| login.is(secret))
+            {
+                return Err(Refusal::without_machine_key(login.file()));
+            }
+            owner(Way::Machine, 0)
+        }
+        (Port::Clients, Some(_)) => {
+            let detail = format!("keys for this address begin with {}", api_keys::PREFIX);
+            return Err(Fault::new(Code::TokenSignature, detail).into());
+        }
+        (Port::Clients, None) => {
+            let ticket = Ticket::of_request(running, &parts.headers);
+            let ticket = ticket.filter(|_| admin.console.is_at(parts));
+            let detail = "sign in to the console, run `folkmoot login`, or send a key in the header `Authorization: Bearer fmk_…`";
+            let ticket = ticket.ok_or_else(|| Fault::new(Code::TokenMissing, detail))?;
+            of_ticket(running, &ticket).await?
+        }
+    };
+    Ok(Caller { address, ..caller })
+}
+
+/// The valid key with this secret.
+pub(super) fn key(running: &Running, secret: &str) -> Result<ApiKey, Fault> {
+    let cluster = &running.node.cluster;
+    let placement = cluster.view.placement();
+    api_keys::valid(placement.state(), secret, cluster.stamps.wall_ms()).cloned()
+}
+
+pub(super) async fn of_key(running: &Running, key: &ApiKey) -> Result<Caller, Fault> {
+    let role = Role::named(&key.role);
+    let caller = match (UserId::from_slice(&key.user), role) {
+        (Ok(user), _) => Caller {
+            way: Way::Laptop,
+            ..of_person(running, user, role, key.created_ms, None).await?
+        },
+        (Err(_), Some(role)) => Caller {
+            role,
+            ..owner(Way::Key, 0)
+        },
+        (Err(_), None) => {
+            let detail = "this key has no role: create one with `folkmoot key create --role`";
+            return Err(Fault::new(Code::Forbidden, detail));
+        }
+    };
+    Ok(Caller {
+        key: Some(key.name.clone()),
+        expires_ms: key.expires_ms,
+        ..caller
+    })
+}
+
+pub(super) async fn of_ticket(running: &Running, ticket: &Ticket) -> Result<Caller, Fault> {
+    let expires_ms = ticket.expires_ms();
+    if expires_ms <= running.node.cluster.stamps.wall_ms() {
+        let detail = "the sign-in to the console has ended: sign in again";
+        return Err(Fault::new(Code::TokenExpired, detail));
+    }
+    let Some(user) = &ticket.user else {
+        return Ok(owner(Way::Console, expires_ms));
+    };
+    let user = user.parse().map_err(|_| Code::Internal)?;
+    let caller = of_person(
+        running,
+        user,
+        ticket.claimed,
+        ticket.issued_ms,
+        ticket.session,
+    )
+    .await?;
+    Ok(Caller {
+        expires_ms,
+        ..caller
+    })
+}
+
+fn owner(way: Way, expires_ms: u64) -> Caller {
+    Caller {
+        role: Role::Owner,
+        has_claimed_role: false,
+        user: None,
+        key: None,
+        way,
+        address: None,
+        expires_ms,
+    }
+}
+
+/// A person who signed in at `since_ms`, perhaps with a role from the claims of a provider.
+async fn of_person(
+    running: &Running,
+    user: UserId,
+    claimed: Option<Role>,
+    since_ms: u64,
+    session: Option<u64>,
+) -> Result<Caller, Fault> {
+    check_access(running, user, since_ms, session).await?;
+    let stored = role_of(running.node.cluster.view.placement().state(), user);
+    let Some(role) = stored.into_iter().chain(claimed).min() else {
+        let detail = "you have no role: ask an owner for one";
+        return Err(Fault::new(Code::Forbidden, detail));
+    };
+    Ok(Caller {
+        role,
+        has_claimed_role: stored != Some(role),
+        user: Some(user),
+        ..owner(Way::Console, 0)
+    })
+}
+
+/// Refuses a person who was disabled or signed out everywhere. While their home is cut off and no
+/// copy answers, the role alone decides: the console is needed most during an outage.
+async fn check_access(
+    running: &Running,
+    user: UserId,
+    since_ms: u64,
+    session: Option<u64>,
+) -> Result<(), Fault> {
+    let view = &running.node.cluster.view;
+    let is_cut_off = || {
+        view.home_of(&user.self_group()).is_some_and(|home| {
+            let living = home.voters.iter().filter(|node| view.alive(**node));
+            living.count() * 2 <= home.voters.len()
+        })
+    };
+    let check = async {
+        if let Some(id) = session {
+            running.sign_in.check_session(user, id).await?;
+        }
+        running.sign_in.check_access(user, since_ms).await
+    };
+    let checked = match is_cut_off() {
+        true => timeout(COPY_WAIT, check).await.unwrap_or(Ok(())),
+        false => check.await,
+    };
+    match checked.map_err(Fault::from) {
+        Ok(()) => Ok(()),
+        Err(fault) if fault.code.temporary() && is_cut_off() => Ok(()),
+        Err(fault) if fault.code.temporary() => Err(fault),
+        Err(_) => {
+            let detail = "you were signed out, or disabled: sign in again";
+            Err(Fault::new(Code::TokenExpired, detail))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::Request;
+
+    use super::*;
+
+    fn parts(headers: &[(&str, &str)]) -> Parts {
+        let mut request = Request::builder();
+        for (name, value) in headers {
+            request = request.header(*name, *value);
+        }
+        request.body(()).unwrap().into_parts().0
+    }
+
+    #[test]
+    fn the_admin_port_refuses_requests_of_web_pages() {
+        let is_refused = |headers: &[(&str, &str)]| is_from_a_page(&parts(headers).headers);
+        for host in ["127.0.0.1:7445", "[::1]:7445", "localhost:7445", "node", ""] {
+            assert!(!is_refused(&[("host", host)]), "{host}");
+        }
+        assert!(is_refused(&[("host", "evil.example:7445")]));
+        let origin = ("origin", "http://evil.example");
+        assert!(is_refused(&[("host", "127.0.0.1:7445"), origin]));
+    }
+
+    #[test]
+    fn the_port_of_clients_refuses_pages_of_other_hosts_and_ports() {
+        let is_refused = |header| {
+            let parts = parts(&[("host", "chat.example"), header]);
+            is_from_another_site(&parts, Some("https://proxy.example"))
+        };
+        for own in ["https://chat.example", "https://proxy.example"] {
+            assert!(!is_refused(("origin", own)), "{own}");
+        }
+        for other in ["https://chat.example:8443", "https://evil.example", "null"] {
+            assert!(is_refused(("origin", other)), "{other}");
+        }
+        assert!(is_refused(("sec-fetch-site", "same-site")));
+        assert!(!is_refused(("sec-fetch-site", "same-origin")));
+    }
+}

@@ -1,0 +1,105 @@
+//! The other systems that the cluster calls, or that call it: hooks, push services, bots and keys.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, State};
+use folkmoot_node_core::audit::without_secrets;
+use folkmoot_ports::bots::bot_named;
+use folkmoot_wire::proto::{BotRecord, Hook};
+use folkmoot_wire::{Code, Fault};
+use serde_json::{Value, json};
+
+use super::lookup::{Lookup, joined};
+use super::survey::Survey;
+use crate::admin::hooks;
+use crate::admin::state::{Admin, Refusal};
+use crate::report::answers::{Calls, Wanted};
+
+pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let lookup = Lookup::new(&admin);
+    let survey = Survey::take(&lookup, Wanted::default()).await;
+    let (state, now_ms) = (survey.placement.state(), lookup.cluster.stamps.wall_ms());
+    let hooks = state.hooks.iter().flat_map(|hooks| &hooks.hooks);
+    let hooks = hooks.map(|hook| hook_json(&survey, hook, now_ms));
+    let bots = state.bots.iter().filter_map(|bot| bot_json(&survey, bot));
+    // Keys with a role belong to the admin API, whose calls are in the audit log.
+    let keys = state.api_keys.iter().filter(|key| !key.scopes.is_empty());
+    let keys = keys.map(|key| {
+        let fields =
+            json!({ "name": key.name, "scopes": key.scopes, "created_ms": key.created_ms });
+        with_calls(fields, &survey.calls(|report| &report.key_calls, &key.name))
+    });
+    let reports = survey.reports.values();
+    lookup.answer(json!({
+        "hooks": hooks.collect::<Vec<_>>(),
+        "push": folkmoot_push::SERVICES.map(|service| push_json(&survey, service)),
+        "push_waiting": reports.map(|report| report.push_retrying).sum::<u64>(),
+        "bots": bots.collect::<Vec<_>>(),
+        "keys": keys.collect::<Vec<_>>(),
+    }))
+}
+
+/// Adds how the last calls have ended.
+pub(super) fn with_calls(fields: Value, calls: &Calls) -> Value {
+    let mut all = joined(fields, json!(calls));
+    all["failing"] = calls.failure().is_some().into();
+    all
+}
+
+fn hook_json(survey: &Survey, hook: &Hook, now_ms: u64) -> Value {
+    let statuses = survey.statuses.values();
+    let consumers = statuses.flat_map(|status| &status.consumers);
+    let consumers = consumers.filter(|status| status.consumer == hook.id);
+    let calls = survey.calls(|report| &report.hook_calls, &hook.id.to_string());
+    with_calls(hooks::view(hook, consumers.collect(), now_ms), &calls)
+}
+
+fn push_json(survey: &Survey, service: &str) -> Value {
+    let mut reports = survey.reports.values();
+    let set_up = reports.all(|report| report.push_services.iter().any(|name| name == service));
+    let calls = survey.calls(|report| &report.push_calls, service);
+    with_calls(json!({ "service": service, "set_up": set_up }), &calls)
+}
+
+fn bot_json(survey: &Survey, record: &BotRecord) -> Option<Value> {
+    let bot = record.bot.as_ref()?;
+    let fields = json!({
+        "name": bot.name,
+        "url": without_secrets(&record.url),
+        "commands": bot.commands.iter().map(|command| &command.name).collect::<Vec<_>>(),
+    });
+    let calls = survey.calls(|report| &report.bot_calls, &bot.name);
+    Some(with_calls(fields, &calls))
+}
+
+pub(in crate::admin) async fn test_hook(
+    State(admin): State<Arc<Admin>>,
+    Path(id): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let placement = admin.running.node.cluster.view.placement();
+    let hooks = placement.state().hooks.as_ref();
+    let hook = hooks.and_then(|all| all.hooks.iter().find(|hook| hook.id.to_string() == id));
+    let hook = hook.ok_or_else(|| {
+        let detail = format!("there is no hook {id}: see `folkmoot hook ls`");
+        Fault::new(Code::NotFound, detail)
+    })?;
+    let error = admin.running.hooks.test(hook).await.err();
+    Ok(tested(error.map(|fault| fault.to_string()).as_deref()))
+}
+
+pub(in crate::admin) async fn test_bot(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let placement = cluster.view.placement();
+    let bot = bot_named(placement.state(), &name);
+    let bot = bot.ok_or_else(|| Fault::new(Code::NotFound, format!("there is no bot {name}")))?;
+    let called = admin.running.commands.test(bot, cluster.stamps.wall_ms());
+    Ok(tested(called.await.err().as_deref()))
+}
+
+fn tested(error: Option<&str>) -> Json<Value> {
+    Json(json!({ "ok": error.is_none(), "error": error }))
+}

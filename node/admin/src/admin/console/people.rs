@@ -1,0 +1,397 @@
+//! Finds and shows people, ends their sessions, and disables them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, Path, Query, State};
+use bytes::Bytes;
+use folkmoot_node_core::questions;
+use folkmoot_ports::ClusterPort;
+use folkmoot_push::{notifies_about, service_of};
+use folkmoot_wire::id::Class;
+use folkmoot_wire::proto::push_target::Service;
+use folkmoot_wire::proto::{
+    AccountSession, CredentialsValue, GroupValue, MemberValue, NotifyAbout, PersonValue,
+    PushDevice, Row, SetAccess, command, row,
+};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use futures_util::future::join_all;
+use reqwest::Url;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::connections::with_calls;
+use super::groups::role_name;
+use super::lookup::{Lookup, bad_page, joined, next_page};
+use super::notifications::{self, Conversation, Device, Facts};
+use super::search::{self, PAGE, SearchQuery};
+use crate::access::{self, Caller};
+use crate::admin::state::{Admin, Refusal};
+use crate::report::answers::{self, Calls, PersonReport};
+
+/// Most conversations whose settings the explanation of notifications reads.
+const CONVERSATIONS_READ: u32 = 200;
+
+pub(in crate::admin) async fn search(
+    State(admin): State<Arc<Admin>>,
+    Query(query): Query<SearchQuery>,
+) -> Result<Json<Value>, Refusal> {
+    let lookup = Lookup::new(&admin);
+    let (found, next) = search::find(&lookup, &query, true).await?;
+    let mut reads = Vec::new();
+    for (group, found) in found {
+        let person = found.person.unwrap_or_default();
+        reads.extend(group.self_user().map(|user| listed(&lookup, user, person)));
+    }
+    let mut people = join_all(reads).await;
+    people.sort_by_cached_key(|person| person["name"].as_str().map(str::to_lowercase));
+    Ok(lookup.answer(json!({ "people": people, "next": next_page(&next) })))
+}
+
+async fn listed(lookup: &Lookup<'_>, user: UserId, person: PersonValue) -> Value {
+    let credentials = credentials(lookup, user).await;
+    person_json(lookup, user, &person, credentials.as_ref())
+}
+
+async fn credentials(lookup: &Lookup<'_>, user: UserId) -> Option<CredentialsValue> {
+    match lookup.row(user.self_group(), RowKey::Credentials).await {
+        Ok(Some(row::Value::Credentials(credentials))) => Some(credentials),
+        _ => None,
+    }
+}
+
+fn person_json(
+    lookup: &Lookup<'_>,
+    user: UserId,
+    person: &PersonValue,
+    credentials: Option<&CredentialsValue>,
+) -> Value {
+    // Without an account, the `sub` is the name under which the application knows the person.
+    let sign_in_name = credentials.map_or(&person.sub, |credentials| &credentials.name);
+    let role = access::role_of(lookup.placement.state(), user);
+    json!({
+        "id": user.to_string(),
+        "name": person.name,
+        "sign_in_name": (!sign_in_name.is_empty()).then_some(sign_in_name),
+        "has_account": credentials.is_some(),
+        "role": role.map(access::Role::name),
+        "disabled": person.disabled,
+        "region": lookup.region_name(user.region()),
+    })
+}
+
+/// Reads the person with this id.
+async fn find(lookup: &Lookup<'_>, id: &str) -> Result<(UserId, PersonValue), Fault> {
+    let nobody = || Fault::new(Code::NotFound, "there is no person with this id");
+    let user: UserId = id.parse().map_err(|_| nobody())?;
+    if let Some(row::Value::Person(person)) = lookup.row(user.self_group(), RowKey::Person).await? {
+        return Ok((user, person));
+    }
+    // A new user has no such row yet.
+    let group = lookup.row(user.self_group(), RowKey::Group).await?;
+    group
+        .map(|_| (user, PersonValue::default()))
+        .ok_or_else(nobody)
+}
+
+pub(in crate::admin) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Path(id): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let lookup = Lookup::new(&admin);
+    let (user, person) = find(&lookup, &id).await?;
+    let own = user.self_group();
+    let (credentials, sessions, push, conversations, blocked_people, reports) = tokio::join!(
+        credentials(&lookup, user),
+        lookup.in_group(own, admin.running.sign_in.sessions(user)),
+        lookup.row(own, RowKey::Push),
+        conversations(&lookup, user),
+        blocked_people(&lookup, user),
+        reports(&lookup, user),
+    );
+    let devices = match push? {
+        Some(row::Value::Push(push)) => push.devices,
+        _ => Vec::new(),
+    };
+    let is_in_use = reports.iter().find_map(|report| report.is_in_use);
+    let mut calls = calls_by_device(&reports);
+    let push = admin.running.node.push.as_ref();
+    let services = push.map(|push| push.services()).unwrap_or_default();
+    let (is_alone, conversations) = conversations?;
+    let mut facts = Facts {
+        is_disabled: person.disabled,
+        is_in_use: is_in_use == Some(true),
+        conversations,
+        is_alone,
+        blocked_people: blocked_people?,
+        ..Facts::default()
+    };
+    let mut push_devices = Vec::new();
+    for device in &devices {
+        let calls = calls.remove(&device.device.to_string()).unwrap_or_default();
+        push_devices.push(with_calls(push_device_json(device), &calls));
+        let service = device.target.as_ref().map_or("other", service_of);
+        facts.devices.push(Device {
+            service,
+            is_set_up: services.contains(&service),
+            calls,
+        });
+    }
+    let removed = calls.values().filter_map(Calls::failure);
+    facts.removed_devices = removed.map(str::to_owned).collect();
+    let email = credentials.as_ref().map(|credentials| &credentials.email);
+    let fields = json!({
+        "status": person.status,
+        "email": email.filter(|email| !email.is_empty()),
+        "presence": is_in_use.map_or("unknown", |is_in_use| if is_in_use { "in_use" } else { "away" }),
+        "devices": sessions?.iter().map(session_json).collect::<Vec<_>>(),
+        "push_devices": push_devices,
+        "notifications": notifications::explain(&person.name, &facts),
+    });
+    let person = person_json(&lookup, user, &person, credentials.as_ref());
+    Ok(lookup.answer(joined(person, fields)))
+}
+
+fn session_json(session: &AccountSession) -> Value {
+    json!({
+        "id": format!("{:016x}", session.id),
+        "device": session.device,
+        "created_ms": session.created_ms,
+        "used_ms": session.used_ms,
+        "provider": (!session.provider.is_empty()).then_some(&session.provider),
+    })
+}
+
+/// Leaves out the token and the keys, with which others could notify the device.
+fn push_device_json(device: &PushDevice) -> Value {
+    let target = device.target.clone().unwrap_or_default();
+    let url: Option<Url> = match &target.service {
+        Some(Service::Web(web)) => web.endpoint.parse().ok(),
+        _ => None,
+    };
+    json!({
+        "device": device.device.to_string(),
+        "service": service_of(&target),
+        "host": url.as_ref().and_then(Url::host_str),
+        "language": target.language,
+        "hide_text": target.hide_text,
+    })
+}
+
+/// Every node may have sent notifications: as a leader of the person's home, or as a test.
+async fn reports(lookup: &Lookup<'_>, user: UserId) -> Vec<PersonReport> {
+    let mut reports = Vec::new();
+    let id = user.to_string();
+    for (node, answer) in questions::ask_all(lookup.cluster, answers::PERSON, &id).await {
+        match answer {
+            Ok(report) => reports.push(report),
+            Err(_) => lookup.missed_node(node),
+        }
+    }
+    reports
+}
+
+fn calls_by_device(reports: &[PersonReport]) -> BTreeMap<String, Calls> {
+    let mut all: BTreeMap<String, Calls> = BTreeMap::new();
+    for (device, calls) in reports.iter().flat_map(|report| &report.push_calls) {
+        let known = all.entry(device.clone()).or_default();
+        *known = Calls::latest([&*known, calls].into_iter());
+    }
+    all
+}
+
+async fn own_rows(
+    lookup: &Lookup<'_>,
+    user: UserId,
+    kind: RowKind,
+    (after, limit): (Bytes, u32),
+) -> Result<(Vec<Row>, Bytes), Fault> {
+    let own = user.self_group();
+    let rows = lookup
+        .cluster
+        .cluster_port
+        .rows(own, Some(kind), after, limit);
+    lookup.in_group(own, rows).await
+}
+
+async fn blocked_people(lookup: &Lookup<'_>, user: UserId) -> Result<usize, Fault> {
+    let page = (Bytes::new(), limits::PAGE_ROWS);
+    let (rows, _) = own_rows(lookup, user, RowKind::Contact, page).await?;
+    let is_blocked =
+        |row: &&Row| matches!(&row.value, Some(row::Value::Contact(contact)) if contact.blocked);
+    Ok(rows.iter().filter(is_blocked).count())
+}
+
+/// A page of the person's list, without the groups that the person has left.
+async fn group_ids(
+    lookup: &Lookup<'_>,
+    user: UserId,
+    page: (Bytes, u32),
+) -> Result<(Vec<GroupId>, Bytes), Fault> {
+    let (rows, next) = own_rows(lookup, user, RowKind::Listed, page).await?;
+    let id = |row: Row| match (RowKey::from_slice(&row.key), row.value) {
+        (Ok(RowKey::Listed(group)), Some(row::Value::Listed(value))) if value.listed => Some(group),
+        _ => None,
+    };
+    let ids = rows.into_iter().filter_map(id);
+    Ok((ids.filter(|id| id.self_user().is_none()).collect(), next))
+}
+
+/// `None`: the group does not answer.
+async fn membership(
+    lookup: &Lookup<'_>,
+    user: UserId,
+    group: GroupId,
+) -> Option<(GroupValue, MemberValue)> {
+    match tokio::join!(lookup.group(group), lookup.row(group, RowKey::Member(user))) {
+        (Ok(value), Ok(Some(row::Value::Member(member)))) => Some((value, member)),
+        _ => None,
+    }
+}
+
+/// Whether the person has no conversation, and the settings in those that answer.
+async fn conversations(
+    lookup: &Lookup<'_>,
+    user: UserId,
+) -> Result<(bool, Vec<Conversation>), Fault> {
+    let (ids, next) = group_ids(lookup, user, (Bytes::new(), CONVERSATIONS_READ)).await?;
+    let is_alone = ids.is_empty() && next.is_empty();
+    let mut reads = Vec::new();
+    for id in ids {
+        reads.push(conversation(lookup, user, id));
+    }
+    let found = join_all(reads).await.into_iter().flatten();
+    Ok((is_alone, found.collect()))
+}
+
+async fn conversation(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Option<Conversation> {
+    let (group, member) = membership(lookup, user, id).await?;
+    let kept = lookup.row(user.self_group(), RowKey::Own(id)).await;
+    let now_ms = lookup.cluster.stamps.wall_ms();
+    (!group.dissolved).then(|| Conversation {
+        id,
+        group,
+        own: member.self_.unwrap_or_default(),
+        is_muted_for_now: matches!(kept, Ok(Some(row::Value::Own(kept))) if kept.muted_until_ms > now_ms),
+    })
+}
+
+pub(in crate::admin) async fn groups(
+    State(admin): State<Arc<Admin>>,
+    Path(id): Path<String>,
+    Query(query): Query<SearchQuery>,
+) -> Result<Json<Value>, Refusal> {
+    let lookup = Lookup::new(&admin);
+    let (_, after) = query.read()?;
+    if !after.is_empty() && !matches!(RowKey::from_slice(&after), Ok(RowKey::Listed(_))) {
+        return Err(bad_page().into());
+    }
+    let (user, _) = find(&lookup, &id).await?;
+    let (ids, next) = group_ids(&lookup, user, (after, PAGE as u32)).await?;
+    let (mut reads, mut direct_chats) = (Vec::new(), 0);
+    for id in ids {
+        match id.class() {
+            Class::Direct => direct_chats += 1,
+            _ => reads.push(membership_json(&lookup, user, id)),
+        }
+    }
+    let groups = join_all(reads).await;
+    Ok(lookup.answer(json!({
+        "groups": groups,
+        "direct_chats": direct_chats,
+        "next": next_page(&next),
+    })))
+}
+
+async fn membership_json(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Value {
+    let found = membership(lookup, user, id).await;
+    let notify = found.as_ref().map(|(group, member)| {
+        let own = member.self_.clone().unwrap_or_default();
+        match notifies_about(group, &own) {
+            NotifyAbout::Nothing => "nothing",
+            NotifyAbout::All if !own.muted => "all",
+            _ => "mentions",
+        }
+    });
+    let role = found.as_ref().map(|(_, member)| role_name(member));
+    let group = lookup.group_json(id, found.as_ref().map(|(group, _)| group));
+    joined(group, json!({ "role": role, "notify": notify }))
+}
+
+/// The person with this id, if the caller may act on them.
+async fn target(admin: &Admin, caller: &Caller, id: &str) -> Result<UserId, Fault> {
+    let (user, _) = find(&Lookup::new(admin), id).await?;
+    caller.check_acts_on(&admin.running, user)?;
+    Ok(user)
+}
+
+async fn set_access(admin: &Admin, user: UserId, access: SetAccess) -> Result<(), Fault> {
+    let op = command::Op::SetAccess(access);
+    Lookup::new(admin).change(user.self_group(), op).await
+}
+
+pub(in crate::admin) async fn sign_out(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let user = target(&admin, &caller, &id).await?;
+    let access = SetAccess {
+        end_sessions: true,
+        ..SetAccess::default()
+    };
+    set_access(&admin, user, access).await?;
+    Ok(Json(json!({ "id": user.to_string(), "signed_out": true })))
+}
+
+#[derive(Deserialize)]
+pub(in crate::admin) struct Disable {
+    disabled: bool,
+}
+
+pub(in crate::admin) async fn disable(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+    Json(Disable { disabled }): Json<Disable>,
+) -> Result<Json<Value>, Refusal> {
+    let user = target(&admin, &caller, &id).await?;
+    if disabled && caller.user == Some(user) {
+        let detail = "you cannot disable yourself, because you could not undo it";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
+    let access = SetAccess {
+        disabled: Some(disabled),
+        ..SetAccess::default()
+    };
+    set_access(&admin, user, access).await?;
+    Ok(Json(
+        json!({ "id": user.to_string(), "disabled": disabled }),
+    ))
+}
+
+pub(in crate::admin) async fn password_link(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let user = target(&admin, &caller, &id).await?;
+    let link = admin.running.sign_in.password_link(user).await?;
+    Ok(Json(
+        json!({ "link": link.url, "expires_ms": link.expires_ms }),
+    ))
+}
+
+pub(in crate::admin) async fn test_push(
+    State(admin): State<Arc<Admin>>,
+    Path(id): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let (user, _) = find(&Lookup::new(&admin), &id).await?;
+    let push = admin.running.node.push.as_ref().ok_or(Code::Unavailable)?;
+    let devices = push.test(user).await?.into_iter().map(|(device, error)| {
+        json!({ "device": device.to_string(), "ok": error.is_none(), "error": error })
+    });
+    Ok(Json(json!({ "devices": devices.collect::<Vec<_>>() })))
+}

@@ -1,0 +1,49 @@
+//! Numbers and lists in sentences.
+
+/// A size, such as "31 GB".
+pub fn size(bytes: u64) -> String {
+    let units = [("TB", 1e12), ("GB", 1e9), ("MB", 1e6), ("kB", 1e3)];
+    let bytes = bytes as f64;
+    match units.into_iter().find(|(_, unit)| bytes >= *unit) {
+        Some((name, unit)) if bytes < 10.0 * unit => format!("{:.1} {name}", bytes / unit),
+        Some((name, unit)) => format!("{:.0} {name}", bytes / unit),
+        None => format!("{bytes} bytes"),
+    }
+}
+
+/// A number with its noun, such as "1 shard" and "2 shards".
+pub(super) fn counted(count: usize, noun: &str) -> String {
+    match count {
+        1 => format!("1 {noun}"),
+        _ => format!("{count} {noun}s"),
+    }
+}
+
+/// A list, such as "a, b and c".
+pub(super) fn listed(items: &[String]) -> String {
+    match items {
+        [] => String::new(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+    }
+}
+
+/// Rounds a figure for an answer.
+pub(super) fn rounded(figure: f64) -> f64 {
+    // Adding zero turns the -0 of an empty sum into 0.
+    (figure * 10.0).round() / 10.0 + 0.0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sizes_and_lists_read_well() {
+        let sizes = [0, 999, 1_250_000, 31_400_000_000].map(size);
+        assert_eq!(sizes, ["0 bytes", "999 bytes", "1.2 MB", "31 GB"]);
+        let names = ["a", "b", "c"].map(str::to_owned);
+        assert_eq!(listed(&names), "a, b and c");
+        assert_eq!(listed(&names[..1]), "a");
+    }
+}

@@ -1,0 +1,156 @@
+//! What happens around every route of the admin API: the gate identifies the caller, demands the
+//! route's right, and writes the entries of the audit log.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use axum::body::{Body, Bytes, to_bytes};
+use axum::extract::{ConnectInfo, FromRequestParts, Query, RawPathParams, Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderValue, Method, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use folkmoot_node_core::audit::{Entry, Notes};
+use folkmoot_wire::{Code, Fault, UserId, limits};
+use serde_json::{Value, json};
+
+use super::callers::{self, Port};
+use super::route::Rule;
+use super::state::{Admin, Refusal, RefusalText};
+use crate::access::{Caller, Right};
+use crate::app::accounts::client_address;
+
+/// Size of the largest body, in bytes.
+const BODY_MAX: usize = 64 * 1024;
+
+/// The gate of one route on one port.
+#[derive(Clone)]
+pub(super) struct Gate {
+    pub(super) admin: Arc<Admin>,
+    pub(super) port: Port,
+    pub(super) rule: Arc<Rule>,
+}
+
+pub(super) async fn pass(State(gate): State<Gate>, request: Request, next: Next) -> Response {
+    let mut response = gate.pass(request, next).await.into_response();
+    let no_store = HeaderValue::from_static("no-store");
+    response
+        .headers_mut()
+        .insert(header::CACHE_CONTROL, no_store);
+    response
+}
+
+impl Gate {
+    async fn pass(&self, request: Request, next: Next) -> Result<Response, Refusal> {
+        let (mut parts, body) = request.into_parts();
+        let peer = parts.extensions.get::<ConnectInfo<SocketAddr>>();
+        let peer = peer.ok_or(Code::Internal)?.0;
+        let address = client_address(&self.admin.running, peer, &parts.headers);
+        callers::check_page(&self.admin, self.port, &parts)?;
+        let is_open = self.rule.is_open_on_machine && self.port == Port::Admin;
+        if self.rule.right == Right::Public || is_open {
+            let body = read_body(body).await?;
+            parts.extensions.insert(callers::Address(address));
+            return Ok(next.run(Request::from_parts(parts, body.into())).await);
+        }
+        let caller = callers::identify(&self.admin, self.port, &parts, address).await?;
+        let (body, file) = match self.rule.takes_file {
+            true => (Bytes::new(), Some(body)),
+            false => (read_body(body).await?, None),
+        };
+        let entry = match self.rule.action {
+            Some(action) => Some(self.entry(&caller, action, &mut parts, &body).await),
+            None => None,
+        };
+        let audit = Arc::clone(&self.admin.running.audit);
+        if let Err(fault) = caller.require(self.rule.right) {
+            let refusal = Refusal::from(fault);
+            if let Some(entry) = entry {
+                let entry = entry.answered(refusal.status(), refusal.message());
+                // The caller is refused in any case.
+                let _ = audit.record(entry).await;
+            }
+            return Err(refusal);
+        }
+        if entry.is_some() && !self.rule.body.is_empty() {
+            check_is_object(&body)?;
+        }
+        let notes = Notes::default();
+        parts.extensions.insert(caller);
+        parts.extensions.insert(notes.clone());
+        let request = Request::from_parts(parts, file.unwrap_or_else(|| body.into()));
+        let is_read = self.rule.method == Method::GET;
+        let Some(entry) = entry.filter(|entry| !(is_read && audit.is_recent_read(entry))) else {
+            return Ok(next.run(request).await);
+        };
+        // A task of its own finishes the action and writes its result, also if the caller hangs up.
+        let action = tokio::spawn(async move {
+            let entry = audit.begin(entry).await?;
+            let response = next.run(request).await;
+            if is_read && response.status().is_success() {
+                audit.remember_read(&entry);
+            }
+            let error = response.extensions().get::<RefusalText>();
+            let error = error.map(|text| text.0.clone()).unwrap_or_default();
+            let entry = notes.add_to(entry).answered(response.status(), error);
+            audit.finish(entry).await;
+            Ok::<Response, Fault>(response)
+        });
+        Ok(action.await.map_err(|_| Code::Internal)??)
+    }
+
+    async fn entry(&self, caller: &Caller, action: &str, parts: &mut Parts, body: &[u8]) -> Entry {
+        let mut target = Vec::new();
+        if let Ok(variables) = RawPathParams::from_request_parts(parts, &()).await {
+            target.extend(variables.iter().map(|(_, value)| value.to_owned()));
+        }
+        let mut values: BTreeMap<String, Value> = match self.rule.method {
+            Method::GET => {
+                let query = Query::<BTreeMap<String, String>>::try_from_uri(&parts.uri);
+                let query = query.map(|query| query.0).unwrap_or_default().into_iter();
+                query.map(|(name, text)| (name, text.into())).collect()
+            }
+            _ => serde_json::from_slice(body).unwrap_or_default(),
+        };
+        let reason = values.remove("reason").unwrap_or_default();
+        values.retain(|name, value| {
+            let is_empty = value.is_null() || *value == "" || *value == json!([]);
+            let is_id = value
+                .as_str()
+                .is_some_and(|id| id.parse::<UserId>().is_ok());
+            // Other fields do nothing, and could crowd out those that do.
+            let name = name.as_str();
+            let is_known = self.rule.body.contains(&name) || self.rule.query.contains(&name);
+            is_known && !is_empty && (is_id || !self.rule.hidden.contains(&name))
+        });
+        Entry {
+            new: match values.is_empty() {
+                true => Value::Null,
+                false => Value::Object(values.into_iter().collect()),
+            },
+            reason: reason.as_str().unwrap_or_default().to_owned(),
+            ..caller.entry(action).target(target.join(" "))
+        }
+    }
+}
+
+/// Handlers would also take their fields from an array, whose values the entry would lack.
+fn check_is_object(body: &[u8]) -> Result<(), Fault> {
+    match serde_json::from_slice::<BTreeMap<String, Value>>(body) {
+        Err(error) if !body.is_empty() => {
+            let detail = format!("the body must be a JSON object: {error}");
+            Err(Fault::new(Code::Invalid, detail))
+        }
+        _ => Ok(()),
+    }
+}
+
+async fn read_body(body: Body) -> Result<Bytes, Fault> {
+    let read = tokio::time::timeout(limits::HTTP_IDLE, to_bytes(body, BODY_MAX)).await;
+    let read = read.map_err(|_| Fault::new(Code::Invalid, "the body did not arrive in time"))?;
+    read.map_err(|_| {
+        let detail = format!("the body must be complete, and have at most {BODY_MAX} bytes");
+        Fault::new(Code::TooLarge, detail)
+    })
+}

@@ -1,0 +1,340 @@
+//! Lists, shows and creates groups.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, Query, State};
+use axum::{Extension, Json};
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_wire::proto::{
+    Append, CreateBody, FetchLog, GroupHeads, GroupKind, Head, Kind, ListGroupsOnNode, LogSlice,
+    command, node_reply, node_request, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, NodeId, Slot, limits};
+use prost::Message;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::copies;
+use super::nodes::find_node;
+use super::state::{Admin, Refusal};
+use crate::access::Caller;
+use folkmoot_cluster::peers::rpc_client::Class;
+use folkmoot_ops::entry_line::EntryLine;
+use folkmoot_ports::{ClusterPort, LogRange};
+
+/// The realm of the users that represent operators.
+const OPERATORS: &str = "folkmoot-operators";
+
+#[derive(Deserialize)]
+pub(super) struct ListQuery {
+    #[serde(default)]
+    after: String,
+    #[serde(default)]
+    limit: u32,
+}
+
+pub(super) async fn list(
+    State(admin): State<Arc<Admin>>,
+    Query(query): Query<ListQuery>,
+) -> Result<Json<Value>, Refusal> {
+    let node = &admin.running.node;
+    let limit = if query.limit == 0 {
+        limits::PAGE_ROWS
+    } else {
+        query.limit
+    };
+    let mut after = match query.after.as_str() {
+        "" => Bytes::new(),
+        text => after(text)?,
+    };
+    let mut groups = Vec::new();
+    // Skip the self groups, which are private to their users, and the records.
+    loop {
+        let list = ListGroupsOnNode {
+            after: after.clone(),
+            limit: limit.saturating_sub(groups.len() as u32),
+        };
+        let GroupHeads { heads, next } = node
+            .cluster
+            .reads
+            .list(&node.cluster.view.placement(), &list)?;
+        for held in heads {
+            let group = GroupId::from_slice(&held.group)
+                .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
+            if group.self_user().is_none() && !group.is_record() {
+                groups.push(summary(&admin, group, held.head.unwrap_or_default()).await?);
+            }
+        }
+        after = next;
+        if after.is_empty() || groups.len() >= limit as usize {
+            break;
+        }
+    }
+    Ok(Json(
+        json!({ "groups": groups, "next": hex::encode(after) }),
+    ))
+}
+
+#[derive(Deserialize)]
+pub(super) struct ShowQuery {
+    /// Number or name of the node whose copy to show. Empty: the nearest copy.
+    #[serde(default)]
+    node: String,
+}
+
+pub(super) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Path(group): Path<String>,
+    Query(query): Query<ShowQuery>,
+) -> Result<Json<Value>, Refusal> {
+    let group = parse(&group)?;
+    if !query.node.is_empty() {
+        let at = find_node(&admin, &query.node)?;
+        return Ok(Json(copies::show(&admin, group, at).await?));
+    }
+    let head = admin
+        .running
+        .node
+        .cluster
+        .cluster_port
+        .head(group)
+        .await?
+        .ok_or(Code::NotFound)?;
+    Ok(Json(summary(&admin, group, head).await?))
+}
+
+async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<Value, Fault> {
+    let node = &admin.running.node;
+    let value = match node
+        .cluster
+        .cluster_port
+        .row(group, RowKey::Group)
+        .await?
+        .and_then(|r| r.value)
+    {
+        Some(row::Value::Group(value)) => value,
+        _ => folkmoot_wire::proto::GroupValue::default(),
+    };
+    let placement = node.cluster.view.placement();
+    let shard = node.cluster.view.home_of(&group);
+    Ok(json!({
+        "group": group.to_string(),
+        "name": value.name,
+        "home": shard.as_ref().and_then(|shard| placement.region_name(shard.region)).unwrap_or_default(),
+        "born": placement.region_name(group.region()).unwrap_or_default(),
+        "shard": shard.map_or(0, |shard| shard.id.0),
+        "members": value.member_count,
+        "member_cap": value.member_cap,
+        "open": value.open,
+        "dissolved": value.dissolved,
+        "seq": head.seq,
+        "count": head.count,
+        "hlc": Hlc::from_u64(head.hlc).to_string(),
+        "chain": hex::encode(&head.chain),
+        "rows": head.rows_count,
+        "rows_digest": hex::encode(&head.rows_digest),
+        "version": head.version,
+    }))
+}
+
+#[derive(Deserialize)]
+pub(super) struct CreateRequest {
+    name: String,
+    #[serde(default)]
+    region: String,
+    /// The subject of the owner. Empty: the operator.
+    #[serde(default)]
+    owner: String,
+    /// The nick of the owner.
+    #[serde(default)]
+    nick: String,
+    #[serde(default = "yes")]
+    open: bool,
+    #[serde(default)]
+    member_cap: u32,
+}
+
+fn yes() -> bool {
+    true
+}
+
+pub(super) async fn create(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(request): Json<CreateRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    let cluster_port = &running.node.cluster.cluster_port;
+    let placement = cluster_port.placement();
+    let region = match request.region.as_str() {
+        "" => &running.identity.region,
+        region => region,
+    };
+    let region = placement.region_id(region).ok_or(Code::UnknownRegion)?;
+    let owner = match request.owner.as_str() {
+        "" => cluster_port.resolve_user(OPERATORS, "operator").await?,
+        subject => cluster_port.resolve_user(&running.issuer, subject).await?,
+    };
+    let mut random = [0; 37];
+    cluster_port.random(&mut random);
+    let mut unique = [0; 11];
+    unique.copy_from_slice(&random[2..13]);
+    let slot = Slot(u16::from_be_bytes([random[0], random[1]]));
+    let group = GroupId::new(region, slot, unique);
+    notes.target(group.to_string());
+    let stamp = cluster_port.stamp()?;
+    let mut own = [0; 8];
+    own.copy_from_slice(&random[13..21]);
+    let body = CreateBody {
+        kind: GroupKind::Group as i32,
+        name: request.name,
+        member_cap: request.member_cap,
+        open: request.open,
+        nick: request.nick,
+        history_from_join: false,
+    };
+    let append = Append {
+        id: MessageId {
+            hlc: stamp,
+            node: cluster_port.node(),
+        }
+        .to_bytes(),
+        sender: owner.to_bytes(),
+        client_msg_id: ClientMsgId::new(stamp, u64::from_be_bytes(own)).to_bytes(),
+        kind: Kind::Create as i32,
+        salt: Bytes::copy_from_slice(&random[21..37]),
+        body: body.encode_to_vec().into(),
+        ..Append::default()
+    };
+    cluster_port
+        .propose(group, command::Op::Append(append))
+        .await?;
+    Ok(Json(
+        json!({ "group": group.to_string(), "owner": owner.to_string() }),
+    ))
+}
+
+#[derive(Deserialize)]
+pub(super) struct LogQuery {
+    #[serde(default)]
+    after: u64,
+    #[serde(default)]
+    limit: u32,
+    /// Number or name of the node whose copy to read. Empty: the nearest copy.
+    #[serde(default)]
+    node: String,
+    /// Why a person or a script reads the messages.
+    #[serde(default)]
+    reason: String,
+}
+
+/// The log as the clients of this node read it, or from the copy of a given node.
+pub(super) async fn log(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(group): Path<String>,
+    Query(query): Query<LogQuery>,
+) -> Result<Json<Value>, Refusal> {
+    let group = parse(&group)?;
+    check_may_read(&caller, group, &query.reason)?;
+    let slice = read_log(&admin, group, &query).await?;
+    let entries: Vec<EntryLine> = slice.entries.iter().filter_map(EntryLine::of).collect();
+    // A command that follows the log mostly gets empty pages.
+    if let (Some(first), Some(last)) = (entries.first(), entries.last()) {
+        tracing::info!(%group, from = first.seq, to = last.seq, "an operator read the log of a group");
+    }
+    let head = slice.head.unwrap_or_default();
+    Ok(Json(json!({
+        "group": group.to_string(),
+        "head": head.seq,
+        "entries": entries,
+    })))
+}
+
+/// Checks that a caller with the right to read groups may read this one.
+pub(super) fn check_may_read(caller: &Caller, group: GroupId, reason: &str) -> Result<(), Fault> {
+    // An operator on the node's machine can also read its disk.
+    if caller.way == Way::Machine {
+        return Ok(());
+    }
+    if group.class() != folkmoot_wire::id::Class::Group || group.is_record() {
+        let detail = "no role may read direct chats or private groups";
+        return Err(Fault::new(Code::Forbidden, detail));
+    }
+    if reason.trim().is_empty() {
+        let detail =
+            "say for the audit log why you read this group: add --reason, or `reason` in the query";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    Ok(())
+}
+
+async fn read_log(admin: &Admin, group: GroupId, query: &LogQuery) -> Result<LogSlice, Fault> {
+    let node = &admin.running.node;
+    let at = find_node(admin, &query.node)?;
+    if !query.node.is_empty() {
+        copies::find_home(admin, group).await;
+    }
+    if at == NodeId(admin.running.identity.node) {
+        let range = LogRange {
+            after: query.after,
+            before: 0,
+            limit: query.limit.max(1),
+            max_bytes: limits::PAGE_BYTES,
+            backward: false,
+            reader: None,
+        };
+        let page = match query.node.is_empty() {
+            true => node.cluster.cluster_port.stored_log(group, range).await,
+            false => node
+                .cluster
+                .reads
+                .log(&node.cluster.view.place_of(&group), range),
+        };
+        return page.map(LogSlice::from);
+    }
+    let request = node_request::Request::FetchLog(FetchLog {
+        group: group.to_bytes(),
+        after: query.after,
+        before: 0,
+        limit: query.limit.max(1),
+        max_bytes: limits::PAGE_BYTES as u32,
+        backward: false,
+        shard: node
+            .cluster
+            .view
+            .home_of(&group)
+            .map_or(0, |shard| shard.id.0),
+        ..FetchLog::default()
+    });
+    match node
+        .cluster
+        .peers
+        .call(at, Class::Bulk, request, limits::RPC_DEADLINE)
+        .await?
+    {
+        node_reply::Reply::Log(slice) => Ok(slice),
+        _ => Err(Code::Internal.into()),
+    }
+}
+
+/// Decodes the start of a page: a group, or the `next` value of the previous page.
+fn after(text: &str) -> Result<Bytes, Fault> {
+    match text.parse::<GroupId>() {
+        Ok(group) => Ok(group.to_bytes()),
+        Err(_) => hex::decode(text).map(Bytes::from).map_err(|_| {
+            Fault::new(
+                Code::Invalid,
+                "after: must be a group, or the `next` value of the previous page",
+            )
+        }),
+    }
+}
+
+pub(super) fn parse(text: &str) -> Result<GroupId, Fault> {
+    text.parse()
+        .map_err(|error: folkmoot_wire::id::IdError| Fault::new(Code::Invalid, error.to_string()))
+}

@@ -1,0 +1,77 @@
+//! Shows one shard on all nodes: the role of each node, and how far it is behind.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, State};
+use folkmoot_node_core::node::Node;
+use folkmoot_wire::proto::ShardStatus;
+use folkmoot_wire::{Code, Fault, NodeId, ShardId};
+use futures_util::future::join_all;
+use serde_json::{Value, json};
+
+use super::nodes::name;
+use super::state::{Admin, Refusal};
+use folkmoot_cluster::peers::rpc_client::Class;
+
+pub(super) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Path(shard): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let node = &admin.running.node;
+    let placement = node.cluster.view.placement();
+    let number = shard.parse().ok().map(ShardId);
+    let Some(shard) = number.and_then(|number| placement.shard(number)) else {
+        let detail = format!("there is no shard {shard}: see `folkmoot shard ls`");
+        return Err(Fault::new(Code::NotFound, detail).into());
+    };
+    let nodes = placement.nodes().map(|(id, _)| id);
+    let statuses = join_all(nodes.map(|id| status_on(node, id, shard.id))).await;
+    let newest = statuses.iter().flatten().map(|one| one.followed).max();
+    // Without a leader, nobody knows what the nodes that do not answer have committed.
+    let has_leader = statuses
+        .iter()
+        .flatten()
+        .any(|one| one.voter && one.leader != 0);
+    let newest = newest.filter(|_| has_leader);
+    let shown = placement
+        .nodes()
+        .zip(&statuses)
+        .map(|((id, record), status)| {
+            json!({
+                "node": id.0,
+                "name": name(id, record),
+                "region": record.region,
+                "part": status.as_ref().map_or("does not answer", |one| part(id, one)),
+                "upstream": status.as_ref().map(|one| one.upstream),
+                "version": status.as_ref().map(|one| one.followed),
+                "behind": status.as_ref().zip(newest).map(|(one, newest)| newest - one.followed),
+            })
+        });
+    Ok(Json(json!({
+        "shard": shard.id.0,
+        "nodes": shown.collect::<Vec<_>>(),
+    })))
+}
+
+/// The status of a shard on one node.
+async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatus> {
+    if !node.cluster.view.alive(id) {
+        return None;
+    }
+    let status = match id == node.cluster.peers.me() {
+        true => node.cluster.status(),
+        false => node.cluster.peers.status_of(id, Class::Bulk).await.ok()?,
+    };
+    let mut shards = status.shards.into_iter();
+    shards.find(|one| one.shard == shard.0)
+}
+
+fn part(node: NodeId, status: &ShardStatus) -> &'static str {
+    match status.voter {
+        true if status.leader == node.0 => "leads",
+        true if status.leader == 0 => "votes, without a leader",
+        true => "votes",
+        false => "follows",
+    }
+}

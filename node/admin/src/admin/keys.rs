@@ -1,0 +1,166 @@
+//! Creates, lists and revokes keys: with scopes for the HTTP API, or with a role for the admin API.
+
+use std::sync::Arc;
+use std::time::{Duration, UNIX_EPOCH};
+
+use axum::extract::State;
+use axum::{Extension, Json};
+use bytes::Bytes;
+use folkmoot_api::Scope;
+use folkmoot_cluster::environment::SystemRandom;
+use folkmoot_node_core::audit::Notes;
+use folkmoot_wire::proto::{AddApiKey, ApiKey, MetaState, RevokeApiKey, meta_command::Op};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::groups;
+use super::state::{Admin, Refusal};
+use crate::access::{self, Role, role_of};
+use crate::api_keys::{self, METRICS};
+
+/// The longest life of a key that ends: 10 years, in seconds.
+const SECONDS_MAX: u64 = 3_650 * 24 * 3600;
+
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let cluster = &admin.running.node.cluster;
+    let (placement, now_ms) = (cluster.view.placement(), cluster.stamps.wall_ms());
+    let state = placement.state();
+    let keys = state.api_keys.iter().map(|key| view(state, key, now_ms));
+    Json(json!({ "keys": keys.collect::<Vec<_>>() }))
+}
+
+fn view(state: &MetaState, key: &ApiKey, now_ms: u64) -> Value {
+    let date = |ms| httpdate::fmt_http_date(UNIX_EPOCH + Duration::from_millis(ms));
+    let user = UserId::from_slice(&key.user).ok();
+    let groups = key.groups.iter().flat_map(|id| GroupId::from_slice(id));
+    let expires_ms = (key.expires_ms > 0).then_some(key.expires_ms);
+    json!({
+        "name": key.name,
+        "scopes": key.scopes,
+        "role": Role::named(&key.role).or_else(|| role_of(state, user?)),
+        "user": user.map(|user| user.to_string()),
+        "groups": groups.map(|group| group.to_string()).collect::<Vec<_>>(),
+        "created": date(key.created_ms),
+        "created_ms": key.created_ms,
+        "expires": expires_ms.map(date),
+        "expires_ms": expires_ms,
+        "expired": expires_ms.is_some_and(|end| end <= now_ms),
+    })
+}
+
+#[derive(Deserialize)]
+pub(super) struct NewKey {
+    name: String,
+    #[serde(default)]
+    scopes: Vec<String>,
+    role: Option<String>,
+    /// The only groups that the scopes cover. Empty: all.
+    #[serde(default)]
+    groups: Vec<String>,
+    /// How long the key lasts. `None`: until somebody revokes it.
+    seconds: Option<u64>,
+}
+
+impl NewKey {
+    fn problem(&self) -> Option<String> {
+        let known: Vec<&str> = api_keys::scopes().collect();
+        let unknown = self
+            .scopes
+            .iter()
+            .find(|scope| !known.contains(&scope.as_str()));
+        if let Some(unknown) = unknown {
+            return Some(format!(
+                "scopes: {unknown:?} is none of {}",
+                known.join(", ")
+            ));
+        }
+        let is_wider = |scope: &String| scope == Scope::Users.name() || scope == METRICS;
+        let problem = if self.name.trim().is_empty() || self.name.chars().any(char::is_control) {
+            "name: must be a line of text"
+        } else if self.scopes.is_empty() == self.role.is_none() {
+            "a key has either scopes or a role"
+        } else if self
+            .role
+            .as_ref()
+            .is_some_and(|role| Role::named(role).is_none())
+        {
+            "role: must be owner, operator, moderator or auditor"
+        } else if !self.groups.is_empty()
+            && (self.role.is_some() || self.scopes.iter().any(is_wider))
+        {
+            "groups: a role and the scopes `users` and `metrics` cannot be limited to groups"
+        } else if self
+            .seconds
+            .is_some_and(|seconds| !(1..=SECONDS_MAX).contains(&seconds))
+        {
+            "seconds: a key lasts from a second to 10 years, or without this field for ever"
+        } else {
+            return None;
+        };
+        Some(problem.to_owned())
+    }
+}
+
+pub(super) async fn create(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(new): Json<NewKey>,
+) -> Result<Json<Value>, Refusal> {
+    notes.target(new.name.clone());
+    if let Some(problem) = new.problem() {
+        return Err(Fault::new(Code::Invalid, problem).into());
+    }
+    let mut group_ids: Vec<Bytes> = Vec::new();
+    for group in &new.groups {
+        group_ids.push(groups::parse(group)?.to_bytes());
+    }
+    let (running, secret) = (&admin.running, api_keys::generate(&SystemRandom));
+    let cluster = &running.node.cluster;
+    let now_ms = cluster.stamps.wall_ms();
+    let is_limited = new.role.is_some() || new.seconds.is_some() || !group_ids.is_empty();
+    let key = ApiKey {
+        hash: match is_limited {
+            true => api_keys::hash_of_limited(&secret),
+            false => api_keys::hash(&secret),
+        },
+        name: new.name,
+        scopes: new.scopes,
+        created_ms: now_ms,
+        role: new.role.unwrap_or_default(),
+        expires_ms: new.seconds.map_or(0, |seconds| now_ms + seconds * 1_000),
+        user: Bytes::new(),
+        groups: group_ids,
+    };
+    let mut answer = view(&MetaState::default(), &key, now_ms);
+    let (name, scopes) = (key.name.clone(), key.scopes.join(","));
+    // Older voters of the meta shard would lose the key.
+    let op = if is_limited {
+        access::check_upgraded(running).await?;
+        Op::AddLimitedKey(key)
+    } else {
+        cluster.check_versions(version::APPLY_CHAT).await?;
+        Op::AddApiKey(AddApiKey { key: Some(key) })
+    };
+    access::change(running, op).await?;
+    tracing::info!(key = name, scopes, "an operator created a key");
+    answer["key"] = secret.into();
+    Ok(Json(answer))
+}
+
+#[derive(Deserialize)]
+pub(super) struct KeyName {
+    name: String,
+}
+
+pub(super) async fn revoke(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(key): Json<KeyName>,
+) -> Result<Json<Value>, Refusal> {
+    let name = key.name.clone();
+    notes.target(name.clone());
+    access::change(&admin.running, Op::RevokeApiKey(RevokeApiKey { name })).await?;
+    tracing::info!(key = key.name, "an operator revoked a key");
+    Ok(Json(json!({ "name": key.name, "revoked": true })))
+}

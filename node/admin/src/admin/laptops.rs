@@ -1,0 +1,158 @@
+//! `folkmoot login`: a laptop makes a secret, and a person confirms its code in the console. The
+//! secret then is a key with the role of that person. No node ever sends it.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::{Extension, Json};
+use bytes::Bytes;
+use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_wire::proto::{ApiKey, RevokeApiKey, meta_command::Op};
+use folkmoot_wire::{Code, Fault};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::callers::Address;
+use super::console_host::ConsoleHost;
+use super::pending_laptops::{Laptop, code_of, normalised, shown};
+use super::state::{Admin, Refusal};
+use crate::access::{self, Caller};
+
+/// How long the key of a laptop lasts, in milliseconds.
+const KEY_MS: u64 = 30 * 24 * 3_600_000;
+/// Most laptops of one person. A further one replaces the oldest.
+const LAPTOPS_MAX: usize = 5;
+const DEVICE_MAX: usize = 64;
+
+#[derive(Deserialize)]
+pub(super) struct Asking {
+    /// The hash of the secret, in hex.
+    hash: String,
+    #[serde(default)]
+    device: String,
+}
+
+pub(super) async fn ask(
+    State(admin): State<Arc<Admin>>,
+    Extension(Address(address)): Extension<Address>,
+    Json(asking): Json<Asking>,
+) -> Result<Json<Value>, Refusal> {
+    if admin.console == ConsoleHost::Off {
+        let detail = "the console is off, so nobody can confirm a code: use a key of `folkmoot key create --role`";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
+    let console = Some(&admin.running.console_origin).filter(|origin| !origin.is_empty());
+    let mut hash = [0; 32];
+    hex::decode_to_slice(&asking.hash, &mut hash)
+        .map_err(|_| Fault::new(Code::Invalid, "hash: must be 32 bytes in hex"))?;
+    let cluster = &admin.running.node.cluster;
+    let placement = cluster.view.placement();
+    let mut keys = placement.state().api_keys.iter();
+    let is_confirmed = keys.any(|key| key.hash[..] == hash[..]);
+    if !is_confirmed {
+        let device = asking.device.chars().filter(|c| !c.is_control());
+        admin.laptops.add(Laptop {
+            hash,
+            device: device.take(DEVICE_MAX).collect(),
+            address,
+            asked_ms: cluster.stamps.wall_ms(),
+        })?;
+    }
+    let code = shown(&code_of(&hash));
+    Ok(Json(
+        json!({ "code": code, "confirmed": is_confirmed, "console": console }),
+    ))
+}
+
+/// The laptop with this code, and the key that it would get.
+async fn find(admin: &Admin, caller: &Caller, typed: &str) -> Result<(Laptop, ApiKey), Fault> {
+    // A key must not make another key that outlasts it.
+    let (Way::Console, Some(user)) = (caller.way, caller.user) else {
+        let detail = "only a person who has signed in to the console can confirm a code";
+        return Err(Fault::new(Code::Forbidden, detail));
+    };
+    let (cluster, code) = (&admin.running.node.cluster, normalised(typed));
+    let Some(laptop) = admin.laptops.find(cluster, &code).await else {
+        let detail = "no laptop waits with this code: check it, or run `folkmoot login` again";
+        return Err(Fault::new(Code::NotFound, detail));
+    };
+    let now_ms = cluster.stamps.wall_ms();
+    // A role from claims lasts as long as the sign-in. A stored one is looked up at each request.
+    let (role, expires_ms) = match caller.has_claimed_role {
+        true => (caller.role.name(), caller.expires_ms),
+        false => ("", now_ms + KEY_MS),
+    };
+    let key = ApiKey {
+        hash: Bytes::copy_from_slice(&laptop.hash),
+        name: format!("laptop-{code}"),
+        created_ms: now_ms,
+        role: role.to_owned(),
+        expires_ms,
+        user: user.to_bytes(),
+        ..ApiKey::default()
+    };
+    Ok((laptop, key))
+}
+
+pub(super) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(code): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let (laptop, key) = find(&admin, &caller, &code).await?;
+    let address = laptop.address.map(|address| address.to_string());
+    Ok(Json(json!({
+        "code": shown(&code_of(&laptop.hash)),
+        "device": laptop.device,
+        "address": address.as_deref().unwrap_or("127.0.0.1"),
+        "asked_ms": laptop.asked_ms,
+        "role": caller.role,
+        "expires_ms": key.expires_ms,
+    })))
+}
+
+pub(super) async fn confirm(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Extension(notes): Extension<Notes>,
+    Path(code): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    let (_, key) = find(&admin, &caller, &code).await?;
+    notes.target(key.name.clone());
+    access::check_upgraded(running).await?;
+    let placement = running.node.cluster.view.placement();
+    let keys = &placement.state().api_keys;
+    if keys
+        .iter()
+        .any(|old| old.hash == key.hash && old.user != key.user)
+    {
+        let detail = "somebody else has confirmed this code";
+        return Err(Fault::new(Code::AlreadyExists, detail).into());
+    }
+    let is_other = |old: &&ApiKey| old.user == key.user && old.hash != key.hash;
+    let others: Vec<String> = keys
+        .iter()
+        .filter(is_other)
+        .map(|old| old.name.clone())
+        .collect();
+    for name in others.into_iter().rev().skip(LAPTOPS_MAX - 1) {
+        access::change(running, Op::RevokeApiKey(RevokeApiKey { name })).await?;
+    }
+    let answer = json!({ "name": key.name, "role": caller.role, "expires_ms": key.expires_ms });
+    access::change(running, Op::AddLimitedKey(key)).await?;
+    Ok(Json(answer))
+}
+
+pub(super) async fn log_out(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+) -> Result<Json<Value>, Refusal> {
+    let (Way::Laptop, Some(name)) = (caller.way, caller.key) else {
+        let detail = "this request does not have the key of a laptop";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    };
+    let answer = json!({ "name": name, "revoked": true });
+    access::change(&admin.running, Op::RevokeApiKey(RevokeApiKey { name })).await?;
+    Ok(Json(answer))
+}

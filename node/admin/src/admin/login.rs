@@ -1,0 +1,57 @@
+//! The login of the admin port: a key in the data folder, which is new at each start. A refusal names
+//! the file, so that commands on this machine find it by themselves.
+
+use std::path::{Path, PathBuf};
+
+use folkmoot_cluster::environment::{Random, SystemRandom};
+use folkmoot_node_core::config::Config;
+use folkmoot_ops::{Folder, Kind, admin_key};
+
+/// The key that the admin port demands.
+pub(super) struct Login {
+    /// Comparing hashes takes the same time for every wrong key.
+    hash: blake3::Hash,
+    file: PathBuf,
+}
+
+impl Login {
+    /// Creates the key if the login is on. Call this only while the node has its store open, so that
+    /// a second process cannot replace the key of the first.
+    ///
+    /// Without the setting, the login is on if `url` is set. Scripts for older versions send no key,
+    /// and never set `url`.
+    pub(super) fn of(config: &Config, kind: Kind) -> anyhow::Result<Option<Self>> {
+        let folder = Folder::new(config.text("data"));
+        let file = std::path::absolute(folder.path().join(admin_key::FILE))?;
+        let setting = config.admin_login()?;
+        if !setting.unwrap_or(config.optional("url").is_some()) {
+            let admin = config.addr("admin")?;
+            if !admin.ip().to_canonical().is_loopback() {
+                tracing::warn!(
+                    "THE ADMIN API IS OPEN: everybody who reaches {admin} can operate the cluster and sign in as any user. \
+                     Set `admin_login` = \"on\", or keep `admin` on loopback and give your monitoring the address `metrics`"
+                );
+            } else if setting.is_none() && kind == Kind::Cluster {
+                tracing::warn!(
+                    "every user of this machine can operate the cluster. \
+                     Set `admin_login` = \"on\" once your scripts send a key, or \"off\" to keep it so"
+                );
+            }
+            return Ok(None);
+        }
+        let mut random = [0; 32];
+        SystemRandom.fill(&mut random);
+        let key = format!("fma_{}", hex::encode(random));
+        folder.write(admin_key::FILE, key.as_bytes())?;
+        let hash = blake3::hash(key.as_bytes());
+        Ok(Some(Self { hash, file }))
+    }
+
+    pub(super) fn is(&self, secret: &str) -> bool {
+        blake3::hash(secret.as_bytes()) == self.hash
+    }
+
+    pub(super) fn file(&self) -> &Path {
+        &self.file
+    }
+}

@@ -1,0 +1,170 @@
+//! Lists, drains and removes nodes.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Json;
+use axum::extract::{Path, State};
+use folkmoot_gossip::MemberState;
+use folkmoot_node_core::edge_directory::Published;
+use folkmoot_wire::duration::rounded;
+use folkmoot_wire::proto::{DrainNode, MetaCommand, NodeRecord, RemoveNode, meta_command::Op};
+use folkmoot_wire::{Code, Fault, NodeId};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::state::{Admin, Refusal};
+
+fn state_name(state: MemberState) -> &'static str {
+    match state {
+        MemberState::Alive => "alive",
+        MemberState::Suspect => "suspect",
+        MemberState::Dead => "dead",
+        MemberState::Left => "left",
+        MemberState::Draining => "draining",
+    }
+}
+
+/// The name of a node, by default its region and number.
+pub(super) fn name(id: NodeId, record: &NodeRecord) -> String {
+    match record.name.as_str() {
+        "" => format!("{}-{id}", record.region),
+        name => name.to_owned(),
+    }
+}
+
+/// Finds a node by its number or its name. An empty text means this node.
+pub(super) fn find_node(admin: &Admin, text: &str) -> Result<NodeId, Fault> {
+    if text.is_empty() {
+        return Ok(NodeId(admin.running.identity.node));
+    }
+    let placement = admin.running.node.cluster.view.placement();
+    if let Some((id, _)) = placement.nodes().find(|(id, _)| id.to_string() == text) {
+        return Ok(id);
+    }
+    let mut called = placement
+        .nodes()
+        .filter(|(id, record)| name(*id, record) == text);
+    let why = match (called.next(), called.next()) {
+        (Some((id, _)), None) => return Ok(id),
+        (None, _) => format!("there is no node {text}"),
+        _ => format!("several nodes have the name {text}: use the number"),
+    };
+    Err(Fault::new(Code::Invalid, why))
+}
+
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let node = &admin.running.node;
+    let members = node.cluster.view.members();
+    let placement = node.cluster.view.placement();
+    let now_ms = node.cluster.stamps.wall_ms();
+    let nodes: Vec<Value> = placement
+        .nodes()
+        .map(|(id, record)| {
+            let member = members.iter().find(|member| member.node == id);
+            let published = Published::of(node, id);
+            let load = published.load;
+            json!({
+                "node": id.0,
+                "name": name(id, record),
+                "region": record.region,
+                "site": record.site,
+                "address": record.quic_addr,
+                "gossip": record.gossip_addr,
+                "admin": record.admin_addr,
+                "state": member.map_or("unknown", |member| state_name(member.state)),
+                "draining": record.draining,
+                "replicas": replicas(&admin, id),
+                "incarnation": member.map_or(0, |member| member.incarnation),
+                "started": member.map(|member| ago(now_ms.saturating_sub(member.incarnation))),
+                "joined_ms": record.joined_ms,
+                "sessions": load.map(|load| load.sessions),
+                "cpu_percent": load.map(|load| load.cpu_percent),
+                "disk_free_percent": load.and_then(|load| load.disk_free_percent),
+                "version": published.version,
+            })
+        })
+        .collect();
+    Json(json!({ "nodes": nodes }))
+}
+
+fn ago(ms: u64) -> String {
+    format!("{} ago", rounded(Duration::from_millis(ms)))
+}
+
+/// Number of shards of which the node has a replica, including the meta shard.
+fn replicas(admin: &Admin, node: NodeId) -> usize {
+    let placement = admin.running.node.cluster.view.placement();
+    let shards = placement.all_shards();
+    shards
+        .filter(|shard| shard.replicas.contains(&node))
+        .count()
+}
+
+#[derive(Deserialize)]
+pub(super) struct DrainRequest {
+    #[serde(default)]
+    undo: bool,
+}
+
+/// Starts to move all shards away from a node, or cancels that. The cluster continues without
+/// further requests.
+pub(super) async fn drain(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+    Json(request): Json<DrainRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let node = find_node(&admin, &name)?;
+    let draining = !request.undo;
+    let known = admin.running.node.cluster.view.placement();
+    let before = known.node(node).is_some_and(|record| record.draining);
+    if draining && !before {
+        check_survival(&admin, node)?;
+    }
+    let node = node.0;
+    run(&admin, Op::DrainNode(DrainNode { node, draining })).await?;
+    Ok(Json(json!({
+        "node": node,
+        "draining": draining,
+        "replicas": replicas(&admin, NodeId(node)),
+    })))
+}
+
+/// Removes a node for ever.
+pub(super) async fn remove(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let node = find_node(&admin, &name)?;
+    check_survival(&admin, node)?;
+    run(&admin, Op::RemoveNode(RemoveNode { node: node.0 })).await?;
+    Ok(Json(json!({ "node": node.0, "left": true })))
+}
+
+fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
+    let lost = admin
+        .running
+        .node
+        .cluster
+        .placement_driver
+        .lost_without(node);
+    if lost.is_empty() {
+        return Ok(());
+    }
+    let lost = lost.join("\n  ");
+    let detail = format!("node {node} is needed. Without it:\n  {lost}");
+    Err(Fault::new(Code::Invalid, detail))
+}
+
+pub(super) async fn run(admin: &Admin, op: Op) -> Result<(), Fault> {
+    let node = &admin.running.node;
+    let command = MetaCommand {
+        now_ms: node.cluster.stamps.wall_ms(),
+        op: Some(op),
+    };
+    node.cluster
+        .router
+        .meta(&node.cluster.meta, command)
+        .await
+        .map(|_| ())
+}

@@ -1,0 +1,132 @@
+//! Exports groups and people, and imports packs.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::body::Body;
+use axum::extract::{Extension, Path, Query, State};
+use axum::http::{HeaderMap, header};
+use axum::response::Response;
+use folkmoot_api::zip_response;
+use folkmoot_node_core::audit::{Notes, Way};
+use folkmoot_packs::{ImportStatus, PersonOptions, Report};
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::media::FileBytes;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use futures_util::{StreamExt, TryStreamExt};
+use serde::Deserialize;
+
+use super::groups::check_may_read;
+use super::state::{Admin, Refusal};
+use crate::access::Caller;
+
+/// Most groups that the entry of an import names in the audit log.
+const NAMED_GROUPS: usize = 15;
+
+#[derive(Deserialize)]
+pub(super) struct Reason {
+    #[serde(default)]
+    reason: String,
+}
+
+fn invalid(error: impl ToString) -> Fault {
+    Fault::new(Code::Invalid, error.to_string())
+}
+
+pub(super) async fn export_group(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(group): Path<String>,
+    Query(query): Query<Reason>,
+) -> Result<Response, Refusal> {
+    let group: GroupId = group.parse().map_err(invalid)?;
+    check_may_read(&caller, group, &query.reason)?;
+    let pack = admin.running.packs.export_group(group).await?;
+    Ok(zip_response(&group.to_string(), pack))
+}
+
+pub(super) async fn export_person(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Extension(notes): Extension<Notes>,
+    Path(name): Path<String>,
+    Query(options): Query<PersonOptions>,
+) -> Result<Response, Refusal> {
+    let user = find_user(&admin, &name).await?;
+    notes.target(user.to_string());
+    if caller.way != Way::Machine {
+        let detail = "the export contains direct chats, which no role may read: run the command on the machine of a node";
+        return Err(Fault::new(Code::Forbidden, detail).into());
+    }
+    let zip = admin.running.packs.export_person(user, options)?;
+    Ok(zip_response(&user.to_string(), zip))
+}
+
+async fn find_user(admin: &Admin, name: &str) -> Result<UserId, Fault> {
+    let running = &admin.running;
+    let cluster_port = &running.node.cluster.cluster_port;
+    let user = match (name.parse::<UserId>(), name.split_once(':')) {
+        (Ok(user), _) => cluster_port
+            .home_head(user.self_group())
+            .await?
+            .map(|_| user),
+        (_, Some(("account", name))) => running.sign_in.find(name).await?,
+        (_, Some(("sub", sub))) => cluster_port.find_user(&running.issuer, sub).await?,
+        _ => {
+            return Err(invalid(
+                "name the person by an id, by account:NAME or by sub:SUB",
+            ));
+        }
+    };
+    user.ok_or_else(|| Fault::new(Code::NotFound, "there is no such person"))
+}
+
+pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<ImportStatus> {
+    Json(admin.running.packs.import_status())
+}
+
+pub(super) async fn try_people(
+    State(admin): State<Arc<Admin>>,
+    headers: HeaderMap,
+    body: Body,
+) -> Result<Json<Report>, Refusal> {
+    let pack = pack(&admin, &headers, body)?;
+    Ok(Json(admin.running.packs.import(pack, true).await?))
+}
+
+pub(super) async fn import(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    headers: HeaderMap,
+    body: Body,
+) -> Result<Json<Report>, Refusal> {
+    let pack = pack(&admin, &headers, body)?;
+    let report = admin.running.packs.import(pack, false).await?;
+    let groups = report.groups.iter().take(NAMED_GROUPS);
+    let ids: Vec<&str> = groups.map(|group| group.id.as_str()).collect();
+    notes.target(match report.groups.len() - ids.len() {
+        0 => ids.join(" "),
+        more => format!("{} and {more} more", ids.join(" ")),
+    });
+    Ok(Json(report))
+}
+
+/// The body, if the data folder has room for it beside the reserve.
+fn pack(admin: &Admin, headers: &HeaderMap, body: Body) -> Result<FileBytes, Fault> {
+    let size = headers
+        .get(header::CONTENT_LENGTH)
+        .and_then(|size| size.to_str().ok());
+    let size = size.and_then(|size| size.parse::<u64>().ok());
+    let size = size.ok_or_else(|| invalid("Content-Length: a pack needs it"))?;
+    let disk = &admin.running.disk;
+    if let Some((_, free)) = disk.size_and_free()
+        && size > free.saturating_sub(disk.reserve)
+    {
+        let detail = format!(
+            "the node is short of disk space for a pack of {} MB",
+            size / 1_000_000
+        );
+        return Err(Fault::new(Code::Busy, detail));
+    }
+    Ok(body.into_data_stream().map_err(invalid).boxed())
+}

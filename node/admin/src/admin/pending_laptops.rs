@@ -1,0 +1,144 @@
+//! The laptops that wait until a person confirms their code. A laptop repeats its request, so any
+//! node may know it, and a restart loses nothing.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use folkmoot_cluster::Cluster;
+use folkmoot_node_core::questions;
+use folkmoot_wire::{Code, Fault, id_text};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+const TOPIC: &str = "laptop";
+/// A node forgets a laptop that has not asked for this long, in milliseconds.
+const SILENCE_MS: u64 = 60_000;
+/// How long a code is valid, in milliseconds.
+const CODE_MS: u64 = 600_000;
+/// Most laptops that wait at a node, and most of one address. The node refuses further ones.
+const PENDING_MAX: usize = 10_000;
+const OF_ADDRESS_MAX: usize = 10;
+const CODE_LEN: usize = 10;
+
+/// A laptop that asks for a key.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Laptop {
+    /// The hash of the secret that the laptop has made itself.
+    pub(super) hash: [u8; 32],
+    /// What it calls itself.
+    pub(super) device: String,
+    pub(super) address: Option<IpAddr>,
+    pub(super) asked_ms: u64,
+}
+
+/// The laptops by their codes, each with the time of its last request.
+#[derive(Debug, Default)]
+pub(super) struct PendingLaptops(Mutex<BTreeMap<String, (Laptop, u64)>>);
+
+/// The code follows from the hash, so nobody can ask with the code of another laptop.
+pub(super) fn code_of(hash: &[u8; 32]) -> String {
+    let derived = blake3::derive_key("folkmoot v1 login code", hash);
+    id_text::encode(&derived).chars().take(CODE_LEN).collect()
+}
+
+/// A code as a person typed it.
+pub(super) fn normalised(typed: &str) -> String {
+    let characters = typed.chars().filter(char::is_ascii_alphanumeric);
+    let character = |c: char| match c.to_ascii_lowercase() {
+        'o' => '0',
+        'i' | 'l' => '1',
+        c => c,
+    };
+    characters.take(2 * CODE_LEN).map(character).collect()
+}
+
+/// A code as a person reads it.
+pub(super) fn shown(code: &str) -> String {
+    let (first, second) = code.split_at(code.len() / 2);
+    format!("{first}-{second}").to_uppercase()
+}
+
+impl PendingLaptops {
+    /// Answers the other nodes from now on.
+    pub(super) fn served(cluster: &Cluster) -> Arc<Self> {
+        let pending = Arc::new(Self::default());
+        let shared = Arc::clone(&pending);
+        questions::serve(cluster, TOPIC, move |(code, now_ms): (String, u64)| {
+            std::future::ready(Ok(shared.get(&code, now_ms)))
+        });
+        pending
+    }
+
+    /// Remembers a laptop, or that it still waits.
+    pub(super) fn add(&self, laptop: Laptop) -> Result<(), Fault> {
+        let (code, now_ms) = (code_of(&laptop.hash), laptop.asked_ms);
+        let mut pending = self.0.lock();
+        if let Some((known, last_ms)) = pending.get_mut(&code) {
+            *last_ms = now_ms;
+            return match known.hash == laptop.hash && known.asked_ms + CODE_MS > now_ms {
+                true => Ok(()),
+                false => Err(Fault::new(
+                    Code::Invalid,
+                    "nobody has confirmed the code within 10 minutes: run `folkmoot login` again",
+                )),
+            };
+        }
+        pending.retain(|_, (_, last_ms)| *last_ms + SILENCE_MS > now_ms);
+        let neighbours = pending.values();
+        let neighbours = neighbours.filter(|(other, _)| other.address == laptop.address);
+        if pending.len() >= PENDING_MAX || neighbours.count() >= OF_ADDRESS_MAX {
+            let detail = "too many laptops wait for a confirmation: try again in a minute";
+            return Err(Fault::new(Code::TooManyRequests, detail).retry_after(SILENCE_MS));
+        }
+        pending.insert(code, (laptop, now_ms));
+        Ok(())
+    }
+
+    /// Finds a laptop here or at another node.
+    pub(super) async fn find(&self, cluster: &Cluster, code: &str) -> Option<Laptop> {
+        let now_ms = cluster.stamps.wall_ms();
+        if let Some(laptop) = self.get(code, now_ms) {
+            return Some(laptop);
+        }
+        let question = (code.to_owned(), now_ms);
+        let answers = questions::ask_all::<Option<Laptop>>(cluster, TOPIC, &question).await;
+        answers.into_values().flatten().flatten().next()
+    }
+
+    fn get(&self, code: &str, now_ms: u64) -> Option<Laptop> {
+        let pending = self.0.lock();
+        let (laptop, last_ms) = pending.get(code)?;
+        let waits = laptop.asked_ms + CODE_MS > now_ms && last_ms + SILENCE_MS > now_ms;
+        waits.then(|| laptop.clone())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn laptop(number: u8, asked_ms: u64) -> Laptop {
+        Laptop {
+            hash: [number; 32],
+            device: "ada@thinkpad".into(),
+            address: None,
+            asked_ms,
+        }
+    }
+
+    #[test]
+    fn a_code_ends_and_one_address_cannot_fill_the_list() {
+        let pending = PendingLaptops::default();
+        for number in 0..OF_ADDRESS_MAX as u8 {
+            pending.add(laptop(number, 0)).unwrap();
+        }
+        assert!(pending.add(laptop(99, 0)).is_err());
+        let typed = normalised(&shown(&code_of(&[1; 32])));
+        pending.add(laptop(1, CODE_MS - 1)).unwrap();
+        assert_eq!(pending.get(&typed, CODE_MS - 1), Some(laptop(1, 0)));
+        assert_eq!(pending.get(&typed, CODE_MS), None);
+        assert!(pending.add(laptop(1, CODE_MS)).is_err());
+        pending.add(laptop(99, CODE_MS)).unwrap();
+    }
+}

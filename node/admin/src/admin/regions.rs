@@ -1,0 +1,182 @@
+//! Lists the regions, and sets their survival goals.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, State};
+use folkmoot_cluster::Cluster;
+use folkmoot_node_core::survival;
+use folkmoot_replication::placement::FOUNDER;
+use folkmoot_replication::placement::outage::Outage;
+use folkmoot_replication::placement::plan::{Survives, fatal_site, survives, survives_with_goal};
+use folkmoot_replication::placement::{Placement, Shard};
+use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
+use folkmoot_wire::{Code, Fault, ShardId};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::nodes::run;
+use super::state::{Admin, Refusal};
+
+fn shards_of<'a>(
+    placement: &'a Placement,
+    region: &RegionRecord,
+) -> impl Iterator<Item = &'a Shard> {
+    let id = region.id;
+    placement
+        .shards()
+        .filter(move |shard| u32::from(shard.region.0) == id)
+}
+
+/// The further loss that all shards of a region survive, or `None` if it has no shards yet.
+fn of_region(cluster: &Cluster, placement: &Placement, region: &RegionRecord) -> Option<Survives> {
+    let of_shard = |shard| survives(placement, shard, |node| cluster.reaches(node));
+    shards_of(placement, region).map(of_shard).min()
+}
+
+/// Describes the losses that the cluster does not survive now.
+pub(super) fn not_survived(cluster: &Cluster) -> Vec<String> {
+    let placement = &cluster.view.placement();
+    let outage = cluster.outage();
+    let meta = placement.shard(ShardId::META).map(|meta| &meta.voters[..]);
+    let meta = match meta {
+        Some([alone]) if placement.nodes().count() > 1 => Some(format!(
+            "the meta shard has a single voter, node {alone}: without this node, the cluster replaces no voters"
+        )),
+        _ => None,
+    };
+    let ca = (placement.nodes().count() > 1).then(|| {
+        format!("only node {FOUNDER} has the key of the cluster's CA: without this node, no node can join")
+    });
+    let over = placement.state().regions.len() > 1;
+    let regions = placement.state().regions.iter().filter_map(|region| {
+        let name = &region.name;
+        if stopped_shards(&outage, placement, region) > 0 {
+            // This loss has happened, and the problems say so.
+            return None;
+        }
+        match of_region(cluster, placement, region) {
+            None => Some(format!("region {name}: its shards have no voters yet")),
+            Some(Survives::Nothing) => Some(format!(
+                "region {name}: the loss of a node stops its shards until the node is back"
+            )),
+            Some(Survives::Node) if over => Some(format!(
+                "region {name}: the loss of the region stops its shards until the region is back"
+            )),
+            Some(_) => None,
+        }
+    });
+    let sites = placement.state().regions.iter().flat_map(|region| {
+        let shards = shards_of(placement, region).filter(|shard| shard.voters.len() > 1);
+        let sites: BTreeSet<&str> = shards.filter_map(|shard| fatal_site(placement, shard)).collect();
+        let name = &region.name;
+        sites.into_iter().map(move |site| {
+            format!("region {name}: the loss of site {site} stops shards, which need nodes at three sites")
+        })
+    });
+    meta.into_iter()
+        .chain(ca)
+        .chain(regions)
+        .chain(sites)
+        .collect()
+}
+
+fn stopped_shards(outage: &Outage, placement: &Placement, region: &RegionRecord) -> usize {
+    let is_stopped = |shard: &&Shard| outage.stopped_shards().contains(&shard.id);
+    shards_of(placement, region).filter(is_stopped).count()
+}
+
+fn view(cluster: &Cluster, placement: &Placement, outage: &Outage, region: &RegionRecord) -> Value {
+    let here = || placement.nodes().filter(|(_, n)| n.region == region.name);
+    json!({
+        "region": region.name,
+        "id": region.id,
+        "state": match stopped_shards(outage, placement, region) {
+            0 => "working",
+            _ => "no majority",
+        },
+        "nodes": here().count(),
+        "nodes_alive": here().filter(|(id, _)| cluster.reaches(*id)).count(),
+        "shards": region.shards,
+        "survival_goal": survival::name_of(region.goal()),
+        "voters": region.voters,
+        "survives": of_region(cluster, placement, region).unwrap_or(Survives::Nothing).name(),
+        "made": region.made,
+    })
+}
+
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let cluster = &admin.running.node.cluster;
+    let (placement, outage) = (cluster.view.placement(), cluster.outage());
+    let regions = placement.state().regions.iter();
+    let regions = regions.map(|region| view(cluster, &placement, &outage, region));
+    Json(json!({ "regions": regions.collect::<Vec<_>>() }))
+}
+
+#[derive(Deserialize)]
+pub(super) struct GoalRequest {
+    pub(super) survival_goal: String,
+    /// 0: depending on the number of nodes.
+    #[serde(default)]
+    pub(super) voters: u32,
+    /// Refuses a goal with which the shards would survive less than with the present one.
+    #[serde(default)]
+    keep_survival: bool,
+}
+
+/// Sets the survival goal of a region. The cluster then moves the voters of one shard after the
+/// other.
+pub(super) async fn set_goal(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+    Json(request): Json<GoalRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let goal = survival::named(&request.survival_goal).ok_or_else(|| {
+        let detail = format!("survival_goal: must be {}", survival::EXPECTED);
+        Fault::new(Code::Invalid, detail)
+    })?;
+    let cluster = &admin.running.node.cluster;
+    let placement = cluster.view.placement();
+    let mut regions = placement.state().regions.iter();
+    let present = regions.find(|region| region.name == name);
+    let wanted = present.map(|region| RegionRecord {
+        goal: goal.into(),
+        voters: request.voters,
+        ..region.clone()
+    });
+    if let Some((present, wanted)) = present.zip(wanted.as_ref())
+        && request.keep_survival
+    {
+        check_survival(&placement, present, wanted)?;
+    }
+    let set = SetGoal {
+        region: name.clone(),
+        goal: goal.into(),
+        voters: request.voters,
+    };
+    run(&admin, Op::SetGoal(set)).await?;
+    Ok(Json(wanted.map_or(Value::Null, |region| {
+        let mut shown = view(cluster, &placement, &cluster.outage(), &region);
+        shown["will_survive"] = survives_with_goal(&placement, &region).name().into();
+        shown
+    })))
+}
+
+fn check_survival(
+    placement: &Placement,
+    present: &RegionRecord,
+    wanted: &RegionRecord,
+) -> Result<(), Fault> {
+    let [before, after] = [present, wanted].map(|region| survives_with_goal(placement, region));
+    if after >= before {
+        return Ok(());
+    }
+    let detail = format!(
+        "with this goal the shards of region {} survive less: `{}` instead of `{}`. Add --yes to set it anyway",
+        present.name,
+        after.name(),
+        before.name()
+    );
+    Err(Fault::new(Code::Invalid, detail))
+}

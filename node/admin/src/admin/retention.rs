@@ -1,0 +1,198 @@
+//! The limits for the age of messages, and the holds that stop deletions. New limits are first only
+//! proposed, and the answer says what they would delete.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::{Extension, Json};
+use bytes::Bytes;
+use folkmoot_cluster::Cluster;
+use folkmoot_node_core::audit::Notes;
+use folkmoot_node_core::meta_version;
+use folkmoot_ports::ClusterPort;
+use folkmoot_replication::placement::Shard;
+use folkmoot_wire::proto::change_retention::Change;
+use folkmoot_wire::proto::{
+    ChangeRetention, Command, FenceCuts, Retention, RetentionHold, command, meta_command, outcome,
+};
+use folkmoot_wire::{Code, Fault, GroupId, limits, version};
+use futures_util::future::join_all;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::time::timeout;
+
+use super::state::{Admin, Refusal};
+use crate::expired_report::{self, Limits};
+
+/// Missing fields stay as they are proposed, or else as they are enforced.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Proposal {
+    #[serde(rename = "keep_seconds")]
+    keep: Option<u64>,
+    #[serde(rename = "at_least_seconds")]
+    at_least: Option<u64>,
+    #[serde(rename = "dissolved_seconds")]
+    dissolved: Option<u64>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewHold {
+    name: String,
+    /// Empty: all.
+    #[serde(default)]
+    groups: Vec<String>,
+}
+
+fn current(cluster: &Cluster) -> Retention {
+    let retention = cluster.view.placement().state().retention.clone();
+    retention.unwrap_or_default()
+}
+
+/// The limits that would hold after the proposal is enforced.
+fn next_limits(retention: &Retention) -> Limits {
+    let limits = retention.proposed.or(retention.enforced);
+    limits.unwrap_or_default().into()
+}
+
+fn describe(retention: &Retention) -> Value {
+    json!({
+        "enforced": Limits::from(retention.enforced.unwrap_or_default()),
+        "proposed": retention.proposed.map(Limits::from),
+        "holds": retention.holds.len(),
+    })
+}
+
+pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let cluster = &admin.running.node.cluster;
+    let retention = current(cluster);
+    let mut answer = describe(&retention);
+    answer["expired"] = json!(expired_report::of_cluster(cluster, next_limits(&retention)).await);
+    Json(answer)
+}
+
+pub(super) async fn propose(
+    State(admin): State<Arc<Admin>>,
+    Json(proposal): Json<Proposal>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let before = next_limits(&current(cluster));
+    let limits = Limits {
+        keep: proposal.keep.unwrap_or(before.keep),
+        at_least: proposal.at_least.unwrap_or(before.at_least),
+        dissolved: proposal.dissolved.unwrap_or(before.dissolved),
+    };
+    commit(cluster, Change::Propose(limits.into())).await?;
+    Ok(show(State(Arc::clone(&admin))).await)
+}
+
+/// The request repeats the limits, so nobody enforces others than they have seen, and the audit log
+/// names them.
+pub(super) async fn enforce(
+    State(admin): State<Arc<Admin>>,
+    Json(limits): Json<Limits>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    fence(
+        cluster,
+        commit(cluster, Change::Enforce(limits.into())).await?,
+    )
+    .await?;
+    Ok(Json(describe(&current(cluster))))
+}
+
+pub(super) async fn holds(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let describe = |hold: &RetentionHold| {
+        let groups = hold
+            .groups
+            .iter()
+            .filter_map(|id| GroupId::from_slice(id).ok());
+        let groups: Vec<String> = groups.map(|group| group.to_string()).collect();
+        json!({ "hold": hold.name, "groups": groups, "all_groups": groups.is_empty(), "since_ms": hold.since_ms })
+    };
+    let holds = current(&admin.running.node.cluster).holds;
+    Json(json!({ "holds": holds.iter().map(describe).collect::<Vec<_>>() }))
+}
+
+pub(super) async fn add_hold(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(new): Json<NewHold>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    let mut hold = RetentionHold {
+        name: new.name.clone(),
+        ..RetentionHold::default()
+    };
+    for text in new.groups.iter().take(limits::retention::HOLD_GROUPS + 1) {
+        let group = text.parse::<GroupId>();
+        let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
+        // A mistyped id would protect nothing. An unreachable home must not prevent a hold.
+        if matches!(cluster.cluster_port.head(group).await, Ok(None)) {
+            return Err(Fault::new(Code::NotFound, format!("there is no group {group}")).into());
+        }
+        hold.groups.push(group.to_bytes());
+    }
+    let version = commit(cluster, Change::AddHold(hold)).await?;
+    notes.target(new.name.clone());
+    fence(cluster, version).await?;
+    Ok(Json(json!({ "hold": new.name })))
+}
+
+pub(super) async fn end_hold(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let cluster = &admin.running.node.cluster;
+    if !current(cluster).holds.iter().any(|hold| hold.name == name) {
+        let detail = format!("there is no hold {name}: see `folkmoot hold ls`");
+        return Err(Fault::new(Code::NotFound, detail).into());
+    }
+    commit(cluster, Change::EndHold(name.clone())).await?;
+    Ok(Json(json!({ "hold": name, "ended": true })))
+}
+
+/// Changes the state of the meta shard. Returns its version, once this node has it.
+async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fault> {
+    meta_version::check(cluster, version::APPLY_RETENTION).await?;
+    let op = meta_command::Op::ChangeRetention(ChangeRetention {
+        change: Some(change),
+    });
+    let version = cluster.cluster_port.change_cluster(op).await?.version;
+    let arrived = timeout(
+        limits::PROPOSE_DEADLINE,
+        cluster.view.wait_for_version(version),
+    );
+    arrived.await.map_err(|_| Fault::from(Code::Deadline))?;
+    Ok(version)
+}
+
+/// Makes all shards refuse the cuts of a leader that does not know this version yet.
+async fn fence(cluster: &Cluster, meta_version: u64) -> Result<(), Fault> {
+    let placement = cluster.view.placement();
+    let mut fences = Vec::new();
+    for shard in placement.shards() {
+        fences.push(fence_shard(cluster, shard, meta_version));
+    }
+    let missing: Vec<String> = join_all(fences).await.into_iter().flatten().collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let detail = format!(
+        "the change is stored, but these shards have not confirmed it and may still delete as before: {}. Repeat the command",
+        missing.join(", ")
+    );
+    Err(Fault::new(Code::Unavailable, detail))
+}
+
+/// Returns the number of the shard if it did not confirm the fence.
+async fn fence_shard(cluster: &Cluster, shard: &Shard, meta_version: u64) -> Option<String> {
+    let fence = Command {
+        group: Bytes::new(),
+        op: Some(command::Op::FenceCuts(FenceCuts { meta_version })),
+    };
+    let outcomes = cluster.router.propose(shard, vec![fence]).await;
+    let result = outcomes.ok().and_then(|mut all| all.pop()?.result);
+    (!matches!(result, Some(outcome::Result::Done(_)))).then(|| shard.id.0.to_string())
+}

@@ -1,0 +1,112 @@
+//! Lists and sets the roles of people.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::{Extension, Json};
+use folkmoot_node_core::audit::Notes;
+use folkmoot_node_core::boot::Running;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::row;
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, UserId};
+use futures_util::future::join_all;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::time::timeout;
+
+use super::state::{Admin, Refusal};
+use crate::access::{self, Caller, Role, role_of};
+
+/// How long a list waits for the names of people.
+const NAME_WAIT: Duration = Duration::from_secs(1);
+
+/// The name that others see; `None` if the person has none, or their home is unreachable.
+pub(super) async fn name_of(running: &Running, user: UserId) -> Option<String> {
+    let cluster_port = &running.node.cluster.cluster_port;
+    let read = timeout(
+        NAME_WAIT,
+        cluster_port.row(user.self_group(), RowKey::Person),
+    );
+    match read.await.ok()?.ok()??.value? {
+        row::Value::Person(person) if !person.name.is_empty() => Some(person.name),
+        _ => None,
+    }
+}
+
+/// The known names of these people, by their ids.
+pub(super) async fn names_of(
+    running: &Running,
+    users: BTreeSet<UserId>,
+) -> BTreeMap<String, String> {
+    let mut reads = Vec::new();
+    for user in users {
+        reads.push(async move { Some((user.to_string(), name_of(running, user).await?)) });
+    }
+    join_all(reads).await.into_iter().flatten().collect()
+}
+
+/// Finds a person by their id, their sign-in name, or `sub:` and the `sub` of their tokens.
+pub(super) async fn find_person(running: &Running, text: &str) -> Result<UserId, Fault> {
+    let cluster_port = &running.node.cluster.cluster_port;
+    let found = if let Ok(user) = text.parse::<UserId>() {
+        // Every user has a self group.
+        cluster_port.head(user.self_group()).await?.map(|_| user)
+    } else if let Some(sub) = text.strip_prefix("sub:") {
+        cluster_port.find_user(&running.issuer, sub).await?
+    } else {
+        running.sign_in.find(text).await?
+    };
+    let detail = "there is no such person: give an id, a sign-in name, or `sub:` and the `sub` of the person's tokens";
+    found.ok_or_else(|| Fault::new(Code::NotFound, detail))
+}
+
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let placement = admin.running.node.cluster.view.placement();
+    let mut records = Vec::new();
+    for record in &placement.state().roles {
+        if let Ok(user) = UserId::from_slice(&record.user) {
+            records.push((user, record));
+        }
+    }
+    records.sort_by_key(|(_, record)| Role::named(&record.role));
+    let users = records.iter().map(|(user, _)| *user).collect();
+    let names = names_of(&admin.running, users).await;
+    let roles = records.iter().map(|(user, record)| {
+        let user = user.to_string();
+        json!({ "name": names.get(&user), "user": user, "role": record.role, "since_ms": record.since_ms })
+    });
+    Json(json!({ "roles": roles.collect::<Vec<_>>() }))
+}
+
+#[derive(Deserialize)]
+pub(super) struct NewRole {
+    user: String,
+    role: String,
+}
+
+pub(super) async fn set(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Extension(notes): Extension<Notes>,
+    Json(new): Json<NewRole>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    let role = Role::named(&new.role);
+    if role.is_none() && new.role != "none" {
+        let detail = "role: must be owner, operator, moderator, auditor or none";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
+    let user = find_person(running, &new.user).await?;
+    let old = role_of(running.node.cluster.view.placement().state(), user);
+    notes.target(user.to_string());
+    notes.old(json!({ "role": old.map_or("none", Role::name) }));
+    // The meta shard does not know roles from claims.
+    let by = caller.user.filter(|_| !caller.has_claimed_role);
+    access::set_role(running, user, role, by).await?;
+    Ok(Json(
+        json!({ "user": user.to_string(), "role": role, "old": old }),
+    ))
+}

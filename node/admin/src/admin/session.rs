@@ -1,0 +1,208 @@
+//! The sign-in to the console. It asks again, also a person who is signed in to the app: a hole in
+//! the app must not lead into the console.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, header};
+use axum::response::{IntoResponse, Response};
+use axum::{Extension, Json};
+use folkmoot_node_core::boot::Running;
+use folkmoot_ops::Kind;
+use folkmoot_sign_in::{Arrival, Refusal as SignInRefusal};
+use folkmoot_wire::{Code, Fault, UserId};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::time::{Instant, sleep};
+
+use super::callers::{self, Address};
+use super::console_host::ConsoleHost;
+use super::providers;
+use super::roles::name_of;
+use super::state::{Admin, Refusal};
+use super::ticket::{Ticket, set_cookie};
+use crate::access::{Caller, Right};
+use crate::app::accounts;
+
+/// How long to wait for a new node, and how often to look.
+const NEW_NODE: (Duration, Duration) = (Duration::from_secs(20), Duration::from_millis(100));
+
+#[derive(Deserialize)]
+pub(super) struct Proof {
+    /// Empty: the person who is signed in to the app.
+    #[serde(default)]
+    name: String,
+    password: Option<String>,
+    passkey: Option<Value>,
+    provider: Option<Arrival>,
+    /// The secret in the link of a development cluster.
+    key: Option<String>,
+}
+
+fn check_console(admin: &Admin, parts: &Parts) -> Result<(), Fault> {
+    match admin.console.is_at(parts) {
+        true => Ok(()),
+        false => Err(Fault::new(Code::NotFound, admin.console.absence())),
+    }
+}
+
+pub(super) async fn methods(
+    State(admin): State<Arc<Admin>>,
+    parts: Parts,
+) -> Result<Json<Value>, Refusal> {
+    check_console(&admin, &parts)?;
+    let signed = accounts::signed(&admin.running, &parts.headers).await;
+    Ok(Json(json!({
+        "development": admin.running.identity.kind == Kind::Development,
+        "user": signed.ok().map(|signed| signed.user.to_string()),
+    })))
+}
+
+pub(super) async fn sign_in(
+    State(admin): State<Arc<Admin>>,
+    Extension(Address(address)): Extension<Address>,
+    parts: Parts,
+    Json(proof): Json<Proof>,
+) -> Result<Response, Refusal> {
+    check_console(&admin, &parts)?;
+    let running = &admin.running;
+    let ticket = prove(running, &parts.headers, address, proof).await?;
+    let caller = Caller {
+        address,
+        ..callers::of_ticket(running, &ticket).await?
+    };
+    let cookie = set_cookie(running, &parts.headers, &ticket.seal(running)?);
+    let mut entry = caller.entry("console.sign_in");
+    entry.new = json!({ "role": caller.role });
+    running.audit.record(entry).await?;
+    let session = Json(view(running, &caller).await);
+    Ok(([(header::SET_COOKIE, cookie)], session).into_response())
+}
+
+async fn prove(
+    running: &Running,
+    headers: &HeaderMap,
+    address: Option<IpAddr>,
+    proof: Proof,
+) -> Result<Ticket, Fault> {
+    let ticket = |user: UserId| Ticket {
+        user: Some(user.to_string()),
+        claimed: None,
+        session: None,
+        issued_ms: running.node.cluster.stamps.wall_ms(),
+    };
+    if let Some(password) = &proof.password {
+        let checked = check_password(running, headers, address, &proof.name, password).await;
+        return match checked {
+            Ok(user) => Ok(ticket(user)),
+            Err(SignInRefusal::WrongPassword | SignInRefusal::SignedOut) => Err(Fault::new(
+                Code::TokenSignature,
+                "the name or the password is wrong",
+            )),
+            Err(refusal) => Err(refusal.into()),
+        };
+    }
+    if let Some(credential) = &proof.passkey {
+        let (sign_in, origin) = (&running.sign_in, &running.console_origin);
+        let (user, _) = sign_in.prove_by_passkey(origin, credential).await?;
+        return Ok(ticket(user));
+    }
+    if let Some(arrival) = &proof.provider {
+        return providers::ticket(running, arrival).await;
+    }
+    if let Some(sealed) = &proof.key {
+        let ticket = Ticket::unseal(running, sealed).filter(|ticket| ticket.user.is_none());
+        let detail = "this link is wrong: `folkmoot console` prints a new one";
+        return ticket.ok_or_else(|| Fault::new(Code::TokenSignature, detail));
+    }
+    let detail = "send `password`, `passkey` or `provider`";
+    Err(Fault::new(Code::Invalid, detail))
+}
+
+async fn check_password(
+    running: &Running,
+    headers: &HeaderMap,
+    address: Option<IpAddr>,
+    name: &str,
+    password: &str,
+) -> Result<UserId, SignInRefusal> {
+    let sign_in = &running.sign_in;
+    if !name.is_empty() {
+        return sign_in.check_password(name, password, address).await;
+    }
+    let user = accounts::signed(running, headers).await?.user;
+    sign_in.check_password_of(user, password, address).await?;
+    Ok(user)
+}
+
+pub(super) async fn sign_out(State(admin): State<Arc<Admin>>, headers: HeaderMap) -> Response {
+    let cookie = set_cookie(&admin.running, &headers, "");
+    ([(header::SET_COOKIE, cookie)], Json(json!({}))).into_response()
+}
+
+pub(super) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+) -> Json<Value> {
+    Json(view(&admin.running, &caller).await)
+}
+
+async fn view(running: &Running, caller: &Caller) -> Value {
+    let name = match caller.user {
+        Some(user) => name_of(running, user).await,
+        None => None,
+    };
+    let rights = Right::OF_ROLES.into_iter();
+    let rights: Vec<Right> = rights.filter(|right| caller.may(*right)).collect();
+    json!({
+        "user": caller.user.map(|user| user.to_string()),
+        "name": name,
+        "key": caller.key,
+        "way": caller.way,
+        "role": caller.role,
+        "rights": rights,
+        "expires_ms": caller.expires_ms,
+        "node": running.identity.node,
+        "region": running.identity.region,
+    })
+}
+
+pub(super) async fn link(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {
+    Ok(Json(json!({ "link": development_link(&admin).await? })))
+}
+
+/// The link that opens the console of a development cluster as the owner.
+///
+/// # Errors
+/// In other clusters, and when the console is off.
+pub async fn development_link(admin: &Admin) -> Result<String, Fault> {
+    let running = &admin.running;
+    if admin.console != ConsoleHost::Any {
+        return Err(Fault::new(Code::Invalid, admin.console.absence()));
+    }
+    if running.identity.kind != Kind::Development {
+        let detail = "open /console/ at the address of the app, and sign in. `folkmoot owner` prints a link for the first owner";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    let ticket = Ticket {
+        user: None,
+        claimed: None,
+        session: None,
+        issued_ms: running.node.cluster.stamps.wall_ms(),
+    };
+    let origin = match running.at.local_http {
+        Some(at) => format!("http://{at}"),
+        None => format!("https://{}", running.at.listen),
+    };
+    // A new node can sign only once it has announced its key.
+    let end = Instant::now() + NEW_NODE.0;
+    loop {
+        match ticket.seal(running) {
+            Err(_) if Instant::now() < end => sleep(NEW_NODE.1).await,
+            sealed => return Ok(format!("{origin}/console/#key={}", sealed?)),
+        }
+    }
+}

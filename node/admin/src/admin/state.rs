@@ -1,0 +1,133 @@
+//! Types that all handlers use: their shared state and the error response.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::config::Config;
+use folkmoot_wire::{Code, Fault};
+use serde_json::json;
+
+use super::console_host::ConsoleHost;
+use super::login::Login;
+use super::pending_laptops::PendingLaptops;
+
+/// The state that the handlers share.
+pub struct Admin {
+    /// The node.
+    pub running: Arc<Running>,
+    pub(super) config: Config,
+    pub(super) doctor_turn: tokio::sync::Mutex<()>,
+    /// `None`: the admin port demands no key.
+    pub(super) login: Option<Login>,
+    pub(super) console: ConsoleHost,
+    pub(super) laptops: Arc<PendingLaptops>,
+}
+
+impl Admin {
+    /// Prepares the admin API of a running node.
+    ///
+    /// # Errors
+    /// When the data folder is not writable.
+    pub fn of(config: &Config, running: &Arc<Running>) -> anyhow::Result<Arc<Self>> {
+        crate::doctor::answer_probes(&running.node.cluster);
+        Ok(Arc::new(Self {
+            running: Arc::clone(running),
+            config: config.clone(),
+            doctor_turn: tokio::sync::Mutex::default(),
+            login: Login::of(config, running.identity.kind)?,
+            console: ConsoleHost::of(config.text("console")),
+            laptops: PendingLaptops::served(&running.node.cluster),
+        }))
+    }
+}
+
+/// A fault as an HTTP response.
+pub struct Refusal {
+    fault: Fault,
+    /// The file with the key that the request lacks.
+    key_file: Option<String>,
+}
+
+/// The message of a refusal, as an extension of its response.
+#[derive(Clone)]
+pub(super) struct RefusalText(pub(super) String);
+
+impl From<Fault> for Refusal {
+    fn from(fault: Fault) -> Self {
+        let key_file = None;
+        Self { fault, key_file }
+    }
+}
+
+impl From<Code> for Refusal {
+    fn from(code: Code) -> Self {
+        Fault::from(code).into()
+    }
+}
+
+impl Refusal {
+    pub(super) fn without_machine_key(file: &Path) -> Self {
+        let file = file.to_string_lossy().into_owned();
+        let detail = format!(
+            "the admin API needs the key in {file} on the node's machine: run the command there, or send a key in the header `Authorization: Bearer KEY`"
+        );
+        Self {
+            fault: Fault::new(Code::TokenMissing, detail),
+            key_file: Some(file),
+        }
+    }
+
+    pub(super) fn status(&self) -> StatusCode {
+        match self.fault.code {
+            Code::TokenMissing
+            | Code::TokenMalformed
+            | Code::TokenExpired
+            | Code::TokenSignature => StatusCode::UNAUTHORIZED,
+            Code::Forbidden | Code::UserDisabled => StatusCode::FORBIDDEN,
+            Code::NotFound | Code::Gone | Code::UnknownRegion => StatusCode::NOT_FOUND,
+            Code::Conflict => StatusCode::CONFLICT,
+            Code::TooManyRequests => StatusCode::TOO_MANY_REQUESTS,
+            code if code.temporary() => StatusCode::SERVICE_UNAVAILABLE,
+            _ => StatusCode::BAD_REQUEST,
+        }
+    }
+
+    pub(super) fn message(&self) -> String {
+        // The general texts of these codes are about the tokens, groups and messages of clients.
+        let is_about_clients = matches!(self.status().as_u16(), 401 | 403 | 404 | 409 | 429);
+        match is_about_clients && !self.fault.detail.is_empty() {
+            true => self.fault.detail.clone(),
+            false => self.fault.to_string(),
+        }
+    }
+}
+
+impl IntoResponse for Refusal {
+    fn into_response(self) -> Response {
+        let (status, message, fault) = (self.status(), self.message(), &self.fault);
+        let mut body = json!({
+            "error": {
+                "code": fault.code as u32,
+                "name": fault.code.name(),
+                "message": message,
+                "temporary": fault.code.temporary(),
+                "retry_after_ms": fault.retry_after_ms,
+            }
+        });
+        if let Some(file) = &self.key_file {
+            body["key_file"] = file.as_str().into();
+        }
+        let mut response = (status, axum::Json(body)).into_response();
+        if status == StatusCode::UNAUTHORIZED {
+            let challenge = HeaderValue::from_static("Bearer");
+            response
+                .headers_mut()
+                .insert(header::WWW_AUTHENTICATE, challenge);
+        }
+        response.extensions_mut().insert(RefusalText(message));
+        response
+    }
+}

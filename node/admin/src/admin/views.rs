@@ -1,0 +1,192 @@
+//! Shows the state and the metrics of the node, and creates tokens.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::IntoResponse;
+use axum::{Extension, Json};
+use folkmoot_node_core::audit::Notes;
+use folkmoot_node_core::boot::CLUSTER_KEY;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::{Code, Fault, NodeId, ShardId};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::regions;
+use super::state::{Admin, Refusal};
+use crate::health::Health;
+use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
+use folkmoot_cluster::join::JoinToken;
+use folkmoot_edge::{Grant, SigningKey, issue};
+use folkmoot_ops::Kind;
+
+/// How long a client token is valid by default.
+const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;
+/// How long to wait for the id of a token's user.
+const FIND_WAIT: Duration = Duration::from_millis(500);
+
+pub(super) async fn ready(State(admin): State<Arc<Admin>>) -> impl IntoResponse {
+    let health = Health::of(&admin.running);
+    let (status, mut lines) = match health.is_ready() {
+        true => (StatusCode::OK, vec!["ready".to_owned()]),
+        false => (StatusCode::SERVICE_UNAVAILABLE, health.unready),
+    };
+    lines.extend(
+        health
+            .warnings
+            .iter()
+            .map(|text| format!("warning: {text}")),
+    );
+    (status, lines.join("\n"))
+}
+
+pub(super) async fn metrics(State(admin): State<Arc<Admin>>) -> String {
+    crate::metrics::render(&admin.running)
+}
+
+pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<Value> {
+    let running = &admin.running;
+    let status = running.node.cluster.status();
+    let placement = running.node.cluster.view.placement();
+    let led = status
+        .shards
+        .iter()
+        .filter(|s| s.leader == status.node)
+        .count();
+    let voted = status.shards.iter().filter(|s| s.voter).count();
+    let health = Health::of(running);
+    Json(json!({
+        "healthy": health.is_healthy(),
+        "ready": health.is_ready(),
+        "problems": health.problems(),
+        "warnings": health.warnings,
+        "cluster": running.identity.cluster,
+        "kind": running.identity.kind,
+        "node": status.node,
+        "name": running.identity.name,
+        "region": running.identity.region,
+        "version": status.version,
+        "uptime_ms": status.uptime_ms,
+        "listen": running.at.listen.to_string(),
+        "local_http": running.at.local_http.map(|addr| addr.to_string()),
+        "certificate": running.certificate.fingerprint().to_string(),
+        "nodes": placement.nodes().count(),
+        "regions": placement.state().regions.len(),
+        "shards": placement.shards().count(),
+        "shards_voted": voted,
+        "shards_led": led,
+        "sessions": { "quic": status.sessions_quic, "websocket": status.sessions_ws },
+        "clock_off_ms": running.node.cluster.clock_sync.system_off(),
+        "leader_changes": running.node.cluster.local_replicas.all().iter().map(|voter| voter.leadership.changes()).sum::<u64>(),
+        "tentative": running.node.cluster.store_and_forward.waiting(),
+        "reached_through": reached_through(&running.node.cluster.peers.tunnels().reached()),
+        "waits_to_vote": running.node.cluster.vote_eligibility.troubles(),
+        "meta_version": placement.state().version,
+        "meta_voters": placement
+            .shard(ShardId::META)
+            .map(|meta| meta.voters.iter().map(|node| node.0).collect::<Vec<_>>()),
+        "not_survived": regions::not_survived(&running.node.cluster),
+    }))
+}
+
+/// Describes the nodes that this node reaches only through a third region.
+fn reached_through(reached: &[(NodeId, NodeId)]) -> Vec<String> {
+    let words = |(to, by): &(NodeId, NodeId)| format!("node {to} through node {by}");
+    reached.iter().map(words).collect()
+}
+
+#[derive(Deserialize)]
+pub(super) struct JoinTokenRequest {
+    #[serde(default)]
+    region: String,
+    /// How long the token is valid. The limit is also the default.
+    seconds: Option<u64>,
+}
+
+pub(super) async fn join_token(
+    State(admin): State<Arc<Admin>>,
+    Json(request): Json<JoinTokenRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    if running.identity.kind == Kind::Development {
+        return Err(Code::JoinRefused.into());
+    }
+    let ca = running
+        .ca_fingerprint()
+        .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
+    let limit = folkmoot_wire::limits::JOIN_TOKEN_TTL;
+    let life = request
+        .seconds
+        .map_or(limit, |seconds| limit.min(Duration::from_secs(seconds)));
+    let token = JoinToken::generate(ca, &SystemRandom);
+    let cluster = &running.node.cluster;
+    let known = cluster.view.region_in_other_case(&request.region);
+    let region = known.unwrap_or(request.region);
+    let now_ms = cluster.stamps.wall_ms();
+    token
+        .register(&cluster.router, &cluster.meta, now_ms, &region, life)
+        .await?;
+    let addr = &running.at.advertise;
+    let region = match region.as_str() {
+        "" => "REGION",
+        region => region,
+    };
+    Ok(Json(json!({
+        "token": token.to_string(),
+        "expires_in_seconds": life.as_secs(),
+        "command": format!("folkmoot start --region {region} --join {addr} --token {token}"),
+    })))
+}
+
+#[derive(Deserialize)]
+pub(super) struct ClientTokenRequest {
+    subject: String,
+    #[serde(default)]
+    seconds: u64,
+}
+
+/// Creates a client token, signed with the cluster's secret.
+pub(super) async fn client_token(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(request): Json<ClientTokenRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    let Some(secret) = &running.jwt_secret else {
+        return Err(Fault::new(
+            Code::Forbidden,
+            "this node cannot sign client tokens, because jwt_public_key is set",
+        )
+        .into());
+    };
+    let seconds = match request.seconds {
+        0 => CLIENT_TOKEN_SECONDS,
+        seconds => seconds,
+    };
+    let now = SystemClock.wall_ms();
+    let grant = Grant {
+        subject: &request.subject,
+        issuer: &running.issuer,
+        audience: &running.audience,
+        issued_ms: Some(now),
+        expires_ms: now.saturating_add(seconds.saturating_mul(1_000)),
+        ..Grant::default()
+    };
+    let key = SigningKey::Hs256(secret.as_bytes().to_vec());
+    let token = issue(&key, CLUSTER_KEY, &grant)?;
+    let sub = request.subject.as_str();
+    // Tokens must not depend on the directory, which may be cut off. A new user has no id yet.
+    let found = running
+        .node
+        .cluster
+        .cluster_port
+        .find_user(&running.issuer, sub);
+    notes.target(match tokio::time::timeout(FIND_WAIT, found).await {
+        Ok(Ok(Some(user))) => user.to_string(),
+        _ => format!("sub:{sub}"),
+    });
+    tracing::info!(sub, seconds, "an operator created a client token");
+    Ok(Json(json!({ "token": token })))
+}

@@ -1,0 +1,59 @@
+//! The secrets of keys for the HTTP API and the admin API. The cluster stores only their hashes.
+
+use std::time::{Duration, UNIX_EPOCH};
+
+use bytes::Bytes;
+use folkmoot_api::Scope;
+use folkmoot_cluster::environment::Random;
+use folkmoot_wire::proto::{ApiKey, MetaState};
+use folkmoot_wire::{Code, Fault};
+
+/// The beginning of every secret, by which people and programs recognise it.
+pub(crate) const PREFIX: &str = "fmk_";
+/// The scope that reads the metrics on the clients' port.
+pub(crate) const METRICS: &str = "metrics";
+
+/// Creates a secret.
+pub fn generate(random: &dyn Random) -> String {
+    let mut secret = [0; 24];
+    random.fill(&mut secret);
+    format!("{PREFIX}{}", hex::encode(secret))
+}
+
+/// The hash of a secret. The secret is random, so nobody can find it by trying.
+pub fn hash(secret: &str) -> Bytes {
+    let hash = blake3::derive_key("folkmoot v1 api key", secret.as_bytes());
+    Bytes::copy_from_slice(&hash)
+}
+
+/// The hash of the secret of a key with a role, an end or groups. An older node does not know these
+/// limits, and by this hash it does not recognise the key either.
+pub fn hash_of_limited(secret: &str) -> Bytes {
+    let hash = blake3::derive_key("folkmoot v1 limited key", secret.as_bytes());
+    Bytes::copy_from_slice(&hash)
+}
+
+/// The names of all scopes.
+pub fn scopes() -> impl Iterator<Item = &'static str> {
+    Scope::ALL.iter().map(|scope| scope.name()).chain([METRICS])
+}
+
+/// The key with this secret, unless it has expired.
+pub fn valid<'a>(state: &'a MetaState, secret: &str, now_ms: u64) -> Result<&'a ApiKey, Fault> {
+    // How long the comparison takes tells nothing about the secret, only about its hash.
+    let hashes = [hash(secret), hash_of_limited(secret)];
+    let Some(key) = state.api_keys.iter().find(|key| hashes.contains(&key.hash)) else {
+        let detail = "this node does not know the key: it is wrong, or it was revoked";
+        return Err(Fault::new(Code::TokenSignature, detail));
+    };
+    if key.expires_ms == 0 || key.expires_ms > now_ms {
+        return Ok(key);
+    }
+    let end = httpdate::fmt_http_date(UNIX_EPOCH + Duration::from_millis(key.expires_ms));
+    let advice = match key.user.is_empty() {
+        true => "an owner can create a new one with `folkmoot key create`",
+        false => "run `folkmoot login` again",
+    };
+    let detail = format!("the key {} expired on {end}: {advice}", key.name);
+    Err(Fault::new(Code::TokenExpired, detail))
+}

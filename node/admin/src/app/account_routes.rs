@@ -1,0 +1,288 @@
+//! The routes with which people create accounts, sign in and end their sessions.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use axum::extract::{ConnectInfo, DefaultBodyLimit, Request, State};
+use axum::http::{HeaderMap, header};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use folkmoot_node_core::audit::Entry;
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::roles::{Role, has_owner};
+use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
+use folkmoot_wire::proto::AccountSession;
+use folkmoot_wire::{Code, Fault};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::accounts::{
+    Body, NO_STORE, Refused, begin, check_origin, client_address, signed, signed_in,
+};
+use crate::access::{check_upgraded, set_role};
+
+/// Largest request, in bytes: two passwords, in which JSON may escape every character.
+const REQUEST_MAX: usize = 16 * 1024;
+
+type Node = State<Arc<Running>>;
+type Peer = ConnectInfo<SocketAddr>;
+type Answer = Result<Response, Refused>;
+
+pub(super) fn routes(running: &Arc<Running>) -> Router {
+    Router::new()
+        .route("/v1/sign-in", post(sign_in))
+        .route("/v1/sign-in/token", post(token))
+        .route("/v1/sign-out", post(sign_out))
+        .route("/v1/sign-in/sessions", get(sessions))
+        .route("/v1/sign-in/sessions/end", post(end_sessions))
+        .route("/v1/sign-in/password", post(change_password))
+        .route("/v1/sign-in/owner/check", post(check_owner_link))
+        .route("/v1/sign-in/owner", post(use_owner_link))
+        .route("/v1/sign-in/invitation/check", post(check_invitation))
+        .route("/v1/sign-in/invitation", post(use_invitation))
+        .route("/v1/sign-in/password-link/check", post(check_password_link))
+        .route("/v1/sign-in/password-link", post(use_password_link))
+        .route_layer(from_fn_with_state(Arc::clone(running), guard))
+        .route_layer(DefaultBodyLimit::max(REQUEST_MAX))
+        .with_state(Arc::clone(running))
+}
+
+async fn guard(State(running): Node, request: Request, next: Next) -> Answer {
+    check_origin(&running, request.headers())?;
+    Ok(next.run(request).await)
+}
+
+fn answer(body: Value) -> Response {
+    ([NO_STORE], Json(body)).into_response()
+}
+
+/// Records what has happened already, so a failure must not keep the person out.
+async fn record(running: &Running, entry: Entry) {
+    if let Err(fault) = running.audit.record(entry).await {
+        tracing::warn!(%fault, "the audit log lacks the use of a link");
+    }
+}
+
+#[derive(Deserialize)]
+struct Empty {}
+
+#[derive(Deserialize)]
+struct ByPassword {
+    name: String,
+    password: String,
+}
+
+async fn sign_in(
+    State(running): Node,
+    ConnectInfo(peer): Peer,
+    headers: HeaderMap,
+    Body(form): Body<ByPassword>,
+) -> Answer {
+    let client = client_address(&running, peer, &headers);
+    let proven = (running.sign_in).prove_by_password(&form.name, &form.password, client);
+    let (user, proof) = proven.await?;
+    begin(&running, &headers, user, proof, Value::Null).await
+}
+
+async fn token(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Answer {
+    let session = signed(&running, &headers).await?;
+    signed_in(&running, &session, Value::Null)
+}
+
+/// Removes the cookie even if the session cannot end now: the person leaves the browser to others.
+async fn sign_out(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Response {
+    let ended = match signed(&running, &headers).await {
+        Ok(own) => {
+            let ended = running.sign_in.end_sessions(own.user, vec![own.session.id]);
+            ended.await.map_err(Refused::from)
+        }
+        Err(Refusal::SignedOut) => Ok(()),
+        Err(refusal) => Err(refusal.into()),
+    };
+    let cookie = [(header::SET_COOKIE, running.sign_in.set_cookie(None))];
+    (cookie, ended.map(|()| answer(json!({})))).into_response()
+}
+
+async fn sessions(State(running): Node, headers: HeaderMap) -> Answer {
+    let own = signed(&running, &headers).await?;
+    let mut all = running.sign_in.sessions(own.user).await?;
+    all.sort_by_key(|session| session.id != own.session.id);
+    let describe = |session: &AccountSession| {
+        json!({
+            "id": format!("{:016x}", session.id),
+            "device": session.device,
+            "createdAt": session.created_ms,
+            "usedAt": session.used_ms,
+            "current": session.id == own.session.id,
+            "provider": (!session.provider.is_empty()).then_some(&session.provider),
+        })
+    };
+    let all: Vec<Value> = all.iter().map(describe).collect();
+    Ok(answer(json!({ "sessions": all })))
+}
+
+#[derive(Deserialize)]
+struct EndSessions {
+    id: Option<String>,
+    #[serde(default)]
+    others: bool,
+}
+
+async fn end_sessions(
+    State(running): Node,
+    headers: HeaderMap,
+    Body(end): Body<EndSessions>,
+) -> Answer {
+    let own = signed(&running, &headers).await?;
+    let ids = match (end.id.map(|id| u64::from_str_radix(&id, 16)), end.others) {
+        (Some(Ok(id)), false) => vec![id],
+        (None, true) => {
+            let all = running.sign_in.sessions(own.user).await?;
+            let ids = all.iter().map(|session| session.id);
+            ids.filter(|id| *id != own.session.id).collect()
+        }
+        _ => {
+            let detail = "give either the `id` of a session, or `others`";
+            return Err(Fault::new(Code::Invalid, detail).into());
+        }
+    };
+    running.sign_in.end_sessions(own.user, ids).await?;
+    Ok(answer(json!({})))
+}
+
+#[derive(Deserialize)]
+struct NewPassword {
+    old: String,
+    password: String,
+}
+
+async fn change_password(
+    State(running): Node,
+    ConnectInfo(peer): Peer,
+    headers: HeaderMap,
+    Body(form): Body<NewPassword>,
+) -> Answer {
+    let own = signed(&running, &headers).await?;
+    let client = client_address(&running, peer, &headers);
+    let changed = (running.sign_in).change_password(&own, &form.old, &form.password, client);
+    changed.await?;
+    Ok(answer(json!({})))
+}
+
+#[derive(Deserialize)]
+struct OnlyLink {
+    link: String,
+}
+
+/// The form behind the owner's link or an invitation.
+#[derive(Deserialize)]
+struct AccountForm {
+    link: String,
+    name: String,
+    password: String,
+    email: Option<String>,
+    team: Option<String>,
+}
+
+impl AccountForm {
+    fn account(&self) -> Result<NewAccount, Refusal> {
+        let email = self.email.as_deref().unwrap_or_default();
+        NewAccount::new(&self.name, &self.password, email)
+    }
+}
+
+async fn check_owner_link(State(running): Node, Body(form): Body<OnlyLink>) -> Answer {
+    running.sign_in.check_owner_link(&form.link)?;
+    let placement = running.node.cluster.view.placement();
+    Ok(answer(json!({ "first": !has_owner(placement.state()) })))
+}
+
+async fn use_owner_link(
+    State(running): Node,
+    ConnectInfo(peer): Peer,
+    headers: HeaderMap,
+    Body(form): Body<AccountForm>,
+) -> Answer {
+    // A browser that gives up must not leave a used link without an owner.
+    let claim = tokio::spawn(claim_ownership(running, peer, headers, form));
+    claim.await.unwrap_or_else(|_| Err(Code::Internal.into()))
+}
+
+async fn claim_ownership(
+    running: Arc<Running>,
+    peer: SocketAddr,
+    headers: HeaderMap,
+    form: AccountForm,
+) -> Answer {
+    let sign_in = &running.sign_in;
+    let (account, client) = (form.account()?, client_address(&running, peer, &headers));
+    let team = SignIn::team_name(form.team.as_deref().unwrap_or_default())?;
+    sign_in.check_owner_link(&form.link)?;
+    // The role needs this too, and the link must not be used up if it fails.
+    check_upgraded(&running).await?;
+    let (user, proof) = sign_in.use_owner_link(&form.link, &account, client).await?;
+    let entry = Entry::by_person(user, "owner.claim").target(user.to_string());
+    running.audit.record(entry.from(client)).await?;
+    set_role(&running, user, Some(Role::Owner), None).await?;
+    let mut extra = json!({ "group": null, "invitation": null });
+    if let Some(team) = team {
+        match sign_in.create_team(user, &account, team).await {
+            Ok((group, link)) => extra = json!({ "group": group.to_string(), "invitation": link }),
+            Err(fault) => tracing::warn!(%fault, "the new owner begins without a group"),
+        }
+    }
+    begin(&running, &headers, user, proof, extra).await
+}
+
+async fn check_invitation(State(running): Node, Body(form): Body<OnlyLink>) -> Answer {
+    let invitation = running.sign_in.check_invitation(&form.link).await?;
+    Ok(answer(json!({
+        "group": invitation.group.to_string(),
+        "name": invitation.name,
+        "members": invitation.members,
+        "approval": invitation.approval,
+    })))
+}
+
+async fn use_invitation(
+    State(running): Node,
+    ConnectInfo(peer): Peer,
+    headers: HeaderMap,
+    Body(form): Body<AccountForm>,
+) -> Answer {
+    let (account, client) = (form.account()?, client_address(&running, peer, &headers));
+    let entered = running.sign_in.use_invitation(&form.link, &account, client);
+    let entered = entered.await?;
+    let group = entered.group.to_string();
+    let entry = Entry::by_person(entered.user, "account.create").target(group.as_str());
+    record(&running, entry.from(client)).await;
+    let extra = json!({ "group": group, "asked": entered.asked });
+    begin(&running, &headers, entered.user, entered.proof, extra).await
+}
+
+async fn check_password_link(State(running): Node, Body(form): Body<OnlyLink>) -> Answer {
+    let name = running.sign_in.check_password_link(&form.link).await?;
+    Ok(answer(json!({ "name": name })))
+}
+
+#[derive(Deserialize)]
+struct ByPasswordLink {
+    link: String,
+    password: String,
+}
+
+async fn use_password_link(
+    State(running): Node,
+    ConnectInfo(peer): Peer,
+    headers: HeaderMap,
+    Body(form): Body<ByPasswordLink>,
+) -> Answer {
+    let used = (running.sign_in).use_password_link(&form.link, &form.password);
+    let (user, proof) = used.await?;
+    let entry = Entry::by_person(user, "password_link.use").target(user.to_string());
+    let client = client_address(&running, peer, &headers);
+    record(&running, entry.from(client)).await;
+    begin(&running, &headers, user, proof, Value::Null).await
+}

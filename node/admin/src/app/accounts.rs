@@ -1,0 +1,228 @@
+//! What all routes of the sign-in share: who asks, from where, and the form of the answers.
+
+use std::net::{IpAddr, SocketAddr};
+
+use axum::Json;
+use axum::extract::{FromRequest, Request};
+use axum::http::{HeaderMap, HeaderName, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::roles::{Role, role_of};
+use folkmoot_outgoing::Networks;
+use folkmoot_ports::ClusterPort;
+use folkmoot_sign_in::{Proof, Refusal, Signed, device_name};
+use folkmoot_wire::{Code, Fault, UserId, limits};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
+/// Caches must not keep tokens, or what they say about a person.
+pub(super) const NO_STORE: (HeaderName, &str) = (header::CACHE_CONTROL, "no-store");
+
+/// A refusal as an answer.
+#[derive(Debug)]
+pub struct Refused(pub Refusal);
+
+impl From<Refusal> for Refused {
+    fn from(refusal: Refusal) -> Self {
+        Self(refusal)
+    }
+}
+
+impl From<Fault> for Refused {
+    fn from(fault: Fault) -> Self {
+        Self(fault.into())
+    }
+}
+
+impl From<Code> for Refused {
+    fn from(code: Code) -> Self {
+        Self(code.into())
+    }
+}
+
+impl IntoResponse for Refused {
+    fn into_response(self) -> Response {
+        let code = self.0.code();
+        let status = match code {
+            Code::TokenMissing | Code::TokenSignature | Code::TokenExpired => {
+                StatusCode::UNAUTHORIZED
+            }
+            Code::Forbidden | Code::UserDisabled | Code::Banned => StatusCode::FORBIDDEN,
+            Code::NotFound => StatusCode::NOT_FOUND,
+            Code::AlreadyExists => StatusCode::CONFLICT,
+            Code::TooManyRequests => StatusCode::TOO_MANY_REQUESTS,
+            // The latter: not all nodes know accounts yet.
+            _ if code.temporary() || code == Code::UnknownRequest => {
+                StatusCode::SERVICE_UNAVAILABLE
+            }
+            _ => StatusCode::BAD_REQUEST,
+        };
+        let (message, retry_after_ms) = match &self.0 {
+            Refusal::Fault(fault) => (message_of(fault), fault.retry_after_ms),
+            other => (other.to_string(), 0),
+        };
+        let error = json!({
+            "code": code as u32,
+            "name": self.0.name(),
+            "message": message,
+            "temporary": code.temporary(),
+            "retry_after_ms": retry_after_ms,
+        });
+        (status, [NO_STORE], Json(json!({ "error": error }))).into_response()
+    }
+}
+
+/// The usual texts of these codes speak of groups, tokens and applications.
+fn message_of(fault: &Fault) -> String {
+    match (fault.code, fault.detail.as_str()) {
+        (Code::UserDisabled, _) => "this account is disabled".to_owned(),
+        (Code::Unavailable, "") | (Code::Deadline, _) => {
+            "a part of the cluster is unreachable: try again later".to_owned()
+        }
+        (Code::TooManyRequests | Code::TokenSignature, detail) if !detail.is_empty() => {
+            detail.to_owned()
+        }
+        _ => fault.to_string(),
+    }
+}
+
+/// The JSON in a request. Pages of other sites cannot send its content type without asking first.
+pub struct Body<T>(pub T);
+
+impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for Body<T> {
+    type Rejection = Refused;
+
+    async fn from_request(request: Request, state: &S) -> Result<Self, Refused> {
+        match Json::<T>::from_request(request, state).await {
+            Ok(Json(body)) => Ok(Self(body)),
+            Err(rejection) => Err(Fault::new(Code::Invalid, rejection.body_text()).into()),
+        }
+    }
+}
+
+/// Refuses requests of pages at another address than `url`. `SameSite` would allow other ports of
+/// the host, and other hosts of the domain.
+///
+/// # Errors
+/// `forbidden`; `not_found` if this node has no `url`.
+pub fn check_origin(running: &Running, headers: &HeaderMap) -> Result<(), Refused> {
+    let Some(url) = running.sign_in.url() else {
+        let detail = "this node has no accounts: set `url` in its configuration";
+        return Err(Fault::new(Code::NotFound, detail).into());
+    };
+    let origin = headers.get(header::ORIGIN);
+    if origin.is_some_and(|origin| origin != url.origin()) {
+        let detail = format!("open the app at {} to sign in", url.origin());
+        return Err(Fault::new(Code::Forbidden, detail).into());
+    }
+    Ok(())
+}
+
+/// The person whose cookie the request has.
+///
+/// # Errors
+/// [`Refusal::SignedOut`], or when neither the home of the account nor a copy can tell.
+pub async fn signed(running: &Running, headers: &HeaderMap) -> Result<Signed, Refusal> {
+    // HTTP/2 gives each cookie a header of its own.
+    let cookies = texts(headers, &header::COOKIE).join(";");
+    running.sign_in.session_of(&cookies).await
+}
+
+fn texts<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Vec<&'a str> {
+    let values = headers.get_all(name).iter();
+    values.filter_map(|value| value.to_str().ok()).collect()
+}
+
+/// The address of the client. `None`: it is unknown, because the request comes from this machine,
+/// where a proxy may stand for all clients.
+#[must_use]
+pub fn client_address(running: &Running, peer: SocketAddr, headers: &HeaderMap) -> Option<IpAddr> {
+    behind_proxies(&running.proxies, peer.ip(), headers)
+}
+
+/// Each proxy adds its client to the end of the header. The last address that is no proxy is the
+/// client, which may have invented all earlier ones.
+pub(crate) fn behind_proxies(
+    proxies: &Networks,
+    peer: IpAddr,
+    headers: &HeaderMap,
+) -> Option<IpAddr> {
+    let forwarded = texts(headers, &FORWARDED_FOR).join(",");
+    let mut earlier = forwarded.rsplit(',').map(str::trim);
+    let mut client = peer.to_canonical();
+    while proxies.lists(client) {
+        let text = earlier.next()?;
+        let with_port = || text.parse().ok().map(|at: SocketAddr| at.ip());
+        client = text
+            .parse::<IpAddr>()
+            .ok()
+            .or_else(with_port)?
+            .to_canonical();
+    }
+    (!client.is_loopback()).then_some(client)
+}
+
+/// Begins a session, and answers with its cookie, its first token and the fields of `extra`.
+///
+/// # Errors
+/// When the person is disabled, the proof no longer holds, or the home of the account is unreachable.
+pub async fn begin(
+    running: &Running,
+    headers: &HeaderMap,
+    user: UserId,
+    proof: Proof,
+    extra: Value,
+) -> Result<Response, Refused> {
+    let device = device_name(&texts(headers, &header::USER_AGENT).concat());
+    let session = running.sign_in.begin(user, proof, device).await?;
+    signed_in(running, &session, extra)
+}
+
+/// Answers with a new token, and lets the cookie last longer.
+pub(super) fn signed_in(
+    running: &Running,
+    session: &Signed,
+    extra: Value,
+) -> Result<Response, Refused> {
+    let (sign_in, cluster_port) = (&running.sign_in, &running.node.cluster.cluster_port);
+    let token = sign_in.token(session)?;
+    let role = role_of(cluster_port.placement().state(), session.user);
+    // The maker of the link could have used it, so the notice outlasts the first sign-in.
+    let is_recent = session.link_made_ms + limits::ACCOUNT_SESSION_MS > cluster_port.wall_ms();
+    let mut answer = json!({
+        "user": session.user.to_string(),
+        "name": session.name,
+        "token": token.text,
+        "expiresAt": token.expires_ms,
+        "role": role.map(Role::name),
+        "mayInviteAccounts": sign_in.may_invite_accounts(session.user),
+        "hasPassword": session.has_password,
+        "passwordLinkAt": is_recent.then_some(session.link_made_ms),
+    });
+    if let (Value::Object(answer), Value::Object(extra)) = (&mut answer, extra) {
+        answer.extend(extra);
+    }
+    let cookie = [(header::SET_COOKIE, sign_in.set_cookie(Some(session)))];
+    Ok((cookie, [NO_STORE], Json(answer)).into_response())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_listed_proxies_name_the_client() {
+        let client = |proxies: &str, peer: &str, forwarded: &str| {
+            let headers = HeaderMap::from_iter([(FORWARDED_FOR, forwarded.parse().unwrap())]);
+            let client = behind_proxies(&proxies.parse().unwrap(), peer.parse().unwrap(), &headers);
+            client.map_or_else(String::new, |client| client.to_string())
+        };
+        assert_eq!(client("", "192.0.2.1", "192.0.2.2"), "192.0.2.1");
+        assert_eq!(client("", "::ffff:127.0.0.1", "192.0.2.2"), "");
+        let proxies = "127.0.0.1,10.0.0.0/8";
+        let forwarded = "192.0.2.9, 192.0.2.2:4711, 10.0.0.1";
+        assert_eq!(client(proxies, "127.0.0.1", forwarded), "192.0.2.2");
+        assert_eq!(client(proxies, "10.0.0.1", "nonsense"), "");
+    }
+}

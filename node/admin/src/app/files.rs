@@ -1,0 +1,225 @@
+//! Serves the files of the app and of the console.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use axum::Router;
+use axum::http::{HeaderMap, StatusCode, Uri, header};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::get;
+use bytes::Bytes;
+use ring::digest;
+
+use super::policy::POLICY;
+
+const INDEX: &str = "index.html";
+/// The build puts a hash of this length into the names of files that never change.
+const HASH: usize = 8;
+
+/// A file of a page.
+pub struct File {
+    /// Its path below that of the page.
+    pub name: &'static str,
+    /// Its content.
+    pub plain: &'static [u8],
+    /// Empty if compression does not help.
+    pub gzip: &'static [u8],
+}
+
+/// The pages that the program contains.
+#[derive(Clone, Copy, Default)]
+pub struct Pages {
+    /// The files of the chat app.
+    pub app: &'static [File],
+    /// The files of the console.
+    pub console: &'static [File],
+}
+
+/// The app at `/`. `folder`: the setting `web_files`.
+pub(super) fn routes(folder: Option<&Path>, pages: Pages) -> Router {
+    match folder {
+        Some(folder) => from_folder("/", &folder.join("app")),
+        None => from_program("/", pages.app),
+    }
+}
+
+/// The console at `/console/`. `folder`: the setting `web_files`.
+pub fn console_routes(folder: Option<&Path>, pages: Pages) -> Router {
+    let files = match folder {
+        Some(folder) => from_folder("/console/", &folder.join("console")),
+        None => from_program("/console/", pages.console),
+    };
+    let redirect = || std::future::ready(Redirect::permanent("/console/"));
+    files.route("/console", get(redirect))
+}
+
+fn from_program(base: &str, files: &'static [File]) -> Router {
+    let mut router = Router::new();
+    for file in files {
+        let tag: Arc<str> = tag_of(file.plain).into();
+        let answer = get(move |headers: HeaderMap| {
+            let content = (Bytes::from_static(file.plain), file.gzip);
+            std::future::ready(answer(file.name, content, &tag, &headers))
+        });
+        if file.name == INDEX {
+            router = router.route(base, answer.clone());
+        }
+        router = router.route(&format!("{base}{}", file.name), answer);
+    }
+    router
+}
+
+/// Reads each file when it is requested, so that a new build of the page needs no new program.
+fn from_folder(base: &'static str, folder: &Path) -> Router {
+    let folder: Arc<Path> = folder.into();
+    let answer = get(move |uri: Uri, headers: HeaderMap| {
+        let folder = Arc::clone(&folder);
+        async move {
+            let name = match uri.path().strip_prefix(base) {
+                Some("") | None => INDEX,
+                Some(name) => name,
+            };
+            let Some(plain) = read(&folder, name).await else {
+                return StatusCode::NOT_FOUND.into_response();
+            };
+            let tag = tag_of(&plain);
+            answer(name, (plain.into(), &[]), &tag, &headers)
+        }
+    });
+    Router::new()
+        .route(base, answer.clone())
+        .route(&format!("{base}{{*name}}"), answer)
+}
+
+async fn read(folder: &Path, name: &str) -> Option<Vec<u8>> {
+    let path = is_plain_path(name).then(|| folder.join(name))?;
+    let read = tokio::task::spawn_blocking(move || std::fs::read(path));
+    read.await.ok()?.ok()
+}
+
+/// Whether a path stays within its folder, and names no hidden file.
+fn is_plain_path(name: &str) -> bool {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+    name.split('/')
+        .all(|part| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain))
+}
+
+fn tag_of(content: &[u8]) -> String {
+    let digest = digest::digest(&digest::SHA256, content);
+    format!("\"{}\"", hex::encode(&digest.as_ref()[..16]))
+}
+
+fn answer(
+    name: &str,
+    (plain, gzip): (Bytes, &'static [u8]),
+    tag: &str,
+    request: &HeaderMap,
+) -> Response {
+    let asks = |name, text: &str| {
+        let values = request.get_all(name).iter();
+        let mut items = values.filter_map(|value| value.to_str().ok());
+        items.any(|items| items.split(',').any(|item| item.trim().starts_with(text)))
+    };
+    let lifetime = match has_hash(name) {
+        true => "public, max-age=31536000, immutable",
+        // Browsers keep the file, but ask whether it is still current.
+        false => "no-cache",
+    };
+    let common = [
+        (header::ETAG, tag),
+        (header::CACHE_CONTROL, lifetime),
+        (header::VARY, "accept-encoding"),
+        (header::CONTENT_SECURITY_POLICY, POLICY),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+        (header::REFERRER_POLICY, "no-referrer"),
+    ];
+    if asks(header::IF_NONE_MATCH, tag) || asks(header::IF_NONE_MATCH, &format!("W/{tag}")) {
+        return (StatusCode::NOT_MODIFIED, common).into_response();
+    }
+    let kind = (header::CONTENT_TYPE, content_type(name));
+    if !gzip.is_empty() && asks(header::ACCEPT_ENCODING, "gzip") {
+        let encoding = (header::CONTENT_ENCODING, "gzip");
+        return (common, [kind, encoding], gzip).into_response();
+    }
+    (common, [kind], plain).into_response()
+}
+
+/// Whether the name has a hash of the content, as in `chunk-4YQ7KZ2M.js`.
+fn has_hash(name: &str) -> bool {
+    let stem = name.split_once('.').map_or(name, |(stem, _)| stem);
+    let hash = stem.rsplit_once('-').map_or("", |(_, hash)| hash);
+    hash.len() == HASH
+        && hash
+            .bytes()
+            .all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())
+}
+
+/// The media type of a file with this name.
+#[must_use]
+pub fn content_type(name: &str) -> &'static str {
+    match name.rsplit_once('.').map_or("", |(_, extension)| extension) {
+        "html" => "text/html; charset=utf-8",
+        "js" | "mjs" => "text/javascript; charset=utf-8",
+        "wasm" => "application/wasm",
+        "css" => "text/css; charset=utf-8",
+        "json" | "map" => "application/json",
+        "webmanifest" => "application/manifest+json",
+        "svg" => "image/svg+xml",
+        "png" => "image/png",
+        "jpg" => "image/jpeg",
+        "webp" => "image/webp",
+        "ico" => "image/x-icon",
+        "woff2" => "font/woff2",
+        "txt" => "text/plain; charset=utf-8",
+        _ => "application/octet-stream",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_names_with_a_hash_are_kept_for_long() {
+        for name in [
+            "chunk-4YQ7KZ2M.js",
+            "pictures/a-b-ABCDEFGH.png",
+            "a-22222222.js.map",
+        ] {
+            assert!(has_hash(name), "{name}");
+        }
+        for name in [
+            "index.html",
+            "sw.js",
+            "a-chapters.js",
+            "4YQ7KZ2M.js",
+            "a-4YQ7KZ2.js",
+        ] {
+            assert!(!has_hash(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_request_names_only_files_within_the_folder() {
+        assert!(is_plain_path("pictures/a-b_2.png"));
+        for name in ["../a", "a/../../b", "/etc/a", "a//b", ".git/a", "%2e%2e/a"] {
+            assert!(!is_plain_path(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_kept_page_may_reach_nodes_that_join_later() {
+        let page = answer(INDEX, (Bytes::new(), &[]), "tag", &HeaderMap::new());
+        let policy = page.headers()[header::CONTENT_SECURITY_POLICY]
+            .to_str()
+            .unwrap();
+        let rules: Vec<&str> = policy.split("; ").collect();
+        for rule in [
+            "connect-src 'self' blob: https: wss:",
+            "media-src 'self' blob: https:",
+            "script-src 'self' 'wasm-unsafe-eval'",
+        ] {
+            assert!(rules.contains(&rule), "{policy}");
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! Checks the disk and the limits of the process.
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use folkmoot_node_core::boot::Running;
+use folkmoot_wire::NodeId;
+use rustix::fs::statvfs;
+use rustix::process::{Resource, getrlimit};
+
+use super::check::Check;
+
+/// The disk is nearly full below this share of free space.
+const FREE_PERCENT_MIN: u64 = 10;
+/// The median of this many synced writes counts.
+const WRITES: usize = 5;
+/// A synced write that takes longer is slow: each commit waits for one.
+const SLOW_WRITE: Duration = Duration::from_millis(20);
+/// Fewer open files are too few for a server.
+const OPEN_FILES_MIN: u64 = 16_384;
+
+pub(super) async fn disk(running: &Running) -> [Check; 2] {
+    let data = running.data_folder().to_owned();
+    let writes = tokio::task::spawn_blocking(move || synced_write(&data)).await;
+    let writes = writes.unwrap_or_else(|error| Err(io::Error::other(error)));
+    [space(running), speed(writes)]
+}
+
+fn space(running: &Running) -> Check {
+    let data = running.data_folder();
+    let disk = match statvfs(data) {
+        Ok(disk) => disk,
+        Err(error) => return Check::unknown("disk", format!("cannot measure the disk: {error}")),
+    };
+    let gb = |blocks: u64| blocks.saturating_mul(disk.f_frsize) as f64 / 1e9;
+    let (free, size) = (gb(disk.f_bavail), gb(disk.f_blocks));
+    let finding = format!("{free:.1} of {size:.1} GB are free");
+    let next = format!("free some space in {}, or drain the node", data.display());
+    let short = running.node.cluster.view.short_of_disk();
+    if short.contains(&NodeId(running.identity.node)) {
+        let check = Check::bad("disk", finding);
+        check.so("the node's shards refuse new messages").next(next)
+    } else if disk.f_bavail < disk.f_blocks / 100 * FREE_PERCENT_MIN {
+        let check = Check::warning("disk", finding);
+        check
+            .so("below `reserve_mb`, the node's shards refuse new messages")
+            .next(next)
+    } else {
+        Check::good("disk", finding)
+    }
+}
+
+fn speed(write: io::Result<Duration>) -> Check {
+    match write {
+        Err(error) => Check::bad("disk", format!("a write to the data folder fails: {error}"))
+            .so("the node stops at its next failed write")
+            .next("sudo dmesg | tail"),
+        Ok(time) => {
+            let finding = format!("a synced write takes {:.1} ms", time.as_secs_f64() * 1e3);
+            match time > SLOW_WRITE {
+                false => Check::good("disk", finding),
+                true => Check::warning("disk", finding)
+                    .so("each message waits at least as long")
+                    .next("move the data folder to a local SSD"),
+            }
+        }
+    }
+}
+
+fn synced_write(data: &Path) -> io::Result<Duration> {
+    let path = data.join("doctor.tmp");
+    let mut file = File::create(&path)?;
+    // An open file needs no name, and so nothing stays behind.
+    let _ = fs::remove_file(&path);
+    let mut times = [Duration::ZERO; WRITES];
+    for time in &mut times {
+        let began = Instant::now();
+        file.write_all(&[0; 4_096])?;
+        file.sync_data()?;
+        *time = began.elapsed();
+    }
+    times.sort_unstable();
+    Ok(times[WRITES / 2])
+}
+
+pub(super) fn open_files() -> Check {
+    let Some(limit) = getrlimit(Resource::Nofile).current else {
+        return Check::good("files", "the node may open any number of files");
+    };
+    let finding = format!("the node may open {limit} files and connections");
+    match limit < OPEN_FILES_MIN {
+        false => Check::good("files", finding),
+        true => Check::warning("files", finding)
+            .so("each client over TCP takes one, and further clients cannot connect")
+            .next("sudo systemctl edit folkmoot, and set LimitNOFILE=1048576"),
+    }
+}

@@ -1,0 +1,121 @@
+//! Checks the names by which clients find this node, and the certificate for them.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::time::Duration;
+
+use folkmoot_cluster::environment::{Clock, SystemClock};
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::config::Config;
+use folkmoot_ops::Kind;
+use tokio::net::lookup_host;
+use tokio::time::timeout;
+
+use super::check::Check;
+
+const WAIT: Duration = Duration::from_secs(5);
+const DAY: Duration = Duration::from_secs(24 * 3_600);
+/// A certificate from a file should be renewed before this many days are left.
+const DAYS_MIN: u64 = 7;
+
+/// The host that people type, or else the one that the node advertises.
+fn public_host(running: &Running, config: &Config) -> String {
+    let url = config.optional("url").and_then(|url| url.parse().ok());
+    let host = url.and_then(|url: reqwest::Url| url.host_str().map(str::to_owned));
+    let host = host.unwrap_or_else(|| running.at.advertise.host());
+    host.trim_matches(['[', ']']).to_owned()
+}
+
+async fn addresses_of(host: &str) -> Vec<IpAddr> {
+    let found = timeout(WAIT, lookup_host((host, 0))).await;
+    let found = found.into_iter().flatten().flatten();
+    found.map(|addr| addr.ip()).collect()
+}
+
+pub(super) async fn resolve(running: &Running, config: &Config) -> Vec<Check> {
+    let mut hosts = vec![public_host(running, config), running.at.advertise.host()];
+    hosts.dedup();
+    hosts.retain(|host| host.parse::<IpAddr>().is_err());
+    let mut checks = Vec::new();
+    for host in hosts {
+        checks.push(match addresses_of(&host).await.first() {
+            Some(ip) => Check::good("names", format!("{host} leads to {ip}")),
+            None => Check::bad("names", format!("{host} has no address"))
+                .so("nobody finds this node by that name")
+                .next(format!("add an A or AAAA record for {host}")),
+        });
+    }
+    if let Some(zone) = config.optional("dns_zone") {
+        checks.push(delegation(running, zone).await);
+    }
+    checks
+}
+
+/// The resolver of this machine finds nodes under the zone only if the zone is delegated to them.
+async fn delegation(running: &Running, zone: &str) -> Check {
+    let found = addresses_of(zone).await;
+    let view = &running.node.cluster.view;
+    let placement = view.placement();
+    let mut of_nodes = placement.nodes().flat_map(|(id, _)| view.addresses(id));
+    match of_nodes.any(|addr| found.contains(&addr.ip())) {
+        true => Check::good("names", format!("{zone} leads to nodes of this cluster")),
+        false => Check::bad("names", format!("{zone} leads to no node of this cluster"))
+            .so("clients do not find their nearest node")
+            .next(format!("dig +trace {zone} NS")),
+    }
+}
+
+pub(super) async fn certificate(running: &Running, config: &Config) -> Check {
+    const NAME: &str = "certificate";
+    const REFUSED: &str = "browsers warn, and apps refuse to connect";
+    let state = running.certificate_state();
+    if running.identity.kind == Kind::Development && state.source == "self-signed" {
+        return Check::good(NAME, "self-signed, which suits a development cluster");
+    }
+    if let Some(problem) = state.problem {
+        return Check::warning(NAME, format!("the last order failed: {problem}"))
+            .so("without a valid certificate, browsers warn and apps refuse to connect")
+            .next("make port 443/tcp of the host in `url` reachable from the internet");
+    }
+    if state.source == "self-signed" {
+        let check = Check::warning(NAME, "the node has signed its certificate itself");
+        return check
+            .so(REFUSED)
+            .next("give `url` a public name and leave `acme` on, or set `certificate`");
+    }
+    let host = public_host(running, config);
+    if let Err(error) = connect_as_client(&host, running.at.listen).await {
+        let why = error.root_cause();
+        let check = Check::bad(NAME, format!("a client for {host} refuses it: {why}"));
+        let next =
+            format!("get a valid certificate for {host}, and put its whole chain into the file");
+        return check.so(REFUSED).next(next);
+    }
+    let left = state
+        .ends
+        .saturating_sub(Duration::from_millis(SystemClock.wall_ms()));
+    let days = left.as_secs() / DAY.as_secs();
+    let finding = format!("valid for {host}, for {days} more days");
+    match state.source == "file" && days < DAYS_MIN {
+        false => Check::good(NAME, finding),
+        true => Check::warning(NAME, finding)
+            .so("afterwards browsers warn, and apps refuse to connect")
+            .next("renew the file in `certificate`; the node notices it within a minute"),
+    }
+}
+
+/// Checks name, chain and validity with the roots of this machine, at the node's own socket.
+async fn connect_as_client(host: &str, mut listen: SocketAddr) -> anyhow::Result<()> {
+    if listen.ip().is_unspecified() {
+        listen.set_ip(Ipv4Addr::LOCALHOST.into());
+    }
+    let authority = match host.parse() {
+        Ok(ip) => SocketAddr::new(ip, listen.port()).to_string(),
+        Err(_) => format!("{host}:{}", listen.port()),
+    };
+    let http = reqwest::Client::builder().no_proxy().timeout(WAIT);
+    let http = http.resolve(host, listen).build()?;
+    http.get(format!("https://{authority}/livez"))
+        .send()
+        .await?;
+    Ok(())
+}

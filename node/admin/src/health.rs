@@ -1,0 +1,52 @@
+//! The health of a node and its cluster: the one source of `/readyz`, `status` and the metrics.
+
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::disk_reserve;
+
+/// What is wrong, in words.
+pub struct Health {
+    /// Why this node should receive no new clients.
+    pub unready: Vec<String>,
+    /// The nodes, regions and majorities that this node does not reach.
+    pub outage: Vec<String>,
+    /// What an operator should know, although the node is ready.
+    pub warnings: Vec<String>,
+}
+
+impl Health {
+    /// The health right now.
+    #[must_use]
+    pub fn of(running: &Running) -> Self {
+        let node = &running.node;
+        let mut unready = Vec::from_iter(running.store_failure());
+        unready.extend(node.unready());
+        let mut warnings = Vec::from_iter(node.cluster.clock_sync.warning());
+        warnings.extend(disk_reserve::warning(node));
+        warnings.extend(running.backups.warning());
+        Self {
+            unready,
+            outage: node.cluster.outage().problems(),
+            warnings,
+        }
+    }
+
+    /// Whether this node can serve clients.
+    #[must_use]
+    pub fn is_ready(&self) -> bool {
+        self.unready.is_empty()
+    }
+
+    /// Whether this node is ready and reaches all others.
+    #[must_use]
+    pub fn is_healthy(&self) -> bool {
+        self.is_ready() && self.outage.is_empty()
+    }
+
+    /// Everything that makes the cluster unhealthy.
+    #[must_use]
+    pub fn problems(&self) -> Vec<String> {
+        let unready = self.unready.iter();
+        let unready = unready.map(|reason| format!("not ready: {reason}"));
+        unready.chain(self.outage.iter().cloned()).collect()
+    }
+}

@@ -1,0 +1,121 @@
+//! The HTTP servers for clients: HTTPS on the port number of QUIC, and HTTP without TLS for this
+//! machine. Browsers refuse many functions on pages whose certificate they do not trust.
+//! [`routes`] says what both serve. Nodes of the same region connect to the HTTPS port too.
+
+mod api;
+mod api_audit;
+mod connection_gate;
+mod first_byte_timeout;
+mod http_sessions;
+mod idle_connections;
+mod media;
+mod own_export;
+mod routes;
+
+use std::io;
+use std::net::{SocketAddr, TcpListener};
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::ConnectInfo;
+use axum::middleware::AddExtension;
+use axum_server::Handle;
+use axum_server::accept::{Accept, NoDelayAcceptor};
+use folkmoot_node_core::boot::Running;
+use folkmoot_transport::tls::TlsAcceptor;
+use folkmoot_transport::{NodeAcceptor, ws};
+use folkmoot_wire::limits;
+use hyper_util::rt::TokioTimer;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpStream;
+use tokio::task::JoinHandle;
+
+use crate::admin::{self, Admin};
+use crate::app::{self, App, Pages, Reach};
+use connection_gate::ConnectionGate;
+
+/// The running HTTP servers.
+pub struct Servers(Vec<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>);
+
+/// Serves clients on the socket for HTTPS, and on the one for HTTP if there is one. Both sockets
+/// must not block.
+///
+/// # Errors
+/// When a socket or the certificate cannot be used.
+pub fn serve(
+    https: TcpListener,
+    local: Option<TcpListener>,
+    running: &Running,
+    app: Option<&Arc<App>>,
+    admin: &Arc<Admin>,
+    pages: Pages,
+) -> anyhow::Result<Servers> {
+    let routes = routes::routes(running, pages);
+    let with_app = |reach| match app {
+        Some(app) => routes.clone().merge(app::routes(app, reach, pages)),
+        None => routes.clone(),
+    };
+    let with_app = |reach| admin::beside(with_app(reach), admin);
+    let tls = TlsAcceptor::new(&running.certificate, limits::HANDSHAKE_TIME)?;
+    let tls = tls.with_challenges(running.challenge_answers());
+    let tls = NodeAcceptor::before(tls, Arc::clone(&running.tcp));
+    let mut servers = vec![spawn(https, tls, running, with_app(Reach::Anywhere))?];
+    if let Some(local) = local {
+        let plain = NoDelayAcceptor::new();
+        servers.push(spawn(local, plain, running, with_app(Reach::Loopback))?);
+    }
+    Ok(Servers(servers))
+}
+
+type Service = AddExtension<Router, ConnectInfo<SocketAddr>>;
+
+fn spawn<A>(
+    listener: TcpListener,
+    acceptor: A,
+    running: &Running,
+    routes: Router,
+) -> anyhow::Result<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>
+where
+    A: Accept<TcpStream, Service, Service = Service> + Clone + Send + Sync + 'static,
+    A::Future: Send,
+    A::Stream: AsyncRead + AsyncWrite + Unpin + Send,
+{
+    ws::keep_alive(&listener)?;
+    let handle = Handle::new();
+    let gate = ConnectionGate::before(acceptor, running.node.edge.handshakes());
+    let mut server = axum_server::from_tcp(listener)?
+        .acceptor(gate)
+        .handle(handle.clone());
+    server
+        .http_builder()
+        .http1()
+        .timer(TokioTimer::new())
+        .header_read_timeout(limits::HTTP_IDLE);
+    let service = routes.into_make_service_with_connect_info::<SocketAddr>();
+    Ok((handle, tokio::spawn(server.serve(service))))
+}
+
+impl Servers {
+    /// Serves further routes without TLS, with the same limits for connections.
+    ///
+    /// # Errors
+    /// When the socket cannot be used.
+    pub fn add_plain(
+        &mut self,
+        listener: TcpListener,
+        running: &Running,
+        routes: Router,
+    ) -> anyhow::Result<()> {
+        self.0
+            .push(spawn(listener, NoDelayAcceptor::new(), running, routes)?);
+        Ok(())
+    }
+
+    /// Stops the servers. Drain the sessions first.
+    pub async fn stop(self) {
+        for (handle, task) in self.0 {
+            handle.shutdown();
+            let _ = task.await;
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! Identifies the applications that use the HTTP API, by their key in the header of a request.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::{Extension, Query, Request, State};
+use axum::http::header;
+use axum::http::request::Parts;
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use folkmoot_api::{Application, Failure, PersonExports, Scope};
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::node::Node;
+use folkmoot_ports::call_log::CallLog;
+use folkmoot_ports::{ClusterPort, MediaService};
+use folkmoot_wire::{Code, GroupId};
+use serde::Deserialize;
+
+use super::api_audit::{self, Watcher};
+use crate::api_keys;
+
+/// The node, and the issuer of the client tokens.
+type Gate = (Arc<Node>, String);
+
+pub(super) fn routes(running: &Running) -> Router {
+    let node = Arc::clone(&running.node);
+    let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
+    let media = node.media.as_ref();
+    let media = media.map(|(media, _)| Arc::clone(media) as Arc<dyn MediaService>);
+    let watcher = Arc::new(Watcher {
+        node: Arc::clone(&node),
+        audit: Arc::clone(&running.audit),
+        proxies: running.proxies.clone(),
+    });
+    let watch = |routes: Router| routes.route_layer(from_fn_with_state(watcher, api_audit::watch));
+    let search = (node.search.as_ref()).map(|search| Arc::clone(&search.service));
+    let commands = Arc::clone(&running.commands);
+    let routes = folkmoot_api::routes(cluster_port, media, search, commands, watch);
+    let noted = (Arc::clone(&node), Arc::clone(&running.key_calls));
+    let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
+    let operations = routes.operations;
+    operations
+        .route_layer(Extension(
+            Arc::clone(&running.packs) as Arc<dyn PersonExports>
+        ))
+        .route_layer(from_fn_with_state(noted, note_call))
+        .route_layer(from_fn_with_state(gate, identify))
+        .merge(routes.documentation)
+        .merge(routes.webhooks)
+        .fallback(folkmoot_api::unknown_path)
+}
+
+async fn identify(State(gate): State<Arc<Gate>>, request: Request, next: Next) -> Response {
+    let (mut parts, body) = request.into_parts();
+    let mut variables = api_audit::variables(&mut parts).await.into_iter();
+    let group = variables.find(|(name, _)| name == "group");
+    let group = group.map(|(_, group)| group);
+    let group = group.or_else(|| searched_group(&parts));
+    let group = group.and_then(|group| group.parse().ok());
+    match application(&gate, &parts, group) {
+        Ok(application) => {
+            parts.extensions.insert(application);
+            next.run(Request::from_parts(parts, body)).await
+        }
+        Err(failure) => failure.into_response(),
+    }
+}
+
+/// A search names its group in the query.
+fn searched_group(request: &Parts) -> Option<String> {
+    #[derive(Deserialize)]
+    struct Searched {
+        group: String,
+    }
+    let query = Query::<Searched>::try_from_uri(&request.uri).ok();
+    let query = query.filter(|_| request.uri.path() == "/v1/search")?;
+    Some(query.0.group)
+}
+
+/// Remembers how the last call with each key has ended. Answers such as 404 are no failure of a key.
+async fn note_call(
+    State((node, calls)): State<(Arc<Node>, Arc<CallLog<String>>)>,
+    Extension(application): Extension<Application>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let response = next.run(request).await;
+    let status = response.status();
+    let has_failed = matches!(status.as_u16(), 403 | 429 | 500..);
+    let error = has_failed.then(|| format!("a request was answered with {status}"));
+    let now_ms = node.cluster.stamps.wall_ms();
+    calls.note(application.name, now_ms, error.as_deref());
+    response
+}
+
+/// `group`: the group that the request names.
+fn application(
+    (node, realm): &Gate,
+    request: &Parts,
+    group: Option<GroupId>,
+) -> Result<Application, Failure> {
+    let query = request.uri.query().unwrap_or_default();
+    if query.contains(api_keys::PREFIX) {
+        let message = "the key is in the URL, where proxies and logs keep it: revoke it, create a \
+                       new one, and send it in the header `Authorization: Bearer fmk_…`";
+        return Err(Failure::new(Code::TokenMalformed, message));
+    }
+    let given = request.headers.get(header::AUTHORIZATION);
+    let given = given.and_then(|header| header.to_str().ok());
+    let (scheme, secret) = given
+        .unwrap_or_default()
+        .split_once(' ')
+        .unwrap_or_default();
+    if !scheme.eq_ignore_ascii_case("bearer") {
+        let message = "the key is missing: create one with `folkmoot key create`, and send it in \
+                       the header `Authorization: Bearer fmk_…`";
+        return Err(Failure::new(Code::TokenMissing, message));
+    }
+    let placement = node.cluster.view.placement();
+    let now_ms = node.cluster.stamps.wall_ms();
+    let key = api_keys::valid(placement.state(), secret.trim(), now_ms);
+    let key = key.map_err(|fault| Failure::new(fault.code, fault.detail))?;
+    if key.scopes.is_empty() {
+        let message = "this key has a role for the admin API, below /admin/v1: this API needs a key with scopes";
+        return Err(Failure::new(Code::Forbidden, message));
+    }
+    let is_named = group.is_some_and(|group| key.groups.contains(&group.to_bytes()));
+    if !key.groups.is_empty() && !is_named {
+        let message = "this key works only in the groups that it names: see `folkmoot key ls`";
+        return Err(Failure::new(Code::Forbidden, message));
+    }
+    Ok(Application {
+        name: key.name.clone(),
+        scopes: key
+            .scopes
+            .iter()
+            .filter_map(|one| Scope::named(one))
+            .collect(),
+        realm: realm.clone(),
+    })
+}

@@ -1,0 +1,206 @@
+//! Writes what applications change into the audit log, and counts what they read. Messages, edits,
+//! reactions and files get no entry: the log of their group names the key.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use axum::body::{Body, to_bytes};
+use axum::extract::{ConnectInfo, FromRequestParts, MatchedPath, RawPathParams, Request, State};
+use axum::http::request::Parts;
+use axum::http::{Method, header};
+use axum::middleware::Next;
+use axum::response::Response;
+use folkmoot_api::{Application, Failure, REQUEST_MAX};
+use folkmoot_node_core::audit::{AuditLog, Entry, HIDDEN, Way};
+use folkmoot_node_core::node::Node;
+use folkmoot_outgoing::Networks;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::{Code, UserId};
+use serde_json::Value;
+
+use crate::app::accounts::behind_proxies;
+
+/// The method and the path after `/v1/` of each change, and its action. Empty: it gets no entry. A
+/// change that is missing here gets an entry with its method and path.
+const ACTIONS: &[(&str, &str)] = &[
+    ("POST users", "person.create"),
+    ("GET users/{user}/export", "person.export"),
+    ("HEAD users/{user}/export", "person.export"),
+    ("PATCH users/{user}", "person.change"),
+    ("DELETE users/{user}/sessions", "person.sign_out"),
+    ("PUT users/{user}/picture", "person.set_picture"),
+    ("DELETE users/{user}/picture", "person.remove_picture"),
+    ("POST groups", "group.create"),
+    ("PATCH groups/{group}", "group.change"),
+    ("DELETE groups/{group}", "group.dissolve"),
+    ("POST groups/{group}/members", "member.add"),
+    ("PATCH groups/{group}/members/{user}", "member.change"),
+    ("DELETE groups/{group}/members/{user}", "member.remove"),
+    ("PUT groups/{group}/members/{user}/mute", "member.mute"),
+    ("DELETE groups/{group}/members/{user}/mute", "member.unmute"),
+    ("PUT groups/{group}/bans/{user}", "member.ban"),
+    ("DELETE groups/{group}/bans/{user}", "member.unban"),
+    ("POST bots", "bot.set"),
+    ("DELETE bots/{bot}", "bot.remove"),
+    ("PUT groups/{group}/bots/{bot}", "group.add_bot"),
+    ("DELETE groups/{group}/bots/{bot}", "group.remove_bot"),
+    ("POST groups/{group}/webhooks", "group.add_webhook"),
+    (
+        "DELETE groups/{group}/webhooks/{webhook}",
+        "group.remove_webhook",
+    ),
+    ("DELETE groups/{group}/messages/{seq}", "message.recall"),
+    ("POST groups/{group}/messages", ""),
+    ("PATCH groups/{group}/messages/{seq}", ""),
+    ("PUT groups/{group}/messages/{seq}/reactions/{emoji}", ""),
+    ("DELETE groups/{group}/messages/{seq}/reactions/{emoji}", ""),
+    ("POST groups/{group}/files", ""),
+];
+/// The reads that are counted.
+const READS: [&str; 2] = ["groups/{group}/messages", "groups/{group}/files/{file}"];
+/// The fields whose text stays in the log. Other texts may contain the names of people.
+const KEPT: [&str; 4] = ["role", "region", "url", "id"];
+
+pub(super) struct Watcher {
+    pub(super) node: Arc<Node>,
+    pub(super) audit: Arc<AuditLog>,
+    pub(super) proxies: Networks,
+}
+
+pub(super) async fn watch(
+    State(watcher): State<Arc<Watcher>>,
+    request: Request,
+    next: Next,
+) -> Result<Response, Failure> {
+    let (mut parts, body) = request.into_parts();
+    let application = parts.extensions.get::<Application>();
+    let application = application.ok_or(Code::Internal)?.clone();
+    let path = parts.extensions.get::<MatchedPath>();
+    let path = path.map_or("", MatchedPath::as_str);
+    let path = path.trim_start_matches("/v1/").to_owned();
+    let variables = variables(&mut parts).await;
+    if parts.method.is_safe() && path != "users/{user}/export" {
+        let response = next.run(Request::from_parts(parts, body)).await;
+        if let Some((_, group)) = variables.first()
+            && READS.contains(&path.as_str())
+            && response.status().is_success()
+        {
+            watcher.audit.count_read(&application.name, group);
+        } else if path == "search" && response.status().is_success() {
+            watcher.audit.count_read(&application.name, "search");
+        }
+        return Ok(response);
+    }
+    let Some(action) = action(&parts.method, &path) else {
+        return Ok(next.run(Request::from_parts(parts, body)).await);
+    };
+    let (body, new) = values(&parts, body).await?;
+    let peer = parts.extensions.get::<ConnectInfo<SocketAddr>>();
+    let address =
+        peer.and_then(|peer| behind_proxies(&watcher.proxies, peer.0.ip(), &parts.headers));
+    let mut target = Vec::new();
+    for (name, value) in variables {
+        let user = match value.strip_prefix("sub:").filter(|_| name == "user") {
+            Some(sub) => watcher.user(&application, sub).await,
+            None => None,
+        };
+        target.push(user.unwrap_or(value));
+    }
+    let entry = Entry {
+        key: Some(application.name),
+        new,
+        ..Entry::new(Way::Application, &action)
+    };
+    let entry = entry.from(address).target(target.join(" "));
+    let run = next.run(Request::from_parts(parts, body));
+    // A task of its own finishes the action and writes its result, also if the caller hangs up.
+    let action = tokio::spawn(async move { watcher.act(entry, run).await });
+    action.await.map_err(|_| Code::Internal)?
+}
+
+impl Watcher {
+    async fn user(&self, application: &Application, sub: &str) -> Option<String> {
+        let cluster_port = &self.node.cluster.cluster_port;
+        let found = cluster_port.find_user(&application.realm, sub).await;
+        Some(found.ok()??.to_string())
+    }
+
+    async fn act(
+        &self,
+        entry: Entry,
+        run: impl Future<Output = Response>,
+    ) -> Result<Response, Failure> {
+        let mut entry = self.audit.begin(entry).await?;
+        let (parts, body) = run.await.into_parts();
+        if parts.headers.contains_key(header::CONTENT_DISPOSITION) {
+            self.audit
+                .finish(entry.answered(parts.status, String::new()))
+                .await;
+            return Ok(Response::from_parts(parts, body));
+        }
+        // The other answers are small, and already in memory.
+        let body = to_bytes(body, usize::MAX).await.unwrap_or_default();
+        let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
+        if let Some(id) = answer["id"].as_str().filter(|_| entry.target.is_empty()) {
+            id.clone_into(&mut entry.target);
+        }
+        // The message may contain the name of a person.
+        let error = answer["error"]["name"].as_str().unwrap_or_default();
+        let entry = entry.answered(parts.status, error.to_owned());
+        self.audit.finish(entry).await;
+        Ok(Response::from_parts(parts, body.into()))
+    }
+}
+
+/// The variable parts of the path, with their names.
+pub(super) async fn variables(parts: &mut Parts) -> Vec<(String, String)> {
+    let Ok(variables) = RawPathParams::from_request_parts(parts, &()).await else {
+        return Vec::new();
+    };
+    let owned = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
+    variables.iter().map(owned).collect()
+}
+
+fn action(method: &Method, path: &str) -> Option<String> {
+    let request = format!("{method} {path}");
+    match ACTIONS.iter().find(|(known, _)| *known == request) {
+        Some((_, "")) => None,
+        Some((_, action)) => Some((*action).to_owned()),
+        None => Some(request),
+    }
+}
+
+/// The body again, and its JSON without texts.
+async fn values(parts: &Parts, body: Body) -> Result<(Body, Value), Failure> {
+    let kind = parts.headers.get(header::CONTENT_TYPE);
+    let kind = kind.and_then(|kind| kind.to_str().ok()).unwrap_or_default();
+    if !kind.to_lowercase().contains("json") {
+        return Ok((body, Value::Null));
+    }
+    let body = to_bytes(body, REQUEST_MAX).await.map_err(|_| {
+        let message = format!("the body must be complete, and have at most {REQUEST_MAX} bytes");
+        Failure::new(Code::TooLarge, message)
+    })?;
+    let mut values = serde_json::from_slice(&body).unwrap_or_default();
+    hide_texts(&mut values);
+    Ok((body.into(), values))
+}
+
+fn hide_texts(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            for (name, value) in fields {
+                if name == "data" {
+                    *value = HIDDEN.into();
+                } else if !KEPT.contains(&name.as_str()) {
+                    hide_texts(value);
+                }
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(hide_texts),
+        Value::String(text) if text.parse::<UserId>().is_err() => {
+            HIDDEN.clone_into(text);
+        }
+        _ => {}
+    }
+}

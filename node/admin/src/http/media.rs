@@ -1,0 +1,116 @@
+//! Identifies the users of the media service: by their client token, or by a key in the address of
+//! a file. Browsers load pictures and videos without a token.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::{Extension, Request, State};
+use axum::http::request::Parts;
+use axum::http::{Method, header};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::post;
+use folkmoot_media::{Media, Refusal};
+use folkmoot_node_core::address_secrets::KEY_MS;
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::node::Node;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::{Code, Fault, UserId};
+
+use super::own_export;
+
+/// Length of the proof in a key, in hexadecimal digits.
+const PROOF: usize = 32;
+
+/// The routes of the media service, if this node has one.
+pub(super) fn routes(running: &Running) -> Router {
+    let node = &running.node;
+    let Some((media, _)) = &node.media else {
+        return Router::new();
+    };
+    let routes = media
+        .routes()
+        .merge(
+            Router::new()
+                .route("/key", post(new_key))
+                .with_state(Arc::clone(node)),
+        )
+        .merge(own_export::routes(running))
+        .layer(from_fn_with_state(Arc::clone(node), identify))
+        .layer(from_fn_with_state(Arc::clone(media), Media::any_origin));
+    Router::new().nest("/v1/media", routes)
+}
+
+async fn identify(State(node): State<Arc<Node>>, request: Request, next: Next) -> Response {
+    let (mut parts, body) = request.into_parts();
+    match user_of(&node, &parts).await {
+        Ok(user) => {
+            parts.extensions.insert(user);
+            next.run(Request::from_parts(parts, body)).await
+        }
+        Err(fault) => Refusal(fault).into_response(),
+    }
+}
+
+async fn user_of(node: &Node, request: &Parts) -> Result<UserId, Fault> {
+    let header = request.headers.get(header::AUTHORIZATION);
+    if let Some(header) = header {
+        // Routes that refuse keys rely on this: with any such header, only the token counts.
+        let header = header.to_str().unwrap_or_default();
+        let (scheme, token) = header.split_once(' ').unwrap_or_default();
+        return match scheme.eq_ignore_ascii_case("bearer") {
+            true => node.edge.authenticate(token.trim()).await,
+            false => Err(Code::TokenMissing.into()),
+        };
+    }
+    let reads = matches!(request.method, Method::GET | Method::HEAD);
+    let query = request.uri.query().unwrap_or_default();
+    let key = query.split('&').find_map(|pair| pair.strip_prefix("key="));
+    match key {
+        Some(key) if reads => {
+            let (user, issued_ms) = check_key(node, key)?;
+            node.edge.check_access(user, issued_ms).await?;
+            Ok(user)
+        }
+        _ => Err(Code::TokenMissing.into()),
+    }
+}
+
+fn proof(secret: &[u8; 32], user: &str, until: &str) -> String {
+    let hash = blake3::keyed_hash(secret, format!("{user} {until}").as_bytes());
+    hash.to_hex()[..PROOF].to_owned()
+}
+
+/// Makes a key with which browsers can read files as this user.
+async fn new_key(
+    State(node): State<Arc<Node>>,
+    Extension(user): Extension<UserId>,
+) -> Result<String, Refusal> {
+    let user = user.to_string();
+    let until = (node.cluster.cluster_port.wall_ms() + KEY_MS).to_string();
+    let (_, secrets) = node.media.as_ref().ok_or(Fault::from(Code::Unavailable))?;
+    let proof = proof(secrets.signing(), &user, &until);
+    Ok(format!("{user}.{until}.{proof}"))
+}
+
+/// Returns the user of a key, and when a node issued it.
+fn check_key(node: &Node, key: &str) -> Result<(UserId, u64), Fault> {
+    let mut parts = key.split('.');
+    let (Some(user), Some(until), Some(given), None) =
+        (parts.next(), parts.next(), parts.next(), parts.next())
+    else {
+        return Err(Fault::new(Code::TokenMalformed, "key"));
+    };
+    let (_, secrets) = node.media.as_ref().ok_or(Code::Unavailable)?;
+    let now = node.cluster.cluster_port.wall_ms();
+    // Comparing the hashes takes the same time for every wrong proof.
+    let given = blake3::hash(given.as_bytes());
+    let fits = |secret| given == blake3::hash(proof(secret, user, until).as_bytes());
+    if !secrets.accepted(now).any(fits) {
+        return Err(Fault::new(Code::TokenSignature, "key"));
+    }
+    let until = until.parse::<u64>().ok().filter(|until| *until > now);
+    let issued_ms = until.ok_or(Code::TokenExpired)?.saturating_sub(KEY_MS);
+    let malformed = |_| Fault::new(Code::TokenMalformed, "key");
+    Ok((user.parse().map_err(malformed)?, issued_ms))
+}

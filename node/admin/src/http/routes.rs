@@ -1,0 +1,108 @@
+//! What a node serves to clients over HTTP.
+
+use std::future::ready;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use axum::extract::ws::WebSocketUpgrade;
+use axum::extract::{ConnectInfo, State};
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{any, get};
+use axum::{Json, Router};
+use folkmoot_cluster::environment::{Random, SystemRandom};
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::node::Node;
+use folkmoot_steering::Steering;
+use folkmoot_transport::{WsOptions, ws};
+use folkmoot_wire::version;
+use serde_json::json;
+
+use super::{api, http_sessions, media};
+use crate::app::{Pages, console_routes};
+
+/// Most edges in an answer.
+const EDGES_MAX: usize = 100;
+
+/// The routes for clients. To serve more, merge another router here.
+pub(super) fn routes(running: &Running, pages: Pages) -> Router {
+    Router::new()
+        .merge(sessions(running))
+        .merge(http_sessions::routes(Arc::clone(&running.node)))
+        .merge(media::routes(running))
+        .merge(joining(running))
+        .merge(console_routes(running.web_files.as_deref(), pages))
+        .merge(api::routes(running))
+}
+
+/// Nothing without a `join_secret`.
+fn joining(running: &Running) -> Router {
+    match (running.join_secret.clone(), running.ca_fingerprint()) {
+        (Some(secret), Ok(ca)) => secret.routes(Arc::clone(&running.node), ca),
+        _ => Router::new(),
+    }
+}
+
+/// The WebSocket, the list of edges and the health checks.
+fn sessions(running: &Running) -> Router {
+    // All connections share these options, because each set of options counts its
+    // connections.
+    let options = WsOptions::default();
+    let websocket = move |State(node): State<Arc<Node>>,
+                          ConnectInfo(remote): ConnectInfo<SocketAddr>,
+                          upgrade: WebSocketUpgrade| {
+        ready(websocket(node, remote, upgrade, options.clone()))
+    };
+    let steering = Arc::clone(&running.steering);
+    let edges = move |ConnectInfo(remote)| ready(edges(&steering, remote));
+    Router::new()
+        .route(version::WS_PATH, any(websocket))
+        .route("/v1/edges", get(edges))
+        .route("/livez", get(|| async { "ok" }))
+        .route("/readyz", get(readiness))
+        .with_state(Arc::clone(&running.node))
+}
+
+fn websocket(
+    node: Arc<Node>,
+    remote: SocketAddr,
+    upgrade: WebSocketUpgrade,
+    options: WsOptions,
+) -> Response {
+    ws::configure(upgrade, &options).on_upgrade(move |socket| async move {
+        node.edge.serve(ws::accept(socket, remote, &options));
+    })
+}
+
+/// For load balancers and container engines. Only the admin API gives the reasons.
+async fn readiness(State(node): State<Arc<Node>>) -> impl IntoResponse {
+    match node.unready().is_empty() {
+        true => (StatusCode::OK, "ready"),
+        false => (StatusCode::SERVICE_UNAVAILABLE, "not ready"),
+    }
+}
+
+/// The edges for a client, the best one first. Web pages of every origin may read the list.
+fn edges(steering: &Steering, client: SocketAddr) -> impl IntoResponse + use<> {
+    let chosen = steering.choose(client.ip(), None, EDGES_MAX, SystemRandom.number());
+    let edges: Vec<_> = chosen
+        .iter()
+        .map(|(edge, host, choice)| {
+            json!({
+                "node": edge.node.0,
+                "region": host.region,
+                "address": host.address(),
+                "name": host.name,
+                "port": host.port,
+                "carriers": ["quic", "websocket", "webtransport", "http"],
+                "round_trip_ms": choice.ms.map(f64::round),
+                "chosen_by": choice.reason.name(),
+            })
+        })
+        .collect();
+    let any_origin = [
+        (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
+        (header::CACHE_CONTROL, "no-store"),
+    ];
+    (any_origin, Json(json!({ "edges": edges })))
+}

@@ -1,0 +1,15 @@
+//! What a node answers over HTTP.
+//!
+//! [`http`] serves the clients' port, with the chat app of [`app`]. [`admin`] is the API of the commands
+//! and the console; the other modules gather what it reports.
+
+pub mod access;
+pub mod admin;
+pub mod api_keys;
+pub mod app;
+mod doctor;
+mod expired_report;
+pub mod health;
+pub mod http;
+pub mod metrics;
+pub mod report;

@@ -1,0 +1,288 @@
+//! The audit log: who did what, through which key. Each region has a record for it.
+//!
+//! A node writes an entry before an action and another one after it. While the record cannot take
+//! them, as during an outage or an upgrade, they wait on the node's disk. Operators can then still
+//! repair the cluster, and nothing happens without a trace.
+
+mod backlog;
+mod entry;
+mod search;
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ops::audit_export;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::entry::SALT_LEN;
+use folkmoot_wire::proto::{Append, Kind, command};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
+use parking_lot::Mutex;
+use serde_json::{Map, Value};
+use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep, timeout};
+
+use backlog::Backlog;
+pub use entry::{Entry, Notes, Outcome, Way};
+pub use entry::{HIDDEN, without_secrets};
+pub use search::Filter;
+
+/// How long an action waits for the record, before its entry goes to the disk.
+const COMMIT_WAIT: Duration = Duration::from_secs(2);
+/// The mean pause after a failed attempt to hand over a waiting entry.
+const RETRY_MS: u64 = 1_000;
+const HOUR: Duration = Duration::from_secs(3600);
+/// Most pairs of key and group whose reads a node counts in an hour. It adds further reads to `others`.
+const COUNTED_MAX: usize = 10_000;
+/// Most groups in one entry about reads.
+const GROUPS_IN_ENTRY: usize = 150;
+/// A person who continues to read the same group gets a new entry after this time.
+const SAME_READ: Duration = Duration::from_secs(600);
+
+/// Writes and reads the audit log.
+pub struct AuditLog {
+    cluster_port: Arc<dyn ClusterPort>,
+    backlog: Arc<Backlog>,
+    has_backlog: Notify,
+    /// The reads of applications in this hour, by key and group.
+    reads: Mutex<BTreeMap<(String, String), u64>>,
+    /// When each recent read of a person got its entry.
+    recent_reads: Mutex<BTreeMap<[u8; 32], Instant>>,
+}
+
+impl AuditLog {
+    /// The log of the node with this data folder. The node must also [`run`](Self::run) it.
+    #[must_use]
+    pub fn open(cluster_port: Arc<dyn ClusterPort>, data: &Path) -> Self {
+        Self {
+            cluster_port,
+            backlog: Arc::new(Backlog::open(data)),
+            has_backlog: Notify::new(),
+            reads: Mutex::default(),
+            recent_reads: Mutex::default(),
+        }
+    }
+
+    /// Leaves an entry in the data folder of a node that does not run. It hands it over when it starts.
+    pub fn leave(data: &Path, entry: Entry) -> anyhow::Result<()> {
+        Backlog::open(data).push(&entry.cleaned())
+    }
+
+    /// Number of entries that wait on this node's disk.
+    #[must_use]
+    pub fn waiting(&self) -> usize {
+        self.backlog.count()
+    }
+
+    /// Writes a single entry that already has its result.
+    ///
+    /// # Errors
+    /// `unavailable` when neither the record nor the disk takes it.
+    pub async fn record(&self, entry: Entry) -> Result<(), Fault> {
+        self.write(self.identified(entry)).await
+    }
+
+    /// Writes the entry before an action. Pass the returned entry, with the result, to
+    /// [`finish`](Self::finish).
+    ///
+    /// # Errors
+    /// As [`record`](Self::record). The action must not happen then.
+    pub async fn begin(&self, entry: Entry) -> Result<Entry, Fault> {
+        let entry = Entry {
+            result: Outcome::Unknown,
+            ..self.identified(entry)
+        };
+        match self.write(entry.clone()).await {
+            // Somebody must be able to repair a node with a full disk. Its log has the entry.
+            Err(fault) if entry.way != Way::Machine => Err(fault),
+            _ => Ok(entry),
+        }
+    }
+
+    /// Writes the entry after an action.
+    pub async fn finish(&self, entry: Entry) {
+        // The node's log then has the result, and the audit log says that it is unknown.
+        let _ = self.write(entry).await;
+    }
+
+    /// Whether an equal read has got an entry in the last minutes. Commands that follow a group ask
+    /// several times a second.
+    pub fn is_recent_read(&self, entry: &Entry) -> bool {
+        let recent = self.recent_reads.lock();
+        let written = recent.get(&read_id(entry));
+        written.is_some_and(|written| written.elapsed() < SAME_READ)
+    }
+
+    /// Remembers that a read has succeeded and got its entries.
+    pub fn remember_read(&self, entry: &Entry) {
+        let mut recent = self.recent_reads.lock();
+        recent.retain(|_, written| written.elapsed() < SAME_READ);
+        if recent.len() < COUNTED_MAX {
+            recent.insert(read_id(entry), Instant::now());
+        }
+    }
+
+    /// Counts that the key of an application has read messages or files of a group.
+    pub fn count_read(&self, key: &str, group: &str) {
+        let mut reads = self.reads.lock();
+        let mut pair = (key.to_owned(), group.to_owned());
+        if reads.len() >= COUNTED_MAX && !reads.contains_key(&pair) {
+            "others".clone_into(&mut pair.1);
+        }
+        *reads.entry(pair).or_default() += 1;
+    }
+
+    /// Writes the counted reads. Also call this before the node stops.
+    pub async fn write_reads(&self) {
+        let reads: Vec<_> = std::mem::take(&mut *self.reads.lock())
+            .into_iter()
+            .collect();
+        let mut entries = Vec::new();
+        for of_key in reads.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
+            for part in of_key.chunks(GROUPS_IN_ENTRY) {
+                let mut counts = Map::new();
+                let mut entry = Entry::new(Way::Application, "group.read");
+                for ((key, group), count) in part {
+                    counts.insert(group.clone(), Value::from(*count));
+                    entry.key = Some(key.clone());
+                }
+                entry.new = counts.into();
+                entries.push(entry);
+            }
+        }
+        for entry in entries {
+            // The node's log has an entry that nothing else takes.
+            let _ = self.record(entry).await;
+        }
+    }
+
+    /// Hands over the waiting entries, writes the reads each hour, and logs the newest hash each day.
+    /// Runs until it is dropped.
+    pub async fn run(self: Arc<Self>) {
+        let hourly = async {
+            for hour in (0..24).cycle() {
+                sleep(HOUR).await;
+                self.write_reads().await;
+                if hour == 0 {
+                    self.log_hash().await;
+                }
+            }
+        };
+        tokio::join!(self.hand_over(), hourly);
+    }
+
+    async fn hand_over(&self) {
+        loop {
+            let backlog = Arc::clone(&self.backlog);
+            let Ok(Some((number, entry))) = spawn_blocking(move || backlog.oldest()).await else {
+                self.has_backlog.notified().await;
+                continue;
+            };
+            if let Err(fault) = self.commit(&entry).await {
+                tracing::debug!(%fault, waiting = self.waiting(), "entries of the audit log still wait");
+                let mut random = [0; 8];
+                self.cluster_port.random(&mut random);
+                let pause = RETRY_MS / 2 + u64::from_be_bytes(random) % RETRY_MS;
+                sleep(Duration::from_millis(pause)).await;
+                continue;
+            }
+            let backlog = Arc::clone(&self.backlog);
+            // The task fails only while the runtime ends.
+            let _ = spawn_blocking(move || backlog.remove(number)).await;
+        }
+    }
+
+    async fn log_hash(&self) {
+        let Ok(record) = self.own_record() else {
+            return;
+        };
+        if let Ok(Some(head)) = self.cluster_port.head(record).await {
+            let (region, hash) = (self.cluster_port.region(), hex::encode(&head.chain));
+            tracing::info!(
+                region,
+                seq = head.seq,
+                hash,
+                "the newest hash of the audit log: keep it elsewhere for `folkmoot audit verify --hash`"
+            );
+        }
+    }
+
+    fn identified(&self, entry: Entry) -> Entry {
+        let mut id = [0; 8];
+        self.cluster_port.random(&mut id);
+        Entry {
+            id: hex::encode(id),
+            time_ms: self.cluster_port.wall_ms(),
+            region: self.cluster_port.region(),
+            node: self.cluster_port.node().0,
+            ..entry
+        }
+    }
+
+    async fn write(&self, entry: Entry) -> Result<(), Fault> {
+        let entry = entry.cleaned();
+        // An entry must not overtake those that wait.
+        if self.waiting() == 0 {
+            let committed = timeout(COMMIT_WAIT, self.commit(&entry)).await;
+            let Err(fault) = committed.unwrap_or_else(|_| Err(Code::Deadline.into())) else {
+                return Ok(());
+            };
+            tracing::info!(%fault, "the audit log does not take entries now: they wait on this node's disk");
+        }
+        let (backlog, waiting) = (Arc::clone(&self.backlog), entry.clone());
+        let pushed = spawn_blocking(move || backlog.push(&waiting)).await;
+        self.has_backlog.notify_one();
+        let Err(error) = pushed.unwrap_or_else(|error| Err(error.into())) else {
+            return Ok(());
+        };
+        let entry = serde_json::to_string(&entry).unwrap_or_default();
+        tracing::error!(entry, "cannot write to the audit log: {error:#}");
+        let detail = "the node cannot write to the audit log, so it refuses the action: see the node's log, or use another node";
+        Err(Fault::new(Code::Unavailable, detail))
+    }
+
+    async fn commit(&self, entry: &Entry) -> Result<(), Fault> {
+        let json = serde_json::to_string(entry);
+        let json = json.map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
+        let (hlc, node) = (self.cluster_port.stamp()?, self.cluster_port.node());
+        // Every attempt has the same id, unless the record would refuse its time.
+        let earliest = hlc.millis().saturating_sub(limits::DEDUP_WINDOW_MS / 2);
+        let time_ms = entry
+            .time_ms
+            .clamp(earliest, hlc.millis() + limits::CLOCK_OFF_MS);
+        let mut unique = [0; 8];
+        unique.copy_from_slice(&blake3::hash(json.as_bytes()).as_bytes()[..8]);
+        let id = ClientMsgId::new(Hlc::from_parts(time_ms, 0), u64::from_be_bytes(unique));
+        let mut salt = [0; SALT_LEN];
+        self.cluster_port.random(&mut salt);
+        let append = Append {
+            id: MessageId { hlc, node }.to_bytes(),
+            client_msg_id: id.to_bytes(),
+            kind: Kind::Notice as i32,
+            salt: Bytes::copy_from_slice(&salt),
+            body: audit_export::body(json),
+            ..Append::default()
+        };
+        let (record, op) = (self.own_record()?, command::Op::AppendRecord(append));
+        self.cluster_port.propose(record, op).await.map(drop)
+    }
+
+    fn own_record(&self) -> Result<GroupId, Fault> {
+        let placement = self.cluster_port.placement();
+        let region = placement.region_id(&self.cluster_port.region());
+        Ok(GroupId::audit_log(region.ok_or(Code::Unavailable)?))
+    }
+}
+
+fn read_id(entry: &Entry) -> [u8; 32] {
+    let caller = (&entry.person, &entry.key, entry.address);
+    let read = format!(
+        "{:?}",
+        (caller, &entry.action, &entry.target, &entry.reason)
+    );
+    *blake3::hash(read.as_bytes()).as_bytes()
+}

@@ -1,0 +1,291 @@
+//! Lists the actions in the audit logs of all regions, the newest first.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ops::audit_export;
+use folkmoot_ports::LogRange;
+use folkmoot_wire::proto::LogSlice;
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, limits};
+use futures_util::future::join_all;
+use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
+
+use super::AuditLog;
+use super::entry::{Entry, Outcome};
+
+/// How long a page waits for a region.
+const REGION_WAIT: Duration = Duration::from_secs(3);
+/// The number that stands for this node's waiting entries among those of the regions.
+const BACKLOG: u16 = 0;
+const LIMIT: usize = 50;
+
+/// Selects actions. Empty fields select all.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub struct Filter {
+    pub person: String,
+    pub key: String,
+    /// The beginning of the action's name.
+    action: String,
+    target: String,
+    since_ms: u64,
+    until_ms: u64,
+    limit: usize,
+    /// `next` of the previous page.
+    from: String,
+}
+
+impl Filter {
+    fn selects(&self, entry: &Entry) -> bool {
+        let is = |wanted: &str, value: Option<&str>| wanted.is_empty() || value == Some(wanted);
+        let is_target = self.target.is_empty()
+            || entry.target.split(' ').any(|part| part == self.target)
+            || entry.target == self.target
+            || entry.new.get(&self.target).is_some();
+        is(&self.person, entry.person.as_deref())
+            && is(&self.key, entry.key.as_deref())
+            && is_target
+            && entry.action.starts_with(&self.action)
+            && entry.time_ms >= self.since_ms
+            && (self.until_ms == 0 || entry.time_ms < self.until_ms)
+    }
+}
+
+/// An action, with its place in the record of its region.
+#[derive(Debug, Serialize)]
+pub struct Action {
+    /// `None`: the entry waits on this node's disk.
+    seq: Option<u64>,
+    #[serde(flatten)]
+    pub entry: Entry,
+}
+
+#[derive(Debug, Default, Serialize)]
+pub struct Page {
+    pub entries: Vec<Action>,
+    /// Where the next page begins. Empty: this is the last one.
+    next: String,
+    /// The regions whose actions are missing from here on.
+    unreachable: Vec<String>,
+}
+
+/// A part of one region's record, or of the backlog.
+#[derive(Debug, Default)]
+struct Source {
+    /// The newest entry first.
+    entries: VecDeque<(u64, Entry)>,
+    /// The place of the oldest entry that was read, if earlier ones matter.
+    earlier: Option<u64>,
+    /// The actions whose result comes after this part.
+    finished: BTreeSet<String>,
+}
+
+impl AuditLog {
+    /// Reads a page. It is short if few of the entries that it has looked at match.
+    pub async fn search(&self, filter: &Filter) -> Result<Page, Fault> {
+        let placement = self.cluster_port.placement();
+        let regions = placement.state().regions.iter();
+        let regions = regions.filter(|region| region.made);
+        let names: BTreeMap<u16, &str> = regions
+            .map(|region| (region.id as u16, region.name.as_str()))
+            .collect();
+        let places = match filter.from.as_str() {
+            "" => {
+                let sources = names.keys().copied().chain([BACKLOG]);
+                sources.map(|source| (source, u64::MAX)).collect()
+            }
+            from => parse_places(from)?,
+        };
+        let mut reads = Vec::new();
+        for (&source, &before) in &places {
+            if source == BACKLOG || names.contains_key(&source) {
+                let read = timeout(REGION_WAIT, self.source(source, before, filter.since_ms));
+                reads.push(async move { (source, read.await) });
+            }
+        }
+        let (mut sources, mut unreachable) = (BTreeMap::new(), Vec::new());
+        for (source, read) in join_all(reads).await {
+            match read {
+                Ok(Ok(read)) => drop(sources.insert(source, read)),
+                _ => unreachable.extend(names.get(&source).map(|name| (*name).to_owned())),
+            }
+        }
+        Ok(Page {
+            unreachable,
+            ..merge(sources, filter)
+        })
+    }
+
+    /// Reads entries of a record, as they are stored.
+    pub async fn read(&self, record: GroupId, range: LogRange) -> Result<LogSlice, Fault> {
+        match self.cluster_port.log(record, range).await {
+            Ok(page) => Ok(page.into()),
+            // Nothing has happened in the region yet.
+            Err(fault) if fault.code == Code::NotFound => Ok(LogSlice::default()),
+            // A node without a copy gets the same refusal for a record that has not begun.
+            Err(fault) if fault.code == Code::NotHere => {
+                match self.cluster_port.home_head(record).await? {
+                    None => Ok(LogSlice::default()),
+                    Some(_) => Err(fault),
+                }
+            }
+            Err(fault) => Err(fault),
+        }
+    }
+
+    async fn source(&self, source: u16, before: u64, since_ms: u64) -> Result<Source, Fault> {
+        let most = limits::PAGE_ENTRIES as usize;
+        if source == BACKLOG {
+            let backlog = Arc::clone(&self.backlog);
+            let read = tokio::task::spawn_blocking(move || {
+                let later = backlog.newest(before.saturating_add(most as u64), most);
+                (backlog.newest(before, most), later)
+            });
+            let (entries, mut later) = read.await.map_err(|_| Code::Internal)?;
+            later.retain(|(number, _)| *number >= before);
+            let oldest = entries.last().map(|(number, _)| *number);
+            return Ok(Source {
+                earlier: oldest.filter(|_| entries.len() == most),
+                entries: entries.into(),
+                finished: finished(later),
+            });
+        }
+        let record = GroupId::audit_log(RegionId(source));
+        let range = |after, before, backward| LogRange {
+            after,
+            before,
+            limit: limits::PAGE_ENTRIES,
+            max_bytes: limits::PAGE_BYTES,
+            backward,
+            reader: None,
+        };
+        let (slice, later) = match before {
+            u64::MAX => (
+                self.read(record, range(0, 0, true)).await?,
+                LogSlice::default(),
+            ),
+            _ => (
+                self.read(record, range(0, before, true)).await?,
+                self.read(record, range(before - 1, 0, false)).await?,
+            ),
+        };
+        let oldest = slice.entries.first().and_then(|e| e.decode_header().ok());
+        // An action begins before its entry is committed.
+        let oldest = oldest.filter(|header| Hlc::from_u64(header.hlc).millis() >= since_ms);
+        Ok(Source {
+            earlier: oldest.map(|header| header.seq).filter(|seq| *seq > 1),
+            entries: decode(&slice).into_iter().rev().collect(),
+            finished: finished(decode(&later)),
+        })
+    }
+}
+
+fn decode(slice: &LogSlice) -> Vec<(u64, Entry)> {
+    let entries = slice.entries.iter().filter_map(|sealed| {
+        let entry = serde_json::from_str(&audit_export::json_of(sealed)?).ok()?;
+        Some((sealed.decode_header().ok()?.seq, entry))
+    });
+    entries.collect()
+}
+
+fn finished(entries: Vec<(u64, Entry)>) -> BTreeSet<String> {
+    let entries = entries.into_iter().map(|(_, entry)| entry);
+    let results = entries.filter(|entry| entry.result != Outcome::Unknown);
+    results.map(|entry| entry.id).collect()
+}
+
+/// Takes the newest entry of all sources, until the page is full or a source needs to be read again.
+/// An action appears once: with its result, if it has one.
+fn merge(mut sources: BTreeMap<u16, Source>, filter: &Filter) -> Page {
+    let limit = match filter.limit {
+        0 => LIMIT,
+        limit => limit.min(limits::PAGE_ENTRIES as usize),
+    };
+    let mut listed = BTreeSet::new();
+    for source in sources.values_mut() {
+        listed.append(&mut source.finished);
+    }
+    let mut entries = Vec::new();
+    let is_used_up = |source: &Source| source.entries.is_empty() && source.earlier.is_some();
+    while entries.len() < limit && !sources.values().any(is_used_up) {
+        // The result of an action can wait in the backlog while the record has its beginning.
+        let newest = sources.iter_mut().max_by_key(|(number, source)| {
+            let front = source.entries.front();
+            front.map(|(_, entry)| (entry.time_ms, **number == BACKLOG))
+        });
+        let taken =
+            newest.and_then(|(number, source)| Some((*number, source.entries.pop_front()?)));
+        let Some((number, (place, entry))) = taken else {
+            break;
+        };
+        if listed.insert(entry.id.clone()) && filter.selects(&entry) {
+            let seq = (number != BACKLOG).then_some(place);
+            entries.push(Action { seq, entry });
+        }
+    }
+    let places = sources.iter().filter_map(|(number, source)| {
+        let unlisted = source.entries.iter().find(|(_, e)| !listed.contains(&e.id));
+        let before = unlisted.map(|(place, _)| place + 1).or(source.earlier)?;
+        Some(format!("{number}-{before}"))
+    });
+    Page {
+        entries,
+        next: places.collect::<Vec<_>>().join("_"),
+        unreachable: Vec::new(),
+    }
+}
+
+/// The sources that have more entries, and the place before which each continues.
+fn parse_places(text: &str) -> Result<BTreeMap<u16, u64>, Fault> {
+    let place = |part: &str| {
+        let (source, before) = part.split_once('-')?;
+        let before: u64 = before.parse().ok().filter(|before| *before > 0)?;
+        Some((source.parse().ok()?, before))
+    };
+    let places: Option<_> = text.split('_').map(place).collect();
+    places.ok_or_else(|| Fault::new(Code::Invalid, "from: use `next` of the previous page"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::entry::Way;
+    use super::*;
+
+    /// Entries as their action's time and their result, the oldest first.
+    fn source(entries: &[(u64, Outcome)], earlier: Option<u64>) -> Source {
+        let entry = |&(time_ms, result): &(u64, Outcome)| Entry {
+            id: time_ms.to_string(),
+            time_ms,
+            result,
+            ..Entry::new(Way::Machine, "node.drain")
+        };
+        let entries: Vec<_> = (11..).zip(entries.iter().map(entry)).collect();
+        Source {
+            entries: entries.into_iter().rev().collect(),
+            earlier,
+            ..Source::default()
+        }
+    }
+
+    #[test]
+    fn an_action_appears_once_and_a_crash_leaves_its_result_unknown() {
+        use Outcome::{Ok, Refused, Unknown};
+        let eu = [(2, Unknown), (2, Ok), (4, Unknown), (5, Unknown)];
+        let sources = BTreeMap::from([
+            (BACKLOG, source(&[(5, Refused)], None)),
+            (1, source(&eu, Some(11))),
+            (2, source(&[(1, Ok), (3, Ok)], None)),
+        ]);
+        let page = merge(sources, &Filter::default());
+        let listed = page.entries.iter();
+        let listed: Vec<_> = listed.map(|a| (a.entry.time_ms, a.entry.result)).collect();
+        // The first region may have an action between the last two.
+        assert_eq!(listed, [(5, Refused), (4, Unknown), (3, Ok), (2, Ok)]);
+        let places = parse_places(&page.next).unwrap();
+        assert_eq!(places, BTreeMap::from([(1, 11), (2, 12)]));
+        assert!(parse_places("1-0").is_err());
+    }
+}

@@ -1,0 +1,508 @@
+//! This node's part of the cluster's backup: the shards that it leads, the files that it has, and
+//! the kit if it has the key of the CA. Logs, states and files each have a task, so that a large
+//! state or file does not delay the logs.
+
+pub mod settings;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use anyhow::Context;
+use folkmoot_backup::calendar::{DAY_MS, monday_of};
+use folkmoot_backup::kit::Kit;
+use folkmoot_backup::names::Series;
+use folkmoot_backup::repository::Repository;
+use folkmoot_backup::shard_writer::{Diverged, ShardWriter};
+use folkmoot_backup::{cleanup, files};
+use folkmoot_cluster::replica::meta_shard::replica_of;
+use folkmoot_consensus::Sequencer;
+use folkmoot_ops::Folder;
+use folkmoot_ports::restored::{is_paused, setting};
+use folkmoot_replication::placement::FOUNDER;
+use folkmoot_wire::{Code, Fault, NodeId, ShardId};
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until, timeout};
+
+use crate::config::Config;
+use crate::node::Node;
+use crate::questions;
+use settings::Settings;
+
+/// The topic that asks a node for its [`Progress`], with an optional [`Request`].
+pub const PROGRESS: &str = "backup_progress";
+/// The topic that asks a node to write and read an object with these [`Settings`].
+pub const TRY_OUT: &str = "backup_try_out";
+
+/// Time between two rounds, and after one that has failed.
+const ROUND_EVERY: Duration = Duration::from_secs(60);
+const RETRY: Duration = Duration::from_secs(10);
+/// Time between two looks for shards that cannot wait for the next round.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
+/// Logs that a node saves at the same time.
+const LOGS_AT_ONCE: usize = 16;
+
+/// Asks for a round now.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub struct Request {
+    /// The version of the meta state that has the settings.
+    pub version: u64,
+    /// Saves the states too, even if they are not due.
+    pub state: bool,
+}
+
+/// How far a node is.
+#[derive(Serialize, Deserialize)]
+pub struct Progress {
+    /// It has not finished the last [`Request`].
+    pub is_busy: bool,
+    pub error: Option<String>,
+    /// Up to which time the backup can restore the shards that the node leads.
+    pub shards: BTreeMap<u32, u64>,
+}
+
+/// The values of the metrics. The ages are 0 while backups are off.
+#[derive(Default)]
+pub(crate) struct Figures {
+    pub is_on: bool,
+    pub age_ms: u64,
+    pub checked_age_ms: u64,
+}
+
+/// Counts the requests.
+#[derive(Clone, Copy, Default)]
+struct Requests {
+    all: u64,
+    with_state: u64,
+}
+
+/// What the other tasks learn when the logs are saved.
+#[derive(Clone, Default)]
+struct Round {
+    requests: Requests,
+    /// `None`: it did not open.
+    repository: Option<Repository>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Task {
+    Logs,
+    States,
+    Files,
+}
+
+/// How the last round of a task has ended.
+#[derive(Default)]
+struct Outcome {
+    /// The number of requests before the round.
+    requests: u64,
+    /// Why the rounds fail, and since when.
+    failure: Option<(String, u64)>,
+}
+
+pub struct Backups {
+    node: Arc<Node>,
+    folder: Folder,
+    /// The configuration for the kit.
+    configuration: BTreeMap<String, String>,
+    requests: watch::Sender<Requests>,
+    /// The shards that this node leads, each with its term.
+    writers: Mutex<BTreeMap<ShardId, (u64, Arc<ShardWriter>)>>,
+    outcomes: Mutex<BTreeMap<Task, Outcome>>,
+}
+
+impl Backups {
+    /// Answers the questions of other nodes from now on. The node must also [`run`](Self::run) it.
+    pub fn new(node: Arc<Node>, folder: Folder, config: &Config) -> Arc<Self> {
+        let backups = Arc::new(Self {
+            node,
+            folder,
+            configuration: config.portable(),
+            requests: watch::Sender::default(),
+            writers: Mutex::default(),
+            outcomes: Mutex::default(),
+        });
+        let (cluster, weak) = (&backups.node.cluster, Arc::downgrade(&backups));
+        questions::serve(cluster, PROGRESS, move |request: Option<Request>| {
+            answer(Weak::clone(&weak), request)
+        });
+        let me = cluster.peers.me();
+        questions::serve(cluster, TRY_OUT, move |settings: Settings| {
+            try_out(settings, me)
+        });
+        backups
+    }
+
+    fn now_ms(&self) -> u64 {
+        self.node.cluster.stamps.wall_ms()
+    }
+
+    /// The settings, if this node must write backups now.
+    fn active_settings(&self) -> Option<(Settings, Series)> {
+        let placement = self.node.cluster.view.placement();
+        let settings = Settings::of(placement.state()).filter(|_| !is_paused(placement.state()))?;
+        let series = settings.series?;
+        Some((settings, series))
+    }
+
+    /// Writes backups whenever the cluster has a place for them. Runs until it is dropped.
+    pub async fn run(self: Arc<Self>) {
+        let mut changes = self.node.cluster.view.watch();
+        loop {
+            let active = self.active_settings();
+            let work = async {
+                let Some((settings, series)) = &active else {
+                    return std::future::pending().await;
+                };
+                let (rounds, next_round) = watch::channel(Round::default());
+                tokio::join!(
+                    self.save_logs(settings, *series, rounds),
+                    self.save_states(next_round.clone()),
+                    self.save_files(next_round),
+                );
+            };
+            let changed = async {
+                while self.active_settings() == active && changes.changed().await.is_ok() {}
+            };
+            tokio::select! {
+                () = work => {}
+                () = changed => {}
+            }
+            for (_, writer) in std::mem::take(&mut *self.writers.lock()).into_values() {
+                writer.raft.keep_log_after(None);
+            }
+            self.outcomes.lock().clear();
+        }
+    }
+
+    fn writers(&self) -> Vec<Arc<ShardWriter>> {
+        let writers = self.writers.lock();
+        writers
+            .values()
+            .map(|(_, writer)| Arc::clone(writer))
+            .collect()
+    }
+
+    /// Gives each shard that this node leads a writer. Returns whether one is new, and the writers
+    /// of the shards that it no longer leads.
+    fn update_writers(&self, series: Series) -> (bool, Vec<Arc<ShardWriter>>) {
+        let cluster = &self.node.cluster;
+        let (mut writers, mut has_new) = (self.writers.lock(), false);
+        let (mut former, mut ended) = (std::mem::take(&mut *writers), Vec::new());
+        for shard in cluster.view.placement().all_shards() {
+            let Some(raft) = replica_of(&cluster.local_replicas, &cluster.meta, shard.id) else {
+                continue;
+            };
+            let status = raft.status();
+            let (leads, term) = (status.leader == Some(cluster.peers.me()), status.term);
+            let mut kept = former.remove(&shard.id);
+            ended.extend(kept.take_if(|_| !leads).map(|(_, writer)| writer));
+            kept.take_if(|(its_term, writer)| {
+                *its_term != term || !Arc::ptr_eq(&writer.raft, &raft)
+            });
+            if kept.is_none() {
+                raft.keep_log_after(None);
+            }
+            if leads {
+                has_new |= kept.is_none();
+                let new = || Arc::new(ShardWriter::new(shard.id, raft, series, self.now_ms()));
+                writers.insert(shard.id, kept.unwrap_or_else(|| (term, new())));
+            }
+        }
+        (has_new, ended)
+    }
+
+    /// A failure here is no failure of the backup: the next leader has the entries or saves a state.
+    async fn save_rests(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
+        let saved = async {
+            let (repository, journal) = (settings.open().await?, &self.node.cluster.journal);
+            for writer in ended {
+                writer
+                    .save_rest(&repository, journal, self.now_ms())
+                    .await?;
+            }
+            anyhow::Ok(())
+        };
+        if let Err(error) = saved.await {
+            tracing::info!("the backup did not get the rest of a former leader's log: {error:#}");
+        }
+    }
+
+    async fn save_logs(&self, settings: &Settings, series: Series, rounds: watch::Sender<Round>) {
+        let (mut incoming, mut due) = (self.requests.subscribe(), Instant::now());
+        let mut answered = 0;
+        loop {
+            let requests = *incoming.borrow_and_update();
+            let (has_new, ended) = self.update_writers(series);
+            if !ended.is_empty() {
+                self.save_rests(settings, &ended).await;
+            }
+            let is_urgent = {
+                let placement = self.node.cluster.view.placement();
+                (self.writers().iter()).any(|writer| writer.is_urgent(&placement))
+            };
+            let began = Instant::now();
+            if has_new || is_urgent || requests.all > answered || began >= due {
+                let (repository, result) = match settings.open().await {
+                    Ok(repository) => {
+                        let result = self.save_each_log(settings, &repository).await;
+                        (Some(repository), result)
+                    }
+                    Err(error) => (None, Err(error)),
+                };
+                due = began + ROUND_EVERY;
+                if result.is_err() {
+                    due = Instant::now() + RETRY;
+                    // Recalled texts must leave the disk even while the backup fails.
+                    for writer in self.writers() {
+                        writer.raft.keep_log_after(None);
+                    }
+                }
+                self.finish(Task::Logs, requests, result);
+                answered = requests.all;
+                rounds.send_replace(Round {
+                    requests,
+                    repository,
+                });
+            }
+            tokio::select! {
+                () = sleep_until(self.node.cluster.view.next_beat(LOOK_EVERY)) => {}
+                _ = incoming.changed() => {}
+            }
+        }
+    }
+
+    async fn save_each_log(
+        &self,
+        settings: &Settings,
+        repository: &Repository,
+    ) -> anyhow::Result<()> {
+        let (cluster, mut result) = (&self.node.cluster, Ok(()));
+        for writers in self.writers().chunks(LOGS_AT_ONCE) {
+            let mut saves = Vec::new();
+            for writer in writers {
+                saves.push(writer.save_log(repository, &cluster.journal, self.now_ms()));
+            }
+            for (writer, saved) in writers.iter().zip(join_all(saves).await) {
+                match saved {
+                    Err(error) if error.is::<Diverged>() => {
+                        tracing::warn!("{error}: all shards save their states again");
+                        let settings = settings.clone().with_new_series(cluster);
+                        return Ok(settings.store(cluster).await?);
+                    }
+                    // Otherwise the next leader continues.
+                    Err(error) if writer.raft.status().is_leader => {
+                        let error = error.context(format!("the log of shard {}", writer.shard));
+                        result = result.and(Err(error));
+                    }
+                    _ => {}
+                }
+            }
+        }
+        result
+    }
+
+    async fn save_states(&self, mut rounds: watch::Receiver<Round>) {
+        let mut answered = self.requests.borrow().with_state;
+        let (mut kit_week, mut cleaned_ms) = (None, 0);
+        while rounds.changed().await.is_ok() {
+            let round = rounds.borrow_and_update().clone();
+            let is_asked = round.requests.with_state > answered;
+            answered = round.requests.with_state;
+            let mut result = Ok(());
+            if let Some(repository) = &round.repository {
+                let (cluster, now_ms) = (&self.node.cluster, self.now_ms());
+                // First, because this makes room.
+                if cluster.meta.leads() && cleaned_ms + DAY_MS <= now_ms {
+                    cleaned_ms = now_ms;
+                    result = cleanup::delete_old(repository, now_ms).await.map(drop);
+                }
+                if is_asked || kit_week != Some(monday_of(now_ms)) {
+                    let saved = self.save_kit(repository).await.context("the kit");
+                    kit_week = saved.is_ok().then_some(monday_of(now_ms));
+                    result = result.and(saved);
+                }
+                result = result.and(self.save_each_state(repository, is_asked).await);
+            }
+            self.finish(Task::States, round.requests, result);
+        }
+    }
+
+    async fn save_each_state(&self, repository: &Repository, is_asked: bool) -> anyhow::Result<()> {
+        let (cluster, mut result) = (&self.node.cluster, Ok(()));
+        for writer in self.writers() {
+            if (is_asked && writer.is_restorable()) || writer.needs_state(self.now_ms()) {
+                let (placement, clock) = (cluster.view.placement(), || self.now_ms());
+                let saved = writer.save_state(repository, &cluster.store, &placement, clock);
+                let what = format!("the state of shard {}", writer.shard);
+                result = result.and(saved.await.context(what));
+            }
+        }
+        result
+    }
+
+    async fn save_kit(&self, repository: &Repository) -> anyhow::Result<()> {
+        if self.folder.ca()?.is_none() {
+            // A living founder saves it, and reports its own failures.
+            anyhow::ensure!(
+                self.node.cluster.reaches(FOUNDER) || Kit::exists(repository).await?,
+                "no restore is possible without the keys that only node {FOUNDER} has: start this node"
+            );
+            return Ok(());
+        }
+        let kit = Kit {
+            identity: serde_json::to_string(&self.folder.identity()?)?,
+            ca_certificate: self.folder.read("ca.crt")?,
+            ca_key: self.folder.read("ca.key")?,
+            node_key: self.folder.read("node.key")?,
+            configuration: self.configuration.clone(),
+        };
+        kit.save(repository, self.now_ms()).await
+    }
+
+    /// Saves the folders of the media service that have changed, and once a day all of them.
+    async fn save_files(&self, mut rounds: watch::Receiver<Round>) {
+        let (mut waiting, mut compared_ms) = (BTreeSet::new(), 0);
+        while rounds.changed().await.is_ok() {
+            let round = rounds.borrow_and_update().clone();
+            let mut result = Ok(());
+            if let (Some(repository), Some((media, _))) = (&round.repository, &self.node.media) {
+                waiting.extend(media.take_changed_folders());
+                if compared_ms + DAY_MS <= self.now_ms() {
+                    compared_ms = self.now_ms();
+                    waiting.extend(self.owners_of_files().iter().map(NodeId::to_string));
+                }
+                for folder in std::mem::take(&mut waiting) {
+                    let saved = files::save(repository, media.objects(), &folder, self.now_ms());
+                    if let Err(error) = saved.await {
+                        waiting.insert(folder);
+                        result = result.and(Err(error.context("uploaded files")));
+                    }
+                }
+            }
+            self.finish(Task::Files, round.requests, result);
+        }
+    }
+
+    /// The nodes whose files this node has. With a shared bucket, the founder has those of removed
+    /// nodes. Otherwise their copies in the backup are the last ones, and nobody may drop them.
+    fn owners_of_files(&self) -> Vec<NodeId> {
+        let (placement, me) = (
+            self.node.cluster.view.placement(),
+            self.node.cluster.peers.me(),
+        );
+        let nodes = (FOUNDER.0..placement.state().next_node).map(NodeId);
+        let media = self.node.media.as_ref();
+        let adopts = me == FOUNDER && media.is_some_and(|(media, _)| media.objects().is_shared());
+        let is_mine = |node: &NodeId| {
+            folkmoot_ports::restored::owner_of_files(placement.state(), *node) == me
+                || (adopts && placement.has_left(*node))
+        };
+        nodes.filter(is_mine).collect()
+    }
+
+    /// Notes the end of a round, and logs when the task begins or ends to fail.
+    fn finish(&self, task: Task, requests: Requests, result: anyhow::Result<()>) {
+        let mut outcomes = self.outcomes.lock();
+        let outcome = outcomes.entry(task).or_default();
+        outcome.requests = requests.all;
+        let since_ms = outcome.failure.take().map(|(_, since_ms)| since_ms);
+        match result {
+            Ok(()) if since_ms.is_some() => tracing::info!("the backup works again"),
+            Ok(()) => {}
+            Err(error) => {
+                let why = format!("{error:#}");
+                if since_ms.is_none() {
+                    tracing::error!(why, "the backup fails: trying again");
+                }
+                outcome.failure = Some((why, since_ms.unwrap_or(self.now_ms())));
+            }
+        }
+    }
+
+    /// The oldest failure that lasts.
+    fn failure(&self) -> Option<(String, u64)> {
+        let outcomes = self.outcomes.lock();
+        let failures = outcomes
+            .values()
+            .filter_map(|outcome| outcome.failure.clone());
+        failures.min_by_key(|(_, since_ms)| *since_ms)
+    }
+
+    fn progress(&self) -> Progress {
+        let asked = self.requests.borrow().all;
+        let is_behind = |task: &Task| {
+            let outcomes = self.outcomes.lock();
+            outcomes
+                .get(task)
+                .is_none_or(|outcome| outcome.requests < asked)
+        };
+        let is_behind = [Task::Logs, Task::States, Task::Files]
+            .iter()
+            .any(is_behind);
+        let writers = self.writers().into_iter();
+        let restorable = writers.filter(|writer| writer.is_restorable());
+        Progress {
+            is_busy: is_behind && self.active_settings().is_some(),
+            error: self.failure().map(|(why, _)| why),
+            shards: restorable
+                .map(|writer| (writer.shard.0, writer.safe_ms()))
+                .collect(),
+        }
+    }
+
+    /// The line for `/readyz`.
+    pub fn warning(&self) -> Option<String> {
+        if is_paused(self.node.cluster.view.placement().state()) {
+            return Some("this cluster was restored from a backup: pushes, hooks, bots, payments and backups wait for `folkmoot restore --go-live`".to_owned());
+        }
+        // Without the reason, which names the bucket: `/readyz` needs no key.
+        self.failure()?;
+        Some("the backup fails: `folkmoot backup ls` shows why".to_owned())
+    }
+
+    pub fn figures(&self) -> Figures {
+        let placement = self.node.cluster.view.placement();
+        let state = placement.state();
+        let Some(series) = Settings::of(state).and_then(|settings| settings.series) else {
+            return Figures::default();
+        };
+        let time_in = |key: &str| setting(state, key).parse::<u64>().ok();
+        let writers = self.writers().into_iter();
+        let safe_ms = writers
+            .map(|writer| writer.safe_ms())
+            .chain(self.failure().map(|(_, since_ms)| since_ms))
+            .chain(time_in(folkmoot_ports::restored::PAUSED));
+        let checked_ms = time_in(settings::CHECKED).unwrap_or(0).max(series.began_ms);
+        Figures {
+            is_on: true,
+            age_ms: safe_ms
+                .min()
+                .map_or(0, |ms| self.now_ms().saturating_sub(ms)),
+            checked_age_ms: self.now_ms().saturating_sub(checked_ms),
+        }
+    }
+}
+
+async fn answer(backups: Weak<Backups>, request: Option<Request>) -> Result<Progress, Fault> {
+    let backups = backups.upgrade().ok_or(Code::Unavailable)?;
+    if let Some(request) = request {
+        let has_settings = backups.node.cluster.view.wait_for_version(request.version);
+        let waited = timeout(questions::WAIT / 2, has_settings).await;
+        waited.map_err(|_| Code::Unavailable)?;
+        backups.requests.send_modify(|requests| {
+            requests.all += 1;
+            requests.with_state += u64::from(request.state);
+        });
+    }
+    Ok(backups.progress())
+}
+
+/// Returns what keeps this node from using the backup.
+async fn try_out(settings: Settings, me: NodeId) -> Result<Option<String>, Fault> {
+    let tried = async { settings.open().await?.try_out(me.0).await };
+    Ok(tried.await.err().map(|error| format!("{error:#}")))
+}

@@ -1,0 +1,62 @@
+//! Where the cluster keeps its backup. All nodes read this from the meta state.
+
+use folkmoot_backup::keys::PublicKey;
+use folkmoot_backup::location::Location;
+use folkmoot_backup::names::Series;
+use folkmoot_backup::repository::Repository;
+use folkmoot_cluster::Cluster;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::restored::setting;
+use folkmoot_wire::proto::{MetaState, SetSetting, Setting, meta_command::Op};
+use folkmoot_wire::{Code, Fault};
+use serde::{Deserialize, Serialize};
+
+/// The setting with [`Settings`] as JSON.
+pub(crate) const BACKUP: &str = "backup";
+/// The setting with the time of the last successful check, in milliseconds since 1970.
+pub const CHECKED: &str = "backup_checked";
+
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Settings {
+    pub location: Location,
+    pub public_key: String,
+    /// `None`: an operator has turned the backups off.
+    pub series: Option<Series>,
+}
+
+impl Settings {
+    pub fn of(state: &MetaState) -> Option<Self> {
+        serde_json::from_str(setting(state, BACKUP)).ok()
+    }
+
+    pub async fn open(&self) -> anyhow::Result<Repository> {
+        Repository::open(&self.location, PublicKey::parse(&self.public_key)?).await
+    }
+
+    /// Gives these settings to all nodes.
+    pub async fn store(&self, cluster: &Cluster) -> Result<(), Fault> {
+        let json = serde_json::to_string(self).map_err(|_| Code::Internal)?;
+        set(cluster, BACKUP, json).await
+    }
+
+    /// The same settings with a series that begins now, so that all shards save their states again.
+    pub fn with_new_series(self, cluster: &Cluster) -> Self {
+        let series = Some(Series {
+            began_ms: cluster.stamps.wall_ms(),
+            first_new_shard: cluster.view.placement().state().next_shard,
+        });
+        Self { series, ..self }
+    }
+}
+
+/// Changes a setting of the cluster, and waits until this node has it.
+pub async fn set(cluster: &Cluster, key: &str, value: String) -> Result<(), Fault> {
+    let key = key.to_owned();
+    let setting = Some(Setting { key, value });
+    let change = Op::SetSetting(SetSetting { setting });
+    let outcome = cluster.cluster_port.change_cluster(change).await?;
+    let arrived = cluster.view.wait_for_version(outcome.version);
+    // The change holds in any case.
+    let _ = tokio::time::timeout(crate::questions::WAIT, arrived).await;
+    Ok(())
+}

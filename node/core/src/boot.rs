@@ -1,0 +1,644 @@
+//! Starts a node on a real machine, with its data folder, its keys and its sockets.
+//!
+//! The data folder has the identity of the node in `identity.json`, its keys in PEM files and
+//! its store in `db/`. On the founder, it also has the key of the cluster's CA. Only the owner
+//! can read the keys and the store.
+
+mod certificate;
+mod client_keys;
+mod development;
+mod joining;
+mod location_database;
+mod media;
+mod new_cluster;
+mod packs;
+mod push;
+pub mod restored_folder;
+mod running_file;
+mod search;
+mod sign_in;
+mod sockets;
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use bytes::Bytes;
+use folkmoot_api::Commands;
+use folkmoot_chat::rows::digest_key;
+use folkmoot_consensus::RaftOptions;
+use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
+use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
+use folkmoot_ops::{Folder, Identity, Kind};
+use folkmoot_outgoing::Networks;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::bots::CommandService;
+use folkmoot_ports::call_log::CallLog;
+use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::previews::PreviewService;
+use folkmoot_previews::Previews;
+use folkmoot_replication::reconcile::RowSums;
+use folkmoot_sign_in::SignIn;
+use folkmoot_steering::Steering;
+use folkmoot_storage::{
+    CheckpointOptions, CommitOptions, Indexed, RocksOptions, RocksStore, Table, ThreadCommit,
+    WriteBack, keys,
+};
+use folkmoot_transport::{EdgeCertificate, NodeTcp, QuicConfig, QuicEndpoint, QuicOptions};
+use folkmoot_webhooks::Hooks;
+use folkmoot_wire::proto::{
+    InitCluster, MetaCommand, MetaState, NodeRecord, Setting, meta_command,
+};
+use folkmoot_wire::{NodeId, limits};
+use tokio_util::task::AbortOnDropHandle;
+
+use crate::audit::AuditLog;
+use crate::backups::Backups;
+use crate::ballast::Ballast;
+use crate::config::Config;
+use crate::disk_reserve::DiskReserve;
+use crate::disk_usage::DiskUsage;
+use crate::edge_directory::DirectoryKeeper;
+use crate::join_secret::JoinSecret;
+use crate::node::{Node, NodeParts};
+use crate::shared_round_trips;
+use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
+use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
+use folkmoot_cluster::join::Joining;
+use folkmoot_cluster::replica::meta_shard::MetaShard;
+use folkmoot_edge::EdgeOptions;
+
+use joining::{follows_all, record};
+use sockets::{Sockets, SystemNames};
+
+pub use certificate::CertificateState;
+pub use running_file::RunningFile;
+pub use sockets::{Addresses, Advertised, HttpSockets};
+
+/// How often a node checks whether its store still works.
+const CHECK_STORE: Duration = Duration::from_secs(1);
+
+/// Key id, in client tokens, of the cluster's own secret.
+pub const CLUSTER_KEY: &str = "cluster";
+
+/// A node that runs on this machine.
+pub struct Running {
+    /// The node.
+    pub node: Arc<Node>,
+    /// Its identity in the cluster.
+    pub identity: Identity,
+    /// Its certificate for clients.
+    pub certificate: EdgeCertificate,
+    /// Its TCP connections with other nodes.
+    pub tcp: Arc<NodeTcp>,
+    /// Its addresses.
+    pub at: Addresses,
+    /// Secret for client tokens; `None` if another program signs them with a private key.
+    pub jwt_secret: Option<String>,
+    /// Issuer that client tokens must name.
+    pub issuer: String,
+    /// Audience that client tokens must name.
+    pub audience: String,
+    /// The accounts of people.
+    pub sign_in: Arc<SignIn>,
+    /// Talks to the providers at which people sign in.
+    pub oidc: folkmoot_sign_in::oidc::Oidc,
+    /// The origin of the console; empty without `url`.
+    pub console_origin: String,
+    /// The proxies that name their clients.
+    pub proxies: Networks,
+    /// Admits new nodes without a token.
+    pub join_secret: Option<JoinSecret>,
+    folder: Folder,
+    acme: certificate::Acme,
+    has_certificate_file: bool,
+    commit: Arc<ThreadCommit>,
+    journal_commit: Arc<ThreadCommit>,
+    checkpoints: AbortOnDropHandle<()>,
+    /// Chooses edges for clients.
+    pub steering: Arc<Steering>,
+    /// Other systems that receive the events of groups.
+    pub hooks: Arc<Hooks>,
+    /// Runs the commands of bots.
+    pub commands: Arc<Commands>,
+    /// Imports and exports.
+    pub packs: Arc<folkmoot_packs::Packs>,
+    /// The audit log.
+    pub audit: Arc<AuditLog>,
+    /// Hands over the entries that wait for the audit log.
+    _audit: AbortOnDropHandle<()>,
+    /// How the last calls with each key of the HTTP API have ended.
+    pub key_calls: Arc<CallLog<String>>,
+    pub disk: DiskUsage,
+    pub backups: Arc<Backups>,
+    /// The folder with pages that replace those in the program.
+    pub web_files: Option<PathBuf>,
+    /// Keeps the hooks up to date.
+    _hooks: AbortOnDropHandle<()>,
+    /// Keeps the keys for client tokens up to date.
+    _client_keys: Option<AbortOnDropHandle<()>>,
+    /// Keeps the list of edges up to date, watches the disk, writes backups, and answers DNS queries.
+    _finding: Vec<AbortOnDropHandle<()>>,
+}
+
+/// Creates the data folder of the first node of a new cluster. The first start of this node then
+/// creates the cluster.
+///
+/// # Errors
+/// When the folder already belongs to a node, or cannot be written.
+pub fn init(config: &Config, kind: Kind) -> anyhow::Result<Identity> {
+    let folder = Folder::new(config.text("data"));
+    if folder.exists()? {
+        bail!(
+            "{} already belongs to a node. To create another cluster, choose another folder with --data",
+            folder.path().display()
+        );
+    }
+    folder.check_unused()?;
+    new_cluster::found(&folder, config, kind, &SystemRandom, now())
+}
+
+/// Starts the node of the configured data folder. If the folder is new, the node joins the
+/// cluster in the key `join`. Without one, it creates a cluster if `url` is set, and otherwise a
+/// development cluster. Returns the TCP sockets, which the caller must serve.
+///
+/// # Errors
+/// When the node cannot start. The error says what the operator can do.
+pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
+    let steering = Arc::new(Steering::default());
+    let locations = location_database::keep(config, &steering)?;
+    let folder = Folder::new(config.text("data"));
+    let is_new = !folder.exists()?;
+    let sockets = Sockets::bind(config, &SystemNames, is_new).await?;
+    let joins = config.joins()?;
+    if is_new {
+        folder.check_unused()?;
+    } else if let Err(error) = folder.check_owner() {
+        tracing::warn!("{error}");
+    }
+    let identity = if !is_new {
+        folder.identity()?
+    } else if !joins.is_empty() {
+        joining::join(config, &folder, &joins, &sockets.at).await?
+    } else if config.url()?.is_some() {
+        init(config, Kind::Cluster)?
+    } else {
+        if let Some(reason) = development::obstacle(config)? {
+            bail!(
+                "{} does not belong to a node yet. If it did, mount its disk or restore it from a backup. \
+                 Otherwise create a cluster with `folkmoot init`, or join one with `folkmoot start --join ADDR --token TOKEN`. \
+                 Without either, `folkmoot start` creates a development cluster, which {reason}",
+                folder.path().display()
+            );
+        }
+        init(config, Kind::Development)?
+    };
+    let (mut running, http) = open(config, &folder, identity, sockets, steering).await?;
+    running._finding.extend(locations);
+    Ok((running, http))
+}
+
+/// Warns about keys that no longer have an effect.
+fn warn_of_fixed(config: &Config, identity: &Identity) {
+    for (key, fixed) in [("region", &identity.region), ("name", &identity.name)] {
+        if config.is_set(key) && config.text(key) != fixed {
+            let configured = config.text(key);
+            tracing::warn!(
+                "the {key} of this node is {fixed:?} and cannot change: `{key}` = {configured:?} has no effect"
+            );
+        }
+    }
+}
+
+fn now() -> Duration {
+    Duration::from_millis(SystemClock.wall_ms())
+}
+
+async fn open(
+    config: &Config,
+    folder: &Folder,
+    identity: Identity,
+    sockets: Sockets,
+    steering: Arc<Steering>,
+) -> anyhow::Result<(Running, HttpSockets)> {
+    let ballast = Ballast::of(folder);
+    ballast.drop_if_disk_is_full();
+    let store = RocksStore::open(folder.store(), &RocksOptions::default())
+        .with_context(|| format!("cannot open the store in {}", folder.store().display()))?;
+    let journal = Arc::new(store.open_journal().context("cannot open the journal")?);
+    let journal_commit = ThreadCommit::start(journal.clone(), CommitOptions::default())?;
+    let journal_commit = Arc::new(journal_commit);
+    let rows_key = digest_key(&identity.cluster_bytes()?);
+    let files = Arc::new(store);
+    let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
+    let store = Indexed::over(write_back.clone()).context("cannot update the index of members")?;
+    let (store, sums) = RowSums::over(store, rows_key);
+    let (search, store) = search::options(config, folder, store)?;
+    let commit = Arc::new(ThreadCommit::start(
+        Arc::clone(&store),
+        CommitOptions::default(),
+    )?);
+    let checkpoints = write_back.run_checkpoints(Arc::<ThreadCommit>::downgrade(&commit));
+    let checkpoints = AbortOnDropHandle::new(tokio::spawn(checkpoints));
+    let started = next_start(&*store, SystemClock.wall_ms())?;
+    let Sockets {
+        quic,
+        gossip,
+        http,
+        dns,
+        mut at,
+    } = sockets;
+    let meta = match MetaShard::stored(&*store)? {
+        Some(meta) => meta,
+        None => folder.first_meta()?.unwrap_or_default(),
+    };
+    let last = meta.nodes.iter().find(|node| node.id == identity.node);
+    at.advertise
+        .recall(last.map(|node| node.quic_addr.as_str()));
+    at.gossip.recall(last.map(|node| node.gossip_addr.as_str()));
+    warn_of_fixed(config, &identity);
+    let host = at.advertise.host();
+    let certificate = certificate::current(folder, config, &host, now())?;
+    let advertised = (host.as_str(), at.advertise.addr.port());
+    let acme = certificate::Acme::new(config, folder, &certificate, advertised)?;
+    if identity.kind == Kind::Cluster {
+        at.warn();
+        if config.optional("certificate").is_some() {
+            certificate::check_host(&certificate, &host);
+        }
+    }
+    let node_identity = Arc::new(folder.node_identity()?);
+    let accounts = sign_in::options(config, &node_identity)?;
+    let announced = NodeRecord {
+        key_fingerprint: Bytes::copy_from_slice(&node_identity.key_fingerprint().0),
+        token_key: sign_in::public_key(&accounts)?,
+        ..record(config, &identity, &at)
+    };
+    let options = QuicConfig {
+        bind: at.listen,
+        edge: Some(certificate.clone()),
+        identity: Some(node_identity),
+        trust: None,
+        options: QuicOptions::default(),
+    };
+    let quic = QuicEndpoint::on(quic, options)?;
+    let tcp = quic.tcp().context("the QUIC endpoint has no identity")?;
+    let found = found_command(config, &identity, &meta, &at)?;
+    if found.is_some() && folder.has_founded() {
+        bail!(
+            "the store in {} is empty, but this node has already created its cluster. Restore {} from a backup. To create a new cluster, use another folder",
+            folder.store().display(),
+            folder.path().display()
+        );
+    }
+    let gossip = gossip_parts(config, &identity, &meta, gossip, &at)?;
+    let (issuer, audience) = (
+        config.text("issuer").to_owned(),
+        config.text("audience").to_owned(),
+    );
+    let jwt_secret = client_keys::secret(config, &identity, &meta);
+    let (auth, client_keys) = client_keys::auth(config, jwt_secret.as_deref())?;
+    let replace_after = config.number("replace_after")?;
+    let media = media::parts(config, folder, &identity, SystemClock.wall_ms())?;
+    let reserve = DiskReserve::new(folder.path(), config.reserve()?);
+    let disk = DiskUsage {
+        data: folder.path().to_owned(),
+        reserve: reserve.bytes,
+        files,
+        store: Arc::clone(&store),
+    };
+    let reserve_for_media = reserve.on_disk_of(&media.0.folder);
+    let networks = config.networks("outgoing_networks")?;
+    let networks = networks.without(at.http_sockets());
+    let commands = Arc::new(Commands::new(networks.clone())?);
+    let previews: Option<Arc<dyn PreviewService>> = match config.text("link_previews") == "off" {
+        true => None,
+        false => Some(Arc::new(Previews::new(networks.clone())?)),
+    };
+    let node = Node::start(NodeParts {
+        cluster: Parts {
+            me: NodeId(identity.node),
+            region: identity.region.clone(),
+            cluster: identity.cluster_bytes()?,
+            secret: *identity.gossip_key()?.1,
+            started,
+            meta,
+            found,
+            follow_all: follows_all(config),
+            names_heads: true,
+            catch_up: limits::CATCH_UP_ENTRIES,
+            replace_after: Duration::from_secs(replace_after.into()),
+            announce: Some(announced),
+            auto_rehome: config.text("follow_people") == "on",
+            authority_lease: Duration::from_secs(config.number("authority_lease")?.into()),
+            ledger: ledger(config)?,
+            opening_cents: config.number("opening_balance")?.into(),
+            purge_every: Duration::from_secs(config.number("purge_every")?.max(1).into()),
+            raft: RaftOptions::default(),
+            store,
+            sums,
+            commit: Arc::clone(&commit) as Arc<dyn folkmoot_storage::Commit>,
+            journal,
+            journal_commit: journal_commit.clone(),
+            dial: Arc::clone(&quic) as Arc<dyn folkmoot_transport::Dial>,
+            names: Some(Arc::new(SystemNames)),
+            gossip: Some(gossip),
+            clock: Arc::new(SystemClock),
+            random: Arc::new(SystemRandom),
+            blocking: Arc::new(Threads),
+        },
+        joining: joining_of(folder, &identity)?,
+        media: Some(media),
+        search: Some(search),
+        push: Some(push::options(config, &at)?),
+        listeners: vec![quic],
+        auth,
+        edge: EdgeOptions {
+            user_limits: config.user_limits()?,
+            window: config.window()?,
+            find_users: config.text("find_users") != "off",
+            previews,
+            may_invite_accounts: accounts.may_invite_accounts,
+            steering: Arc::clone(&steering),
+            commands: Some(Arc::clone(&commands) as Arc<dyn CommandService>),
+            ..EdgeOptions::default()
+        },
+    })
+    .await?;
+    if identity.founder {
+        folder.founded()?;
+    }
+    if let Some((media, _)) = &node.media {
+        media.leave_free(reserve_for_media);
+    }
+    let hooks = Hooks::new(
+        Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>,
+        Arc::clone(&node.cluster.consumers),
+        networks,
+    )?;
+    let hooks = Arc::new(hooks);
+    let keeper = DirectoryKeeper {
+        me: NodeId(identity.node),
+        node: Arc::clone(&node),
+        steering: Arc::clone(&steering),
+        data: folder.path().to_owned(),
+        location: config.location()?,
+        serves_dns: dns.is_some(),
+    };
+    let sharing = shared_round_trips::share(Arc::clone(&node), Arc::clone(&steering));
+    let backups = Backups::new(Arc::clone(&node), folder.clone(), config);
+    let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
+    let mut finding = vec![
+        AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
+        AbortOnDropHandle::new(tokio::spawn(ballast)),
+        AbortOnDropHandle::new(tokio::spawn(keeper.run())),
+        AbortOnDropHandle::new(tokio::spawn(sharing)),
+        AbortOnDropHandle::new(tokio::spawn(
+            reserve.watch(NodeId(identity.node), Arc::clone(&node)),
+        )),
+    ];
+    if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
+        let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));
+        finding.push(AbortOnDropHandle::new(tokio::spawn(answers)));
+    }
+    let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
+    let audit = Arc::new(AuditLog::open(cluster_port, folder.path()));
+    let sign_in = Arc::new(SignIn::new(node.cluster.cluster_port.clone(), accounts));
+    let running = Running {
+        packs: packs::open(config, &at, &node, &sign_in, &issuer)?,
+        sign_in,
+        oidc: sign_in::oidc(config, &at)?,
+        console_origin: sign_in::console_origin(config)?,
+        proxies: config.networks("proxies")?,
+        node,
+        identity,
+        certificate,
+        tcp,
+        at,
+        jwt_secret,
+        issuer,
+        audience,
+        join_secret: JoinSecret::of(config)?,
+        folder: folder.clone(),
+        acme,
+        has_certificate_file: config.optional("certificate").is_some(),
+        commit,
+        journal_commit,
+        checkpoints,
+        steering,
+        _hooks: AbortOnDropHandle::new(tokio::spawn(Arc::clone(&hooks).run())),
+        hooks,
+        commands,
+        _audit: AbortOnDropHandle::new(tokio::spawn(Arc::clone(&audit).run())),
+        audit,
+        key_calls: Arc::default(),
+        disk,
+        backups,
+        web_files: config.optional("web_files").map(PathBuf::from),
+        _client_keys: client_keys,
+        _finding: finding,
+    };
+    Ok((running, http))
+}
+
+/// The ledger of the application, if there is one.
+fn ledger(config: &Config) -> anyhow::Result<Option<Arc<dyn Ledger>>> {
+    let Some(url) = config.optional("ledger_url") else {
+        return Ok(None);
+    };
+    let ledger = WebhookLedger::new(url, config.text("ledger_secret"), ANSWER_WAIT);
+    let ledger = ledger.context("`ledger_url` and `ledger_secret`")?;
+    Ok(Some(Arc::new(ledger)))
+}
+
+impl Running {
+    /// Fingerprint of the cluster's CA. Every join token contains it.
+    ///
+    /// # Errors
+    /// When the certificate of the CA cannot be read.
+    pub fn ca_fingerprint(&self) -> anyhow::Result<folkmoot_transport::Fingerprint> {
+        let identity = self.folder.node_identity()?;
+        Ok(folkmoot_transport::Fingerprint::of(identity.ca()))
+    }
+
+    /// Keeps the certificate for clients up to date. Runs until it is dropped.
+    pub async fn keep_certificate(&self, config: Config) {
+        let (folder, host) = (self.folder.clone(), self.at.advertise.host());
+        let files = certificate::keep(self.certificate.clone(), folder, config, host, now);
+        tokio::join!(files, self.acme.run(&self.node.cluster, now));
+    }
+
+    /// What operators want to know about the certificate for clients.
+    #[must_use]
+    pub fn certificate_state(&self) -> CertificateState {
+        let source = if self.has_certificate_file {
+            "file"
+        } else if certificate::is_self_signed(&self.certificate) {
+            "self-signed"
+        } else {
+            "acme"
+        };
+        CertificateState {
+            source,
+            ends: self.certificate.ends().unwrap_or_default(),
+            problem: self.acme.problem(),
+        }
+    }
+
+    /// Chooses the certificate for an authority that checks a name.
+    #[must_use]
+    pub fn challenge_answers(&self) -> Arc<dyn rustls::server::ResolvesServerCert> {
+        Arc::new(certificate::Answers(Arc::clone(&self.node.cluster)))
+    }
+
+    /// The path of the data folder.
+    #[must_use]
+    pub fn data_folder(&self) -> &std::path::Path {
+        self.folder.path()
+    }
+
+    /// Writes the process id and the addresses of this node to `running.json`.
+    ///
+    /// # Errors
+    /// When the file cannot be written.
+    pub fn file(&self) -> anyhow::Result<RunningFile> {
+        RunningFile::write(&self.folder, &self.at)
+    }
+
+    /// Call this before the store closes, which makes the last checkpoint. A later one would fail.
+    pub fn stop_checkpoints(&self) {
+        self.checkpoints.abort();
+    }
+
+    /// Why the store no longer works; `None` while it works.
+    #[must_use]
+    pub fn store_failure(&self) -> Option<String> {
+        let stores = [&self.node.cluster.store, &self.node.cluster.journal];
+        let reads = stores.map(|store| store.get(Table::Node, keys::node::INCARNATION));
+        let error = reads.into_iter().find_map(Result::err);
+        error.map(|error| error.to_string())
+    }
+
+    /// Notices a failed write on which no commit depends.
+    async fn store_fails(&self) -> String {
+        loop {
+            tokio::time::sleep_until(self.node.cluster.view.next_beat(CHECK_STORE)).await;
+            if let Some(why) = self.store_failure() {
+                return why;
+            }
+        }
+    }
+
+    /// Waits for a failure after which the node cannot continue. Returns the reason.
+    pub async fn failed(&self) -> String {
+        tokio::select! {
+            biased;
+            reason = self.node.failed() => reason,
+            reason = self.store_fails() => reason,
+            reason = commit_fails(&self.commit) => reason,
+            reason = commit_fails(&self.journal_commit) => reason,
+        }
+    }
+}
+
+/// Waits until a group commit fails. Returns the reason.
+async fn commit_fails(commit: &ThreadCommit) -> String {
+    let _ = commit.failed().wait_for(Option::is_some).await;
+    let error = commit.failed().borrow().clone();
+    error.map_or("the disk failed".to_owned(), |error| error.to_string())
+}
+
+/// The command that creates the cluster. `None`: the cluster exists, or this node joined it.
+fn found_command(
+    config: &Config,
+    identity: &Identity,
+    meta: &MetaState,
+    at: &Addresses,
+) -> anyhow::Result<Option<MetaCommand>> {
+    if !identity.founder || !meta.nodes.is_empty() {
+        return Ok(None);
+    }
+    let setting = |key: &str, value: &str| Setting {
+        key: key.to_owned(),
+        value: value.to_owned(),
+    };
+    let survive = config.survive()?;
+    Ok(Some(MetaCommand {
+        now_ms: SystemClock.wall_ms(),
+        op: Some(meta_command::Op::Init(InitCluster {
+            cluster: Bytes::copy_from_slice(&identity.cluster_bytes()?),
+            name: identity.name.clone(),
+            ca_certificate: Bytes::new(),
+            first: Some(record(config, identity, at)),
+            shards: config.number("shards")?,
+            voters: survive.1,
+            goal: survive.0.into(),
+            settings: vec![setting("jwt_secret", &identity.jwt_secret)],
+        })),
+    }))
+}
+
+fn gossip_parts(
+    config: &Config,
+    identity: &Identity,
+    meta: &MetaState,
+    socket: UdpDatagrams,
+    at: &Addresses,
+) -> anyhow::Result<GossipParts> {
+    // Another machine that resolves its own name to loopback is not there. This node resolves the
+    // name itself.
+    let is_there = |node: &NodeRecord, addr: &SocketAddr| {
+        node.gossip_name.is_empty() || !addr.ip().is_loopback()
+    };
+    let others = meta.nodes.iter();
+    let seeds = others
+        .filter(|node| node.id != identity.node && !node.left)
+        .filter_map(|node| {
+            let addr = node.gossip_addr.parse().ok()?;
+            is_there(node, &addr).then_some(addr)
+        })
+        .collect();
+    let swim = match config.text("swim") {
+        "lan" => SwimConfig {
+            suspect_for: Duration::from_secs(2),
+            ..SwimConfig::default()
+        },
+        _ => SwimConfig::default(),
+    };
+    Ok(GossipParts {
+        datagrams: Arc::new(socket),
+        addr: at.gossip.addr,
+        quic: at.advertise.addr,
+        keyring: keyring(identity)?,
+        seeds,
+        swim,
+        state: StateKind::Chitchat,
+    })
+}
+
+fn keyring(identity: &Identity) -> anyhow::Result<Keyring> {
+    let keys = identity.gossip_keys()?;
+    let seals = keys.first().map_or(0, |(id, _)| *id);
+    Ok(Keyring::new(seals, keys)?)
+}
+
+/// How this node answers requests to join.
+fn joining_of(folder: &Folder, identity: &Identity) -> anyhow::Result<Joining> {
+    if identity.kind == Kind::Development {
+        return Ok(Joining::Refused);
+    }
+    let Some(ca) = folder.ca()? else {
+        return Ok(Joining::Forwarded);
+    };
+    let (id, key) = identity.gossip_key()?;
+    let mut gossip_key = vec![id];
+    gossip_key.extend_from_slice(&key[..]);
+    Ok(Joining::Signed {
+        ca: Box::new(ca),
+        cluster: identity.cluster_bytes()?,
+        gossip_key: gossip_key.into(),
+        clock: Arc::new(SystemClock),
+    })
+}

@@ -1,0 +1,168 @@
+//! Creates the data folder of a founder from a backup.
+//!
+//! The identity comes last. Until then no node starts in the folder, and a restore that was
+//! interrupted can be repeated.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::ErrorKind;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use folkmoot_backup::calendar::second;
+use folkmoot_backup::files::{self, RestoredFiles};
+use folkmoot_backup::kit::Kit;
+use folkmoot_backup::repository::Reader;
+use folkmoot_backup::restore::{Plan, restore_store};
+use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
+use folkmoot_cluster::join::CERTIFICATE_LIFE;
+use folkmoot_ops::data_folder::{Folder, Identity, pem};
+use folkmoot_replication::placement::FOUNDER;
+use folkmoot_transport::{ClusterCa, NodeKey};
+use folkmoot_wire::proto::MetaState;
+use prost::Message;
+use serde_json::json;
+
+use super::media;
+use crate::audit::{AuditLog, Entry, Way};
+use crate::config::Config;
+
+/// Exists while a restore writes the folder.
+const RESTORING: &str = "restoring";
+/// Exists in the folder of a copy, which must never act for the cluster.
+const COPY: &str = "copy";
+/// The configuration of the former founder, with the changes of the restore.
+pub const CONFIGURATION: &str = "restored.toml";
+/// What a file system puts into its own top folder.
+const OF_THE_DISK: &str = "lost+found";
+
+/// Whether `restore --beside` has made this folder.
+pub fn is_copy(data: &Path) -> bool {
+    data.join(COPY).exists()
+}
+
+/// Checks that a restore destroys nothing in this folder.
+pub fn check_empty(folder: &Folder) -> anyhow::Result<()> {
+    let path = folder.path();
+    let files = match fs::read_dir(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
+        files => files.with_context(|| format!("cannot read {}", path.display()))?,
+    };
+    let is_interrupted = path.join(RESTORING).exists() && !folder.exists()?;
+    let mut names = files.flatten().map(|file| file.file_name());
+    if let Some(name) = names.find(|name| name != OF_THE_DISK && !is_interrupted) {
+        bail!(
+            "{} is not empty: it has {}. A restore changes no existing data: move the folder aside, or choose another one with --data",
+            path.display(),
+            name.display()
+        );
+    }
+    folder.check_owner()
+}
+
+/// Creates the folder, and deletes what an interrupted restore has left in it.
+pub fn begin(folder: &Folder) -> anyhow::Result<()> {
+    check_empty(folder)?;
+    let path = folder.path();
+    let created = fs::DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(path);
+    created.with_context(|| format!("cannot create {}", path.display()))?;
+    for file in fs::read_dir(path)? {
+        let file = file?;
+        if file.file_name() == OF_THE_DISK || file.file_name() == RESTORING {
+            continue;
+        }
+        match file.file_type()?.is_dir() {
+            true => fs::remove_dir_all(file.path())?,
+            false => fs::remove_file(file.path())?,
+        }
+    }
+    folder.write(RESTORING, b"")
+}
+
+/// Writes [`CONFIGURATION`].
+pub fn write_configuration(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::Result<()> {
+    let text = toml::to_string(keys)?;
+    let text = format!(
+        "# The configuration of the founder, from the backup. It can contain secrets.\n{text}"
+    );
+    folder.write(CONFIGURATION, text.as_bytes())
+}
+
+/// A restore into a folder that has [begun](begin).
+pub struct Restore<'a> {
+    pub reader: &'a Reader,
+    pub plan: &'a Plan,
+    pub kit: &'a Kit,
+    pub folder: &'a Folder,
+    /// Says where uploaded files belong.
+    pub config: &'a Config,
+    /// A copy gets no key of the CA, and a gossip key that no other node has.
+    pub is_copy: bool,
+}
+
+impl Restore<'_> {
+    /// Writes the store, the uploaded files and the keys. `progress` gets the bytes that are done.
+    pub async fn run(&self, progress: &mut dyn FnMut(u64)) -> anyhow::Result<RestoredFiles> {
+        let (reader, plan, folder) = (self.reader, self.plan, self.folder);
+        let now_ms = SystemClock.wall_ms();
+        let restored = restore_store(reader, plan, &folder.store(), now_ms, progress).await?;
+        let (objects, scratch) = media::objects(self.config, folder)?;
+        fs::create_dir_all(&scratch)?;
+        let media = (&objects, scratch.as_path());
+        let files = files::restore(reader, media, plan.meta.next_node, plan.at_ms).await?;
+        let identity = self.founder(&restored.meta)?;
+        AuditLog::leave(folder.path(), self.audit_entry(&identity, now_ms))?;
+        let ca = ClusterCa::from_pem(&self.kit.ca_certificate, &self.kit.ca_key)?;
+        let request = NodeKey::from_pem(&self.kit.node_key)?.request()?;
+        let now = Duration::from_millis(now_ms);
+        let certificate = ca.issue(&request, FOUNDER, &identity.region, now, CERTIFICATE_LIFE)?;
+        folder.write("ca.crt", self.kit.ca_certificate.as_bytes())?;
+        match self.is_copy {
+            true => folder.write(COPY, b"")?,
+            false => folder.write("ca.key", self.kit.ca_key.as_bytes())?,
+        }
+        folder.write("node.crt", pem("CERTIFICATE", &certificate).as_bytes())?;
+        folder.write("node.key", self.kit.node_key.as_bytes())?;
+        folder.write("meta.first", &restored.meta.encode_to_vec())?;
+        folder.founded()?;
+        folder.begin(&identity)?;
+        folder.complete()?;
+        fs::remove_file(folder.path().join(RESTORING))?;
+        Ok(files)
+    }
+
+    fn founder(&self, meta: &MetaState) -> anyhow::Result<Identity> {
+        let mut identity: Identity = serde_json::from_str(&self.kit.identity)?;
+        let record = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
+        let record = record.context("the backup has no record of the founder")?;
+        identity.node = FOUNDER.0;
+        identity.founder = true;
+        identity.region.clone_from(&record.region);
+        identity.name.clone_from(&record.name);
+        if self.is_copy {
+            let mut key = [0; 32];
+            SystemRandom.fill(&mut key);
+            identity.gossip_key = format!("01{}", hex::encode(key));
+        }
+        Ok(identity)
+    }
+
+    fn audit_entry(&self, identity: &Identity, now_ms: u64) -> Entry {
+        let short_shards = self.plan.short_shards.iter().map(|(shard, _)| shard.0);
+        let short_shards: Vec<u32> = short_shards.collect();
+        Entry {
+            id: format!("{now_ms:016x}"),
+            time_ms: now_ms,
+            region: identity.region.clone(),
+            node: identity.node,
+            target: second(self.plan.at_ms),
+            new: json!({ "beside": self.is_copy, "shards_with_loss": short_shards }),
+            ..Entry::new(Way::Machine, "restore.run")
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! Watches the free space on the disk with the data folder, and tells the other nodes by gossip when
+//! it is below the reserve. They then refuse what would fill the disk.
+
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_wire::NodeId;
+use rustix::fs::statvfs;
+
+use crate::node::Node;
+
+/// Time between two measurements.
+const EVERY: Duration = Duration::from_secs(1);
+const GB: u64 = 1_000_000_000;
+/// The key in gossip, and its values.
+const KEY: &str = "disk";
+const SHORT: &str = "short";
+const ENOUGH: &str = "enough";
+
+/// The space that a node keeps free for recalls, moderation and the work of its store.
+pub(crate) struct DiskReserve {
+    data: PathBuf,
+    pub bytes: u64,
+}
+
+impl DiskReserve {
+    /// The configured number of bytes, or the default for the disk with the folder `data`.
+    pub fn new(data: &Path, configured: Option<u64>) -> Self {
+        let size = statvfs(data).map_or(0, |disk| disk.f_blocks.saturating_mul(disk.f_frsize));
+        Self {
+            data: data.to_owned(),
+            bytes: configured.unwrap_or(default_for(size)),
+        }
+    }
+
+    /// The reserve on the disk with this folder: 0 on another disk than that of the store.
+    pub(crate) fn on_disk_of(&self, folder: &Path) -> u64 {
+        // The folder may not exist yet.
+        let device = |folder: &Path| {
+            let folder = std::path::absolute(folder).ok()?;
+            let found = folder.ancestors().find_map(|folder| folder.metadata().ok());
+            found.map(|found| found.dev())
+        };
+        match device(folder) == device(&self.data) {
+            true => self.bytes,
+            false => 0,
+        }
+    }
+
+    /// Keeps the list of nodes that are short of disk space up to date, until it is dropped.
+    pub async fn watch(self, me: NodeId, node: Arc<Node>) {
+        let (view, Some(gossip)) = (&node.cluster.view, &node.cluster.gossip) else {
+            return;
+        };
+        let mut is_short = false;
+        loop {
+            if let Ok(disk) = statvfs(&self.data) {
+                let free = disk.f_bavail.saturating_mul(disk.f_frsize);
+                if is_short != (free < self.needed(is_short)) {
+                    is_short = !is_short;
+                    self.log(is_short, free);
+                    if let Err(error) = gossip.set(KEY, if is_short { SHORT } else { ENOUGH }) {
+                        tracing::warn!(%error, "cannot tell the other nodes about the free disk space");
+                    }
+                }
+            }
+            let reports_short = |id: &NodeId| match *id == me {
+                true => is_short,
+                false => {
+                    view.alive(*id)
+                        && gossip
+                            .state_of(*id)
+                            .get(KEY)
+                            .is_some_and(|disk| disk == SHORT)
+                }
+            };
+            let placement = view.placement();
+            let nodes = placement.nodes().map(|(id, _)| id);
+            view.set_short_of_disk(nodes.filter(reports_short).collect());
+            drop(placement);
+            tokio::time::sleep_until(view.next_beat(EVERY)).await;
+        }
+    }
+
+    /// The free bytes with which the node is not short. It needs a little more to recover, so that
+    /// temporary files do not change the answer every second.
+    fn needed(&self, is_short: bool) -> u64 {
+        self.bytes + if is_short { self.bytes / 20 } else { 0 }
+    }
+
+    fn log(&self, is_short: bool, free: u64) {
+        let (free_mb, reserve_mb) = (free / 1_000_000, self.bytes / 1_000_000);
+        if is_short {
+            tracing::error!(
+                free_mb,
+                reserve_mb,
+                "this node is short of disk space: its shards refuse new messages and groups. Free some space, or drain the node"
+            );
+        } else {
+            tracing::info!(free_mb, reserve_mb, "this node has enough disk space again");
+        }
+    }
+}
+
+/// The default reserve on a disk of this size, in bytes.
+fn default_for(size: u64) -> u64 {
+    (size / 20).clamp(GB, 20 * GB).min(size / 4)
+}
+
+/// The line for `/readyz` while nodes are short of disk space. Such a node stays ready, because
+/// users can still read and recall messages.
+pub fn warning(node: &Node) -> Option<String> {
+    let short = node.cluster.view.short_of_disk();
+    let nodes: Vec<String> = short.iter().map(|id| format!("node {id}")).collect();
+    (!nodes.is_empty()).then(|| {
+        format!(
+            "short of disk space: {}. Their shards refuse new messages and groups until more than `reserve_mb` is free",
+            nodes.join(", ")
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_default_grows_with_the_disk_and_leaves_small_disks_usable() {
+        let reserves = [2, 10, 100, 4_000].map(|size| default_for(size * GB));
+        assert_eq!(reserves, [GB / 2, GB, 5 * GB, 20 * GB]);
+    }
+
+    #[test]
+    fn the_reserve_applies_only_to_the_disk_of_the_store() {
+        let data = tempfile::tempdir().unwrap();
+        let reserve = DiskReserve::new(data.path(), Some(7));
+        assert_eq!(reserve.on_disk_of(&data.path().join("not/there/yet")), 7);
+        assert_eq!(reserve.on_disk_of(Path::new("/proc")), 0);
+    }
+}

@@ -1,0 +1,104 @@
+//! Measures what the disk of this node has left, and what shards and groups take of it.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use folkmoot_replication::placement::Shard;
+use folkmoot_storage::{
+    Direction, Keyspace, Place, RocksStore, Store, StoreError, Table, keys, log,
+};
+use folkmoot_wire::GroupId;
+use rustix::fs::statvfs;
+
+/// The tables whose keys begin with a group, and which have nearly all data.
+const TABLES: [Table; 4] = [Table::Log, Table::Heads, Table::Rows, Table::Dedup];
+/// Most pairs that are added up for a range that is not on disk yet.
+const PAIRS_MAX: usize = 1_000;
+/// Heads that are read at once.
+const HEADS_PAGE: usize = 1_000;
+
+/// The disk with the data folder. All methods may wait for the disk.
+pub(crate) struct DiskUsage {
+    pub data: PathBuf,
+    /// The space that the node keeps free, in bytes.
+    pub reserve: u64,
+    /// The files of `store`.
+    pub files: Arc<RocksStore>,
+    pub store: Arc<dyn Store>,
+}
+
+impl DiskUsage {
+    /// The size of the disk and its free space, in bytes.
+    pub fn size_and_free(&self) -> Option<(u64, u64)> {
+        let disk = statvfs(&self.data).ok()?;
+        let bytes = |blocks: u64| blocks.saturating_mul(disk.f_frsize);
+        Some((bytes(disk.f_blocks), bytes(disk.f_bavail)))
+    }
+
+    /// About how many bytes this node has of a shard.
+    pub fn shard_bytes(&self, shard: &Shard) -> Result<u64, StoreError> {
+        let (from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
+        self.bytes(&from, &to)
+    }
+
+    /// About how many bytes this node has of a group, without its files.
+    pub fn group_bytes(&self, place: &Place) -> Result<u64, StoreError> {
+        let (from, to) = keys::prefix_range(&place.key());
+        self.bytes(&from, &to)
+    }
+
+    fn bytes(&self, from: &[u8], to: &[u8]) -> Result<u64, StoreError> {
+        let mut sum = 0;
+        for table in TABLES {
+            sum += match self.files.bytes_on_disk(table, from, to)? {
+                // The range is new, or smaller than a block.
+                0 => {
+                    let pairs = self
+                        .store
+                        .scan(table, from, to, PAIRS_MAX, Direction::Forward)?;
+                    let sizes = pairs.iter().map(|(key, value)| key.len() + value.len());
+                    sizes.sum::<usize>() as u64
+                }
+                bytes => bytes,
+            };
+        }
+        Ok(sum)
+    }
+
+    /// The conversations of these shards with the most entries, each with that number. Reads the
+    /// heads of all groups.
+    pub fn longest_logs(
+        &self,
+        shards: &[Shard],
+        count: usize,
+    ) -> Result<Vec<(u64, Place)>, StoreError> {
+        let mut longest = BinaryHeap::new();
+        for shard in shards {
+            let keyspace = Keyspace::new(&*self.store, shard.region);
+            let (mut from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
+            loop {
+                let page = log::heads_in(&keyspace, &from, &to, HEADS_PAGE)?;
+                let Some((last, _)) = page.last() else {
+                    break;
+                };
+                from = keys::successor(&shard.place(*last).key());
+                for (group, head) in page.iter().filter(|(group, _)| is_conversation(group)) {
+                    let entries = head.seq.saturating_sub(head.floor_seq());
+                    longest.push(Reverse((entries, shard.place(*group))));
+                    if longest.len() > count {
+                        longest.pop();
+                    }
+                }
+            }
+        }
+        let sorted = longest.into_sorted_vec().into_iter();
+        Ok(sorted.map(|Reverse(found)| found).collect())
+    }
+}
+
+/// Whether people write in this group, unlike in a self group or a record.
+fn is_conversation(group: &GroupId) -> bool {
+    group.self_user().is_none() && !group.is_record()
+}

@@ -1,0 +1,23 @@
+//! A running node, without its HTTP servers and its commands.
+//!
+//! [`boot`] starts a node from its data folder and its configuration ([`config`]). [`node`] connects the
+//! cluster, the edge and the QUIC listeners; the simulator runs it too.
+
+pub mod address_secrets;
+pub mod audit;
+pub mod backups;
+mod ballast;
+pub mod boot;
+pub mod config;
+pub mod disk_reserve;
+pub mod disk_usage;
+pub mod edge_directory;
+mod join_secret;
+mod machine_load;
+pub mod meta_version;
+pub mod node;
+pub mod questions;
+pub mod roles;
+pub mod search;
+mod shared_round_trips;
+pub mod survival;
