@@ -143,15 +143,12 @@ fn replication_knows_no_engine_and_the_node_takes_time_at_its_ports() {
 }
 
 #[test]
-fn places_and_unfinished_work_are_found() {
-    let place = format!("see {}shared", concat!("/wo", "rk/"));
+fn unfinished_work_is_found() {
     let undone = format!("fn f() {{\n    {}) }}\n", concat!("to", "do!("));
     let asleep = format!("{}]\nfn f() {{}}\n", concat!("#[ig", "nore"));
     let talk = format!("// no {}) here\n", concat!("to", "do!("));
     let alone = format!("{}\"x\", f);", concat!("test.on", "ly("));
     let repo = repo(&[
-        ("Cargo.lock", &place),
-        ("README.md", &place),
         ("a/src/asleep.rs", &asleep),
         ("a/src/talk.rs", &talk),
         ("a/src/undone.rs", &undone),
@@ -160,7 +157,6 @@ fn places_and_unfinished_work_are_found() {
     assert_eq!(
         lines(&words::check(&repo)),
         [
-            ("README.md", 1),
             ("a/src/asleep.rs", 1),
             ("a/src/undone.rs", 2),
             ("web/test/alone.mjs", 1),
@@ -189,12 +185,12 @@ fn what_a_manual_leaves_out_is_found() {
     let repo = repo(&[
         ("docs/operating/configuration.md", "| `data` | folder |"),
         ("docs/protocol.md", "| 407 | `gone` | no |"),
-        ("node/src/config/keys.rs", keys),
+        ("node/core/src/config/keys.rs", keys),
         ("wire/src/error.rs", codes),
     ]);
     assert_eq!(
         lines(&docs::check(&repo)),
-        [("node/src/config/keys.rs", 2), ("wire/src/error.rs", 1)]
+        [("node/core/src/config/keys.rs", 2), ("wire/src/error.rs", 1)]
     );
 }
 

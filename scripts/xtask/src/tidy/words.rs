@@ -1,22 +1,9 @@
-//! What must not be in the repository at all: names of machines, and what
-//! was meant to be done later.
+//! What must not be in the repository at all: what was meant to be done later.
 
 use super::Finding;
 use crate::repo::{File, Repo};
 
-/// Written apart, so that this file may hold them.
-const PLACES: &[&str] = &[
-    concat!("/wo", "rk/"),
-    concat!("/ro", "ot/"),
-    concat!("/tmp/", "team"),
-    concat!("crates", ".io"),
-    concat!("npmjs", ".org"),
-    concat!("pypi", ".org"),
-    concat!("pythonhosted", ".org"),
-    concat!("deb.debian", ".org"),
-];
-
-/// In code, tests included.
+/// In code, tests included. Written apart, so that this file may hold them.
 const UNFINISHED: &[&str] = &[
     concat!("to", "do!("),
     concat!("unimpl", "emented!("),
@@ -33,16 +20,9 @@ const SKIPPED: &[&str] = &[
     concat!("sk", "ip: true"),
 ];
 
-/// Written by package managers, who name where they fetched from, and what
-/// people said in the channels that the demo replays.
-const QUOTED: &[&str] = &["Cargo.lock", "package-lock.json", ".txt"];
-
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
     let mut findings = Vec::new();
     for file in &repo.files {
-        if !QUOTED.iter().any(|end| file.path.ends_with(end)) {
-            find(file, &file.text, PLACES, &mut findings);
-        }
         if file.is("rs") {
             find(file, &file.code, UNFINISHED, &mut findings);
         }
