@@ -2,13 +2,14 @@
 //! cut them off.
 
 use std::collections::BTreeMap;
-use std::net::{IpAddr, SocketAddr, TcpListener};
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail, ensure};
 use async_nats::jetstream;
+use folkmoot_demo::ports;
 use futures_util::StreamExt;
 use rskafka::client::ClientBuilder;
 use rskafka::client::partition::UnknownTopicHandling;
@@ -117,7 +118,7 @@ impl Broker {
     /// # Errors
     /// When it does not start.
     pub async fn start(kind: Kind, ip: IpAddr, folder: &Path) -> anyhow::Result<Self> {
-        let behind = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+        let behind = ports::free()?;
         let gate = Gate::open(ip, behind).await?;
         let log = std::fs::File::create(folder.join(format!("{kind:?}.log")))?;
         let programs = programs()?;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use async_trait::async_trait;
 use clap::ValueEnum;
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 use folkmoot_transport::{
     Connection, Dial, FrameRecv, FramedStream, QuicConfig, QuicEndpoint, Trust,
 };
@@ -87,8 +87,7 @@ impl Product for Floor {
 impl Host for Floor {
     async fn open(&self, setup: &Setup) -> anyhow::Result<Box<dyn Room>> {
         Certificate::make(&setup.folder)?;
-        let mut ports = Ports::new(std::process::id());
-        let (listen, speak) = (ports.free()?, ports.free()?);
+        let (listen, speak) = (ports::free()?, ports::free()?);
         let args = vec![
             "as-floor".to_owned(),
             self.value().to_owned(),

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use async_trait::async_trait;
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 
 use super::plain::{Language, Plain, known};
 use super::records::{Aside, Form};
@@ -51,7 +51,7 @@ impl Product for Nats {
 impl Host for Nats {
     async fn open(&self, setup: &Setup) -> anyhow::Result<Box<dyn Room>> {
         let program = self.program.as_ref().context("not prepared")?;
-        let addr = Ports::new(std::process::id()).free()?;
+        let addr = ports::free()?;
         let config = setup.folder.join("nats.conf");
         let mut text = format!(
             "listen: \"{addr}\"\nmax_connections: {}\n",

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 
 use super::plain::{Language, Plain, known};
 use super::records::Form;
@@ -71,7 +71,7 @@ impl Product for Redis {
 #[async_trait]
 impl Host for Redis {
     async fn open(&self, setup: &Setup) -> anyhow::Result<Box<dyn Room>> {
-        let addr = Ports::new(std::process::id()).free()?;
+        let addr = ports::free()?;
         let mut args = self.port(addr.port(), &setup.folder)?;
         args.extend([
             ("--bind", "127.0.0.1".to_owned()),

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use async_trait::async_trait;
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 use serde_json::{Value, json};
 
 use super::{Peer, Publisher, Replicated, Servers, Setup, Subscriber, Tag, target_names};
@@ -106,10 +106,9 @@ fn check_version(program: &Path, version: &str) -> anyhow::Result<()> {
 impl JetStream {
     async fn run(&self, setup: &Setup) -> anyhow::Result<Running> {
         let program = self.program.as_ref().context("not prepared")?;
-        let mut ports = Ports::new(std::process::id());
         let mut addrs = Vec::new();
         for _ in 0..setup.replicas {
-            addrs.push((ports.free()?, ports.free()?));
+            addrs.push((ports::free()?, ports::free()?));
         }
         let mut servers = Vec::new();
         for at in 0..setup.replicas {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, bail};
 use async_trait::async_trait;
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 
 use super::socket::Socket;
 use super::{Peer, Publisher, Servers, Setup, Subscriber, Tag, target_names};
@@ -64,7 +64,7 @@ impl Peer for Redis {
 
 impl Redis {
     async fn run(&self, setup: &Setup) -> anyhow::Result<Running> {
-        let addr = Ports::new(std::process::id()).free()?;
+        let addr = ports::free()?;
         let args = [
             ("--bind", "127.0.0.1".to_owned()),
             ("--port", addr.port().to_string()),

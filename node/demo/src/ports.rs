@@ -3,47 +3,47 @@
 //! The ports are below the range that systems use for outgoing connections. A port is
 //! therefore still free when its node starts again.
 
+use std::io::ErrorKind;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::os::linux::net::SocketAddrExt;
+use std::os::unix::net::{self as unix, UnixDatagram};
 
 use anyhow::bail;
 
 const FIRST: u16 = 20_000;
-const PORTS: u16 = 12_000;
+/// The nodes in `tests/released/` have fixed ports above these.
+const PORTS: u16 = 8_000;
 
-/// Finds free ports and returns each one only once.
-#[derive(Debug)]
-pub struct Ports {
-    next: u16,
-    left: u16,
+/// Returns a loopback address whose port is free for UDP and TCP. As long as this process runs, no
+/// other call returns that port, not even in another process.
+///
+/// # Errors
+/// When no port is free.
+pub fn free() -> anyhow::Result<SocketAddr> {
+    // Processes begin at different places, so that a port is not used again at once.
+    let begin = (std::process::id().wrapping_mul(61) % u32::from(PORTS)) as u16;
+    for port in (0..PORTS).map(|step| FIRST + (begin + step) % PORTS) {
+        let addr = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
+        if reserve(addr)? {
+            return Ok(addr);
+        }
+    }
+    bail!("no port from {FIRST} to {} is free", FIRST + PORTS - 1)
 }
 
-impl Ports {
-    /// Starts the search at a port that depends on `seed`, so that two demos rarely try the
-    /// same ports.
-    #[must_use]
-    pub fn new(seed: u32) -> Self {
-        Self {
-            next: (seed.wrapping_mul(61) % u32::from(PORTS)) as u16,
-            left: PORTS,
-        }
+/// The reservation is an abstract socket: it needs no file, and ends with its process. It comes
+/// first, because trying a port could disturb the node for which it is reserved.
+fn reserve(addr: SocketAddr) -> std::io::Result<bool> {
+    let name = unix::SocketAddr::from_abstract_name(format!("folkmoot-port-{}", addr.port()))?;
+    let reservation = match UnixDatagram::bind_addr(&name) {
+        Err(error) if error.kind() == ErrorKind::AddrInUse => return Ok(false),
+        bound => bound?,
+    };
+    let is_free = UdpSocket::bind(addr).is_ok() && TcpListener::bind(addr).is_ok();
+    if is_free {
+        std::mem::forget(reservation);
     }
-
-    /// Returns a loopback address whose port is free for UDP and TCP.
-    ///
-    /// # Errors
-    /// When no port is free.
-    pub fn free(&mut self) -> anyhow::Result<SocketAddr> {
-        while self.left > 0 {
-            let port = FIRST + self.next;
-            self.next = (self.next + 1) % PORTS;
-            self.left -= 1;
-            let addr = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-            if UdpSocket::bind(addr).is_ok() && TcpListener::bind(addr).is_ok() {
-                return Ok(addr);
-            }
-        }
-        bail!("no port from {FIRST} to {} is free", FIRST + PORTS - 1)
-    }
+    Ok(is_free)
 }
 
 #[cfg(test)]
@@ -52,19 +52,18 @@ mod tests {
 
     #[test]
     fn each_port_is_free_and_returned_once() {
-        let mut ports = Ports::new(std::process::id());
-        let a = ports.free().expect("a port");
-        let b = ports.free().expect("another");
+        let a = free().expect("a port");
+        let b = free().expect("another");
         assert_ne!(a, b);
         assert!(TcpListener::bind(a).is_ok());
     }
 
     #[test]
     fn a_port_in_use_is_skipped() {
-        let mut ports = Ports::new(7);
-        let taken = ports.free().expect("a port");
-        let _holder = UdpSocket::bind(taken).expect("it was free");
-        let mut again = Ports::new(7);
-        assert_ne!(again.free().expect("the next"), taken);
+        let udp = UdpSocket::bind("127.0.0.1:0").expect("a port");
+        let tcp = TcpListener::bind("127.0.0.1:0").expect("a port");
+        for taken in [udp.local_addr(), tcp.local_addr()] {
+            assert!(!reserve(taken.expect("bound")).expect("an answer"));
+        }
     }
 }

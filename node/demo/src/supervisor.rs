@@ -14,7 +14,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use super::cluster::{Cluster, Member, Place};
-use super::ports::Ports;
+use super::ports;
 use super::regions;
 use super::wan::{Carried, Proxy, Wan};
 use child::Child;
@@ -176,12 +176,11 @@ impl Supervisor {
 
 /// Chooses the ports and the folders, and starts the proxies.
 async fn sites(plan: &Plan, wan: &Arc<Wan>) -> anyhow::Result<Vec<Site>> {
-    let mut ports = Ports::new(std::process::id());
     let mut sites = Vec::new();
     for region in 0..plan.regions {
         for number in 1..=plan.per_region {
             let name = format!("{}-{number}", regions::NAMES[region]);
-            let (listen, gossip, admin) = (ports.free()?, ports.free()?, ports.free()?);
+            let (listen, gossip, admin) = (ports::free()?, ports::free()?, ports::free()?);
             wan.place(listen, region);
             wan.place(gossip, region);
             let place = Place {
@@ -197,7 +196,7 @@ async fn sites(plan: &Plan, wan: &Arc<Wan>) -> anyhow::Result<Vec<Site>> {
                 place,
                 quic: wan.proxy(Carried::Quic, region, listen).await?,
                 gossip: wan.proxy(Carried::Gossip, region, gossip).await?,
-                local_http: ports.free()?,
+                local_http: ports::free()?,
             });
         }
     }

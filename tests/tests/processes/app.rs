@@ -1,6 +1,6 @@
 //! The chat app as a browser sees it: on the node's loopback port, without TLS.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 use std::process::{Child, Stdio};
@@ -92,8 +92,8 @@ impl Drop for Printing {
 fn the_printed_link_opens_the_app_signed_in() {
     let folder = tempfile::tempdir().expect("a folder");
     let data = folder.path().join("node");
-    // The default port is in use, by this test or by another program.
-    let _taken = TcpListener::bind("127.0.0.1:7080");
+    // No other test runs now: see `.config/nextest.toml`.
+    let taken = TcpListener::bind("127.0.0.1:7080");
     let mut child = command();
     child.env_remove("LOGNAME").env("USER", "Ann Lee");
     child.args(["start", "--data"]).arg(&data);
@@ -109,7 +109,11 @@ fn the_printed_link_opens_the_app_signed_in() {
     let port = at
         .strip_prefix("localhost:")
         .expect("a port of this machine");
-    assert_ne!(port, "7080");
+    match &taken {
+        Ok(_) => assert_ne!(port, "7080"),
+        // Another program had the default port, and may have ended since.
+        Err(error) => assert_eq!(error.kind(), ErrorKind::AddrInUse),
+    }
     let at = format!("127.0.0.1:{port}");
     assert_eq!(local_http(&data), Some(at.clone()));
 

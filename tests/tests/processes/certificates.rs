@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 
+use folkmoot_demo::ports;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -65,15 +66,9 @@ impl Authority {
     /// Starts an authority that checks names at `port`.
     fn start(runtime: &Runtime, port: u16) -> Self {
         let _ = rustls::crypto::ring::default_provider().install_default();
-        // Another test can take a port before Pebble binds it.
-        until("Pebble's start", || Self::try_start(runtime, port))
-    }
-
-    fn try_start(runtime: &Runtime, port: u16) -> Option<Self> {
         let folder = tempfile::tempdir().expect("a folder");
         let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("made");
-        let sockets = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
-        let [api, management] = sockets.map(|socket| socket.local_addr().expect("bound"));
+        let [api, management] = [(); 2].map(|()| ports::free().expect("a port"));
         let config = json!({ "pebble": {
             "listenAddress": api, "managementListenAddress": management,
             "certificate": "own.crt", "privateKey": "own.key", "httpPort": port, "tlsPort": port,
@@ -102,13 +97,11 @@ impl Authority {
         };
         let get = |url: &str| get(runtime, &own.cert.pem(), url);
         authority.root = until("Pebble's root", || {
-            if authority.child.try_wait().expect("a child").is_some() {
-                return Some(None);
-            }
+            assert_eq!(authority.child.try_wait().expect("a child"), None);
             get(&authority.directory)?;
-            get(&format!("https://{management}/roots/0")).map(Some)
-        })?;
-        Some(authority)
+            get(&format!("https://{management}/roots/0"))
+        });
+        authority
     }
 
     fn ca(&self) -> PathBuf {

@@ -1,8 +1,9 @@
 //! The nodes answer DNS queries: one name leads to the nearest of them.
 
-use std::net::{Ipv4Addr, TcpListener, UdpSocket};
+use std::net::{Ipv4Addr, UdpSocket};
 use std::time::Duration;
 
+use folkmoot_demo::ports;
 use hickory_proto::op::{Edns, Message, Query};
 use hickory_proto::rr::rdata::opt::{ClientSubnet, EdnsOption};
 use hickory_proto::rr::{Name, RecordType};
@@ -47,10 +48,7 @@ pub fn answers(server: &str, kind: RecordType, client: Option<Ipv4Addr>) -> Opti
 
 #[test]
 fn one_name_leads_to_the_nearest_node_that_runs() {
-    let free = |place| {
-        let listener = TcpListener::bind((host(place), 0)).expect("a port");
-        listener.local_addr().expect("an address").to_string()
-    };
+    let free = |place| format!("{}:{}", host(place), ports::free().expect("a port").port());
     let servers: Vec<String> = (0..REGIONS.len()).map(free).collect();
     let mut cluster = Cluster::start_at(&REGIONS, |place| {
         let at = Running {

@@ -1,11 +1,10 @@
 //! A cluster of three regions with wide-area delays between them, and its users.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use folkmoot_client::{Carrier, Client, Entries, Group, GroupId};
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 use folkmoot_demo::wan::{Carried, Proxy, Wan};
 use tokio::runtime::Runtime;
 use tokio::time::timeout;
@@ -17,8 +16,6 @@ pub const REGIONS: [&str; 3] = ["eu", "us", "ap"];
 pub const EU: usize = 0;
 pub const US: usize = 1;
 pub const AP: usize = 2;
-/// Number of clusters so far.
-static CLUSTERS: AtomicU32 = AtomicU32::new(0);
 /// Maximum time for an expected event.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -28,8 +25,8 @@ pub struct Site {
     proxies: [Proxy; 2],
 }
 
-async fn site(wan: &Arc<Wan>, region: usize, ports: &mut Ports) -> Site {
-    let mut free = || ports.free().expect("a port");
+async fn site(wan: &Arc<Wan>, region: usize) -> Site {
+    let free = || ports::free().expect("a port");
     let (listen, gossip, admin) = (free(), free(), free());
     wan.place(listen, region);
     wan.place(gossip, region);
@@ -87,12 +84,9 @@ impl Person {
 /// they are kept.
 pub fn cluster(runtime: &Runtime, wan: &Arc<Wan>, flags: &[&str]) -> (Cluster, Vec<Site>) {
     let sites: Vec<Site> = runtime.block_on(async {
-        // Tests in one process use different addresses.
-        let place = CLUSTERS.fetch_add(1, Ordering::Relaxed);
-        let mut ports = Ports::new(std::process::id().wrapping_add(place));
         let mut sites = Vec::new();
         for region in 0..REGIONS.len() {
-            sites.push(site(wan, region, &mut ports).await);
+            sites.push(site(wan, region).await);
         }
         sites
     });

@@ -8,6 +8,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
 
 use folkmoot_client::Carrier;
+use folkmoot_demo::ports;
 use serde_json::Value;
 
 use super::http_server::serve;
@@ -226,8 +227,7 @@ impl Prometheus {
             "scrape_configs": [{ "job_name": "folkmoot", "static_configs": [{ "targets": targets }] }],
         });
         fs::write(folder.join("prometheus.yml"), config.to_string()).expect("written");
-        let free = TcpListener::bind("127.0.0.1:0").and_then(|socket| socket.local_addr());
-        let admin = free.expect("a port").to_string();
+        let admin = ports::free().expect("a port").to_string();
         let found = Command::new(in_repository("scripts/ensure-prometheus.sh")).output();
         let programs = String::from_utf8(found.expect("the script runs").stdout).expect("UTF-8");
         let process = Command::new(Path::new(programs.trim()).join("prometheus"))

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::time::{Duration, Instant};
 
+use folkmoot_demo::ports;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
@@ -51,7 +52,7 @@ pub struct Running {
 }
 
 impl Running {
-    /// Free ports, chosen by the system.
+    /// Addresses with port 0, for which a node gets free ports.
     pub fn anywhere() -> Self {
         let anywhere = || "127.0.0.1:0".to_owned();
         Self {
@@ -61,6 +62,17 @@ impl Running {
             admin: anywhere(),
             key_file: PathBuf::new(),
         }
+    }
+
+    /// Replaces each port 0. A port that the system chose could go to another test while the node
+    /// restarts.
+    fn with_reserved_ports(mut self) -> Self {
+        for addr in [&mut self.listen, &mut self.gossip, &mut self.admin] {
+            if let Some(host) = addr.strip_suffix(":0") {
+                *addr = format!("{host}:{}", ports::free().expect("a port").port());
+            }
+        }
+        self
     }
 
     pub fn read(data: &Path) -> Option<Self> {
@@ -166,7 +178,7 @@ impl Node {
             data: data.to_owned(),
             flags: flags.iter().map(|flag| (*flag).to_owned()).collect(),
             child: None,
-            at,
+            at: at.with_reserved_ports(),
         };
         node.run(command, once);
         node
@@ -214,11 +226,9 @@ impl Node {
         let Some(at) = found else {
             panic!("the node ended: {}", self.log());
         };
-        let gossip = std::mem::replace(&mut self.at, at).gossip;
         // The node reports its advertised address, which may belong to a proxy.
-        if !gossip.ends_with(":0") {
-            self.at.gossip = gossip;
-        }
+        let gossip = self.at.gossip.clone();
+        self.at = Running { gossip, ..at };
     }
 
     fn log_path(&self) -> PathBuf {

@@ -35,7 +35,8 @@ fn lines(text: &str) -> Vec<Value> {
 }
 
 /// The nodes in the archives know each other by their ports: the only fixed ports in the tests.
-/// They are below those that the system gives to other programs.
+/// They lie between those of `ports::free` and those that the system gives to other programs.
+/// Tests with the same ports need a group in `.config/nextest.toml`.
 fn ports(first: u16) -> Running {
     let at = |port: u16| format!("127.0.0.1:{port}");
     Running {
@@ -132,7 +133,12 @@ impl Of87febcc {
             "--link-previews=off",
         ];
         let data = self.folder.path().join(name);
-        Node::spawn_at(ports(first_port), self.command(), &data, &flags, &[])
+        let node = Node::spawn_at(ports(first_port), self.command(), &data, &flags, &[]);
+        // Some versions of libfaketime leave these behind when their process is killed.
+        for name in ["faketime_shm", "sem.faketime_sem"] {
+            let _ = fs::remove_file(format!("/dev/shm/{name}_{}", node.at.pid));
+        }
+        node
     }
 
     /// Waits until `look` finds what that version showed.

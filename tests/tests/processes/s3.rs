@@ -1,11 +1,11 @@
 //! The stores for files: a folder, and an S3 server that checks signatures.
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use folkmoot_client::{Carrier, Post, Upload};
+use folkmoot_demo::ports;
 use reqwest::{Method, StatusCode};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy};
 use tokio::net::TcpStream;
@@ -51,9 +51,7 @@ fn program() -> PathBuf {
 
 impl S3 {
     pub async fn start(folder: &Path) -> Self {
-        let free = TcpListener::bind("127.0.0.1:0").expect("a port");
-        let at = free.local_addr().expect("bound");
-        drop(free);
+        let at = ports::free().expect("a port");
         let log = std::fs::File::create(folder.join("log")).expect("a log");
         let process = Command::new(program())
             .args(["-H", "127.0.0.1", "-p", &at.port().to_string()])

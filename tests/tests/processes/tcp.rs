@@ -3,7 +3,7 @@
 use std::net::TcpListener;
 
 use folkmoot_client::Carrier;
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 use folkmoot_demo::wan::{Carried, Wan};
 
 use super::node::{Cluster, Node, Running, until};
@@ -32,11 +32,10 @@ fn commit_through(nodes: &[Node], id: folkmoot_client::GroupId) {
 }
 
 /// Starts three nodes, each behind a proxy of this kind, and runs the test.
-fn behind_proxies(carried: Carried, seed: u32, test: impl FnOnce(Cluster)) {
+fn behind_proxies(carried: Carried, test: impl FnOnce(Cluster)) {
     let (runtime, wan) = (runtime(), Wan::new(1, 0.0));
-    let mut ports = Ports::new(std::process::id().wrapping_add(seed));
     let sites = [(); 3].map(|()| {
-        let listen = ports.free().expect("a port");
+        let listen = ports::free().expect("a port");
         loop {
             let proxy = runtime.block_on(wan.proxy(carried, 0, listen));
             let proxy = proxy.expect("a proxy");
@@ -64,7 +63,7 @@ fn behind_proxies(carried: Carried, seed: u32, test: impl FnOnce(Cluster)) {
 
 #[test]
 fn voters_commit_over_tcp_also_after_a_restart() {
-    behind_proxies(Carried::Quic, 500, |mut cluster| {
+    behind_proxies(Carried::Quic, |mut cluster| {
         let (id, _) = make_group(&cluster.nodes[0], "lounge", "eu");
         let commit_over_tcp = |nodes: &[Node]| {
             // Heartbeats alone also add bytes, but far fewer than the messages.
@@ -92,7 +91,7 @@ fn voters_commit_over_tcp_also_after_a_restart() {
 #[test]
 fn voters_commit_over_quic_where_another_program_answers_tcp() {
     // A proxy for gossip forwards only UDP.
-    behind_proxies(Carried::Gossip, 1_000, |cluster| {
+    behind_proxies(Carried::Gossip, |cluster| {
         let (id, _) = make_group(&cluster.nodes[0], "lounge", "eu");
         commit_through(&cluster.nodes, id);
         until("a line in the log", || {

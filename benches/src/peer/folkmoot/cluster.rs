@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use folkmoot_client::GroupId;
-use folkmoot_demo::ports::Ports;
+use folkmoot_demo::ports;
 use folkmoot_ops::AdminClient;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -58,7 +58,6 @@ impl Cluster {
     ) -> anyhow::Result<Self> {
         let program = product.program();
         let flags = [flags_without_limits(program).await?, flags].concat();
-        let mut ports = Ports::new(std::process::id());
         write_certificate(&setup.folder)?;
         let mut cluster = Self {
             servers: Vec::new(),
@@ -70,7 +69,7 @@ impl Cluster {
             flags,
         };
         for number in 0..setup.replicas {
-            let mut node = Node::new(number, &mut ports, &setup.folder)?;
+            let mut node = Node::new(number, &setup.folder)?;
             let flags = cluster.flags(&node);
             let mut args = vec!["start".to_owned()];
             match cluster.nodes.first() {
@@ -268,12 +267,12 @@ impl Cluster {
 }
 
 impl Node {
-    fn new(number: usize, ports: &mut Ports, folder: &Path) -> anyhow::Result<Self> {
+    fn new(number: usize, folder: &Path) -> anyhow::Result<Self> {
         let name = format!("node-{}", number + 1);
-        let admin = ports.free()?;
+        let admin = ports::free()?;
         Ok(Self {
-            listen: ports.free()?,
-            gossip: ports.free()?,
+            listen: ports::free()?,
+            gossip: ports::free()?,
             admin,
             folder: folder.join(&name),
             name,

@@ -1,9 +1,9 @@
 //! The examples and the description of the API.
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 
+use folkmoot_demo::ports;
 use serde_json::{Value, json};
 use tokio::time::{Duration, sleep};
 
@@ -67,9 +67,7 @@ fn a_bot_answers_what_users_write() {
         "--outgoing-networks=127.0.0.0/8",
     ];
     let node = Node::start(&folder.path().join("node"), &flags, &[]);
-    let free = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let port = free.local_addr().expect("bound").port().to_string();
-    drop(free);
+    let port = ports::free().expect("a port").port().to_string();
     runtime().block_on(async {
         let shop = App::new(&node, "shop", "users,groups,messages");
         let url = format!("http://127.0.0.1:{port}");
