@@ -1,7 +1,11 @@
 //! A real NATS server and a broker of Kafka, which receive events. Both are behind a gate that can
 //! cut them off.
+//!
+//! Kafka is the mock of librdkafka, which keeps only the last 5 MB of a partition. With
+//! `KAFKA=tansu` in the environment, it is a real broker.
 
 use std::collections::BTreeMap;
+use std::io::{BufRead, BufReader};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -16,7 +20,7 @@ use rskafka::client::partition::UnknownTopicHandling;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use tokio::io::copy_bidirectional;
-use tokio::net::TcpStream;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 use tokio_util::task::AbortOnDropHandle;
@@ -47,7 +51,10 @@ impl Gate {
     /// # Errors
     /// When there is no free port.
     pub async fn open(ip: IpAddr, server: SocketAddr) -> anyhow::Result<Self> {
-        let listener = tokio::net::TcpListener::bind((ip, 0)).await?;
+        Self::with(TcpListener::bind((ip, 0)).await?, server)
+    }
+
+    fn with(listener: TcpListener, server: SocketAddr) -> anyhow::Result<Self> {
         let at = listener.local_addr()?;
         let (open, is_open) = watch::channel(true);
         let task = tokio::spawn(async move {
@@ -101,10 +108,14 @@ impl Drop for Broker {
     }
 }
 
-fn programs() -> anyhow::Result<PathBuf> {
+fn in_repository(path: &str) -> PathBuf {
     let package = std::env::var_os("CARGO_MANIFEST_DIR");
     let root = package.map_or_else(PathBuf::new, |package| PathBuf::from(package).join(".."));
-    let found = Command::new(root.join("scripts/ensure-brokers.sh"))
+    root.join(path)
+}
+
+fn programs() -> anyhow::Result<PathBuf> {
+    let found = Command::new(in_repository("scripts/ensure-brokers.sh"))
         .stderr(Stdio::inherit())
         .output()
         .context("scripts/ensure-brokers.sh")?;
@@ -118,8 +129,9 @@ impl Broker {
     /// # Errors
     /// When it does not start.
     pub async fn start(kind: Kind, ip: IpAddr, folder: &Path) -> anyhow::Result<Self> {
-        let behind = ports::free()?;
-        let gate = Gate::open(ip, behind).await?;
+        let mut behind = ports::free()?;
+        let listener = TcpListener::bind((ip, 0)).await?;
+        let gate = listener.local_addr()?;
         let log = std::fs::File::create(folder.join(format!("{kind:?}.log")))?;
         let programs = programs()?;
         let mut command = match kind {
@@ -129,17 +141,31 @@ impl Broker {
                 command.arg("-js").arg("-sd").arg(folder.join("nats"));
                 command
             }
-            Kind::Kafka => {
+            Kind::Kafka if std::env::var("KAFKA").is_ok_and(|name| name == "tansu") => {
                 let mut command = Command::new(programs.join("tansu"));
                 command.args(["--listener-url", &format!("tcp://{behind}")]);
-                command.args(["--advertised-listener-url", &format!("tcp://{}", gate.at)]);
+                command.args(["--advertised-listener-url", &format!("tcp://{gate}")]);
                 command.args(["--storage-engine", "memory://tansu/"]);
+                command.stdout(log.try_clone()?);
+                command
+            }
+            Kind::Kafka => {
+                let mut command = Command::new(programs.join("venv/bin/python"));
+                command.arg(in_repository("tests/kafka_mock.py"));
+                command.args([gate.ip().to_string(), gate.port().to_string()]);
+                command.args([NAME, &PARTITIONS.to_string()]);
+                command.stdout(Stdio::piped());
                 command
             }
         };
-        let process = command.stdout(log.try_clone()?).stderr(log).spawn()?;
+        let mut process = command.stderr(log).spawn()?;
+        // The mock chooses its port itself.
+        if let Some(output) = process.stdout.take() {
+            let line = BufReader::new(output).lines().next();
+            behind = line.context("the mock of Kafka has ended")??.parse()?;
+        }
         let broker = Self {
-            gate,
+            gate: Gate::with(listener, behind)?,
             kind,
             process,
             behind,

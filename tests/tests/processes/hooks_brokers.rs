@@ -1,4 +1,4 @@
-//! Hooks to NATS and Kafka, with real servers that are stopped and cut off.
+//! Hooks to NATS and Kafka, with servers that are stopped and cut off.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
@@ -41,12 +41,17 @@ fn brokers_receive_all_events_in_order() {
             runtime.spawn(talk(client, *group, "ann".to_owned(), Arc::clone(&stop)))
         })
         .collect();
+    // Both at once: a longer talk could be more than the mock of Kafka keeps.
     for broker in &brokers {
         broker.pause(true).expect("it runs");
-        std::thread::sleep(Duration::from_secs(3));
+    }
+    std::thread::sleep(Duration::from_secs(3));
+    for broker in &brokers {
         broker.pause(false).expect("it runs");
         broker.gate.set_open(false);
-        std::thread::sleep(Duration::from_secs(3));
+    }
+    std::thread::sleep(Duration::from_secs(3));
+    for broker in &brokers {
         broker.gate.set_open(true);
     }
     stop.store(true, Ordering::Relaxed);
