@@ -2,7 +2,7 @@
 # Shell scripts parse, and pass shellcheck where it is installed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-scripts=(.ci/run scripts/*.sh)
+scripts=(.ci/run scripts/*.sh scripts/*/*.sh)
 for script in "${scripts[@]}"; do
     bash -n "$script"
 done
