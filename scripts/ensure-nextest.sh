@@ -1,16 +1,5 @@
 #!/usr/bin/env bash
-# Prints the folder of cargo-nextest. If it is missing, installs it into the build folder: from
-# conda-forge in seconds where micromamba is, otherwise from its source.
+# Prints the folder of cargo-nextest, which it installs if it is missing.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-version=0.9.132
-prefix="$(scripts/target-dir.sh)/tools/nextest"
-if program=$(PATH="$PATH:$prefix/bin:$prefix/../bin" command -v cargo-nextest); then
-    dirname "$program"
-elif command -v micromamba >/dev/null &&
-    micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge "cargo-nextest=$version" >&2; then
-    echo "$prefix/bin"
-else
-    program=$(scripts/ensure-tool.sh cargo-nextest "$version")
-    dirname "$program"
-fi
+program=$(command -v cargo-nextest || "$(dirname "$0")/ensure-cargo-plugin.sh" cargo-nextest 0.9.132)
+dirname "$program"

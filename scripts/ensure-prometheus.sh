@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Unpacks Debian's Prometheus into the build folder, once, and prints the folder with its programs.
+# Unpacks Debian's Prometheus into the folder of tools, once, and prints the folder with its programs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 if program=$(command -v prometheus); then
     exec dirname "$program"
 fi
-tools="$(scripts/target-dir.sh)/tools/monitoring"
+tools="$(scripts/tools-dir.sh)/monitoring"
 mkdir -p "$tools"
 [ -x "$tools/usr/bin/prometheus" ] || scripts/ensure-deps.sh unpack "$tools" prometheus >&2
 # Debian 13 has moved this program into a package of its own.

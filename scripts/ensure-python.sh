@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Installs Python packages into the build folder, once, and prints where their programs are:
+# Installs Python packages into the folder of tools, once, and prints where their programs are:
 # ensure-python.sh NAME PACKAGE==VERSION…
 set -euo pipefail
 name=$1
 shift
-tools="$("$(dirname "$0")/target-dir.sh")/tools/$name"
+tools="$("$(dirname "$0")/tools-dir.sh")/$name"
 mkdir -p "$tools"
 exec 9>"$tools/lock"
 flock 9

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs a program of the Rust registry into the build folder, once, and prints its path:
+# Installs a program of the Rust registry into the folder of tools, once, and prints its path:
 # ensure-tool.sh NAME VERSION [FLAG OF cargo install…]
 # PROGRAM names the program if it differs from its crate.
 # Compiling a tool takes some minutes, without the optimisations of its releases.
@@ -7,7 +7,7 @@ set -euo pipefail
 name=$1 version=$2
 shift 2
 program=${PROGRAM:-$name}
-tools="$("$(dirname "$0")/target-dir.sh")/tools"
+tools="$("$(dirname "$0")/tools-dir.sh")"
 if ! "$tools/bin/$program" --version 2>/dev/null | grep -qF "$version"; then
     echo "==> Installing $name $version into $tools: some minutes on two cores" >&2
     export CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16

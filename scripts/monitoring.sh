@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Checks the alerts and the Helm chart with their own tools, which it installs into the build folder
+# Checks the alerts and the Helm chart with their own tools, which it installs into the folder of tools
 # if they are missing.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-tools="$(scripts/target-dir.sh)/tools/monitoring"
+tools="$(scripts/tools-dir.sh)/monitoring"
 PATH="$PATH:$(scripts/ensure-prometheus.sh):$tools/helm/bin"
 if ! command -v helm >/dev/null; then
     if ! command -v micromamba >/dev/null; then
