@@ -8,7 +8,7 @@ import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { dist } from "./bundle.mjs";
 import { Firefox } from "./firefox.mjs";
-import { makeGroup, step, User, WRITE } from "./user.mjs";
+import { casts, makeGroup, step, User, WRITE } from "./user.mjs";
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -30,7 +30,7 @@ async function startRegions(t) {
   return { eu, us, ap };
 }
 
-for (const [Ann, Bob] of [[Browser, Firefox], [Firefox, Browser]]) test(`ann in ${Ann.title} and bob in ${Bob.title} use every part of the app`, { timeout: 600_000 }, async (t) => {
+for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and bob in ${Bob.title} use every part of the app`, { timeout: 600_000 }, async (t) => {
   const { eu, us, ap } = await startRegions(t);
   const [ann, bob] = await Promise.all([User.start(t, Ann, eu.url, 1280, 800), User.start(t, Bob, `${us.url}#name=bob`, 390, 780, true)]);
   const shot = (user, name) => user.shot(`${name}-${user.browser.constructor.title.toLowerCase()}`);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 import { Firefox } from "./firefox.mjs";
-import { apiOf, step, User } from "./user.mjs";
+import { apiOf, casts, step, User } from "./user.mjs";
 
 /**
  * Ann sits at a desk in Europe and uses Chromium. Bob has a dark phone in America and uses Firefox. `others` are more people,
@@ -40,9 +40,9 @@ export async function twoRegions(t, { others = {}, flags = [] } = {}) {
     (await api("POST", "groups", { name, owner: `sub:${owner}`, members: Object.keys(ids).filter((sub) => sub !== owner).map((sub) => `sub:${sub}`) })).id;
   /** Writes as somebody. Returns the seq. */
   const post = async (group, sub, text, more = {}) => (await api("POST", `groups/${group}/messages?as=sub:${sub}`, { text, ...more })).seq;
-  /** Runs `work(actor, other, group)` once in each browser. Both people have opened a new group, which the actor owns. */
+  /** Runs `work(actor, other, group)` for each of the `casts`. Both people have opened a new group, which the actor owns. */
   const inBothBrowsers = async (name, work) => {
-    for (const [actor, other] of [[ann, bob], [bob, ann]]) {
+    for (const [actor, other] of casts(ann, bob)) {
       const title = `${name} in ${actor.browser.constructor.title}`;
       await step(title, async () => {
         const group = await newGroup(`${name} of ${actor.name}`, actor.sub);

@@ -208,3 +208,6 @@ export async function step(name, work) {
     throw error;
   }
 }
+
+/** The casts in which two browsers play a scene: as given, and with BROWSERS=both also swapped. */
+export const casts = (first, second) => [[first, second], ...(process.env.BROWSERS === "both" ? [[second, first]] : [])];
