@@ -1,10 +1,12 @@
 # make demo         three regions on this machine, a real log, a page to look at
+# make check        for each commit: checks what differs from main, in minutes; BASE=HEAD~3 from another commit
 # make test         everything that continuous integration runs
+# make test-all     for a release: also swapped browsers, a real Kafka broker, bench, phones, monitoring and upgrade
 # make sim          the simulator over SEEDS=20 seeds, beginning FROM=0; SIM='--json' and more
 # make sim-mutants  removes one safeguard at a time and shows that the simulator notices
 # make chaos        nine real nodes under every fault for ten minutes; CHAOS='--seconds 60' and more
 # make chaos-events  the same while other systems receive all events, and fail too
-# make upgrade      upgrades nine nodes under load, from each released version; RELEASED=80ed165 from one
+# make upgrade      upgrades nine nodes under load, from the last release
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
 # make phones       the Python and Kotlin SDKs and the Expo example against a real node; PHONES='python swift' for parts
@@ -15,7 +17,11 @@
 
 SHELL := /bin/bash
 
-.PHONY: help monitoring demo release package api-fuzz bench phones test sim sim-mutants chaos chaos-events upgrade fmt lint rust-tests web-tests deny audit deps deps-node deps-nextest deps-web deps-chaos deps-acme deps-prometheus deps-brokers
+.PHONY: help demo release package check test test-all api-fuzz bench phones monitoring
+.PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
+.PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
+.PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-brokers deps-system
+MAKEFLAGS += --no-print-directory
 .NOTPARALLEL:
 
 help:
@@ -60,8 +66,9 @@ chaos: deps deps-chaos
 	"$$(scripts/target-dir.sh)/debug/folkmoot-chaos" $(CHAOS)
 
 # Installs the receivers first: chaos cannot reach the network.
+chaos-events: export KAFKA = tansu
 chaos-events: deps-brokers
-	@$(MAKE) --no-print-directory chaos CHAOS='--events --faults kill,pause,isolate $(CHAOS)'
+	@$(MAKE) chaos CHAOS='--events --faults kill,pause,isolate $(CHAOS)'
 
 upgrade: deps deps-chaos
 	@scripts/upgrade-test.sh $(CHAOS)
@@ -74,9 +81,27 @@ bench: deps deps-node
 	cargo build --locked --quiet --bin folkmoot
 	@scripts/rust-tests.sh $(BENCH) --bin folkmoot-bench --test smoke
 
+# Runs commands until one fails, and prints their times. One with & runs beside the next.
+PHASES = node scripts/retry/suites.mjs
+
+check: deps deps-node
+	@scripts/check.sh $(BASE)
+
 # Missing tools are reported first, not after the long builds.
-test: deps deps-web deps-chaos deps-acme deps-prometheus deps-nextest fmt lint deny audit deps-brokers
-	@node scripts/retry/suites.mjs scripts/rust-tests.sh scripts/web-tests.sh
+test: deps-node
+	@$(PHASES) 'make deps-system' 'make deps-nextest deps-prometheus deps-brokers deps-npm &' 'make deps' \
+		'make fmt tidy lint-scripts deny' 'make audit &' 'make clippy' 'scripts/rust-tests.sh --no-run' \
+		'nice make web-checks script-tests &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
+
+test-all:
+	@BROWSERS=both KAFKA=tansu $(MAKE) test
+	@$(MAKE) bench phones monitoring upgrade
+
+deps-system: deps-web deps-chaos deps-acme
+	@scripts/ensure-deps.sh build
+
+deps-npm: deps-node
+	@scripts/ensure-npm.sh client-sdk/web client-sdk/react web
 
 deps:
 	@scripts/ensure-deps.sh build
@@ -100,7 +125,7 @@ deps-prometheus:
 deps-acme:
 	@scripts/ensure-deps.sh acme
 
-# Before the tests: one program takes minutes to compile.
+# Before the tests: with KAFKA=tansu, that broker takes minutes to compile.
 deps-brokers:
 	@scripts/ensure-brokers.sh >/dev/null
 
@@ -108,11 +133,19 @@ fmt:
 	cargo fmt --all --check
 	@scripts/check-shell.sh
 
-lint: deps
-	cargo xtask tidy
-	cargo clippy --locked --all-targets -- -D warnings
+lint: tidy lint-scripts clippy
 
-DENY = "$$(scripts/ensure-tool.sh cargo-deny 0.20.2)"
+tidy:
+	cargo xtask tidy
+
+# TypeScript, JavaScript and Python.
+lint-scripts: deps-node
+	@scripts/lint/run.sh
+
+clippy: deps
+	cargo clippy --locked $(CLIPPY) --all-targets -- -D warnings
+
+DENY = "$$(scripts/ensure-cargo-plugin.sh cargo-deny 0.19.0)"
 
 # Bans, licenses and sources need nothing but the lock file.
 deny:
@@ -123,7 +156,35 @@ audit:
 	@scripts/audit.sh $(DENY)
 
 rust-tests: deps deps-node deps-chaos deps-brokers deps-acme deps-prometheus
-	@node scripts/retry/suites.mjs scripts/rust-tests.sh
+	@$(PHASES) scripts/rust-tests.sh
 
-web-tests: deps deps-web
-	@node scripts/retry/suites.mjs scripts/web-tests.sh
+# These scripts decide whether a run passes, so they have tests too.
+script-tests: deps-node
+	PATH="$$PATH:$$(scripts/ensure-nextest.sh)" node --test --test-reporter=spec scripts/retry/test.mjs scripts/lint/test.mjs
+
+web-tests: deps-web
+	@$(PHASES) 'make web-checks' 'make sdk-tests' 'make browser-tests'
+
+# Types, and whether the committed build results are up to date.
+web-checks: deps-npm
+	cd client-sdk/web && npm run check:types && npm run check:fresh
+	cd client-sdk/react && npm run check:types
+	cd web && npm run check:types && npm run check:fresh
+
+# The part of the next two targets that needs neither a node nor a browser.
+web-unit-tests: deps-npm
+	cd client-sdk/web && node scripts/test.mjs --unit
+	cd web && npm run test:logic
+
+sdk-tests browser-tests: export FOLKMOOT = $(shell CARGO_TARGET_DIR='$(CARGO_TARGET_DIR)' scripts/target-dir.sh)/debug/folkmoot
+
+sdk-tests: program deps-npm
+	cd client-sdk/web && node scripts/test.mjs
+	cd client-sdk/react && node scripts/test.mjs
+
+# CI keeps the screenshots as artifacts.
+browser-tests: program deps-npm deps-web
+	cd web && npm run test:logic && SCREENSHOTS="$${SCREENSHOTS:-$(CURDIR)/artifacts}" npm run test:browsers
+
+program: deps
+	cargo build --locked --quiet --bin folkmoot

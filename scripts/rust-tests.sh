@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Rust's tests: all of them, or those of the packages and targets that Cargo's flags select.
+# With --no-run as the first flag, it only compiles them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 PATH="$PATH:$(scripts/ensure-nextest.sh)"
 export RUSTC_WRAPPER="${RUSTC_WRAPPER:-$PWD/scripts/rustc-for-tests.sh}"
-if [ $# -eq 0 ]; then
-    # The script below decides whether a run passes, so it has tests too.
-    node --test --test-reporter=spec scripts/retry/test.mjs
+if [ "${1:-}" = --no-run ]; then
+    exec cargo nextest run --locked "$@"
 fi
 node scripts/retry/rust.mjs --locked "$@"
 if [ $# -eq 0 ]; then

@@ -1,17 +1,19 @@
 // Runs files with Node's test runner, and those that failed once more. The whole file runs again, because its
 // tests share their nodes and browsers.
 // Usage: node node.mjs [--test-concurrency=N] [FLAG OF NODE...] FILE...
+// The files start in this order, each once: name the longest first.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { readFailures, secondRun, temporaryFolder } from "./second_run.mjs";
+import { recordTime } from "./times.mjs";
 
 const CONCURRENCY = "--test-concurrency=";
 const reporter = new URL("reporter.mjs", import.meta.url).href;
 
 const args = process.argv.slice(2);
-const files = args.filter((arg) => !arg.startsWith("--"));
+const files = [...new Set(args.filter((arg) => !arg.startsWith("--")))];
 const flags = args.filter((arg) => arg.startsWith("--") && !arg.startsWith(CONCURRENCY));
 const concurrency = Number(args.find((arg) => arg.startsWith(CONCURRENCY))?.slice(CONCURRENCY.length) ?? 1);
 if (files.length === 0 || !Number.isInteger(concurrency) || concurrency < 1) {
@@ -28,8 +30,10 @@ async function runFile(file) {
   const reporters = [["spec", "stdout"], [reporter, report]].flatMap(([name, to]) => [`--test-reporter=${name}`, `--test-reporter-destination=${to}`]);
   // Not a pipe: a process that the test leaves behind would keep it open.
   const descriptor = openSync(output, "w");
+  const started = process.uptime();
   const child = spawn(process.execPath, ["--test", ...flags, ...reporters, file], { stdio: ["ignore", descriptor, descriptor] });
   const [status] = await once(child, "exit");
+  recordTime({ list: "web files", name: file, seconds: process.uptime() - started });
   closeSync(descriptor);
   const text = readFileSync(output, "utf8");
   console.log(`==> ${file}\n${text}`);

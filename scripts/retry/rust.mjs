@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { secondRun, temporaryFolder } from "./second_run.mjs";
+import { recordTime } from "./times.mjs";
 
 /** The exit status of nextest if it ran tests and not all of them passed. */
 const TESTS_FAILED = 100;
@@ -31,7 +32,8 @@ function readReport(path) {
     const failure = xml.match(/<(?:failure|error)\b([^>]*)>([^<]*)/);
     // A test that a signal ended has no text, only attributes.
     const error = failure && unescapeXml(failure[2].trim() || failure[1].replace(/\/$/, ""));
-    return { name: `${binary} ${test}`, filter: `(binary_id(=${binary}) & test(=${test}))`, error };
+    const seconds = Number(xml.match(/ time="([^"]*)"/)?.[1] ?? 0);
+    return { name: `${binary} ${test}`, seconds, filter: `(binary_id(=${binary}) & test(=${test}))`, error };
   });
 }
 
@@ -43,6 +45,7 @@ function run(name, count, flags) {
   const { status } = spawnSync("cargo", args, { stdio: "inherit" });
   if (status !== 0 && status !== TESTS_FAILED) process.exit(1);
   const tests = readReport(report);
+  for (const test of tests) recordTime({ list: "Rust tests", name: test.name, seconds: test.seconds });
   const failures = tests.filter(({ error }) => error !== null);
   if (tests.length !== count || (status === TESTS_FAILED && failures.length === 0)) {
     console.log(`nextest ended early: it reports ${tests.length} of ${count} tests.`);

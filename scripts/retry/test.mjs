@@ -17,7 +17,7 @@ function run(name, args, files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text, { mode: 0o755 });
   }
-  const { FAILED_UNDER_LOAD, NODE_TEST_CONTEXT, ...inherited } = process.env;
+  const { FAILED_UNDER_LOAD, TEST_TIMES, NODE_TEST_CONTEXT, ...inherited } = process.env;
   const env = { ...inherited, CARGO_TARGET_DIR: join(folder, "target") };
   const { status, stdout, stderr } = spawnSync(process.execPath, [script(name), ...args], { cwd: folder, env, encoding: "utf8" });
   const runs = readFileSync(join(folder, "runs"), "utf8").split("\n").filter(Boolean).sort();
@@ -110,4 +110,20 @@ test("too many failures in all suites together get no second run, and no further
   const files = { ...nodeTest("a", 1), ...nodeTest("b", 0), first, second: suite("a.mjs"), third: suite("b.mjs") };
   const { passed, runs } = run("suites.mjs", ["./first", "./second", "./third"], files);
   assert.deepEqual([passed, runs], [false, ["a"]]);
+});
+
+test("a run ends with its phases and its slowest tests", () => {
+  const times = [2, 30].map((seconds) => JSON.stringify({ list: "tests", name: `test ${seconds}`, seconds })).join("\n");
+  const { passed, output } = run("suites.mjs", ["./first", "true"], { first: `#!/bin/sh\necho '${times}' >>"$TEST_TIMES"\n` });
+  assert.ok(passed, output);
+  assert.match(output, /slowest tests.*\n +30  test 30\n +2  test 2\n/);
+  assert.match(output, /phases.*\n +\d+  \.\/first\n +\d+  true\n +\d+  all\n/);
+});
+
+test("a phase that runs beside the next one can fail the run", () => {
+  // The first phase reads what the second one writes.
+  const phases = ["mkfifo pipe", "timeout 60 cat pipe; false &", "timeout 60 sh -c 'echo $((6 * 7)) >pipe'", "echo late >>runs"];
+  const { passed, runs, output } = run("suites.mjs", phases, {});
+  assert.deepEqual([passed, runs], [false, []]);
+  assert.match(output, /false &\n42\n[^]*false & failed/);
 });

@@ -1,5 +1,5 @@
 // Bundles the tests and runs them with Node's test runner. Usage: node scripts/test.mjs [NAME...]
-// `NAME` is the start of a file name in test/. Without names, it runs all tests.
+// `NAME` is the start of a file name in test/. Without names, it runs all tests; with `--unit`, those without a real node.
 import { spawnSync } from "node:child_process";
 import { readdirSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -8,9 +8,11 @@ import { build } from "esbuild";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 process.chdir(root);
-const wanted = process.argv.slice(2);
+const wanted = process.argv.slice(2).filter((arg) => arg !== "--unit");
+const needsNode = (name) => name.startsWith("node") || name === "package.test.ts";
 const names = readdirSync("test")
   .filter((name) => name.endsWith(".test.ts"))
+  .filter((name) => !(process.argv.includes("--unit") && needsNode(name)))
   .filter((name) => wanted.length === 0 || wanted.some((start) => name.startsWith(start)));
 if (names.length === 0) {
   console.error(`test/ has no test file that begins with ${wanted.join(" or ")}`);
@@ -18,7 +20,7 @@ if (names.length === 0) {
 }
 // Most tests share one process, which saves the start of a process for each file. Tests with a real node run beside
 // them: they mostly wait.
-const alone = names.filter((name) => name.startsWith("node") || name === "package.test.ts");
+const alone = names.filter(needsNode);
 const together = names.filter((name) => !alone.includes(name));
 const options = {
   absWorkingDir: root, bundle: true, packages: "external", format: "esm", platform: "node", target: "node20", sourcemap: "inline", logLevel: "warning",

@@ -75,9 +75,7 @@ const SIMULATED_IMPURE: &[&str] = &[
     "OsRng",
 ];
 /// Where the system's clock and chance are taken.
-const OUTSIDE: &[&str] = &[
-    "cluster/src/environment.rs",
-];
+const OUTSIDE: &[&str] = &["cluster/src/environment.rs"];
 
 pub(super) fn places() -> Vec<&'static str> {
     [CORES, NEVER_WALKED, SIMULATED, OUTSIDE].concat()

@@ -190,7 +190,10 @@ fn what_a_manual_leaves_out_is_found() {
     ]);
     assert_eq!(
         lines(&docs::check(&repo)),
-        [("node/core/src/config/keys.rs", 2), ("wire/src/error.rs", 1)]
+        [
+            ("node/core/src/config/keys.rs", 2),
+            ("wire/src/error.rs", 1)
+        ]
     );
 }
 

@@ -1,0 +1,96 @@
+use super::*;
+
+const ALL_CRATES: &str = "scripts/rust-tests.sh --cargo-profile quick -p chat -p transport -p wire";
+const WEB_CHECKS: &str = "make web-checks web-unit-tests";
+
+fn plan(changed: Option<&[&str]>) -> Plan {
+    let manifest = |folder: &str| {
+        let name = folder.rsplit('/').next().unwrap();
+        (
+            format!("{folder}/Cargo.toml"),
+            format!("package.name = '{name}'"),
+        )
+    };
+    let mut files = Vec::from(["benches", "chat", "tests", "wire", "wire/transport"].map(manifest));
+    let vectors = r#"include_str!("../../web/vectors.json")"#;
+    files.push(("chat/src/tests.rs".into(), vectors.into()));
+    let changed = changed.map(|paths| Vec::from_iter(paths.iter().map(ToString::to_string)));
+    Plan::new(&Repo::of(files), changed.as_deref()).unwrap()
+}
+
+/// Without the commands that always run.
+fn commands(changed: &[&str]) -> Vec<String> {
+    plan(Some(changed)).commands().split_off(2)
+}
+
+fn tests_of(name: &str) -> String {
+    format!("scripts/rust-tests.sh --cargo-profile quick -p {name}")
+}
+
+#[test]
+fn documents_need_no_compiler() {
+    let plan = plan(Some(&["README.md", "chat/README.md", "web/README.md"]));
+    assert_eq!(plan.commands(), ["make lint-scripts &", "make fmt tidy"]);
+    assert_eq!(
+        plan.left_out()[0],
+        "the tests of 3 unchanged crates: make test"
+    );
+}
+
+#[test]
+fn a_file_belongs_to_its_innermost_crate_even_if_it_is_deleted() {
+    assert_eq!(
+        commands(&["wire/transport/src/deleted.rs"]),
+        ["make clippy", &tests_of("transport")]
+    );
+}
+
+#[test]
+fn the_lock_file_and_the_schema_concern_all_crates() {
+    assert_eq!(
+        commands(&["Cargo.lock"]),
+        ["make deny", "make clippy", ALL_CRATES]
+    );
+    assert_eq!(
+        commands(&["wire/proto/a.proto"]),
+        [WEB_CHECKS, "make clippy", ALL_CRATES]
+    );
+}
+
+#[test]
+fn a_file_that_two_languages_read_is_checked_in_both() {
+    assert_eq!(commands(&["web/src/a.ts"]), [WEB_CHECKS]);
+    for (path, name) in [("web/vectors.json", "chat"), (ERROR_CODES, "wire")] {
+        assert_eq!(
+            commands(&[path]),
+            [WEB_CHECKS, "make clippy", &tests_of(name)]
+        );
+    }
+}
+
+#[test]
+fn unknown_changes_and_unknown_files_need_everything() {
+    let clippy = "make clippy CLIPPY=--workspace";
+    let everything = [
+        "make deny",
+        "make script-tests",
+        WEB_CHECKS,
+        clippy,
+        ALL_CRATES,
+    ];
+    assert_eq!(plan(None).commands()[2..], everything);
+    for path in [".cargo/config.toml", "deleted-crate/src/lib.rs"] {
+        assert_eq!(commands(&[path]), everything);
+    }
+}
+
+#[test]
+fn slow_tests_are_linted_and_named() {
+    assert_eq!(commands(&["tests/tests/a.rs"]), ["make clippy"]);
+    let plan = plan(Some(&["benches/src/a.rs"]));
+    assert_eq!(plan.commands()[2..], ["make clippy CLIPPY=--workspace"]);
+    assert_eq!(
+        plan.left_out()[0],
+        "the tests for your changes in benches/: make bench"
+    );
+}
