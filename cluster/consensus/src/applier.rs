@@ -19,7 +19,7 @@ use crate::log::ShardLog;
 use crate::port::Range;
 use crate::snapshot::install::{self, Marker};
 use crate::snapshot::pages::to_wire;
-use crate::snapshot::receiver::{Form, ReceivedSnapshot};
+use crate::snapshot::receiver::ReceivedSnapshot;
 use crate::split_init;
 use crate::types::{LogId, Outcome, Payload, SnapshotMeta, StoredMembership, Types};
 use crate::{ConsensusError, Machine, MachineError, Position, Stores};
@@ -177,24 +177,15 @@ impl Applier {
     ) -> io::Result<Marker> {
         // Rows that this replica has and the snapshot does not are deleted too.
         let own = self.machine().ranges();
-        let (ranges, parts) = match &mut staged.form {
-            Form::Pages { ranges, parts } => {
-                let all = ranges.iter().cloned().chain(to_wire(&own));
-                (all.collect(), *parts)
-            }
-            Form::Manifest(delta) => {
-                let (store, applied) = (Arc::clone(&self.stores.state), self.applied.last_log_id);
-                let page_bytes = self.max_bytes;
-                delta
-                    .restore_changed(self.shard, &*store, applied.as_ref(), page_bytes)
-                    .await?;
-                (to_wire(&delta.beside(own)), delta.staged)
-            }
-        };
+        let (store, applied) = (Arc::clone(&self.stores.state), self.applied.last_log_id);
+        let delta = &mut staged.delta;
+        delta
+            .restore_changed(self.shard, &*store, applied.as_ref(), self.max_bytes)
+            .await?;
         Ok(Marker {
             meta: meta.clone(),
-            ranges,
-            parts,
+            ranges: to_wire(&delta.beside(own)),
+            parts: delta.staged,
         })
     }
 

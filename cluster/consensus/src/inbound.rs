@@ -13,11 +13,11 @@ use tokio::time::Instant;
 use crate::applier::{Applier, Snapshot, SnapshotData};
 use crate::codec::damaged;
 use crate::log::ShardLog;
-use crate::snapshot::manifest::{Step, decode_chunks, decode_part as decode_part_of_manifest};
+use crate::snapshot::manifest::{Step, decode_chunks, decode_part};
 use crate::snapshot::receiver::{ReceivedSnapshot, SnapshotReceiver};
 use crate::timekeeper::Heard;
 use crate::types::{SnapshotMeta, Types, Vote};
-use crate::wire::{Kind, decode, decode_append, decode_part, encode};
+use crate::wire::{Kind, decode, decode_append, encode};
 use crate::{Mark, RaftLink};
 
 /// Receives the messages for one replica.
@@ -179,9 +179,8 @@ impl Inbound {
                 };
                 encode(&answer.map_err(io::Error::other)?)
             }
-            Kind::Part => encode(&self.part(from, bytes).await?),
             Kind::Manifest => {
-                let part = decode_part_of_manifest(&bytes)?;
+                let part = decode_part(&bytes)?;
                 check_sender(from, &part.step.vote)?;
                 encode(&self.receiver.manifest(from, part).await?)
             }
@@ -205,15 +204,6 @@ impl Inbound {
             Kind::Refused | Kind::Declined => Err(damaged("received an answer as a request")),
         };
         answer.map(|answer| (kind, answer))
-    }
-
-    async fn part(&self, from: NodeId, bytes: Bytes) -> io::Result<SnapshotResponse<Types>> {
-        let (header, page) = decode_part(bytes)?;
-        check_sender(from, &header.vote)?;
-        let Some(staged) = self.receiver.page(from, &header, page).await? else {
-            return Ok(SnapshotResponse::new(header.vote));
-        };
-        self.install(header.vote, header.meta, staged).await
     }
 
     async fn install(

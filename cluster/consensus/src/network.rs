@@ -97,15 +97,6 @@ pub(crate) struct PeerClient {
     pub(crate) to: NodeId,
 }
 
-/// The answer of another replica.
-pub(crate) enum Answer {
-    Done(Bytes),
-    /// Rejected, with the reason. A version without manifests rejects a manifest so.
-    Refused(String),
-    /// Rejected, with the reason, as the answer to a message about manifests.
-    Declined(String),
-}
-
 fn broken(error: &io::Error) -> RpcError {
     NetworkError::new(error).into()
 }
@@ -116,14 +107,14 @@ impl PeerClient {
         self.network.link.saw(to, shard, Mark { term, index });
     }
 
-    pub(crate) async fn exchange(
+    async fn exchange(
         &self,
         kind: Kind,
         action: RPCTypes,
         payload: Bytes,
         held: u64,
         deadline: Duration,
-    ) -> Result<Answer, RpcError> {
+    ) -> Result<Bytes, RpcError> {
         let timed_out = || {
             RpcError::Timeout(Timeout {
                 action,
@@ -150,11 +141,10 @@ impl PeerClient {
         };
         let why = || String::from_utf8_lossy(&answer.payload).into_owned();
         match Kind::from_number(answer.kind) {
-            Some(Kind::Refused) => Ok(Answer::Refused(why())),
-            Some(Kind::Declined) => Ok(Answer::Declined(why())),
-            Some(of) if of == kind && answer.shard == self.network.shard.0 => {
-                Ok(Answer::Done(answer.payload))
-            }
+            // The node is reachable but cannot answer (not started, stopped, busy):
+            // `Unreachable` makes the engine wait before the next attempt.
+            Some(Kind::Refused | Kind::Declined) => Err(Unreachable::from_string(why()).into()),
+            Some(of) if of == kind && answer.shard == self.network.shard.0 => Ok(answer.payload),
             _ => Err(broken(&damaged("the answer belongs to another request"))),
         }
     }
@@ -179,14 +169,7 @@ impl PeerClient {
     ) -> Result<T, RpcError> {
         let payload = payload.map_err(|error| broken(&error))?;
         let answer = self.exchange(kind, action, payload, held, deadline).await?;
-        match answer {
-            Answer::Done(answer) => decode(&answer).map_err(|error| broken(&error)),
-            // The node is reachable but cannot answer (not started, stopped, busy):
-            // `Unreachable` makes the engine wait before the next attempt.
-            Answer::Refused(why) | Answer::Declined(why) => {
-                Err(Unreachable::from_string(why).into())
-            }
-        }
+        decode(&answer).map_err(|error| broken(&error))
     }
 }
 

@@ -9,9 +9,10 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{damaged, decode_entry, encode_entry, entry_len};
-use crate::types::{LogId, SnapshotMeta, Types, Vote};
+use crate::types::{LogId, Types, Vote};
 
-/// The kind of a message. Sent to other nodes; never renumber.
+/// The kind of a message. Sent to other nodes; never renumber. Number 4 is reserved: it was a
+/// page of a snapshot without a manifest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u32)]
 pub(crate) enum Kind {
@@ -21,9 +22,6 @@ pub(crate) enum Kind {
     Vote = 2,
     /// A replica asks whether it would get a vote.
     PreVote = 3,
-    /// A page of a complete snapshot, for and from versions without manifests. The
-    /// answer to the last page says that the snapshot is installed.
-    Part = 4,
     /// A leader hands over the leadership.
     Transfer = 5,
     /// A part of a snapshot's manifest. The answer lists the chunks that the receiver
@@ -34,8 +32,7 @@ pub(crate) enum Kind {
     /// All chunks were sent. The answer says that the snapshot is installed.
     Install = 8,
     /// A rejected `Manifest`, `Chunks` or `Install`; the payload is the reason as text.
-    /// Not the same number as [`Refused`](Self::Refused), with which versions without
-    /// manifests answer.
+    /// After [`Refused`](Self::Refused), a released version would try the reserved number 4.
     Declined = 14,
     /// A rejected message; the payload is the reason as text.
     Refused = 15,
@@ -47,7 +44,6 @@ impl Kind {
             1 => Self::Append,
             2 => Self::Vote,
             3 => Self::PreVote,
-            4 => Self::Part,
             5 => Self::Transfer,
             6 => Self::Manifest,
             7 => Self::Chunks,
@@ -122,39 +118,8 @@ pub(crate) fn decode_append(mut bytes: Bytes) -> io::Result<AppendEntriesRequest
     })
 }
 
-/// Describes a page of a complete snapshot.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct PartHeader {
-    /// The leader that sends it.
-    pub(crate) vote: Vote,
-    /// Number of the transfer, counted by the sender.
-    pub(crate) transfer: u64,
-    /// Number of the part, from 0.
-    pub(crate) number: u64,
-    /// Whether this is the last part.
-    pub(crate) last: bool,
-    /// What the snapshot contains.
-    pub(crate) meta: SnapshotMeta,
-    /// The ranges that the snapshot replaces; only in the first part.
-    pub(crate) ranges: Vec<WireRange>,
-}
-
 /// A key range: table, first key, key after the last.
 pub(crate) type WireRange = (u8, Bytes, Bytes);
-
-/// Header length (4) | header | page.
-pub(crate) fn encode_part(header: &PartHeader, page: &[u8]) -> io::Result<Bytes> {
-    let header = encode(header)?;
-    let mut bytes = BytesMut::with_capacity(4 + header.len() + page.len());
-    put_sized(&mut bytes, &header)?;
-    bytes.put_slice(page);
-    Ok(bytes.freeze())
-}
-
-pub(crate) fn decode_part(mut bytes: Bytes) -> io::Result<(PartHeader, Bytes)> {
-    let header = decode(&take_sized(&mut bytes)?)?;
-    Ok((header, bytes))
-}
 
 pub(crate) fn cut_off() -> io::Error {
     damaged("the message is truncated")

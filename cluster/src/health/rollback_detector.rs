@@ -231,12 +231,6 @@ impl RollbackDetector {
         self.remembered.insert(shard);
     }
 
-    /// Takes the answer of an older version, which does not know the question.
-    pub fn answered_nothing(&mut self, from: NodeId, now: Duration) {
-        let told = BTreeMap::new();
-        self.answers.insert(from, Answer { at: now, told });
-    }
-
     /// Takes an answer. `here` returns what this node has of a shard, and reads it after the
     /// answer has arrived.
     pub fn answered(

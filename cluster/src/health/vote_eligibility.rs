@@ -231,7 +231,7 @@ impl VoteEligibility {
         others
     }
 
-    async fn ask(&self, node: NodeId, shards: Vec<u32>) -> (NodeId, Option<Option<KnownOfYou>>) {
+    async fn ask(&self, node: NodeId, shards: Vec<u32>) -> (NodeId, Option<KnownOfYou>) {
         let (start, before) = {
             let detector = &self.state.lock().detector;
             (detector.start(), detector.before())
@@ -245,9 +245,7 @@ impl VoteEligibility {
         let deadline = limits::ASK_DEADLINE;
         let answer = self.parts.peers.call(node, Class::Live, request, deadline);
         let answer = match answer.await {
-            Ok(node_reply::Reply::KnownOfYou(known)) => Some(Some(known)),
-            // An older version does not remember the progress of other nodes.
-            Err(fault) if fault.code == Code::UnknownRequest => Some(None),
+            Ok(node_reply::Reply::KnownOfYou(known)) => Some(known),
             _ => None,
         };
         (node, answer)
@@ -257,17 +255,11 @@ impl VoteEligibility {
         self.begun.elapsed()
     }
 
-    async fn take(&self, from: NodeId, answer: Option<KnownOfYou>) -> Result<(), StartError> {
+    async fn take(&self, from: NodeId, known: KnownOfYou) -> Result<(), StartError> {
         let now = self.now();
         let found = {
             let detector = &mut self.state.lock().detector;
-            match answer {
-                Some(known) => detector.answered(from, now, &known, |shard| self.here(shard)),
-                None => {
-                    detector.answered_nothing(from, now);
-                    None
-                }
-            }
+            detector.answered(from, now, &known, |shard| self.here(shard))
         };
         match found {
             None => Ok(()),

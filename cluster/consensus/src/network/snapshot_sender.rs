@@ -12,15 +12,15 @@ use openraft::raft::SnapshotResponse;
 
 use crate::applier::{Snapshot, SnapshotData};
 use crate::codec::damaged;
-use crate::network::{Answer, PeerClient};
+use crate::network::PeerClient;
 use crate::port::{Range, StateOrigin};
 use crate::snapshot::chunker::{Chunk, ChunkSizes, Chunker};
 use crate::snapshot::delta::Amount;
 use crate::snapshot::manifest::{Begin, ManifestPart, Missing, PART_CHUNKS, Step, encode_chunks};
-use crate::snapshot::pages::{self, PageReader, to_wire};
+use crate::snapshot::pages::{self, to_wire};
 use crate::snapshot::stats::add;
 use crate::types::{SnapshotMeta, Types, Vote};
-use crate::wire::{Kind, PartHeader, decode, encode, encode_part};
+use crate::wire::{Kind, encode};
 
 type Failed = StreamingError<Types>;
 type Response = SnapshotResponse<Types>;
@@ -68,15 +68,7 @@ impl PeerClient {
             all: Amount::default(),
             went: Amount::default(),
         };
-        let meta = snapshot.meta;
-        let sent = match self.offer(&mut sending, &ranges, meta.clone()).await {
-            Ok(Some(response)) => Ok(response),
-            Ok(None) => {
-                tracing::info!(%shard, %to, "the node runs a version without manifests: sending the complete state");
-                self.send_pages(&mut sending, ranges, meta).await
-            }
-            Err(error) => Err(error),
-        };
+        let sent = self.offer(&mut sending, &ranges, snapshot.meta).await;
         let (went, all) = (sending.went, sending.all);
         match &sent {
             Ok(answer) if answer.vote == vote => {
@@ -97,13 +89,12 @@ impl PeerClient {
         sent
     }
 
-    /// Returns `None` if the receiver's version knows no manifests.
     async fn offer(
         &self,
         sending: &mut Sending,
         ranges: &[Range],
         meta: SnapshotMeta,
-    ) -> Result<Option<Response>, Failed> {
+    ) -> Result<Response, Failed> {
         let sizes = ChunkSizes::of(self.network.part_bytes);
         let mut chunker = Chunker::new(Arc::clone(&sending.view), ranges.to_vec(), sizes);
         let mut begin = Some(Begin {
@@ -120,9 +111,7 @@ impl PeerClient {
                 begin: begin.take(),
                 chunks: chunks.iter().map(Into::into).collect(),
             };
-            let Some(missing) = self.name(&part).await? else {
-                return Ok(None);
-            };
+            let missing = self.name(&part).await?;
             sending.step.number += 1;
             for chunk in &chunks {
                 sending.all.add(chunk.digest.bytes);
@@ -134,23 +123,16 @@ impl PeerClient {
         let answer = self
             .ask(Kind::Install, RPCTypes::InstallSnapshot, install, deadline)
             .await?;
-        Ok(Some(answer))
+        Ok(answer)
     }
 
-    async fn name(&self, part: &ManifestPart) -> Result<Option<Missing>, Failed> {
+    async fn name(&self, part: &ManifestPart) -> Result<Missing, Failed> {
         let bytes = encode(part).map_err(failed)?;
         add(&self.network.counters.bytes_sent, bytes.len() as u64);
         let (action, deadline) = (RPCTypes::InstallSnapshot, self.network.call_deadline);
-        let answer = self
-            .exchange(Kind::Manifest, action, bytes, 0, deadline)
-            .await?;
-        match answer {
-            Answer::Done(missing) => decode(&missing).map(Some).map_err(failed),
-            Answer::Declined(why) => Err(pause(&why)),
-            // Versions that know manifests answer with `Declined`.
-            Answer::Refused(_) if part.step.number == 0 => Ok(None),
-            Answer::Refused(why) => Err(pause(&why)),
-        }
+        Ok(self
+            .ask(Kind::Manifest, action, Ok(bytes), deadline)
+            .await?)
     }
 
     async fn send_chunks(
@@ -202,52 +184,6 @@ impl PeerClient {
         let () = self.ask(Kind::Chunks, action, message, deadline).await?;
         step.number += 1;
         Ok(())
-    }
-
-    /// Sends the complete state, to a node whose version knows no manifests.
-    async fn send_pages(
-        &self,
-        sending: &mut Sending,
-        ranges: Vec<Range>,
-        meta: SnapshotMeta,
-    ) -> Result<Response, Failed> {
-        let mut header = PartHeader {
-            vote: sending.step.vote,
-            transfer: sending.step.transfer,
-            number: 0,
-            last: false,
-            meta,
-            ranges: to_wire(&ranges),
-        };
-        let view = Arc::clone(&sending.view);
-        let mut pages = PageReader::new(view, ranges, self.network.part_bytes);
-        let mut page = pages.next().map_err(failed)?;
-        sending.all = Amount::default();
-        loop {
-            let next = pages.next().map_err(failed)?;
-            header.last = next.is_none();
-            let deadline = if header.last {
-                self.network.install_deadline
-            } else {
-                self.network.call_deadline
-            };
-            let page_now = page.as_deref().unwrap_or_default();
-            sending.all.add(page_now.len() as u64);
-            sending.went = sending.all;
-            let part = encode_part(&header, page_now);
-            let len = part.as_ref().map_or(0, Bytes::len);
-            add(&self.network.counters.bytes_sent, len as u64);
-            let answer: Response = self
-                .ask(Kind::Part, RPCTypes::InstallSnapshot, part, deadline)
-                .await?;
-            let superseded = answer.vote.leader_id.term > header.vote.leader_id.term;
-            if header.last || superseded {
-                return Ok(answer);
-            }
-            header.number += 1;
-            header.ranges.clear();
-            page = next;
-        }
     }
 }
 

@@ -2,8 +2,8 @@
 //!
 //! All chunks are on disk before the installation begins, and a marker says that it has
 //! begun, so the next start finishes an installation that a crash interrupted. Installing
-//! twice has the same result as installing once. Each stored part of a snapshot with a
-//! manifest is a chunk and the range that it replaces; all other ranges stay.
+//! twice has the same result as installing once. Each stored part of a snapshot is a chunk
+//! and the range that it replaces; all other ranges stay.
 
 use std::io;
 

@@ -6,7 +6,6 @@
 //! length (4) | first key | length (4) | key after the last one.
 
 use std::io;
-use std::sync::Arc;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use folkmoot_storage::{Batch, Direction, Pair, Read, keys};
@@ -17,8 +16,6 @@ use crate::snapshot::chunker::{Chunk, RangeReader};
 use crate::snapshot::pairs::{put_pair, table_code, table_of, take_pair};
 use crate::wire::{WireRange, put_sized, take_sized};
 
-/// Pairs read from the view at once.
-const SCAN: usize = 128;
 /// The maximum number of ranges of a shard.
 const RANGES: usize = 4_096;
 /// Added to the number of a table to mark a range that is replaced.
@@ -75,15 +72,6 @@ pub(crate) fn delete(ranges: &[WireRange], batch: &mut Batch) -> io::Result<()> 
     check_ranges(ranges)?;
     for (code, from, to) in ranges {
         batch.delete_range(table_of(*code)?, from.clone(), to.clone());
-    }
-    Ok(())
-}
-
-/// Checks that a received page can be read.
-pub(crate) fn check(page: &Bytes) -> io::Result<()> {
-    let mut page = page.clone();
-    while page.has_remaining() {
-        take_pair(&mut page)?;
     }
     Ok(())
 }
@@ -176,54 +164,4 @@ pub(crate) fn staged_pairs(mut staged: Bytes) -> io::Result<Vec<Pair>> {
         pairs.push(take_pair(&mut staged)?.1);
     }
     Ok(pairs)
-}
-
-/// Reads ranges page by page, for nodes whose version knows no manifests.
-pub(crate) struct PageReader {
-    view: Arc<dyn Read>,
-    ranges: std::vec::IntoIter<Range>,
-    current: Option<Range>,
-    bytes: usize,
-}
-
-impl PageReader {
-    /// Creates pages of about `bytes` bytes; only a single large value exceeds that.
-    pub(crate) fn new(view: Arc<dyn Read>, ranges: Vec<Range>, bytes: usize) -> Self {
-        let mut ranges = ranges.into_iter();
-        let current = ranges.next();
-        Self {
-            view,
-            ranges,
-            current,
-            bytes,
-        }
-    }
-
-    /// The next page; `None` after the last one.
-    pub(crate) fn next(&mut self) -> io::Result<Option<Bytes>> {
-        let mut page = BytesMut::new();
-        while page.len() < self.bytes {
-            let Some((table, from, to)) = &mut self.current else {
-                break;
-            };
-            let pairs = self
-                .view
-                .scan(*table, from, to, SCAN, Direction::Forward)
-                .map_err(io::Error::other)?;
-            let more = pairs.len() == SCAN;
-            let mut full = false;
-            for (key, value) in pairs {
-                if page.len() >= self.bytes {
-                    full = true;
-                    break;
-                }
-                put_pair(&mut page, *table, &key, &value)?;
-                *from = keys::successor(&key);
-            }
-            if !more && !full {
-                self.current = self.ranges.next();
-            }
-        }
-        Ok((!page.is_empty()).then(|| page.freeze()))
-    }
 }

@@ -2,7 +2,7 @@
 //! a time; a new one replaces an unfinished one.
 //!
 //! The sender first lists the chunks of the snapshot in a manifest, then sends those that
-//! this node lacks. Nodes of earlier versions send the complete state, in pages.
+//! this node lacks.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -10,8 +10,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_storage::keys::raft as keys;
-use folkmoot_storage::{Batch, Store, Table};
+use folkmoot_storage::{Batch, Store};
 use folkmoot_wire::{NodeId, ShardId};
 use tokio::sync::Mutex;
 
@@ -21,18 +20,8 @@ use crate::snapshot::delta::Delta;
 use crate::snapshot::install::clear_stage;
 use crate::snapshot::manifest::{ManifestPart, Missing, Step};
 use crate::snapshot::overlay::Overlay;
-use crate::snapshot::pages;
 use crate::snapshot::stats::{SnapshotCounters, add};
 use crate::types::SnapshotMeta;
-use crate::wire::{PartHeader, WireRange};
-
-/// The received data.
-pub(crate) enum Form {
-    /// The complete state, in this number of pages.
-    Pages { ranges: Vec<WireRange>, parts: u64 },
-    /// The chunks that this node lacked.
-    Manifest(Box<Delta>),
-}
 
 struct Transfer {
     /// Number of the transfer, counted by this node.
@@ -42,7 +31,7 @@ struct Transfer {
     term: u64,
     /// Number of the next message.
     next: u64,
-    form: Form,
+    delta: Box<Delta>,
 }
 
 /// Receives the snapshots of one shard.
@@ -64,7 +53,7 @@ pub(crate) struct SnapshotReceiver {
 /// A complete snapshot. The next transfer can begin once this is dropped.
 pub(crate) struct ReceivedSnapshot {
     stage: Arc<SnapshotReceiver>,
-    pub(crate) form: Form,
+    pub(crate) delta: Box<Delta>,
 }
 
 impl Drop for ReceivedSnapshot {
@@ -79,20 +68,13 @@ impl ReceivedSnapshot {
         let counters = &self.stage.counters;
         add(&counters.installed, 1);
         let shard = self.stage.shard;
-        match &self.form {
-            Form::Manifest(delta) => {
-                let (came, all) = (delta.came, delta.all);
-                add(&counters.bytes_spared, all.bytes.saturating_sub(came.bytes));
-                tracing::info!(
-                    %shard, chunks = came.chunks, of_chunks = all.chunks,
-                    bytes = came.bytes, of_bytes = all.bytes,
-                    "installed a snapshot: replaced the chunks that differed"
-                );
-            }
-            Form::Pages { parts, .. } => {
-                tracing::info!(%shard, parts, "installed a complete snapshot");
-            }
-        }
+        let (came, all) = (self.delta.came, self.delta.all);
+        add(&counters.bytes_spared, all.bytes.saturating_sub(came.bytes));
+        tracing::info!(
+            %shard, chunks = came.chunks, of_chunks = all.chunks,
+            bytes = came.bytes, of_bytes = all.bytes,
+            "installed a snapshot: replaced the chunks that differed"
+        );
     }
 }
 
@@ -116,44 +98,6 @@ impl SnapshotReceiver {
         })
     }
 
-    /// Accepts one page of a complete snapshot. Returns the snapshot after its last page.
-    /// Ignores a page that arrives twice.
-    pub(crate) async fn page(
-        self: &Arc<Self>,
-        from: NodeId,
-        header: &PartHeader,
-        page: Bytes,
-    ) -> io::Result<Option<ReceivedSnapshot>> {
-        let mut receiving = self.receiving.lock().await;
-        if header.number == 0 {
-            pages::delete(&header.ranges, &mut Batch::new())?;
-            let form = Form::Pages {
-                ranges: header.ranges.clone(),
-                parts: 0,
-            };
-            let term = header.vote.leader_id.term;
-            self.begin(&mut receiving, (from, term, header.transfer), form)?;
-        }
-        let now = current(&mut receiving, from, header.transfer)?;
-        let Form::Pages { parts, .. } = &mut now.form else {
-            return Err(refuse("this transfer began with a manifest: start again"));
-        };
-        if header.number > now.next {
-            return Err(refuse("a part of the snapshot is missing: start again"));
-        }
-        if header.number < now.next {
-            return Ok(None);
-        }
-        pages::check(&page)?;
-        add(&self.counters.bytes_received, page.len() as u64);
-        let mut batch = Batch::new();
-        let key = keys::key(self.shard, keys::Kind::Stage, header.number);
-        batch.put(Table::Raft, key, page);
-        self.store.write(batch).map_err(io::Error::other)?;
-        (*parts, now.next) = (*parts + 1, now.next + 1);
-        Ok(header.last.then(|| self.staged(&mut receiving)).flatten())
-    }
-
     /// Accepts a part of a manifest, and returns which of its chunks this node lacks.
     pub(crate) async fn manifest(
         self: &Arc<Self>,
@@ -163,10 +107,9 @@ impl SnapshotReceiver {
         let (mut receiving, step) = (self.receiving.lock().await, part.step);
         if let Some(begin) = part.begin.filter(|_| step.number == 0) {
             let (shard, last) = (self.shard, begin.meta.last_log_id);
-            let delta = Delta::begin(shard, &*self.store, begin)?;
-            let form = Form::Manifest(Box::new(delta));
+            let delta = Box::new(Delta::begin(shard, &*self.store, begin)?);
             let term = step.vote.leader_id.term;
-            self.begin(&mut receiving, (from, term, step.transfer), form)?;
+            self.begin(&mut receiving, (from, term, step.transfer), delta)?;
             let upto = last.map_or(0, |last| last.index);
             tracing::info!(%shard, %from, upto, "receiving a snapshot: the leader has purged log entries that this node lacks");
         }
@@ -252,7 +195,7 @@ impl SnapshotReceiver {
         self: &Arc<Self>,
         receiving: &mut Option<Transfer>,
         (from, term, transfer): (NodeId, u64, u64),
-        form: Form,
+        delta: Box<Delta>,
     ) -> io::Result<()> {
         if self.taken.load(Ordering::Acquire) {
             return Err(refuse("a snapshot is being installed"));
@@ -268,18 +211,18 @@ impl SnapshotReceiver {
             transfer,
             term,
             next: 0,
-            form,
+            delta,
         });
         tokio::spawn(forget_idle(Arc::downgrade(self), begun, self.patience));
         Ok(())
     }
 
     fn staged(self: &Arc<Self>, receiving: &mut Option<Transfer>) -> Option<ReceivedSnapshot> {
-        let form = receiving.take()?.form;
+        let delta = receiving.take()?.delta;
         self.taken.store(true, Ordering::Release);
         Some(ReceivedSnapshot {
             stage: Arc::clone(self),
-            form,
+            delta,
         })
     }
 }
@@ -305,34 +248,21 @@ async fn forget_idle(stage: Weak<SnapshotReceiver>, begun: u64, patience: Durati
     }
 }
 
-fn current(
-    receiving: &mut Option<Transfer>,
-    from: NodeId,
-    transfer: u64,
-) -> io::Result<&mut Transfer> {
-    receiving
-        .as_mut()
-        .filter(|now| (now.from, now.transfer) == (from, transfer))
-        .ok_or_else(|| refuse("this snapshot transfer is unknown: start again"))
-}
-
 fn due<'a>(
     receiving: &'a mut Option<Transfer>,
     from: NodeId,
     step: &Step,
 ) -> io::Result<(&'a mut u64, &'a mut Delta)> {
-    let now = current(receiving, from, step.transfer)?;
+    let now = receiving
+        .as_mut()
+        .filter(|now| (now.from, now.transfer) == (from, step.transfer))
+        .ok_or_else(|| refuse("this snapshot transfer is unknown: start again"))?;
     if now.next != step.number {
         return Err(refuse(
             "a message of the snapshot transfer is missing: start again",
         ));
     }
-    match &mut now.form {
-        Form::Manifest(delta) => Ok((&mut now.next, delta)),
-        Form::Pages { .. } => Err(refuse(
-            "this transfer began without a manifest: start again",
-        )),
-    }
+    Ok((&mut now.next, &mut now.delta))
 }
 
 fn refuse(why: &str) -> io::Error {

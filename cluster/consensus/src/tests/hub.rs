@@ -23,7 +23,6 @@ pub(super) struct Hub {
     cut: Mutex<BTreeSet<(NodeId, NodeId)>>,
     trace: Mutex<Vec<Traced>>,
     marks: Mutex<Vec<(NodeId, Mark)>>,
-    older: Mutex<BTreeSet<NodeId>>,
 }
 
 struct Link {
@@ -40,7 +39,6 @@ impl Hub {
             cut: Mutex::default(),
             trace: Mutex::default(),
             marks: Mutex::default(),
-            older: Mutex::default(),
         })
     }
 
@@ -81,18 +79,6 @@ impl Hub {
             cut.insert((NodeId(here), NodeId(there)));
             cut.insert((NodeId(there), NodeId(here)));
         }
-    }
-
-    /// Makes a node behave like a version without manifests.
-    pub(super) fn is_older(&self, node: u32) {
-        self.older.lock().unwrap().insert(NodeId(node));
-    }
-
-    /// Whether this message is answered as by a version without manifests. Such a version
-    /// sends none either.
-    fn as_before(&self, from: NodeId, to: NodeId, kind: u32) -> bool {
-        let older = self.older.lock().unwrap();
-        (older.contains(&from) || older.contains(&to)) && (6..15).contains(&kind)
     }
 
     pub(super) fn set_latency(&self, latency: Duration) {
@@ -153,13 +139,6 @@ impl RaftLink for Link {
             let Some(shard) = hub.node(to) else {
                 return Err(LinkError::Unreachable(to));
             };
-            if hub.as_before(self.me, to, message.kind) {
-                return Ok(proto::RaftMessage {
-                    kind: 15,
-                    payload: format!("unknown kind of message {}", message.kind).into(),
-                    ..message
-                });
-            }
             let answer = shard.handle(self.me, message).await;
             drop(shard);
             tokio::time::sleep(latency).await;

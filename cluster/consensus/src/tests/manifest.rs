@@ -14,13 +14,13 @@ use folkmoot_wire::NodeId;
 use super::{Cluster, Disk, FSYNC, Ledger, SHARD};
 use crate::port::Range;
 use crate::snapshot::chunker::{Chunk, ChunkSizes, Chunker};
-use crate::snapshot::delta::Delta;
 use crate::snapshot::install::{self, Marker};
 use crate::snapshot::manifest::{Begin, ManifestPart, Missing, Step};
 use crate::snapshot::pages::{self, to_wire};
-use crate::snapshot::receiver::{Form, ReceivedSnapshot, SnapshotReceiver};
+use crate::snapshot::receiver::{ReceivedSnapshot, SnapshotReceiver};
 use crate::snapshot::stats::SnapshotCounters;
 use crate::types::{LogId, Membership, SnapshotMeta, Vote};
+use crate::wire::WireRange;
 use crate::{Machine, RaftOptions, Sequencer};
 
 const PART: usize = 32 * 1024;
@@ -182,17 +182,10 @@ impl Sender {
     }
 }
 
-fn delta(staged: &mut ReceivedSnapshot) -> &mut Delta {
-    match &mut staged.form {
-        Form::Manifest(delta) => delta,
-        Form::Pages { .. } => panic!("the snapshot has a manifest"),
-    }
-}
-
 async fn marker(store: &Arc<MemStore>, staged: &mut ReceivedSnapshot) -> Marker {
     let applied = install::read_applied(SHARD, &**store).unwrap();
     let applied = applied.and_then(|applied| applied.last_log_id);
-    let delta = delta(staged);
+    let delta = &mut staged.delta;
     delta
         .restore_changed(SHARD, &**store, applied.as_ref(), 4_000)
         .await
@@ -257,10 +250,10 @@ async fn changes_during_the_transfer_are_reverted() {
     install::put_applied(SHARD, &meta(60), &mut batch).unwrap();
     receiver.write(batch).unwrap();
 
-    let came = delta(&mut staged).staged;
+    let came = staged.delta.staged;
     install(&receiver, &mut staged).await;
     assert_eq!(state(&*receiver), state(&*sender));
-    let back = delta(&mut staged).staged - came;
+    let back = staged.delta.staged - came;
     assert!((5..30).contains(&back), "{back} pieces");
 }
 
@@ -335,6 +328,36 @@ async fn every_message_must_arrive_in_order() {
     Sender::new(&sender, PART).send(&stage, 256).await.unwrap();
 }
 
+/// The first message of a transfer, without chunks.
+fn beginning(vote: Vote, ranges: Vec<WireRange>) -> ManifestPart {
+    let meta = meta(90);
+    ManifestPart {
+        step: Step { vote, ..step(0) },
+        begin: Some(Begin { meta, ranges }),
+        chunks: Vec::new(),
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_former_leader_does_not_replace_a_transfer() {
+    let stage = stage(&ledger(0, 50));
+    for (term, leader, is_accepted) in [(3, 2, true), (2, 3, false), (4, 3, true)] {
+        let part = beginning(Vote::new_committed(term, leader), to_wire(&ranges()));
+        let taken = stage.manifest(NodeId(leader), part).await;
+        assert_eq!(taken.is_ok(), is_accepted, "term {term}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn tables_outside_the_state_are_rejected() {
+    let stage = stage(&ledger(0, 50));
+    for table in [0u8, 1, 10, 99, 0x84] {
+        let ranges = vec![(table, Bytes::from_static(b"a"), Bytes::from_static(b"b"))];
+        let taken = stage.manifest(NodeId(2), beginning(step(0).vote, ranges));
+        assert!(taken.await.is_err(), "table {table}");
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_transfer_that_stops_keeps_no_view() {
     let (sender, receiver) = (ledger(200, 90), ledger(0, 50));
@@ -404,6 +427,7 @@ async fn a_crash_at_any_write_of_an_installation_is_survived() {
         }
         assert_eq!(state(&**store), state(&*sender), "seed {seed}");
         assert_eq!(cluster.shard(1).status().last_applied, 90);
+        assert_eq!(cluster.shard(1).status().voters, [2, 3].map(NodeId));
         assert!(install::read_marker(SHARD, &**store).unwrap().is_none());
     }
     assert!(

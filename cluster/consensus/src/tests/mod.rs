@@ -6,7 +6,6 @@ mod faults;
 mod group;
 mod health;
 mod hub;
-mod install;
 mod ledger;
 mod manifest;
 mod protocol;

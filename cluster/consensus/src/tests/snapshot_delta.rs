@@ -127,23 +127,6 @@ async fn a_corrupt_state_is_neither_sent_nor_installed() {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn versions_without_manifests_transfer_the_complete_state() {
-    for older_leads in [false, true] {
-        let (cluster, leader, lagging) = with_one_behind(500, 50).await;
-        cluster
-            .hub
-            .is_older(if older_leads { leader } else { lagging });
-        cluster.hub.heal();
-        assert_eq!(cluster.converged().await.len(), 500);
-        let got = cluster.shard(lagging).snapshots();
-        assert_eq!((got.installed, got.bytes_spared), (1, 0));
-        assert!(got.bytes_received > 500 * 100, "{got:?}");
-        number(cluster.propose(leader, "p").await);
-        cluster.converged().await;
-    }
-}
-
 /// A difference costs one chunk, and the manifest takes 0.3% of the state.
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_costs_as_much_as_differs() {

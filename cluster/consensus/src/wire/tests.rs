@@ -2,9 +2,8 @@ use bytes::Bytes;
 use openraft::EntryPayload;
 use openraft::raft::AppendEntriesRequest;
 
-use super::{decode_append, decode_part, encode_append, encode_part};
-use crate::types::{Command, Entry, LogId, SnapshotMeta, Types, Vote};
-use crate::wire::PartHeader;
+use super::{decode_append, encode_append};
+use crate::types::{Command, Entry, LogId, Types, Vote};
 
 fn request() -> AppendEntriesRequest<Types> {
     let entry = |index, payload| Entry {
@@ -55,22 +54,4 @@ fn truncated_or_reordered_appends_are_errors() {
     let mut request = request();
     request.entries.swap(0, 1);
     assert!(decode_append(encode_append(&request).unwrap()).is_err());
-}
-
-#[test]
-fn parts_survive_a_round_trip() {
-    let header = PartHeader {
-        vote: Vote::new_committed(4, 2),
-        transfer: 7,
-        number: 3,
-        last: true,
-        meta: SnapshotMeta::default(),
-        ranges: vec![(1, Bytes::from_static(b"a"), Bytes::from_static(b"b"))],
-    };
-    let bytes = encode_part(&header, b"page").unwrap();
-    let (read, page) = decode_part(bytes.clone()).unwrap();
-    assert_eq!((read.transfer, read.number, read.last), (7, 3, true));
-    assert_eq!(read.ranges, header.ranges);
-    assert_eq!(page, Bytes::from_static(b"page"));
-    assert!(decode_part(bytes.slice(..6)).is_err());
 }
