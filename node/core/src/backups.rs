@@ -66,7 +66,7 @@ pub struct Progress {
 
 /// The values of the metrics. The ages are 0 while backups are off.
 #[derive(Default)]
-pub(crate) struct Figures {
+pub struct Figures {
     pub is_on: bool,
     pub age_ms: u64,
     pub checked_age_ms: u64,

@@ -20,7 +20,7 @@ const PAIRS_MAX: usize = 1_000;
 const HEADS_PAGE: usize = 1_000;
 
 /// The disk with the data folder. All methods may wait for the disk.
-pub(crate) struct DiskUsage {
+pub struct DiskUsage {
     pub data: PathBuf,
     /// The space that the node keeps free, in bytes.
     pub reserve: u64,

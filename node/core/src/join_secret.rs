@@ -49,7 +49,7 @@ struct Answer {
 
 /// The key that the secret gives.
 #[derive(Clone)]
-pub(crate) struct JoinSecret([u8; 32]);
+pub struct JoinSecret([u8; 32]);
 
 impl JoinSecret {
     /// The configured secret, if there is one.
@@ -152,7 +152,7 @@ impl JoinSecret {
     }
 
     /// The route at which new nodes ask.
-    pub(crate) fn routes(self, node: Arc<Node>, ca: Fingerprint) -> Router {
+    pub fn routes(self, node: Arc<Node>, ca: Fingerprint) -> Router {
         Router::new()
             .route(PATH, post(admit))
             .layer(DefaultBodyLimit::max(BODY_MAX))
