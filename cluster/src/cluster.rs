@@ -582,11 +582,24 @@ impl Cluster {
     /// # Errors
     /// `unavailable` when a node does not, or does not answer.
     pub async fn check_versions(&self, version: u32) -> Result<(), Fault> {
-        let versions = ApplyVersions {
+        self.versions().check_living(&self.view, version).await
+    }
+
+    /// Checks that all voters of the meta shard would keep a command of an apply version.
+    ///
+    /// # Errors
+    /// `unavailable` when a voter may still have an older version.
+    pub async fn check_meta_voters(&self, version: u32) -> Result<(), Fault> {
+        self.versions()
+            .check_meta_voters(&self.view, &self.meta, version)
+            .await
+    }
+
+    fn versions(&self) -> ApplyVersions {
+        ApplyVersions {
             peers: Arc::clone(&self.peers),
             router: Arc::clone(&self.router),
-        };
-        versions.check_living(&self.view, version).await
+        }
     }
 
     /// Waits for a failure after which this node must stop, such as a broken disk.

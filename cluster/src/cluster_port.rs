@@ -164,11 +164,9 @@ impl ClusterPort for NodePort {
                     router: Arc::clone(&self.router),
                 };
                 let needed = version::APPLY_CHARACTERS;
-                versions.check_living(&self.view, needed).await?;
-                // A dead voter may return with its old version.
-                for voter in self.meta.may_vote() {
-                    versions.check(voter, needed).await?;
-                }
+                versions
+                    .check_meta_voters(&self.view, &self.meta, needed)
+                    .await?;
                 meta_command::Op::SetLongBot(record)
             }
             op => op,

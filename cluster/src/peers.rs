@@ -4,6 +4,7 @@ pub mod compression;
 pub mod dialer;
 pub mod gossip_link;
 pub mod name_resolver;
+pub mod older_nodes;
 pub mod path;
 pub mod rpc_client;
 pub mod tunnel;

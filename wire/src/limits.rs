@@ -45,6 +45,8 @@ pub const SCANS_PER_PAGE: usize = 16;
 pub const NICK_MAX: usize = 64;
 /// Maximum length of a group's name, in characters.
 pub const NAME_MAX: usize = 256;
+/// Maximum size of the `sub` of a user, in bytes. Beyond it a token or a request is refused.
+pub const SUBJECT_MAX: usize = 512;
 /// Maximum length of a reaction, in bytes. The longest emoji have 35.
 pub const EMOJI_MAX: usize = 64;
 /// Number of members whose reactions and votes a recall deletes. Those of further members stay on
@@ -284,8 +286,11 @@ pub const USER_GROUPS_DAILY: u32 = 200;
 pub const USER_ADDS_DAILY: u32 = 1_000;
 pub const USER_ADDED_DAILY: u32 = 20;
 /// Maximum number of users of whom a node counts how often they were added. Beyond it the node
-/// begins to count anew.
+/// forgets those who were added least.
 pub const ADDED_USERS: usize = 200_000;
+/// Maximum number of keys in each other rate limiter. Beyond it new attempts to sign in wait; the
+/// HTTP API, uploads and DNS forget the keys that have used least.
+pub const RATE_LIMIT_KEYS: usize = 100_000;
 /// Time of one CPU core per second that the requests of a user may take on one node.
 /// Beyond it the requests wait.
 pub const USER_WORK: Duration = Duration::from_millis(200);
@@ -526,6 +531,9 @@ pub const ASK_ALL_FOR: Duration = Duration::from_secs(3);
 pub const ASK_ANEW_AFTER: Duration = Duration::from_secs(4);
 /// Maximum number of shards in one such request. Further ones are not answered.
 pub const ASK_SHARDS: usize = 4_096;
+/// How long the first start after an upgrade waits for the versions of the other nodes. A node that
+/// takes longer counts as stopped.
+pub const ASK_VERSION_FOR: Duration = Duration::from_secs(3);
 /// Time between two writes of what other nodes have reported to have on disk.
 pub const MARKS_EVERY: Duration = Duration::from_secs(1);
 

@@ -7,6 +7,9 @@ pub const NODE: u32 = 1;
 /// The highest apply version that this build supports. It determines the rules by which
 /// all replicas apply commands.
 pub const APPLY: u32 = 15;
+/// The apply version of the last release. A cluster can be upgraded node by node only from this
+/// version: a node refuses its first start beside an older one.
+pub const APPLY_LAST_RELEASE: u32 = 15;
 /// The lowest apply version of a released build. A new shard starts with it.
 pub const APPLY_OLDEST: u32 = 12;
 /// From this apply version on, the rules of the whole chat apply: reactions, polls, red packets,

@@ -52,14 +52,9 @@ impl NodePort {
             return read_router.reads.scan_groups(shard, owned, &scan);
         }
         let request = node_request::Request::ScanGroups(scan);
-        match read_router.ask_shard(shard, request).await {
-            Ok(node_reply::Reply::ScannedGroups(found)) => Ok(found),
-            Ok(_) => Err(Code::Internal.into()),
-            Err(fault) if fault.code == Code::UnknownRequest => {
-                let detail = "not all nodes list groups and users yet: try again after the upgrade";
-                Err(Fault::new(fault.code, detail))
-            }
-            Err(fault) => Err(fault),
+        match read_router.ask_shard(shard, request).await? {
+            node_reply::Reply::ScannedGroups(found) => Ok(found),
+            _ => Err(Code::Internal.into()),
         }
     }
 }

@@ -4,12 +4,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_replication::meta::voters_know_version_15;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{Command, SetApplyVersion, command};
 use folkmoot_wire::{Code, Fault, NodeId, version};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use crate::peers::rpc_client::{Class, RpcClient};
+use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
 use crate::write::router::Router;
 
@@ -67,6 +69,25 @@ impl ApplyVersions {
         let nodes = placement.nodes().map(|(node, _)| node);
         let living: BTreeSet<NodeId> = nodes.filter(|node| view.alive(*node)).collect();
         self.check_all(living, version).await
+    }
+
+    /// Checks the voters of the meta shard before a command that needs an apply version. Dead ones
+    /// count too: one that returned with an older build would drop the command, and differ from
+    /// the others. Asks nobody if the state shows that all voters have had the version.
+    ///
+    /// # Errors
+    /// As [`ApplyVersions::check`], for the first voter that fails.
+    pub async fn check_meta_voters(
+        &self,
+        view: &ClusterView,
+        meta: &MetaShard,
+        version: u32,
+    ) -> Result<(), Fault> {
+        if version <= 15 && voters_know_version_15(view.placement().state()) {
+            return Ok(());
+        }
+        self.check_all(BTreeSet::from_iter(meta.may_vote()), version)
+            .await
     }
 
     async fn check_all(&self, nodes: BTreeSet<NodeId>, version: u32) -> Result<(), Fault> {

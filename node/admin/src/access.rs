@@ -98,14 +98,13 @@ pub async fn set_role(
     change(running, Op::SetRole(set)).await
 }
 
-/// Checks that all nodes know roles and limited keys. Older voters of the meta shard would
-/// lose them.
+/// Checks that all voters of the meta shard know roles and limited keys: older ones would lose them.
 ///
 /// # Errors
-/// `unavailable` when a node is older, or does not answer.
+/// `unavailable` when a voter may still be older.
 pub async fn check_upgraded(running: &Running) -> Result<(), Fault> {
     let cluster = &running.node.cluster;
-    folkmoot_node_core::meta_version::check(cluster, version::APPLY_RECORDS).await
+    cluster.check_meta_voters(version::APPLY_RECORDS).await
 }
 
 /// Changes roles or keys, and waits until this node judges requests by the change.

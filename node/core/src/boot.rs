@@ -11,6 +11,7 @@ mod joining;
 mod location_database;
 mod media;
 mod new_cluster;
+mod older_nodes;
 mod packs;
 mod push;
 pub mod restored_folder;
@@ -225,6 +226,7 @@ async fn open(
 ) -> anyhow::Result<(Running, HttpSockets)> {
     let ballast = Ballast::of(folder);
     ballast.drop_if_disk_is_full();
+    older_nodes::check(folder, NodeId(identity.node), sockets.at.listen.ip()).await?;
     let store = RocksStore::open(folder.store(), &RocksOptions::default())
         .with_context(|| format!("cannot open the store in {}", folder.store().display()))?;
     let journal = Arc::new(store.open_journal().context("cannot open the journal")?);

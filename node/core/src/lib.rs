@@ -14,7 +14,6 @@ pub mod disk_usage;
 pub mod edge_directory;
 mod join_secret;
 mod machine_load;
-pub mod meta_version;
 pub mod node;
 pub mod questions;
 pub mod roles;

@@ -117,9 +117,6 @@ async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<()
         let why = match answer {
             Ok(None) => continue,
             Ok(Some(why)) => format!("{why}. All nodes must reach the same folder or bucket"),
-            Err(fault) if fault.code == Code::UnknownRequest => {
-                "it runs an older version. Finish the upgrade".to_owned()
-            }
             Err(fault) => fault.to_string(),
         };
         return Err(conflict(format!(

@@ -166,7 +166,7 @@ pub(super) async fn remove(
 
 async fn propose(admin: &Admin, op: Op) -> Result<(), Fault> {
     let cluster = &admin.running.node.cluster;
-    folkmoot_node_core::meta_version::check(cluster, version::APPLY_PROVIDERS).await?;
+    cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     access::change(&admin.running, op).await
 }
 

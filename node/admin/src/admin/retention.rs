@@ -8,7 +8,6 @@ use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::audit::Notes;
-use folkmoot_node_core::meta_version;
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::change_retention::Change;
@@ -155,7 +154,7 @@ pub(super) async fn end_hold(
 
 /// Changes the state of the meta shard. Returns its version, once this node has it.
 async fn commit(cluster: &Cluster, change: Change) -> Result<u64, Fault> {
-    meta_version::check(cluster, version::APPLY_RETENTION).await?;
+    cluster.check_meta_voters(version::APPLY_RETENTION).await?;
     let op = meta_command::Op::ChangeRetention(ChangeRetention {
         change: Some(change),
     });

@@ -7,7 +7,6 @@ use axum::extract::State;
 use folkmoot_node_core::questions::ask_all;
 use folkmoot_node_core::search::{INDEX, IndexRequest};
 use folkmoot_search::IndexStatus;
-use folkmoot_wire::Code;
 use serde_json::{Value, json};
 
 use super::state::Admin;
@@ -28,7 +27,6 @@ async fn of_all_nodes(admin: &Admin, request: &IndexRequest) -> Json<Value> {
     for (node, answer) in answers {
         let mut index = match answer {
             Ok(status) => json!(status),
-            Err(fault) if fault.code == Code::UnknownRequest => json!({ "state": "old version" }),
             Err(_) => json!({ "state": "unreachable" }),
         };
         index["node"] = node.0.into();

@@ -102,7 +102,7 @@ pub(super) async fn withdraw(cluster: &Cluster, name: &str) {
 
 /// Returns the version of the meta state that has the change.
 async fn set(cluster: &Cluster, name: &str, digest: Bytes) -> Result<u64, Fault> {
-    crate::meta_version::check(cluster, version::APPLY_PROVIDERS).await?;
+    cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
     let now_ms = cluster.stamps.wall_ms();
     let command = MetaCommand {
         now_ms,
