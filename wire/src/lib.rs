@@ -26,6 +26,7 @@ pub mod link_preview;
 mod mentions;
 pub mod page;
 pub mod push;
+pub mod rate_limit;
 pub mod retry;
 pub mod row;
 pub mod stickers;

@@ -1,29 +1,14 @@
 //! Limits how many requests an application or a webhook may send to a node.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
+use folkmoot_wire::limits;
+use folkmoot_wire::rate_limit::{Keys, RateLimiter};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// Number of senders from which on those are forgotten that have spent nothing in advance.
-const SENDERS: usize = 1_000;
-
 /// Counts the requests of each sender.
-pub(crate) struct RateLimits<Sender> {
-    /// The time that each request costs.
-    each: Duration,
-    /// The time that a sender can spend in advance.
-    burst: Duration,
-    paid: Mutex<Paid<Sender>>,
-}
-
-struct Paid<Sender> {
-    /// For each sender, the time until which its requests have been paid.
-    until: BTreeMap<Sender, Instant>,
-    /// Number of senders at which to look for those that can be forgotten.
-    sweep_at: usize,
-}
+pub(crate) struct RateLimits<Sender>(Mutex<RateLimiter<Sender, Instant>>);
 
 impl RateLimits<String> {
     /// An application can send 200 requests in a second, and 1,000 at once.
@@ -33,32 +18,16 @@ impl RateLimits<String> {
 }
 
 impl<Sender: Ord> RateLimits<Sender> {
+    /// A sender can make `at_once` requests, and one more after `each`.
     pub(crate) fn new(each: Duration, at_once: u32) -> Self {
-        Self {
-            each,
-            burst: each * at_once,
-            paid: Mutex::new(Paid {
-                until: BTreeMap::new(),
-                sweep_at: SENDERS,
-            }),
-        }
+        let keys = Keys::ForgetBeyond(limits::RATE_LIMIT_KEYS);
+        let limiter = RateLimiter::new(at_once.into(), each * at_once, keys);
+        Self(Mutex::new(limiter))
     }
 
     /// Counts a request, or returns how long to wait.
     pub(crate) fn take(&self, sender: Sender, now: Instant) -> Result<(), Duration> {
-        let mut paid = self.paid.lock();
-        if paid.until.len() >= paid.sweep_at {
-            paid.until.retain(|_, until| *until > now);
-            paid.sweep_at = SENDERS.max(2 * paid.until.len());
-        }
-        let until = paid.until.get(&sender).map_or(now, |until| now.max(*until)) + self.each;
-        match (until - now).checked_sub(self.burst) {
-            Some(wait) if !wait.is_zero() => Err(wait),
-            _ => {
-                paid.until.insert(sender, until);
-                Ok(())
-            }
-        }
+        self.0.lock().take(sender, 1, now)
     }
 }
 

@@ -14,7 +14,7 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use crate::answer::{Transport, Zone, answer, use_tcp};
-use crate::rate_limit::{RateLimiter, Verdict};
+use crate::rate_limit::{AnswerLimit, Verdict};
 
 /// Longest query. Longer packets are not queries.
 const QUERY_MAX: usize = 4_096;
@@ -56,7 +56,7 @@ pub async fn serve(udp: UdpSocket, tcp: TcpListener, zone: Zone, steering: Arc<S
 
 async fn serve_udp(socket: &UdpSocket, server: &Server) {
     let started = Instant::now();
-    let mut limiter = RateLimiter::default();
+    let mut limiter = AnswerLimit::default();
     let mut packet = [0; QUERY_MAX];
     loop {
         let (length, from) = match socket.recv_from(&mut packet).await {

@@ -3,39 +3,23 @@
 //! An attempt counts before its password is checked, so that many at once gain nothing, and no
 //! longer counts once it turns out to be no wrong guess. Unknown names count like known ones.
 
-use std::collections::HashMap;
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::time::Duration;
 
-use folkmoot_wire::{Code, Fault};
+use folkmoot_wire::rate_limit::{Keys, RateLimiter, subscriber};
+use folkmoot_wire::{Code, Fault, limits};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// Most counters. While all are in use, attempts that need a new one wait.
-const COUNTERS: usize = 100_000;
-/// How often counters at zero are removed.
-const SWEEP: Duration = Duration::from_secs(10);
-
 /// What a counter counts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Counter {
     /// Strict: it stops one guesser, and leaves the person's own address alone.
-    AccountFromAddress(blake3::Hash, Option<IpAddr>),
+    AccountFromAddress([u8; blake3::OUT_LEN], Option<IpAddr>),
     /// Stops guessers with many addresses.
-    Account(blake3::Hash),
+    Account([u8; blake3::OUT_LEN]),
     /// Stops one password for many names.
     Address(IpAddr),
-}
-
-impl Counter {
-    /// The attempts that are allowed at once, and the time after which one more is.
-    fn limit(self) -> (u32, Duration) {
-        match self {
-            Self::AccountFromAddress(..) => (5, Duration::from_secs(60)),
-            Self::Account(_) => (50, Duration::from_secs(30)),
-            Self::Address(_) => (50, Duration::from_secs(5)),
-        }
-    }
 }
 
 /// The counters of one attempt.
@@ -46,9 +30,9 @@ impl Attempt {
     /// An attempt for an account. Without an address, all clients may share one, such as that of a
     /// proxy: a limit for it would let one guesser lock everybody out.
     pub(crate) fn for_account(account: &[u8], client: Option<IpAddr>) -> Self {
-        let (account, mut attempt) = (blake3::hash(account), Self::by(client));
+        let (account, mut attempt) = (*blake3::hash(account).as_bytes(), Self::by(client));
         attempt.0.extend([
-            Counter::AccountFromAddress(account, client.map(network)),
+            Counter::AccountFromAddress(account, client.map(subscriber)),
             Counter::Account(account),
         ]);
         attempt
@@ -56,24 +40,48 @@ impl Attempt {
 
     /// An attempt that counts only for its address.
     pub(crate) fn by(client: Option<IpAddr>) -> Self {
-        let counter = client.map(network).map(Counter::Address);
+        let counter = client.map(subscriber).map(Counter::Address);
         Self(counter.into_iter().collect())
     }
 }
 
-/// One subscriber has a whole /64 of IPv6.
-fn network(ip: IpAddr) -> IpAddr {
-    match ip.to_canonical() {
-        IpAddr::V6(ip) => Ipv6Addr::from_bits(ip.to_bits() & !u128::from(u64::MAX)).into(),
-        ip @ IpAddr::V4(_) => ip,
+type Limiter = RateLimiter<Counter, Instant>;
+
+struct Counters {
+    account_from_address: Limiter,
+    account: Limiter,
+    address: Limiter,
+}
+
+impl Default for Counters {
+    fn default() -> Self {
+        // A guesser must not clear a counter by filling the table.
+        let keys = Keys::RefuseBeyond(limits::RATE_LIMIT_KEYS);
+        let limiter = |at_once: u64, seconds_each: u64| {
+            Limiter::new(at_once, Duration::from_secs(at_once * seconds_each), keys)
+        };
+        Self {
+            account_from_address: limiter(5, 60),
+            account: limiter(50, 30),
+            address: limiter(50, 5),
+        }
     }
 }
 
-#[derive(Default)]
-struct Counters {
-    /// When each counter is back at zero.
-    empty_at: HashMap<Counter, Instant>,
-    swept: Option<Instant>,
+impl Counters {
+    fn of(&mut self, counter: &Counter) -> &mut Limiter {
+        match counter {
+            Counter::AccountFromAddress(..) => &mut self.account_from_address,
+            Counter::Account(_) => &mut self.account,
+            Counter::Address(_) => &mut self.address,
+        }
+    }
+}
+
+fn too_many(wait: Duration) -> Fault {
+    let seconds = wait.as_millis().div_ceil(1000) as u64;
+    let detail = format!("too many attempts: try again in {seconds} seconds");
+    Fault::new(Code::TooManyRequests, detail).retry_after(seconds * 1000)
 }
 
 /// The recent attempts at this node.
@@ -84,27 +92,15 @@ impl Guesses {
     /// Counts an attempt, or refuses it with `too_many_requests`.
     pub(crate) fn count(&self, attempt: &Attempt, now: Instant) -> Result<(), Fault> {
         let mut counters = self.0.lock();
-        if counters.swept.is_none_or(|swept| now >= swept + SWEEP) {
-            counters.empty_at.retain(|_, empty_at| *empty_at > now);
-            counters.swept = Some(now);
-        }
-        let wait_of = |counter: &Counter| {
-            let (at_once, interval) = counter.limit();
-            match counters.empty_at.get(counter) {
-                Some(at) => at.saturating_duration_since(now + interval * (at_once - 1)),
-                None if counters.empty_at.len() >= COUNTERS => SWEEP,
-                None => Duration::ZERO,
-            }
-        };
+        // A refused attempt counts nowhere.
+        let wait_of = |counter: &Counter| counters.of(counter).wait(counter, 1, now);
         let wait = attempt.0.iter().map(wait_of).max().unwrap_or_default();
         if !wait.is_zero() {
-            let seconds = wait.as_millis().div_ceil(1000) as u64;
-            let detail = format!("too many attempts: try again in {seconds} seconds");
-            return Err(Fault::new(Code::TooManyRequests, detail).retry_after(seconds * 1000));
+            return Err(too_many(wait));
         }
         for counter in &attempt.0 {
-            let empty_at = counters.empty_at.entry(*counter).or_insert(now);
-            *empty_at = now.max(*empty_at) + counter.limit().1;
+            let limiter = counters.of(counter);
+            limiter.take(*counter, 1, now).map_err(too_many)?;
         }
         Ok(())
     }
@@ -113,9 +109,7 @@ impl Guesses {
     pub(crate) fn forgive(&self, attempt: &Attempt) {
         let mut counters = self.0.lock();
         for counter in &attempt.0 {
-            if let Some(empty_at) = counters.empty_at.get_mut(counter) {
-                *empty_at = empty_at.checked_sub(counter.limit().1).unwrap_or(*empty_at);
-            }
+            counters.of(counter).give_back(counter, 1);
         }
     }
 }

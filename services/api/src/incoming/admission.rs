@@ -2,11 +2,12 @@
 //! guess URLs have limits of their own, and do not delay the webhooks that the node knows.
 
 use std::collections::BTreeSet;
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::GroupId;
+use folkmoot_wire::rate_limit::subscriber;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -46,7 +47,7 @@ impl Admission {
     ) -> Result<(), Duration> {
         let url = (group, hash.clone());
         if !self.known.lock().contains(&url) {
-            self.unknown_by_network.take(network(caller), now)?;
+            self.unknown_by_network.take(subscriber(caller), now)?;
             self.unknown_of_node.take((), now)?;
         }
         self.by_url.take(url, now)
@@ -65,16 +66,10 @@ impl Admission {
     }
 }
 
-/// A user of IPv6 usually has 2⁶⁴ addresses, which count as one.
-fn network(address: IpAddr) -> IpAddr {
-    match address.to_canonical() {
-        IpAddr::V6(v6) => Ipv6Addr::from(u128::from(v6) >> 64 << 64).into(),
-        v4 => v4,
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use std::net::Ipv6Addr;
+
     use folkmoot_wire::{RegionId, Slot};
 
     use super::*;

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use folkmoot_wire::rate_limit::{Keys, RateLimiter};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
@@ -263,15 +264,17 @@ pub(crate) struct UserQuotas {
     limits: UserLimits,
     users: Mutex<HashMap<UserId, Arc<UserQuota>>>,
     /// How often strangers may still add each user to groups. These users need no session here.
-    added: Mutex<HashMap<UserId, TokenBucket>>,
+    added: Mutex<RateLimiter<UserId, Instant>>,
 }
 
 impl UserQuotas {
     pub(crate) fn new(limits: UserLimits) -> Self {
+        let keys = Keys::ForgetBeyond(limits::ADDED_USERS);
+        let added = RateLimiter::new(limits.daily.added.into(), Duration::from_hours(24), keys);
         Self {
             limits,
             users: Mutex::default(),
-            added: Mutex::default(),
+            added: Mutex::new(added),
         }
     }
 
@@ -281,18 +284,7 @@ impl UserQuotas {
         if adder.daily_adds.lock().take(1, now).is_err() {
             return false;
         }
-        let mut added = self.added.lock();
-        if added.len() >= added.capacity().min(limits::ADDED_USERS) {
-            added.retain(|_, bucket| !bucket.is_full(now));
-            if added.len() > limits::ADDED_USERS / 2 {
-                added.clear();
-            }
-            // Without this, the next user would cause the same search.
-            let more = added.len().max(16);
-            added.reserve(more);
-        }
-        let new = || TokenBucket::daily(self.limits.daily.added.into(), now);
-        let allowed = added.entry(user).or_insert_with(new).take(1, now).is_ok();
+        let allowed = self.added.lock().take(user, 1, now).is_ok();
         if !allowed {
             adder.daily_adds.lock().give_back();
         }
@@ -302,9 +294,7 @@ impl UserQuotas {
     /// Takes back the charges of [`UserQuotas::may_add`], because the user was not added.
     pub(crate) fn refund_add(&self, adder: &UserQuota, user: UserId) {
         adder.daily_adds.lock().give_back();
-        if let Some(bucket) = self.added.lock().get_mut(&user) {
-            bucket.give_back();
-        }
+        self.added.lock().give_back(&user, 1);
     }
 
     /// Counts another session of `user`, or returns `None` if the user has too many. A user
