@@ -3,6 +3,7 @@
 
 pub mod bots;
 pub mod call_log;
+pub mod commands;
 mod edge_port;
 mod entrance;
 pub mod events;

@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::{FromRequest, FromRequestParts, Request};
 use bytes::Bytes;
+use folkmoot_ports::commands::check_sub;
 use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::proto::{PersonValue, row};
 use folkmoot_wire::row::RowKey;
@@ -13,9 +14,6 @@ use serde_json::{Map, Value};
 
 use crate::app_data::{self, AppData};
 use crate::{Api, Application, Failure};
-
-/// Length of the longest `sub` of a token, in bytes.
-const SUBJECT_MAX: usize = 512;
 
 /// A JSON object.
 pub(crate) struct Body<T>(pub(crate) T);
@@ -105,16 +103,6 @@ pub(crate) fn invalid_page() -> Failure {
     Failure::invalid("page: use `next` of the previous answer")
 }
 
-pub(crate) fn check_subject(subject: &str) -> Result<(), Failure> {
-    match (1..=SUBJECT_MAX).contains(&subject.len()) {
-        true => Ok(()),
-        false => {
-            let message = format!("sub: must have 1 to {SUBJECT_MAX} bytes");
-            Err(Failure::invalid(message))
-        }
-    }
-}
-
 fn no_user(text: &str) -> Failure {
     Failure::new(Code::NotFound, format!("there is no user {text}"))
 }
@@ -127,7 +115,7 @@ impl Api {
         text: &str,
     ) -> Result<UserId, Failure> {
         if let Some(subject) = text.strip_prefix("sub:") {
-            check_subject(subject)?;
+            check_sub(subject)?;
             let found = self
                 .cluster_port
                 .find_user(&application.realm, subject)

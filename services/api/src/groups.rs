@@ -6,10 +6,10 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use folkmoot_crdt::profile::Profile;
+use folkmoot_ports::commands;
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
-    Append, CreateBody, GroupDataBody, GroupKind, GroupRules, GroupValue, Kind, ProfileBody,
-    SettingsChange, SlowBody, row,
+    Append, GroupDataBody, GroupRules, GroupValue, Kind, ProfileBody, SettingsChange, SlowBody, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
@@ -158,10 +158,7 @@ async fn create_group(
     attempt: Attempt,
     Body(new): Body<NewGroup>,
 ) -> Result<(StatusCode, Json<Group>), Failure> {
-    let name = clean_name(&new.name);
-    if name.is_empty() {
-        return Err(Failure::invalid("name: must not be empty"));
-    }
+    commands::require_name(&new.name)?;
     let owner = match &new.owner {
         Some(owner) => Some(api.user(&attempt.application, owner).await?),
         None => None,
@@ -174,20 +171,14 @@ async fn create_group(
         Some(owner) => api.person(owner).await?.name,
         None => String::new(),
     };
-    let body = CreateBody {
-        kind: GroupKind::Group as i32,
-        name,
+    let mut create = commands::create_group(commands::NewGroup {
+        name: &new.name,
+        nick: &nick,
         member_cap: new.member_cap.unwrap_or_default(),
         history_from_join: new.history_from_join,
-        nick,
         open: new.open,
-    };
-    let create = Append {
-        kind: Kind::Create as i32,
-        subject: owner.map(|owner| owner.to_bytes()).unwrap_or_default(),
-        body: body.encode_to_vec().into(),
-        ..Append::default()
-    };
+    })?;
+    create.subject = owner.map(|owner| owner.to_bytes()).unwrap_or_default();
     api.act(&attempt, group, create).await?;
     api.add(&attempt, group, &members).await?;
     Ok((StatusCode::CREATED, api.describe_group(group).await?))
@@ -276,11 +267,8 @@ async fn dissolve_group(
     attempt: Attempt,
     Place(group): Place<String>,
 ) -> Result<StatusCode, Failure> {
-    let dissolve = Append {
-        kind: Kind::Dissolve as i32,
-        ..Append::default()
-    };
-    api.act(&attempt, group_id(&group)?, dissolve).await?;
+    api.act(&attempt, group_id(&group)?, commands::dissolve())
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

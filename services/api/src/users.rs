@@ -6,7 +6,8 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use folkmoot_wire::proto::{PersonValue, SetAccess, SetDetails, SetPerson, command};
+use folkmoot_ports::commands;
+use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, ObjectId, UserId, limits, text};
 use serde::{Deserialize, Serialize};
@@ -16,7 +17,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, DataChange, Place, check_subject};
+use crate::arguments::{Body, DataChange, Place};
 use crate::{Api, Application, Failure};
 
 /// Pauses until the data of a new user exists.
@@ -121,7 +122,7 @@ async fn create_user(
     Extension(application): Extension<Application>,
     Body(new): Body<NewUser>,
 ) -> Result<Json<User>, Failure> {
-    check_subject(&new.sub)?;
+    let set_sub = commands::set_sub(&new.sub)?;
     let name = new.name.as_deref().map(clean_name).transpose()?;
     let user = api.cluster_port.resolve_user(&application.realm, &new.sub);
     let user = user.await?;
@@ -131,11 +132,7 @@ async fn create_user(
     api.wait_for(user).await?;
     let person = api.person(user).await?;
     if person.sub.is_empty() {
-        let set = command::Op::SetAccess(SetAccess {
-            sub: new.sub,
-            ..SetAccess::default()
-        });
-        api.propose(user.self_group(), set).await?;
+        api.propose(user.self_group(), set_sub).await?;
     }
     match name {
         Some(name) if person.name.is_empty() && !name.is_empty() => {
@@ -191,12 +188,8 @@ async fn change_user(
         let person = api.person(user).await?;
         api.rename(user, person, name).await?;
     }
-    if change.disabled.is_some() {
-        let set = SetAccess {
-            disabled: change.disabled,
-            ..SetAccess::default()
-        };
-        let set = command::Op::SetAccess(set);
+    if let Some(disabled) = change.disabled {
+        let set = commands::set_disabled(disabled);
         api.propose(user.self_group(), set).await?;
     }
     // Released programs compare this answer as a whole.
@@ -221,11 +214,8 @@ async fn end_sessions(
     Place(user): Place<String>,
 ) -> Result<StatusCode, Failure> {
     let user = api.user(&application, &user).await?;
-    let end = command::Op::SetAccess(SetAccess {
-        end_sessions: true,
-        ..SetAccess::default()
-    });
-    api.propose(user.self_group(), end).await?;
+    api.propose(user.self_group(), commands::end_sessions())
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -18,6 +18,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use folkmoot_wire::limits::SUBJECT_MAX;
 use folkmoot_wire::{Code, Fault, limits, text};
 use serde_json::{Value, json};
 
@@ -32,8 +33,6 @@ pub use verifier::Verifier;
 pub const LEEWAY: Duration = Duration::from_secs(30);
 /// Length of the longest token, in bytes. Longer ones get `token_malformed`.
 pub const TOKEN_MAX: usize = 8 * 1024;
-/// Length of the longest `sub`, in bytes, which is also the limit of the directory.
-pub const SUBJECT_MAX: usize = 512;
 
 /// The claims that can have the name of the user. The first one with a name counts.
 const NAME_CLAIMS: [&str; 3] = ["nick", "name", "preferred_username"];

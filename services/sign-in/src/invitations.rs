@@ -4,11 +4,10 @@ use std::net::IpAddr;
 
 use bytes::Bytes;
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
+use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_ports::{entrance, invites_of};
 use folkmoot_wire::entry::SALT_LEN;
-use folkmoot_wire::proto::{
-    Append, AskToJoin, CreateBody, GroupKind, Invite, JoinBody, Kind, SetInvite, command, row,
-};
+use folkmoot_wire::proto::{Append, AskToJoin, Invite, JoinBody, Kind, SetInvite, command, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
     ClientMsgId, Code, Fault, GroupId, MessageId, Slot, UserId, id_text, limits, text,
@@ -158,8 +157,13 @@ impl SignIn {
                 nick: nick.to_owned(),
                 role: 0,
             };
-            let append = self.append(user, nick, Kind::Join, &body)?;
-            command::Op::Append(Append { pass, ..append })
+            let join = Append {
+                kind: Kind::Join as i32,
+                body: body.encode_to_vec().into(),
+                pass,
+                ..Append::default()
+            };
+            command::Op::Append(self.append(user, nick, join)?)
         };
         self.cluster_port.propose(group, op).await?;
         Ok(found.approval)
@@ -190,13 +194,12 @@ impl SignIn {
         let region = placement.region_id(&self.cluster_port.region());
         let slot = Slot(u16::from_be_bytes(self.random()));
         let group = GroupId::new(region.ok_or(Code::UnknownRegion)?, slot, self.random());
-        let body = CreateBody {
-            kind: GroupKind::Group as i32,
-            nick: account.nick.clone(),
-            name,
-            ..CreateBody::default()
-        };
-        let create = command::Op::Append(self.append(owner, &account.nick, Kind::Create, &body)?);
+        let first = commands::create_group(NewGroup {
+            name: &name,
+            nick: &account.nick,
+            ..NewGroup::default()
+        })?;
+        let create = command::Op::Append(self.append(owner, &account.nick, first)?);
         self.cluster_port.propose(group, create).await?;
         let secret: [u8; limits::SECRET_LEN] = self.random();
         let invite = command::Op::SetAccountInvite(SetInvite {
@@ -213,13 +216,7 @@ impl SignIn {
     }
 
     /// An entry of a user who has no connection yet.
-    fn append(
-        &self,
-        sender: UserId,
-        nick: &str,
-        kind: Kind,
-        body: &impl Message,
-    ) -> Result<Append, Fault> {
+    fn append(&self, sender: UserId, nick: &str, entry: Append) -> Result<Append, Fault> {
         let (hlc, node) = (self.cluster_port.stamp()?, self.cluster_port.node());
         Ok(Append {
             id: MessageId { hlc, node }.to_bytes(),
@@ -227,10 +224,8 @@ impl SignIn {
             sender_name: nick.to_owned(),
             device: u64::from_be_bytes(self.random()),
             client_msg_id: ClientMsgId::new(hlc, u64::from_be_bytes(self.random())).to_bytes(),
-            kind: kind as i32,
             salt: Bytes::copy_from_slice(&self.random::<SALT_LEN>()),
-            body: body.encode_to_vec().into(),
-            ..Append::default()
+            ..entry
         })
     }
 }

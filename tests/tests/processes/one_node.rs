@@ -113,13 +113,18 @@ fn an_interrupted_first_start_continues() {
 fn control_characters_in_messages_do_not_reach_the_terminal() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = Node::start(&folder.path().join("node"), &[], &[]);
-    let made = node.json(&["group", "create", "lounge", "--nick", "a\u{1b}[2J"]);
+    let made = node.json(&["group", "create", "lounge"]);
     let group = made["group"].as_str().expect("an id");
+    super::scripts::run(
+        &node,
+        &["chat", "lounge", "--user", "ann"],
+        "hello\u{1b}[2J\n",
+    );
     let log = ["--at-admin", &node.at.admin, "log", group];
     let shown = command().args(log).output().expect("it runs").stdout;
     let shown = String::from_utf8(shown).expect("UTF-8");
     assert!(
-        shown.contains("create") && !shown.contains('\u{1b}'),
+        shown.contains("hello") && !shown.contains('\u{1b}'),
         "{shown:?}"
     );
 }

@@ -8,12 +8,11 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::audit::{Notes, Way};
 use folkmoot_wire::proto::{
-    Append, CreateBody, FetchLog, GroupHeads, GroupKind, Head, Kind, ListGroupsOnNode, LogSlice,
-    command, node_reply, node_request, row,
+    Append, FetchLog, GroupHeads, Head, ListGroupsOnNode, LogSlice, command, node_reply,
+    node_request, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, NodeId, Slot, limits};
-use prost::Message;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -23,6 +22,7 @@ use super::state::{Admin, Refusal};
 use crate::access::Caller;
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_ops::entry_line::EntryLine;
+use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_ports::{ClusterPort, LogRange};
 
 /// The realm of the users that represent operators.
@@ -166,6 +166,14 @@ pub(super) async fn create(
     Extension(notes): Extension<Notes>,
     Json(request): Json<CreateRequest>,
 ) -> Result<Json<Value>, Refusal> {
+    commands::require_name(&request.name)?;
+    let first = commands::create_group(NewGroup {
+        name: &request.name,
+        nick: &request.nick,
+        member_cap: request.member_cap,
+        open: request.open,
+        history_from_join: false,
+    })?;
     let running = &admin.running;
     let cluster_port = &running.node.cluster.cluster_port;
     let placement = cluster_port.placement();
@@ -188,14 +196,6 @@ pub(super) async fn create(
     let stamp = cluster_port.stamp()?;
     let mut own = [0; 8];
     own.copy_from_slice(&random[13..21]);
-    let body = CreateBody {
-        kind: GroupKind::Group as i32,
-        name: request.name,
-        member_cap: request.member_cap,
-        open: request.open,
-        nick: request.nick,
-        history_from_join: false,
-    };
     let append = Append {
         id: MessageId {
             hlc: stamp,
@@ -204,10 +204,8 @@ pub(super) async fn create(
         .to_bytes(),
         sender: owner.to_bytes(),
         client_msg_id: ClientMsgId::new(stamp, u64::from_be_bytes(own)).to_bytes(),
-        kind: Kind::Create as i32,
         salt: Bytes::copy_from_slice(&random[21..37]),
-        body: body.encode_to_vec().into(),
-        ..Append::default()
+        ..first
     };
     cluster_port
         .propose(group, command::Op::Append(append))

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
+use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_wire::proto::{
-    self, AddHistory, Append, CreateBody, GroupDataBody, GroupKind, GroupRules, Kind,
-    MemberAuthority, MemberStatus, PastMember, ProfileBody, SettingsChange, SlowBody,
+    self, AddHistory, Append, GroupDataBody, GroupRules, Kind, MemberAuthority, MemberStatus,
+    PastMember, ProfileBody, SettingsChange, SlowBody,
 };
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits, text};
-use prost::Message as _;
 
 use super::content::Contents;
 use super::log::Log;
@@ -54,7 +54,7 @@ pub(super) fn import<'a>(
     }
     let mut log = Log::read(import.services, id)?;
     if log.last == 0 {
-        log.change("creation", group.created_ms, creation(group, &members))?;
+        log.change("creation", group.created_ms, creation(group, &members)?)?;
     }
     // Only in a new group: the period must not delete what members have written here.
     if log.last == 1 && (group.keep_ms > 0 || group.keep_messages > 0) {
@@ -135,7 +135,7 @@ fn nick_of((member, resident): &(&Member, &Resident)) -> String {
 
 /// The member with the highest role creates the group, and is its owner. That member sees everything,
 /// so a group in which all have a hidden past gets no owner.
-fn creation(group: &Group, members: &Members) -> Append {
+fn creation(group: &Group, members: &Members) -> Result<Append, Fault> {
     let may_own = |(member, _): &&(&Member, &Resident)| {
         group.direct || (member.role <= Role::Member && member.hidden_until_ms == 0)
     };
@@ -148,33 +148,24 @@ fn creation(group: &Group, members: &Members) -> Append {
         group.member_cap
     };
     let creator_nick = creator.map(nick_of).unwrap_or_default();
-    let body = match group.direct {
-        true => CreateBody {
-            kind: GroupKind::Direct as i32,
-            ..CreateBody::default()
-        },
-        false => CreateBody {
-            kind: GroupKind::Group as i32,
-            name: text::cut(&name, limits::NAME_MAX).to_owned(),
+    let first = match members.last().filter(|_| group.direct) {
+        Some((_, peer)) => commands::create_direct(peer.user),
+        // An import shortens what others would refuse.
+        None => commands::create_group(NewGroup {
+            name: text::cut(&name, limits::NAME_MAX),
+            nick: &creator_nick,
             member_cap: member_cap.min(limits::MEMBER_CAP_MAX),
             history_from_join: group.history_from_join,
-            nick: creator_nick.clone(),
             open: group.open,
-        },
+        })?,
     };
-    let peer = members.last().filter(|_| group.direct);
-    Append {
-        kind: Kind::Create as i32,
+    Ok(Append {
         sender: creator
             .map(|(_, resident)| resident.user.to_bytes())
             .unwrap_or_default(),
-        subject: peer
-            .map(|(_, resident)| resident.user.to_bytes())
-            .unwrap_or_default(),
         sender_name: creator_nick,
-        body: body.encode_to_vec().into(),
-        ..Append::default()
-    }
+        ..first
+    })
 }
 
 fn by_import(kind: Kind, body: &impl prost::Message) -> Append {

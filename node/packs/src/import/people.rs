@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, bail};
-use folkmoot_wire::proto::{SetAccess, command};
+use folkmoot_ports::commands;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
@@ -209,7 +209,7 @@ impl Plan {
     async fn create(&self, services: &Services) -> Result<UserId, Fault> {
         let (sign_in, person) = (&services.sign_in, &self.person);
         let nick = nick(&person.name);
-        let mut access = SetAccess::default();
+        let mut access = None;
         let user = match (&self.identity, self.user) {
             (Identity::User(user), _) => *user,
             (Identity::Account(_), Some(user)) | (Identity::Provider { .. }, Some(user)) => user,
@@ -222,16 +222,15 @@ impl Plan {
                 sign_in.provider_account(issuer, sub, &nick).await?
             }
             (Identity::Subject(sub), _) => {
-                access.sub.clone_from(sub);
+                access = Some(commands::set_sub(sub)?);
                 sign_in.resolve(&services.realm, sub).await?
             }
             (Identity::Former, _) => {
-                access.disabled = Some(true);
+                access = Some(commands::set_disabled(true));
                 sign_in.resolve(FORMER_REALM, &self.mark).await?
             }
         };
-        if access != SetAccess::default() {
-            let set = command::Op::SetAccess(access);
+        if let Some(set) = access {
             services
                 .cluster_port
                 .propose(user.self_group(), set)

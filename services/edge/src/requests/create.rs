@@ -5,13 +5,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
+use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_wire::proto::{
-    Append, CreateBody, CreateGroup, GroupCreated, GroupKind, Kind, OpenDirect, Outcome, command,
-    outcome, server_frame,
+    Append, CreateGroup, GroupCreated, OpenDirect, Outcome, command, outcome, server_frame,
 };
-use folkmoot_wire::text::{check_length, clean_name};
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits};
-use prost::Message;
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
 use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, too_many, user_id};
@@ -32,37 +30,30 @@ pub(super) async fn create_group(
     request: CreateGroup,
 ) -> Result<server_frame::Body, Fault> {
     check_id(&request.client_msg_id)?;
-    let (name, nick) = (clean_name(&request.name), clean_name(&request.nick));
-    check_length("name", &name, limits::NAME_MAX)?;
-    check_length("nick", &nick, limits::NICK_MAX)?;
-    if request.member_cap > limits::MEMBER_CAP_MAX {
-        let detail = format!("member_cap: at most {}", limits::MEMBER_CAP_MAX);
-        return Err(invalid(detail));
-    }
-    let home = home(session, &request.region)?;
-    let group = new_group_id(session, home, &request.client_msg_id);
-    let body = CreateBody {
-        kind: GroupKind::Group as i32,
-        name,
+    let first = commands::create_group(NewGroup {
+        name: &request.name,
+        nick: &request.nick,
         member_cap: request.member_cap,
         history_from_join: request.history_from_join,
-        nick,
         open: request.open,
-    };
-    create(session, group, request.client_msg_id, &body).await
+    })?;
+    let home = home(session, &request.region)?;
+    let group = new_group_id(session, home, &request.client_msg_id);
+    create(session, group, request.client_msg_id, first).await
 }
 
-/// Creates the group with this id. The user becomes its owner.
+/// Creates the group with this id and this first entry, which the user sends.
 pub(super) async fn create(
     session: &Session,
     group: GroupId,
     client_msg_id: Bytes,
-    body: &CreateBody,
+    first: Append,
 ) -> Result<server_frame::Body, Fault> {
     let append = Append {
         client_msg_id,
-        kind: Kind::Create as i32,
-        body: body.encode_to_vec().into(),
+        kind: first.kind,
+        body: first.body,
+        subject: first.subject,
         ..new_append(session)?
     };
     created(group, propose(session, group, append).await?)
@@ -170,19 +161,8 @@ pub(super) async fn open_direct(
     if consent == Consent::Refused && session.member(group).await.is_err() {
         return Err(unwanted());
     }
-    let body = CreateBody {
-        kind: GroupKind::Direct as i32,
-        ..CreateBody::default()
-    };
-    let append = Append {
-        client_msg_id: request.client_msg_id.clone(),
-        kind: Kind::Create as i32,
-        body: body.encode_to_vec().into(),
-        subject: peer.to_bytes(),
-        ..new_append(session)?
-    };
-    let outcome = propose(session, group, append).await;
-    match outcome.and_then(|outcome| created(group, outcome)) {
+    let first = commands::create_direct(peer);
+    match create(session, group, request.client_msg_id.clone(), first).await {
         Err(fault) if fault.code == Code::AlreadyExists => {
             Ok(server_frame::Body::GroupCreated(GroupCreated {
                 group: group.to_bytes(),

@@ -4,10 +4,11 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_ports::meetings::check;
 use folkmoot_wire::proto::{
-    ChangeInvite, CreateBody, Door, EnterMeeting, GroupCreated, GroupKind, JoinBy, LeaveMeeting,
-    Meet, Meeting, Ok as Done, Place, Visit, VisitKind, Visited, server_frame,
+    ChangeInvite, Door, EnterMeeting, GroupCreated, JoinBy, LeaveMeeting, Meet, Meeting,
+    Ok as Done, Place, Visit, VisitKind, Visited, server_frame,
 };
 use folkmoot_wire::{ClientMsgId, Code, Fault, limits};
 use tokio::time::{Instant, sleep};
@@ -55,14 +56,13 @@ pub(super) async fn enter(
     let visited = visit(session, digits, place, VisitKind::Enter).await?;
     let door = visited.door.unwrap_or_default();
     let group = group_id(&door.group)?;
-    let body = CreateBody {
-        kind: GroupKind::Group as i32,
-        name: group_name(session, &visited.meeting.unwrap_or_default()),
+    let first = commands::create_group(NewGroup {
+        name: &group_name(session, &visited.meeting.unwrap_or_default()),
         member_cap: limits::MEETING_PEOPLE,
-        ..CreateBody::default()
-    };
+        ..NewGroup::default()
+    })?;
     let id = ClientMsgId::new(session.core.cluster_port.stamp()?, session.core.random());
-    match create(session, group, id.to_bytes(), &body).await {
+    match create(session, group, id.to_bytes(), first).await {
         Err(fault) if fault.code != Code::AlreadyExists => return Err(fault),
         _ => {}
     }

@@ -6,11 +6,11 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::picture_id;
+use folkmoot_ports::{ClusterPort, commands};
 use folkmoot_wire::proto::{
-    Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, SetAccess, SetCard,
-    SetDetails, SetPerson, UpdateDetails, command, row, server_frame,
+    Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, SetCard, SetDetails,
+    SetPerson, UpdateDetails, command, row, server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, text};
@@ -257,10 +257,9 @@ pub(crate) async fn store_sub(session: &Session) {
             Ok(held) if held.as_ref().is_none_or(|held| held.sub.is_empty()) => {}
             _ => return,
         }
-        let op = command::Op::SetAccess(SetAccess {
-            sub: session.subject.clone(),
-            ..SetAccess::default()
-        });
+        let Ok(op) = commands::set_sub(&session.subject) else {
+            return;
+        };
         let outcome = cluster_port.propose(session.user.self_group(), op).await;
         match outcome.and_then(ok_or_refusal) {
             // The self group is created a moment after its user, and a new cluster supports the

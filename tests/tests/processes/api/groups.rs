@@ -257,6 +257,39 @@ fn keys_need_their_own_scopes_to_read_to_act_as_users_and_for_direct_chats() {
 }
 
 #[test]
+fn the_admin_port_and_the_api_clean_or_refuse_a_name_alike() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    runtime().block_on(async {
+        let shop = App::new(&node, "shop", ALL);
+        let (longest, too_long) = ("茶".repeat(256), "茶".repeat(257));
+        for (name, wanted) in [
+            (" green\ntea\u{7}", Ok("green tea")),
+            ("\u{202e}black", Ok("black")),
+            (longest.as_str(), Ok(longest.as_str())),
+            (too_long.as_str(), Err("too_large")),
+            ("", Err("invalid")),
+            (" \n\u{202e}", Err("invalid")),
+        ] {
+            let new = json!({ "name": name });
+            let (_, by_api) = shop.post("/v1/groups", new.clone()).await;
+            let by_admin = node.at.http("POST /v1/groups", &new.to_string());
+            let (_, by_admin) = by_admin.expect("an answer");
+            let mut by_admin: Value = serde_json::from_str(&by_admin).expect("JSON");
+            if let Some(group) = by_admin["group"].as_str() {
+                let path = format!("/v1/groups/{group}");
+                by_admin = shop.get(&path).await.1;
+            }
+            for answer in [by_api, by_admin] {
+                let error = answer["error"]["name"].as_str().unwrap_or_default();
+                let got = answer["name"].as_str().ok_or(error);
+                assert_eq!(got, wanted, "{name:?}: {answer}");
+            }
+        }
+    });
+}
+
+#[test]
 fn an_application_needs_scopes_and_existing_groups() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = Node::start(&folder.path().join("node"), &[], &[]);

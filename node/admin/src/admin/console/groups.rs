@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::{Path, Query, State};
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, member_of};
+use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, member_of};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
@@ -204,11 +204,7 @@ pub(in crate::admin) async fn dissolve(
 ) -> Result<Json<Value>, Refusal> {
     let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
     if !lookup.group(group).await?.dissolved {
-        let append = Append {
-            kind: Kind::Dissolve as i32,
-            ..Append::default()
-        };
-        act(&lookup, group, append).await?;
+        act(&lookup, group, commands::dissolve()).await?;
     }
     Ok(Json(
         json!({ "group": group.to_string(), "dissolved": true }),

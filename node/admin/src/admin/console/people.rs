@@ -7,13 +7,13 @@ use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use bytes::Bytes;
 use folkmoot_node_core::questions;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, commands};
 use folkmoot_push::{notifies_about, service_of};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{
     AccountSession, CredentialsValue, GroupValue, MemberValue, NotifyAbout, PersonValue,
-    PushDevice, Row, SetAccess, command, row,
+    PushDevice, Row, command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -269,7 +269,7 @@ async fn conversations(
 async fn conversation(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Option<Conversation> {
     let (group, member) = membership(lookup, user, id).await?;
     let kept = lookup.row(user.self_group(), RowKey::Own(id)).await;
-    let now_ms = lookup.cluster.stamps.wall_ms();
+    let now_ms = lookup.cluster.wall_ms();
     (!group.dissolved).then(|| Conversation {
         id,
         group,
@@ -327,8 +327,7 @@ async fn target(admin: &Admin, caller: &Caller, id: &str) -> Result<UserId, Faul
     Ok(user)
 }
 
-async fn set_access(admin: &Admin, user: UserId, access: SetAccess) -> Result<(), Fault> {
-    let op = command::Op::SetAccess(access);
+async fn set_access(admin: &Admin, user: UserId, op: command::Op) -> Result<(), Fault> {
     Lookup::new(admin).change(user.self_group(), op).await
 }
 
@@ -338,11 +337,7 @@ pub(in crate::admin) async fn sign_out(
     Path(id): Path<String>,
 ) -> Result<Json<Value>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
-    let access = SetAccess {
-        end_sessions: true,
-        ..SetAccess::default()
-    };
-    set_access(&admin, user, access).await?;
+    set_access(&admin, user, commands::end_sessions()).await?;
     Ok(Json(json!({ "id": user.to_string(), "signed_out": true })))
 }
 
@@ -362,11 +357,7 @@ pub(in crate::admin) async fn disable(
         let detail = "you cannot disable yourself, because you could not undo it";
         return Err(Fault::new(Code::Invalid, detail).into());
     }
-    let access = SetAccess {
-        disabled: Some(disabled),
-        ..SetAccess::default()
-    };
-    set_access(&admin, user, access).await?;
+    set_access(&admin, user, commands::set_disabled(disabled)).await?;
     Ok(Json(
         json!({ "id": user.to_string(), "disabled": disabled }),
     ))
