@@ -41,6 +41,7 @@ use crate::presence::PresenceTracker;
 use crate::read::local_reads::storage;
 use crate::read::read_router::ReadRouter;
 use crate::replica::meta_shard::MetaShard;
+use crate::shared::Shared;
 use crate::view::ClusterView;
 use crate::write::apply_version::ApplyVersions;
 use crate::write::cursor_batcher::CursorBatcher;
@@ -59,11 +60,11 @@ pub struct NodePort {
     view: Arc<ClusterView>,
     router: Arc<Router>,
     meta: Arc<MetaShard>,
-    pub(crate) read_router: Arc<ReadRouter>,
-    cursors: Arc<CursorBatcher>,
-    presences: Arc<PresenceTracker>,
+    read_router: Arc<ReadRouter>,
+    pub(crate) cursors: Arc<CursorBatcher>,
+    pub(crate) presences: Arc<PresenceTracker>,
     pub(crate) meetings: Arc<MeetingKeeper>,
-    store_and_forward: Arc<StoreAndForward>,
+    pub(crate) store_and_forward: Arc<StoreAndForward>,
     stamps: Arc<Stamps>,
     random: Arc<dyn Random>,
     users: Cache<(String, String), UserId>,
@@ -71,43 +72,38 @@ pub struct NodePort {
 
 /// The parts of a [`NodePort`].
 pub struct NodePortParts {
+    pub(crate) shared: Arc<Shared>,
     pub region: String,
-    pub cluster: [u8; 16],
     pub claim_key: [u8; 32],
-    pub read_router: Arc<ReadRouter>,
-    pub router: Arc<Router>,
-    pub meta: Arc<MetaShard>,
     pub cursors: Arc<CursorBatcher>,
     pub presences: Arc<PresenceTracker>,
     pub store_and_forward: Arc<StoreAndForward>,
-    pub stamps: Arc<Stamps>,
-    pub random: Arc<dyn Random>,
 }
 
 impl NodePort {
     /// Combines the parts.
     #[must_use]
     pub fn new(parts: NodePortParts) -> Self {
-        let read_router = &parts.read_router;
+        let shared = parts.shared;
         let meetings = MeetingKeeper::new(
-            Arc::clone(&read_router.peers),
-            Arc::clone(&read_router.local_replicas),
-            Arc::clone(&read_router.view),
+            Arc::clone(&shared.peers),
+            Arc::clone(&shared.local_replicas),
+            Arc::clone(&shared.view),
         );
         Self {
             region: parts.region,
-            cluster: parts.cluster,
+            cluster: shared.cluster,
             claim_key: parts.claim_key,
-            view: Arc::clone(&parts.read_router.view),
-            read_router: parts.read_router,
-            router: parts.router,
-            meta: parts.meta,
+            view: Arc::clone(&shared.view),
+            read_router: Arc::clone(&shared.read_router),
+            router: Arc::clone(&shared.router),
+            meta: Arc::clone(&shared.meta),
             cursors: parts.cursors,
             presences: parts.presences,
             meetings: Arc::new(meetings),
             store_and_forward: parts.store_and_forward,
-            stamps: parts.stamps,
-            random: parts.random,
+            stamps: Arc::clone(&shared.stamps),
+            random: Arc::clone(&shared.random),
             users: Cache::new(USERS),
         }
     }

@@ -17,7 +17,8 @@ mod reconciler;
 pub mod replica;
 mod resubscriber;
 pub mod server;
+mod shared;
 mod view;
 pub mod write;
 
-pub use cluster::Cluster;
+pub use cluster::{Cluster, Figures};

@@ -15,7 +15,6 @@ use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::follow::follower::{Config as FollowerConfig, Follower};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_storage::Store;
 use folkmoot_wire::proto::{RaftMessage, node_reply, node_request};
 use folkmoot_wire::{Code, NodeId, ShardId};
 use tokio::sync::{Mutex, mpsc};
@@ -23,56 +22,35 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::deps::StartError;
-use crate::environment::Stamps;
 use crate::follow::follow_stream::FollowStreams;
 use crate::follow::follower::{self, FollowParts};
-use crate::follow::followers::Followers;
 use crate::health::peer_progress::PeerProgress;
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::leader::cuts::CutProgress;
 use crate::leader::event_stream::EventProgress;
 use crate::leader::voter_change::timing;
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::read::authority_lease::AuthorityLeases;
-use crate::read::local_reads::LocalReads;
-use crate::read::read_router::ReadRouter;
 use crate::replica::change_feed::Applied;
-use crate::replica::change_feed::ChangeFeeds;
 use crate::replica::leader_watch::LeaderWatch;
-use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;
 use crate::resubscriber::Resubscriber;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// Starts and stops replicas and followers.
 pub struct Reconciler {
-    pub(crate) me: NodeId,
-    pub(crate) cluster: [u8; 16],
+    pub(crate) shared: Arc<Shared>,
     pub(crate) follow_all: bool,
     pub(crate) catch_up: u64,
     pub(crate) cuts: Arc<CutProgress>,
     pub(crate) raft: RaftOptions,
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) peers: Arc<RpcClient>,
-    pub(crate) local_replicas: Arc<LocalReplicas>,
-    pub(crate) feeds: Arc<ChangeFeeds>,
-    pub(crate) followers: Arc<Followers>,
     pub(crate) links: Arc<FollowStreams>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) meta: Arc<MetaShard>,
-    pub(crate) reads: Arc<LocalReads>,
-    pub(crate) leases: Arc<AuthorityLeases>,
     pub(crate) vote_eligibility: Arc<VoteEligibility>,
     pub(crate) resubscriber: Arc<Resubscriber>,
     pub(crate) ledger: Arc<dyn Ledger>,
-    pub(crate) read_router: Arc<ReadRouter>,
     pub(crate) consumers: Arc<Consumers>,
     pub(crate) events: Arc<EventProgress>,
-    pub(crate) stamps: Arc<Stamps>,
-    pub(crate) store: Arc<dyn Store>,
     pub(crate) sums: Arc<RowSums>,
-    /// The journal and `store`, as the replicas use them.
+    /// The journal and the store, as the replicas use them.
     pub(crate) stores: Stores,
     pub(crate) tasks: TaskTracker,
     pub(crate) stop: CancellationToken,
@@ -87,14 +65,14 @@ pub struct Reconciler {
 impl Reconciler {
     fn raft_link(&self) -> PeerRaftLink {
         PeerRaftLink {
-            peers: Arc::clone(&self.peers),
+            peers: Arc::clone(&self.shared.peers),
             progress: Arc::clone(&self.vote_eligibility.progress),
         }
     }
 
     fn raft_options(&self, shard: ShardId) -> RaftOptions {
-        let seed = self.raft.seed ^ (u64::from(shard.0) << 32) ^ u64::from(self.me.0);
-        let placement = self.view.placement();
+        let seed = self.raft.seed ^ (u64::from(shard.0) << 32) ^ u64::from(self.shared.me.0);
+        let placement = self.shared.view.placement();
         let options = match placement.shard(shard) {
             Some(shard) => timing(&self.raft, &placement, shard),
             None => self.raft.clone(),
@@ -104,7 +82,7 @@ impl Reconciler {
 
     /// Runs until the node stops.
     pub async fn run(self: Arc<Self>) {
-        let mut changed = self.view.watch();
+        let mut changed = self.shared.view.watch();
         let mut kept = 0;
         loop {
             if let Err(error) = self.reconcile().await {
@@ -112,9 +90,9 @@ impl Reconciler {
                 let _ = self.fatal.send(error.to_string()).await;
                 return;
             }
-            let meta = Arc::clone(self.view.placement().state());
-            if self.meta.raft().is_some() && meta.version > kept {
-                if let Err(error) = MetaShard::keep(&*self.store, &meta) {
+            let meta = Arc::clone(self.shared.view.placement().state());
+            if self.shared.meta.raft().is_some() && meta.version > kept {
+                if let Err(error) = MetaShard::keep(&*self.shared.store, &meta) {
                     let _ = self.fatal.send(error.to_string()).await;
                     return;
                 }
@@ -137,24 +115,26 @@ impl Reconciler {
         if *ended {
             return Ok(());
         }
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         self.reconcile_meta(&placement).await?;
         self.retime(&placement).await?;
         for shard in placement.shards() {
             self.follow_less(shard).await?;
             if let Some(parent) = shard.parent {
-                self.leases.inherit(shard.id, parent);
+                self.shared.leases.inherit(shard.id, parent);
             }
         }
         for shard in placement.shards() {
             match self.has_part_in(shard)? {
-                true if self.local_replicas.get(shard.id).is_none()
+                true if self.shared.local_replicas.get(shard.id).is_none()
                     && self.vote_eligibility.may_begin(shard)
                     && self.is_free(shard)? =>
                 {
                     self.start_replica(shard).await?;
                 }
-                false if self.followers.get(shard.id).is_none() && self.is_free(shard)? => {
+                false
+                    if self.shared.followers.get(shard.id).is_none() && self.is_free(shard)? =>
+                {
                     self.remove_replica(shard).await?;
                     self.start_follower(shard).await?;
                 }
@@ -162,7 +142,7 @@ impl Reconciler {
             }
         }
         for shard in placement.shards().filter(|shard| shard.was_split()) {
-            let follower = self.followers.get(shard.id);
+            let follower = self.shared.followers.get(shard.id);
             let slots = follower.map_or(shard.slots, |follower| follower.slots);
             self.resubscriber.slots_changed(shard.id, slots);
         }
@@ -172,14 +152,14 @@ impl Reconciler {
     /// Restarts the follower of a shard that lost slots: another replica or follower
     /// will write these slots.
     async fn follow_less(&self, shard: &Shard) -> Result<(), StartError> {
-        let Some(follower) = self.followers.get(shard.id) else {
+        let Some(follower) = self.shared.followers.get(shard.id) else {
             return Ok(());
         };
         let slots = follower.should_follow(shard.slots);
         if slots == follower.slots {
             return Ok(());
         }
-        self.followers.remove(shard.id);
+        self.shared.followers.remove(shard.id);
         follower.end().await;
         let fewer = Shard {
             slots,
@@ -187,7 +167,7 @@ impl Reconciler {
         };
         self.start_follower(&fewer).await?;
         // Nothing changed for the remaining groups.
-        if let Some(new) = self.followers.get(shard.id) {
+        if let Some(new) = self.shared.followers.get(shard.id) {
             for (group, version) in follower.answering() {
                 new.answer_from(&group, version);
             }
@@ -200,8 +180,9 @@ impl Reconciler {
     fn heed(&self, raft: &Arc<RaftShard>, stop: CancellationToken) -> Arc<LeaderWatch> {
         let (mut failed, fatal) = (raft.failed(), self.fatal.clone());
         let leadership = Arc::<LeaderWatch>::default();
-        let view = Arc::clone(&self.view);
-        let watch = Arc::clone(&leadership).run(self.me, Arc::clone(raft), view, stop.clone());
+        let view = Arc::clone(&self.shared.view);
+        let watch =
+            Arc::clone(&leadership).run(self.shared.me, Arc::clone(raft), view, stop.clone());
         self.tasks.spawn(watch);
         self.tasks.spawn(async move {
             let why = tokio::select! {
@@ -223,15 +204,15 @@ impl Reconciler {
                 shard: shard.id,
                 region: shard.region,
                 slots: shard.slots,
-                cluster: self.cluster,
-                digest_key: digest_key(&self.cluster),
+                cluster: self.shared.cluster,
+                digest_key: digest_key(&self.shared.cluster),
                 all_groups: self.follow_all,
                 catch_up: self.catch_up,
             },
-            Arc::clone(&self.store) as Arc<dyn folkmoot_storage::Read>,
+            Arc::clone(&self.shared.store) as Arc<dyn folkmoot_storage::Read>,
             Arc::clone(&self.sums),
         )?;
-        let feed = self.feeds.start(shard, follower.watermark())?;
+        let feed = self.shared.feeds.start(shard, follower.watermark())?;
         // The feed may have started before a split.
         let has = Applied {
             slots: Some(shard.slots),
@@ -245,17 +226,17 @@ impl Reconciler {
             follower,
             all_groups: self.follow_all,
             feed,
-            store: Arc::clone(&self.store),
-            peers: Arc::clone(&self.peers),
-            local_replicas: Arc::clone(&self.local_replicas),
+            store: Arc::clone(&self.shared.store),
+            peers: Arc::clone(&self.shared.peers),
+            local_replicas: Arc::clone(&self.shared.local_replicas),
             links: Arc::clone(&self.links),
-            view: Arc::clone(&self.view),
+            view: Arc::clone(&self.shared.view),
             stop: self.stop.child_token(),
             fatal: self.fatal.clone(),
         });
-        self.followers.insert(shard.id, handle.clone());
+        self.shared.followers.insert(shard.id, handle.clone());
         // Sessions may have active groups already.
-        let wanted = self.followers.wanted(shard.id);
+        let wanted = self.shared.followers.wanted(shard.id);
         for group in &wanted {
             handle.want(*group).await;
         }
@@ -269,7 +250,7 @@ impl Reconciler {
     pub async fn end(&self) {
         self.ending.cancel();
         *self.ended.lock().await = true;
-        for voter in self.local_replicas.all() {
+        for voter in self.shared.local_replicas.all() {
             voter.end().await;
         }
         self.end_meta().await;

@@ -12,13 +12,32 @@ impl Cluster {
     /// Whether this node is `node`, or gossip reports it as alive.
     #[must_use]
     pub fn reaches(&self, node: NodeId) -> bool {
-        node == self.me || self.view.is_seen(node)
+        node == self.shared.me || self.view.is_seen(node)
     }
 
     /// The nodes, regions and majorities that this node does not reach.
     #[must_use]
     pub fn outage(&self) -> Outage {
         Outage::of(&self.view.placement(), |node| self.reaches(node))
+    }
+
+    /// How far the system clock is from those of the other nodes, in milliseconds; `None`: too few
+    /// of them answer.
+    #[must_use]
+    pub fn clock_off_ms(&self) -> Option<i64> {
+        self.clock_sync.system_off()
+    }
+
+    /// What is wrong with the system clock, although the node works.
+    #[must_use]
+    pub fn clock_warning(&self) -> Option<String> {
+        self.clock_sync.warning()
+    }
+
+    /// Why replicas of this node do not vote, in words.
+    #[must_use]
+    pub fn waits_to_vote(&self) -> Vec<String> {
+        self.reconciler.vote_eligibility.troubles()
     }
 
     /// Why this node should receive no new clients. Empty: it is ready. A shard on which it does
@@ -36,14 +55,14 @@ impl Cluster {
         }
         let (mut leaderless, mut behind) = (BTreeSet::new(), BTreeSet::new());
         let mut votes = false;
-        for replica in self.local_replicas.all() {
+        for replica in self.shared.local_replicas.all() {
             // A replica that only copies the shard serves nobody yet.
             let shard = placement.shard(replica.id);
-            if !shard.is_some_and(|shard| shard.voters.contains(&self.me)) {
+            if !shard.is_some_and(|shard| shard.voters.contains(&self.shared.me)) {
                 continue;
             }
             votes = true;
-            if working_leader(&self.view, self.me, &replica.raft).is_none() {
+            if working_leader(&self.view, self.shared.me, &replica.raft).is_none() {
                 leaderless.insert(replica.id);
             } else if replica.raft.backlog() > 0 || replica.is_setting_up() {
                 behind.insert(replica.id);
@@ -63,9 +82,9 @@ impl Cluster {
             let shards = shard_list(&behind);
             reasons.push(format!("this node is still catching up with {shards}"));
         }
-        let clock = self.clock_sync.trouble(&self.stamps);
+        let clock = self.clock_sync.trouble(&self.shared.stamps);
         reasons.extend(clock.map(|trouble| trouble.to_string()));
-        reasons.extend(self.vote_eligibility.troubles());
+        reasons.extend(self.waits_to_vote());
         reasons
     }
 }

@@ -10,24 +10,16 @@ use folkmoot_wire::{NodeId, version};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::StatusSource;
-use crate::environment::Stamps;
-use crate::follow::followers::Followers;
 use crate::health::clock_sync::{ClockSync, Trouble};
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::leader::event_stream::EventProgress;
-use crate::replica::change_feed::ChangeFeeds;
-use crate::replica::local_replica::LocalReplicas;
+use crate::shared::Shared;
 use crate::view::ClusterView;
 
 /// Reports the status of this node.
 pub(super) struct StatusReporter {
-    pub(super) me: NodeId,
+    pub(super) shared: Arc<Shared>,
     pub(super) started_ms: u64,
-    pub(super) view: Arc<ClusterView>,
-    pub(super) local_replicas: Arc<LocalReplicas>,
-    pub(super) feeds: Arc<ChangeFeeds>,
-    pub(super) followers: Arc<Followers>,
-    pub(super) stamps: Arc<Stamps>,
     pub(super) clock_sync: Arc<ClockSync>,
     pub(super) vote_eligibility: Arc<VoteEligibility>,
     /// Set when the cluster starts.
@@ -50,7 +42,7 @@ pub(super) fn working_leader(view: &ClusterView, me: NodeId, raft: &RaftShard) -
 
 impl StatusSource for StatusReporter {
     fn status(&self) -> NodeStatus {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shards = placement
             .shards()
             .map(|shard| self.shard_status(shard))
@@ -58,14 +50,14 @@ impl StatusSource for StatusReporter {
         let edge_port = self.edge_port.get().and_then(Weak::upgrade);
         let sessions = edge_port.map_or_else(Default::default, |edge_port| edge_port.sessions());
         NodeStatus {
-            node: self.me.0,
+            node: self.shared.me.0,
             shards,
             sessions_quic: sessions.quic,
             sessions_ws: sessions.websocket,
-            uptime_ms: self.stamps.wall_ms().saturating_sub(self.started_ms),
+            uptime_ms: self.shared.stamps.wall_ms().saturating_sub(self.started_ms),
             must_not_lead: self
                 .clock_sync
-                .trouble(&self.stamps)
+                .trouble(&self.shared.stamps)
                 .is_some_and(Trouble::bars_from_leading)
                 || !self.vote_eligibility.troubles().is_empty()
                 || self.stopping.is_cancelled(),
@@ -78,7 +70,11 @@ impl StatusSource for StatusReporter {
 
 impl StatusReporter {
     fn shard_status(&self, shard: &Shard) -> ShardStatus {
-        let feed = self.feeds.get(shard.id).map(|feed| *feed.status().borrow());
+        let feed = self
+            .shared
+            .feeds
+            .get(shard.id)
+            .map(|feed| *feed.status().borrow());
         let feed = feed.unwrap_or_default();
         let mut status = ShardStatus {
             shard: shard.id.0,
@@ -86,21 +82,21 @@ impl StatusReporter {
             followed: feed.watermark,
             ..ShardStatus::default()
         };
-        let follower = self.followers.get(shard.id);
+        let follower = self.shared.followers.get(shard.id);
         let upstream = follower.and_then(|follower| follower.status().upstream);
         status.upstream = upstream.map_or(0, |node| node.0);
-        if let Some(voter) = self.local_replicas.get(shard.id) {
+        if let Some(voter) = self.shared.local_replicas.get(shard.id) {
             let raft = voter.raft.status();
             status.voter = true;
-            let leader = working_leader(&self.view, self.me, &voter.raft);
+            let leader = working_leader(&self.shared.view, self.shared.me, &voter.raft);
             status.leader = leader.map_or(0, |node| node.0);
             status.term = raft.term;
             status.last_log = raft.last_log;
             status.last_applied = raft.last_applied;
         } else {
-            let leader = self.view.leader(shard.id);
+            let leader = self.shared.view.leader(shard.id);
             let leader =
-                leader.filter(|node| shard.voters.contains(node) && self.view.alive(*node));
+                leader.filter(|node| shard.voters.contains(node) && self.shared.view.alive(*node));
             status.leader = leader.map_or(0, |node| node.0);
         }
         status

@@ -13,9 +13,9 @@ impl Cluster {
     /// and the cluster gives it no shards to lead.
     pub async fn hand_over(&self) {
         self.status.stopping.cancel();
-        let replicas = self.local_replicas.all().into_iter();
+        let replicas = self.shared.local_replicas.all().into_iter();
         let replicas = replicas.map(|replica| (replica.id, replica.raft));
-        let meta = self.meta.raft().map(|raft| (ShardId::META, raft));
+        let meta = self.shared.meta.raft().map(|raft| (ShardId::META, raft));
         let transfers = replicas.chain(meta).map(|(shard, raft)| async move {
             succession::hand_over(&self.view, shard, &raft).await;
         });
@@ -30,7 +30,10 @@ impl Cluster {
     /// Sends the cursors that wait, leaves gossip and ends all tasks. `goodbye`: hands
     /// leadership over and tells the other nodes.
     pub async fn leave(&self, goodbye: bool) {
-        self.cursors.finish(&self.router, &self.view).await;
+        self.cluster_port
+            .cursors
+            .finish(&self.shared.router, &self.view)
+            .await;
         if goodbye {
             // An election may have chosen this node while its clients left.
             self.hand_over().await;

@@ -6,31 +6,22 @@ use std::sync::{Arc, OnceLock, Weak};
 use async_trait::async_trait;
 use folkmoot_ports::push::{Connected, PUSH_TOKEN_REALM, PushPort, PushService};
 use folkmoot_wire::proto::{
-    AbsentNews, ClaimPushToken, Command, Done, MetaCommand, SetSetting, Setting, command,
-    meta_command, node_reply, node_request, outcome,
+    AbsentNews, ClaimPushToken, Command, Done, SetSetting, Setting, command, meta_command,
+    node_reply, node_request, outcome,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId, limits};
 
-use crate::environment::Stamps;
-use crate::peers::rpc_client::{Class, RpcClient};
+use crate::peers::rpc_client::Class;
 use crate::presence::PresenceTracker;
 use crate::replica::leader_search::{ask_leader, leading_term};
-use crate::replica::local_replica::LocalReplicas;
-use crate::replica::meta_shard::MetaShard;
 use crate::replica::proposal_batcher::NotDone;
-use crate::view::ClusterView;
+use crate::shared::Shared;
 use crate::write::outcome::judged;
-use crate::write::router::Router;
 
 /// Connects the push service of this node with the other nodes.
 pub struct AbsentUsers {
-    pub(crate) peers: Arc<RpcClient>,
-    pub(crate) local_replicas: Arc<LocalReplicas>,
-    pub(crate) view: Arc<ClusterView>,
+    pub(crate) shared: Arc<Shared>,
     pub(crate) presences: Arc<PresenceTracker>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) meta: Arc<MetaShard>,
-    pub(crate) stamps: Arc<Stamps>,
     /// Weak, because the service owns the cluster's side.
     pub(crate) service: OnceLock<Weak<dyn PushService>>,
 }
@@ -58,7 +49,7 @@ impl AbsentUsers {
     }
 
     fn take(&self, news: AbsentNews) -> Result<(), NotDone> {
-        leading_term(&self.local_replicas, ShardId(news.shard))?;
+        leading_term(&self.shared.local_replicas, ShardId(news.shard))?;
         let service = self.service();
         let service = service.ok_or_else(|| NotDone::Fault(Code::Unavailable.into()))?;
         service.absent(news);
@@ -66,11 +57,12 @@ impl AbsentUsers {
     }
 
     async fn tell(&self, node: NodeId, news: &AbsentNews) -> Result<(), NotDone> {
-        if node == self.peers.me() {
+        if node == self.shared.peers.me() {
             return self.take(news.clone());
         }
         let request = node_request::Request::AbsentNews(news.clone());
         let call = self
+            .shared
             .peers
             .call_living(node, Class::Bulk, request, limits::RPC_DEADLINE);
         match call.await.map_err(NotDone::Fault)? {
@@ -90,7 +82,7 @@ impl PushPort for AbsentUsers {
     async fn tell_absent(&self, news: AbsentNews) -> Result<(), Fault> {
         let (shard, news) = (ShardId(news.shard), &news);
         let tell = |node| self.tell(node, news);
-        ask_leader(&self.local_replicas, &self.view, shard, tell).await?;
+        ask_leader(&self.shared.local_replicas, &self.shared.view, shard, tell).await?;
         Ok(())
     }
 
@@ -100,7 +92,7 @@ impl PushPort for AbsentUsers {
         user: UserId,
         former: Option<UserId>,
     ) -> Result<UserId, Fault> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.directory_shard(PUSH_TOKEN_REALM, token_hash);
         let shard = shard.ok_or(Code::Unavailable)?;
         let claim = Command {
@@ -111,7 +103,7 @@ impl PushPort for AbsentUsers {
             })),
             ..Command::default()
         };
-        let answer = self.router.propose(shard, vec![claim]).await?.pop();
+        let answer = self.shared.router.propose(shard, vec![claim]).await?.pop();
         let answer = answer.map(judged).transpose()?;
         match answer.and_then(|answer| answer.result) {
             Some(outcome::Result::Resolved(owner)) => UserId::from_slice(&owner.user)
@@ -125,12 +117,9 @@ impl PushPort for AbsentUsers {
             key: key.to_owned(),
             value,
         };
-        let command = MetaCommand {
-            now_ms: self.stamps.wall_ms(),
-            op: Some(meta_command::Op::SetSetting(SetSetting {
-                setting: Some(setting),
-            })),
-        };
-        self.router.meta(&self.meta, command).await.map(|_| ())
+        let op = meta_command::Op::SetSetting(SetSetting {
+            setting: Some(setting),
+        });
+        self.shared.change_meta(op).await.map(|_| ())
     }
 }

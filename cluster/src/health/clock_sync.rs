@@ -21,11 +21,9 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
-use crate::environment::{Clock, Random, Stamps};
-use crate::peers::rpc_client::{Class, RpcClient};
-use crate::replica::local_replica::LocalReplicas;
-use crate::replica::meta_shard::MetaShard;
-use crate::view::ClusterView;
+use crate::environment::{Clock, Stamps};
+use crate::peers::rpc_client::Class;
+use crate::shared::Shared;
 
 /// People notice when the times of their messages are this far ahead, in milliseconds.
 const NOTICEABLE_MS: u64 = 5_000;
@@ -286,14 +284,9 @@ fn median(mut ahead: Vec<i64>) -> Option<i64> {
 /// Samples the clocks of other nodes. While this node's time is wrong, hands leadership
 /// over and sends clients away.
 pub struct ClockWatcher {
+    pub(crate) shared: Arc<Shared>,
     pub clocks: Arc<ClockSync>,
-    pub stamps: Arc<Stamps>,
-    pub peers: Arc<RpcClient>,
-    pub view: Arc<ClusterView>,
-    pub local_replicas: Arc<LocalReplicas>,
-    pub meta: Arc<MetaShard>,
     pub edge_port: Weak<dyn EdgePort>,
-    pub random: Arc<dyn Random>,
 }
 
 impl ClockWatcher {
@@ -306,7 +299,7 @@ impl ClockWatcher {
             () = self.sample_first() => {}
         }
         self.check(&mut before).await;
-        self.stamps.begin();
+        self.shared.stamps.begin();
         if let Some(warning) = self.clocks.warning() {
             tracing::warn!("{warning}");
         }
@@ -316,7 +309,7 @@ impl ClockWatcher {
                 self.check(&mut before).await;
                 tokio::select! {
                     () = self.clocks.set.notified() => {}
-                    () = sleep_until(self.view.next_beat(limits::CLOCK_SAMPLE_EVERY)) => {}
+                    () = sleep_until(self.shared.view.next_beat(limits::CLOCK_SAMPLE_EVERY)) => {}
                 }
             };
             tokio::select! {
@@ -345,7 +338,13 @@ impl ClockWatcher {
     }
 
     fn others(&self) -> usize {
-        let others = self.view.placement().nodes().count().saturating_sub(1);
+        let others = self
+            .shared
+            .view
+            .placement()
+            .nodes()
+            .count()
+            .saturating_sub(1);
         self.clocks.know(others);
         others
     }
@@ -358,14 +357,14 @@ impl ClockWatcher {
 
     /// The live peers. Of many, a few that follow a random one.
     fn some_peers(&self) -> Vec<NodeId> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let mut peers: Vec<NodeId> = placement
             .nodes()
             .map(|(id, _)| id)
-            .filter(|id| *id != self.peers.me() && self.view.alive(*id))
+            .filter(|id| *id != self.shared.peers.me() && self.shared.view.alive(*id))
             .collect();
         if !peers.is_empty() {
-            let first = self.random.number() as usize % peers.len();
+            let first = self.shared.random.number() as usize % peers.len();
             peers.rotate_left(first);
         }
         peers.truncate(limits::CLOCK_PEERS);
@@ -377,6 +376,7 @@ impl ClockWatcher {
         let asked = Instant::now();
         let request = node_request::Request::ReadClock(ReadClock {});
         let answer = self
+            .shared
             .peers
             .call(peer, Class::Live, request, limits::CLOCK_ROUND_TRIP);
         if let Ok(node_reply::Reply::Clock(clock)) = answer.await {
@@ -389,7 +389,7 @@ impl ClockWatcher {
         if let Some(by_ms) = self.clocks.settle() {
             tracing::warn!(by_ms, "corrected this node's time to agree with its peers");
         }
-        let trouble = self.clocks.trouble(&self.stamps);
+        let trouble = self.clocks.trouble(&self.shared.stamps);
         self.tell(trouble, *before);
         *before = trouble;
         let is_barred = trouble.is_some_and(Trouble::bars_from_leading);
@@ -397,9 +397,9 @@ impl ClockWatcher {
             edge_port.send_away(is_barred);
         }
         if is_barred {
-            let voters = self.local_replicas.all().into_iter();
+            let voters = self.shared.local_replicas.all().into_iter();
             let shards = voters.map(|voter| (voter.id, voter.raft));
-            let meta = self.meta.raft().map(|raft| (ShardId::META, raft));
+            let meta = self.shared.meta.raft().map(|raft| (ShardId::META, raft));
             for (shard, raft) in shards.chain(meta) {
                 self.hand_over(shard, &raft).await;
             }
@@ -427,7 +427,8 @@ impl ClockWatcher {
 
     async fn hand_over(&self, shard: ShardId, raft: &RaftShard) {
         let status = raft.status();
-        let other = |node: &NodeId| *node != self.peers.me() && self.view.alive(*node);
+        let other =
+            |node: &NodeId| *node != self.shared.peers.me() && self.shared.view.alive(*node);
         if !status.is_leader {
             return;
         }
@@ -435,7 +436,7 @@ impl ClockWatcher {
         // In the order of node numbers, starting after this node: otherwise two nodes with
         // wrong clocks would hand a shard to each other forever. Without another live voter
         // this node keeps leading, because a shard without a leader accepts no messages.
-        others.sort_by_key(|node| *node < self.peers.me());
+        others.sort_by_key(|node| *node < self.shared.peers.me());
         for to in others {
             let Err(error) = raft.transfer(to).await else {
                 return;

@@ -8,22 +8,14 @@ use folkmoot_wire::ShardId;
 use futures_util::stream::{self, StreamExt};
 use tokio_util::sync::CancellationToken;
 
-use crate::follow::followers::Followers;
-use crate::read::authority_lease::AuthorityLeases;
-use crate::replica::local_replica::LocalReplicas;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// Shards asked at once.
 const AT_ONCE: usize = 8;
 
 /// Renews the leases of this node.
 pub struct LeaseRenewal {
-    pub(crate) leases: Arc<AuthorityLeases>,
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) local_replicas: Arc<LocalReplicas>,
-    pub(crate) followers: Arc<Followers>,
+    pub(crate) shared: Arc<Shared>,
     pub(crate) edge_port: Weak<dyn EdgePort>,
 }
 
@@ -37,7 +29,7 @@ impl LeaseRenewal {
         // Leases that had ended at the last look.
         let mut ended = BTreeSet::new();
         loop {
-            let (leases, shards) = (&self.leases, self.shards());
+            let (leases, shards) = (&self.shared.leases, self.shards());
             stream::iter(&shards)
                 .for_each_concurrent(AT_ONCE, |shard| self.renew(*shard))
                 .await;
@@ -46,37 +38,42 @@ impl LeaseRenewal {
                 self.look(shard, &mut ended);
             }
             leases.note_not_served(ended.len());
-            leases.rest(&self.view, || self.placed()).await;
+            leases.rest(&self.shared.view, || self.placed()).await;
         }
     }
 
     /// All shards: this node has a copy of each, or may have one soon.
     fn placed(&self) -> Vec<ShardId> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         placement.shards().map(|shard| shard.id).collect()
     }
 
     /// The shards of which this node has a copy.
     fn shards(&self) -> BTreeSet<ShardId> {
-        let voted = self.local_replicas.all().into_iter().map(|voter| voter.id);
-        voted.chain(self.followers.shards()).collect()
+        let voted = self
+            .shared
+            .local_replicas
+            .all()
+            .into_iter()
+            .map(|voter| voter.id);
+        voted.chain(self.shared.followers.shards()).collect()
     }
 
     async fn renew(&self, shard: ShardId) {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let Some(home) = placement.shard(shard) else {
             return;
         };
         // The leader may have lost its leadership right after it received the proposal,
         // so the lease counts from before the call.
-        let asked = self.leases.now();
-        if self.router.propose(home, Vec::new()).await.is_ok() {
-            self.leases.renew(shard, asked);
+        let asked = self.shared.leases.now();
+        if self.shared.router.propose(home, Vec::new()).await.is_ok() {
+            self.shared.leases.renew(shard, asked);
         }
     }
 
     fn look(&self, shard: ShardId, ended: &mut BTreeSet<ShardId>) {
-        if !self.leases.has_ended(shard) {
+        if !self.shared.leases.has_ended(shard) {
             if ended.remove(&shard) {
                 tracing::info!(
                     shard = shard.0,
@@ -90,13 +87,13 @@ impl LeaseRenewal {
         }
         tracing::warn!(
             shard = shard.0,
-            seconds = self.leases.time().as_secs(),
+            seconds = self.shared.leases.time().as_secs(),
             "the home did not answer within authority_lease: this node no longer serves the groups of this shard"
         );
         // Sessions receive nothing more of these groups until it is known whether
         // their users are still members. New requests are refused.
         if let Some(edge_port) = self.edge_port.upgrade() {
-            edge_port.replaced(&|group| self.view.is_home(group, shard));
+            edge_port.replaced(&|group| self.shared.view.is_home(group, shard));
         }
     }
 }

@@ -27,10 +27,9 @@ use tokio_util::sync::CancellationToken;
 
 use crate::deps::node_number;
 use crate::environment::Blocking;
-use crate::follow::followers::Followers;
 use crate::health::log_walk::LogWalk;
-use crate::read::read_router::ReadRouter;
-use crate::replica::local_replica::{LocalReplica, LocalReplicas};
+use crate::replica::local_replica::LocalReplica;
+use crate::shared::Shared;
 
 /// Number of entries whose files are rewritten together.
 const ENTRIES: usize = 10_000;
@@ -49,14 +48,11 @@ const DISK_CHECK: Duration = Duration::from_mins(5);
 
 /// Removes recalled texts from the files.
 pub struct TextPurge {
+    pub(crate) shared: Arc<Shared>,
     pub every: Duration,
     pub journal: Arc<dyn Store>,
     pub journal_commit: Arc<dyn Commit>,
-    pub store: Arc<dyn Store>,
     pub blocking: Arc<dyn Blocking>,
-    pub local_replicas: Arc<LocalReplicas>,
-    pub followers: Arc<Followers>,
-    pub read_router: Arc<ReadRouter>,
 }
 
 impl TextPurge {
@@ -67,7 +63,7 @@ impl TextPurge {
 
     async fn work(&self) {
         let mut pause = self.every / FIRST;
-        let mut walk = LogWalk::resume(&*self.store, keys::node::UPDATED);
+        let mut walk = LogWalk::resume(&*self.shared.store, keys::node::UPDATED);
         loop {
             self.wait(pause).await;
             pause = self.every;
@@ -94,8 +90,12 @@ impl TextPurge {
 
     /// Waits for `pause`, or until the disk is short of space that deleted entries still take.
     async fn wait(&self, pause: Duration) {
-        let (view, me) = (&self.read_router.view, self.read_router.peers.me());
-        let can_free = || deleted_ranges(&*self.store, &[], 1).is_ok_and(|all| !all.is_empty());
+        let (view, me) = (
+            &self.shared.read_router.view,
+            self.shared.read_router.peers.me(),
+        );
+        let can_free =
+            || deleted_ranges(&*self.shared.store, &[], 1).is_ok_and(|all| !all.is_empty());
         let is_short = async {
             loop {
                 sleep_until(view.next_beat(DISK_CHECK)).await;
@@ -109,10 +109,10 @@ impl TextPurge {
 
     /// Returns the number of recalled entries and deleted ranges whose former texts are gone.
     async fn purge(&self) -> Result<usize, StoreError> {
-        let has_entries = !recalled_entries(&*self.store, 1)?.is_empty()
-            || !deleted_ranges(&*self.store, &[], 1)?.is_empty();
+        let has_entries = !recalled_entries(&*self.shared.store, 1)?.is_empty()
+            || !deleted_ranges(&*self.shared.store, &[], 1)?.is_empty();
         let mut done = Batch::new();
-        for voter in self.local_replicas.all() {
+        for voter in self.shared.local_replicas.all() {
             self.purge_commands(&voter, has_entries, &mut done).await?;
         }
         let mut purged = 0;
@@ -121,26 +121,26 @@ impl TextPurge {
             self.rewrite_journal().await?;
         }
         while has_more {
-            let entries = recalled_entries(&*self.store, ENTRIES)?;
+            let entries = recalled_entries(&*self.shared.store, ENTRIES)?;
             has_more = entries.len() == ENTRIES;
             purged += entries.len();
-            let store = Arc::clone(&self.store);
+            let store = Arc::clone(&self.shared.store);
             self.run_blocking(move || rewrite(&*store, &entries))
                 .await?;
         }
         let mut after = Bytes::new();
         loop {
-            let ranges = deleted_ranges(&*self.store, &after, ENTRIES)?;
+            let ranges = deleted_ranges(&*self.shared.store, &after, ENTRIES)?;
             let Some(last) = ranges.last() else {
                 break;
             };
             after = last.note.clone();
             purged += ranges.len();
-            let store = Arc::clone(&self.store);
+            let store = Arc::clone(&self.shared.store);
             self.run_blocking(move || rewrite_ranges(&*store, &ranges))
                 .await?;
         }
-        self.store.write(done)?;
+        self.shared.store.write(done)?;
         Ok(purged)
     }
 
@@ -154,7 +154,7 @@ impl TextPurge {
         done: &mut Batch,
     ) -> Result<(), StoreError> {
         let key = keys::node::purge(voter.id);
-        let upto = node_number(&*self.store, &key)?;
+        let upto = node_number(&*self.shared.store, &key)?;
         let purged = async {
             while !matches!(voter.raft.purge(upto).await, Ok(true)) {
                 sleep(PURGE_AGAIN).await;
@@ -166,7 +166,7 @@ impl TextPurge {
             let applied = voter.raft.status().last_applied;
             let mut batch = Batch::new();
             batch.put(Table::Node, key, applied.to_be_bytes().to_vec());
-            self.store.write(batch)?;
+            self.shared.store.write(batch)?;
         } else if is_purged {
             done.delete(Table::Node, key);
         }
@@ -199,7 +199,7 @@ impl TextPurge {
     async fn update_copies(&self, walk: &mut LogWalk) -> Result<bool, StoreError> {
         let unreachable = &Mutex::new(BTreeSet::new());
         let update = |place: Place| async move {
-            let placement = self.read_router.view.placement();
+            let placement = self.shared.read_router.view.placement();
             let shard = placement.shard_of_slot(place.region, place.group.slot());
             let shard = shard.filter(|shard| !unreachable.lock().contains(&shard.id));
             if let Some(shard) = shard
@@ -208,22 +208,22 @@ impl TextPurge {
                 unreachable.lock().insert(shard.id);
             }
         };
-        visit_logs(&*self.store, walk, self.every, update).await
+        visit_logs(&*self.shared.store, walk, self.every, update).await
     }
 
     async fn update_copy(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
-        let Some(follower) = self.followers.get(shard.id) else {
+        let Some(follower) = self.shared.followers.get(shard.id) else {
             return Ok(());
         };
-        if self.local_replicas.get(shard.id).is_some() || follower.wants(&group) {
+        if self.shared.local_replicas.get(shard.id).is_some() || follower.wants(&group) {
             return Ok(());
         }
         follower.want(group).await;
-        let updated = self.read_router.wait_for_home(shard, group).await;
-        if self.followers.wanted_of(&group).is_none() {
+        let updated = self.shared.read_router.wait_for_home(shard, group).await;
+        if self.shared.followers.wanted_of(&group).is_none() {
             follower.unwant(group);
             // A client may have opened the group in between.
-            if self.followers.wanted_of(&group) == Some(shard.id) {
+            if self.shared.followers.wanted_of(&group) == Some(shard.id) {
                 follower.want(group).await;
             }
         }

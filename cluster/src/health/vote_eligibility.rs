@@ -28,10 +28,8 @@ use tokio_util::sync::CancellationToken;
 use crate::deps::{StartError, Started, node_number};
 use crate::health::peer_progress::PeerProgress;
 use crate::health::rollback_detector::{Finding, Older, RollbackDetector};
-use crate::peers::rpc_client::{Class, RpcClient};
-use crate::replica::local_replica::LocalReplicas;
-use crate::replica::meta_shard::{MetaShard, replica_of};
-use crate::view::ClusterView;
+use crate::peers::rpc_client::Class;
+use crate::shared::Shared;
 
 struct State {
     detector: RollbackDetector,
@@ -47,13 +45,9 @@ struct State {
 
 /// The parts of a [`VoteEligibility`].
 pub struct VoteEligibilityParts {
-    pub me: NodeId,
+    pub(crate) shared: Arc<Shared>,
     pub started: Started,
     pub stores: Stores,
-    pub peers: Arc<RpcClient>,
-    pub view: Arc<ClusterView>,
-    pub local_replicas: Arc<LocalReplicas>,
-    pub meta: Arc<MetaShard>,
     pub fatal: mpsc::Sender<String>,
 }
 
@@ -75,14 +69,14 @@ impl VoteEligibility {
     pub fn open(parts: VoteEligibilityParts) -> Result<Self, StartError> {
         let replaced = parts.stores.state.get(Table::Node, keys::node::REPLACED)?;
         if replaced.is_some() {
-            return Err(StartError::ReplacedBefore(parts.me));
+            return Err(StartError::ReplacedBefore(parts.shared.me));
         }
         let progress = PeerProgress::open(
             Arc::clone(&parts.stores.state),
             Arc::clone(&parts.stores.state_commit),
         )?;
         let mut detector = RollbackDetector::new(
-            parts.me,
+            parts.shared.me,
             parts.started.before,
             parts.started.now,
             Duration::ZERO,
@@ -103,7 +97,7 @@ impl VoteEligibility {
             whole: BTreeSet::new(),
         };
         let mut held = BTreeSet::new();
-        for shard in parts.view.placement().all_shards() {
+        for shard in parts.shared.view.placement().all_shards() {
             if has_replica(shard.id, parts.stores.stored())? {
                 held.insert(shard.id);
             }
@@ -132,7 +126,7 @@ impl VoteEligibility {
                     return;
                 }
                 match self.is_settled() {
-                    true => sleep_until(self.parts.view.next_beat(limits::ASK_EVERY)).await,
+                    true => sleep_until(self.parts.shared.view.next_beat(limits::ASK_EVERY)).await,
                     false => sleep(limits::ASK_SOON).await,
                 }
             }
@@ -155,7 +149,7 @@ impl VoteEligibility {
         let mine = self.mine();
         let shards: Vec<u32> = mine.iter().map(|shard| shard.id.0).collect();
         let mut asked: FuturesUnordered<_> = self
-            .others(&self.witnessed(&self.parts.view.placement()))
+            .others(&self.witnessed(&self.parts.shared.view.placement()))
             .into_iter()
             .map(|node| self.ask(node, shards.clone()))
             .collect();
@@ -173,7 +167,7 @@ impl VoteEligibility {
     /// promises back. Otherwise two nodes that were both restored at some time would wait for each
     /// other on every new shard.
     fn find_horizon(&self) -> Result<(), StartError> {
-        let placement = self.parts.view.placement();
+        let placement = self.parts.shared.view.placement();
         let witnessed = self.witnessed(&placement);
         let mut state = self.state.lock();
         let mut mine = witnessed.iter().filter(|shard| self.has_to_ask(shard));
@@ -196,7 +190,7 @@ impl VoteEligibility {
 
     /// The shards of this node about which it must ask other nodes.
     fn mine(&self) -> Vec<Shard> {
-        let placement = self.parts.view.placement();
+        let placement = self.parts.shared.view.placement();
         let mine = placement.all_shards();
         mine.filter(|shard| self.has_to_ask(shard))
             .cloned()
@@ -219,14 +213,14 @@ impl VoteEligibility {
 
     /// The nodes to ask, starting with the other voters of this node's shards.
     fn others(&self, mine: &[Shard]) -> Vec<NodeId> {
-        let placement = self.parts.view.placement();
+        let placement = self.parts.shared.view.placement();
         let voters = mine.iter().flat_map(|shard| shard.replicas.iter().copied());
         let mut others: Vec<NodeId> = voters.collect::<BTreeSet<_>>().into_iter().collect();
         let with_me = others.len();
         let rest = placement.nodes().map(|(id, _)| id);
         let rest: Vec<NodeId> = rest.filter(|node| !others.contains(node)).collect();
         others.extend(rest);
-        others.retain(|node| *node != self.parts.me);
+        others.retain(|node| *node != self.parts.shared.me);
         others.truncate(with_me.max(limits::ASK_PEERS));
         others
     }
@@ -243,7 +237,11 @@ impl VoteEligibility {
         };
         let request = node_request::Request::AskOfMe(asked);
         let deadline = limits::ASK_DEADLINE;
-        let answer = self.parts.peers.call(node, Class::Live, request, deadline);
+        let answer = self
+            .parts
+            .shared
+            .peers
+            .call(node, Class::Live, request, deadline);
         let answer = match answer.await {
             Ok(node_reply::Reply::KnownOfYou(known)) => Some(known),
             _ => None,
@@ -276,7 +274,7 @@ impl VoteEligibility {
         batch.put(Table::Node, name, Bytes::from_static(&[1]));
         self.parts.stores.state.write(batch)?;
         self.parts.stores.state.sync()?;
-        let node = self.parts.me;
+        let node = self.parts.shared.me;
         Err(StartError::Replaced { node, by })
     }
 
@@ -294,7 +292,8 @@ impl VoteEligibility {
             %why,
             "the data folder is older than what this node had: the node does not vote until it has caught up. Data that no other node has is lost"
         );
-        let begun = !self.parts.local_replicas.all().is_empty() || self.parts.meta.raft().is_some();
+        let begun = !self.parts.shared.local_replicas.all().is_empty()
+            || self.parts.shared.meta.raft().is_some();
         match begun || !state.cleared.is_empty() {
             true => Err(StartError::Older(why.to_string())),
             false => Ok(()),
@@ -321,7 +320,7 @@ impl VoteEligibility {
         self.forget_gone(mine);
         self.see_whole();
         if new {
-            self.parts.view.notify();
+            self.parts.shared.view.notify();
         }
         Ok(())
     }
@@ -363,7 +362,14 @@ impl VoteEligibility {
         let mut batch = Batch::new();
         let value = Bytes::copy_from_slice(&older.to_be_bytes());
         batch.put(Table::Node, keys::node::remembered(id), value);
-        adopt_promises(id, self.parts.me, &self.parts.stores, batch, &promises).await?;
+        adopt_promises(
+            id,
+            self.parts.shared.me,
+            &self.parts.stores,
+            batch,
+            &promises,
+        )
+        .await?;
         tracing::warn!(
             shard = id.0,
             "received the promises that this replica may have lost: it now catches up"
@@ -409,7 +415,7 @@ impl VoteEligibility {
             return true;
         }
         // The placement may have changed since the caller read it.
-        if self.parts.view.placement().shard(shard.id) != Some(shard) {
+        if self.parts.shared.view.placement().shard(shard.id) != Some(shard) {
             return false;
         }
         let state = &mut *self.state.lock();
@@ -426,21 +432,21 @@ impl VoteEligibility {
 
     /// Whether this node has a part in the shard and another node can be asked.
     pub(crate) fn has_to_ask(&self, shard: &Shard) -> bool {
-        let me = self.parts.me;
+        let me = self.parts.shared.me;
         // By an old folder, this node is only about to vote. It may vote by now.
         let has_part = shard.replicas.contains(&me) || self.held.contains(&shard.id);
         has_part && !self.other_nodes().is_empty()
     }
 
     pub(crate) fn other_nodes(&self) -> Vec<NodeId> {
-        let placement = self.parts.view.placement();
+        let placement = self.parts.shared.view.placement();
         let nodes = placement.nodes().map(|(id, _)| id);
-        nodes.filter(|node| *node != self.parts.me).collect()
+        nodes.filter(|node| *node != self.parts.shared.me).collect()
     }
 
     /// The nodes whose answers the replica of a shard needs.
     pub(crate) fn waits(&self, detector: &RollbackDetector, shard: &Shard) -> Vec<NodeId> {
-        if detector.older().is_some() || shard.voters == [self.parts.me] {
+        if detector.older().is_some() || shard.voters == [self.parts.shared.me] {
             let others = detector.waits_for_others(shard.id, &self.other_nodes(), self.now());
             if !others.is_empty() {
                 return others;
@@ -458,7 +464,11 @@ impl VoteEligibility {
         if !is_needed {
             return;
         }
-        let asked = self.parts.meta.ask(&self.parts.peers, from, Duration::ZERO);
+        let asked = self
+            .parts
+            .shared
+            .meta
+            .ask(&self.parts.shared.peers, from, Duration::ZERO);
         if asked.await.is_some() {
             self.state.lock().detector.placed(from);
         }
@@ -486,7 +496,7 @@ impl VoteEligibility {
     }
 
     pub(crate) fn replica(&self, shard: ShardId) -> Option<Arc<RaftShard>> {
-        replica_of(&self.parts.local_replicas, &self.parts.meta, shard)
+        self.parts.shared.raft_of(shard)
     }
 
     /// The last vote and entry of this node for a shard.
@@ -505,7 +515,7 @@ impl VoteEligibility {
             None => {
                 let promise = promise(shard, self.parts.stores.stored())
                     .map_err(|error| Fault::new(Code::StorageFailed, error.to_string()))?;
-                let placement = self.parts.view.placement();
+                let placement = self.parts.shared.view.placement();
                 let placed = placement.shard(shard);
                 let voters = placed.map(|shard| shard.replicas.iter().copied().collect());
                 (promise, voters.unwrap_or_default())

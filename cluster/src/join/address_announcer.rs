@@ -5,16 +5,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_wire::proto::{MetaCommand, NodeRecord, UpdateNode, meta_command};
-use folkmoot_wire::{NodeId, version};
+use folkmoot_wire::proto::{NodeRecord, UpdateNode, meta_command};
+use folkmoot_wire::version;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-use crate::environment::Stamps;
-use crate::peers::rpc_client::{Class, RpcClient};
-use crate::replica::meta_shard::MetaShard;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::peers::rpc_client::Class;
+use crate::shared::Shared;
 
 /// The pause after a failed attempt.
 const AGAIN: Duration = Duration::from_secs(5);
@@ -24,14 +21,9 @@ const RECORDED: Duration = Duration::from_secs(60);
 
 /// Announces the address of this node.
 pub struct AddressAnnouncer {
-    pub(crate) me: NodeId,
+    pub(crate) shared: Arc<Shared>,
     /// This node as it is now.
     pub(crate) record: NodeRecord,
-    pub(crate) peers: Arc<RpcClient>,
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) meta: Arc<MetaShard>,
-    pub(crate) stamps: Arc<Stamps>,
 }
 
 impl AddressAnnouncer {
@@ -41,9 +33,9 @@ impl AddressAnnouncer {
     }
 
     async fn announce(&self) {
-        let mut changed = self.view.watch();
+        let mut changed = self.shared.view.watch();
         loop {
-            let held = self.view.placement().node(self.me).cloned();
+            let held = self.shared.view.placement().node(self.shared.me).cloned();
             if let Some(record) = held.as_ref().and_then(|held| moved(held, &self.record)) {
                 self.record(record).await;
             } else if held.is_some_and(|held| lacks_keys_or_site(&held, &self.record)) {
@@ -59,16 +51,16 @@ impl AddressAnnouncer {
     /// Records keys and site once all replicas of the meta shard keep them. An older replica would drop
     /// them, and differ from the others.
     async fn announce_keys_and_site(&self) {
-        for node in self.meta.may_vote() {
-            if node == self.me {
+        for node in self.shared.meta.may_vote() {
+            if node == self.shared.me {
                 continue;
             }
-            let status = self.peers.status_of(node, Class::Bulk).await;
+            let status = self.shared.peers.status_of(node, Class::Bulk).await;
             if !status.is_ok_and(|status| status.apply_version >= version::APPLY_NODE_KEYS) {
                 return sleep(AGAIN).await;
             }
         }
-        let Some(mut record) = self.view.placement().node(self.me).cloned() else {
+        let Some(mut record) = self.shared.view.placement().node(self.shared.me).cloned() else {
             return;
         };
         record.key_fingerprint = self.record.key_fingerprint.clone();
@@ -79,17 +71,14 @@ impl AddressAnnouncer {
 
     /// Proposes a record, and pauses until this node's copy has it.
     async fn record(&self, record: NodeRecord) {
-        let mut changed = self.view.watch();
-        let command = MetaCommand {
-            now_ms: self.stamps.wall_ms(),
-            op: Some(meta_command::Op::UpdateNode(UpdateNode {
-                node: Some(record.clone()),
-            })),
-        };
-        if self.router.meta(&self.meta, command).await.is_err() {
+        let mut changed = self.shared.view.watch();
+        let op = meta_command::Op::UpdateNode(UpdateNode {
+            node: Some(record.clone()),
+        });
+        if self.shared.change_meta(op).await.is_err() {
             return sleep(AGAIN).await;
         }
-        let has_arrived = || self.view.placement().node(self.me) == Some(&record);
+        let has_arrived = || self.shared.view.placement().node(self.shared.me) == Some(&record);
         let arrives = async { while !has_arrived() && changed.changed().await.is_ok() {} };
         let _ = timeout(RECORDED, arrives).await;
     }

@@ -10,7 +10,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use folkmoot_transport::{Dial, Fingerprint};
 use folkmoot_wire::proto::{
-    AddToken, JoinReply, JoinRequest, JoinToken as StoredToken, MetaCommand, meta_command,
+    AddToken, JoinReply, JoinRequest, JoinToken as StoredToken, meta_command,
 };
 use folkmoot_wire::{Fault, limits};
 use prost::Message;
@@ -18,8 +18,6 @@ use tokio::time::{sleep, timeout};
 
 use crate::environment::{Names, Random};
 use crate::join::join_server::token_hash;
-use crate::replica::meta_shard::MetaShard;
-use crate::write::router::Router;
 
 const PREFIX: &str = "fmj1_";
 /// The prefix, the fingerprint of the CA, `_` and the secret.
@@ -54,30 +52,16 @@ impl JoinToken {
         }
     }
 
-    /// Lets one node join with this token until `now_ms + life`.
-    ///
-    /// # Errors
-    /// When the meta shard is unreachable.
-    pub async fn register(
-        &self,
-        router: &Router,
-        meta: &MetaShard,
-        now_ms: u64,
-        region: &str,
-        life: Duration,
-    ) -> Result<(), Fault> {
-        let command = MetaCommand {
-            now_ms,
-            op: Some(meta_command::Op::AddToken(AddToken {
-                token: Some(StoredToken {
-                    hash: token_hash(&self.secret),
-                    expires_ms: now_ms + life.as_millis() as u64,
-                    used: false,
-                    region: region.to_owned(),
-                }),
-            })),
-        };
-        router.meta(meta, command).await.map(drop)
+    /// The change that lets one node join with this token until `expires_ms`.
+    pub(crate) fn registration(&self, region: &str, expires_ms: u64) -> meta_command::Op {
+        meta_command::Op::AddToken(AddToken {
+            token: Some(StoredToken {
+                hash: token_hash(&self.secret),
+                expires_ms,
+                used: false,
+                region: region.to_owned(),
+            }),
+        })
     }
 
     /// The part that the joining node sends.

@@ -7,28 +7,23 @@ use folkmoot_consensus::Sequencer;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_replication::rehome::senders::Senders;
-use folkmoot_storage::{Keyspace, Store, StoreError, keys, log};
+use folkmoot_storage::{Keyspace, StoreError, keys, log};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, MessageId, RegionId, UserId, limits};
 use tokio::task::yield_now;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use crate::environment::Stamps;
 use crate::leader::rehome_request::RehomeRequests;
-use crate::replica::local_replica::LocalReplicas;
-use crate::view::ClusterView;
+use crate::shared::Shared;
 
 /// Heads read at once.
 const HEADS: usize = 512;
 
 /// Moves groups to their senders.
 pub struct AutoRehome {
+    pub(crate) shared: Arc<Shared>,
     pub(crate) requests: Arc<RehomeRequests>,
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) local_replicas: Arc<LocalReplicas>,
-    pub(crate) store: Arc<dyn Store>,
-    pub(crate) stamps: Arc<Stamps>,
 }
 
 impl AutoRehome {
@@ -44,9 +39,9 @@ impl AutoRehome {
     }
 
     async fn look(&self) {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         for shard in placement.shards() {
-            let led = self.local_replicas.get(shard.id);
+            let led = self.shared.local_replicas.get(shard.id);
             if led.is_some_and(|voter| voter.raft.status().is_leader)
                 && let Err(error) = self.look_at(&placement, shard).await
             {
@@ -59,7 +54,7 @@ impl AutoRehome {
         let (mut from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
         loop {
             let page = {
-                let keyspace = Keyspace::new(&*self.store, shard.region);
+                let keyspace = Keyspace::new(&*self.shared.store, shard.region);
                 log::heads_in(&keyspace, &from, &to, HEADS)?
             };
             let Some((last, _)) = page.last() else {
@@ -97,6 +92,7 @@ impl AutoRehome {
         head: &Head,
     ) -> Result<Option<RegionId>, StoreError> {
         let lately = self
+            .shared
             .stamps
             .wall_ms()
             .saturating_sub(limits::FOLLOW_PEOPLE_LOOK.as_millis() as u64);
@@ -104,7 +100,7 @@ impl AutoRehome {
         if group.self_user().is_some() || is_old(head.hlc) {
             return Ok(None);
         }
-        let keyspace = Keyspace::new(&*self.store, shard.region);
+        let keyspace = Keyspace::new(&*self.shared.store, shard.region);
         let (limit, bytes) = (limits::FOLLOW_PEOPLE_ENTRIES, limits::PAGE_BYTES);
         let page = log::read_entries_back(&keyspace, group, 0, 0, limit, bytes)?;
         let mut senders = Senders::default();

@@ -8,9 +8,7 @@ use std::time::Duration;
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::plan::{Action, Health, View, lost_without, plan};
 use folkmoot_replication::preview::preview;
-use folkmoot_wire::proto::{
-    LeadShard, MetaCommand, MoveShard, NodeStatus, meta_command, node_request,
-};
+use folkmoot_wire::proto::{LeadShard, MoveShard, NodeStatus, meta_command, node_request};
 use folkmoot_wire::{Fault, NodeId, ShardId, limits};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
@@ -18,12 +16,9 @@ use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use crate::deps::StatusSource;
-use crate::environment::Stamps;
-use crate::peers::rpc_client::{Class, RpcClient};
-use crate::replica::local_replica::{LocalReplicas, hand_over};
-use crate::replica::meta_shard::{MetaShard, replica_of};
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::peers::rpc_client::Class;
+use crate::replica::local_replica::hand_over;
+use crate::shared::Shared;
 
 /// For each node: since when it is up or down, as this node sees it, and the apply version
 /// that it last reported.
@@ -82,15 +77,9 @@ impl NodeHistory {
 
 /// Drives the placement of shards while this node leads the meta shard.
 pub struct PlacementDriver {
-    pub(crate) me: NodeId,
+    pub(crate) shared: Arc<Shared>,
     /// A voter that is unreachable for this long is replaced.
     pub(crate) replace_after: Duration,
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) peers: Arc<RpcClient>,
-    pub(crate) local_replicas: Arc<LocalReplicas>,
-    pub(crate) meta: Arc<MetaShard>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) stamps: Arc<Stamps>,
     /// The status of this node.
     pub(crate) status: Arc<dyn StatusSource>,
     pub(crate) seen: NodeHistory,
@@ -101,14 +90,15 @@ impl PlacementDriver {
     pub async fn run(self: Arc<Self>, stop: CancellationToken) {
         let work = async {
             loop {
-                let placement = self.view.placement();
+                let placement = self.shared.view.placement();
                 let nodes = placement.nodes();
-                self.seen
-                    .look(nodes.map(|(id, _)| (id, id == self.me || self.view.is_seen(id))));
-                if self.meta.leads() {
+                self.seen.look(
+                    nodes.map(|(id, _)| (id, id == self.shared.me || self.shared.view.is_seen(id))),
+                );
+                if self.shared.meta.leads() {
                     self.take_steps(&placement).await;
                 }
-                sleep_until(self.view.next_beat(limits::PLACEMENT_EVERY)).await;
+                sleep_until(self.shared.view.next_beat(limits::PLACEMENT_EVERY)).await;
             }
         };
         let _ = stop.run_until_cancelled(work).await;
@@ -117,7 +107,7 @@ impl PlacementDriver {
     async fn take_steps(&self, placement: &Placement) {
         let statuses = self.statuses(placement).await;
         let (mut leaders, misled) = (leaders(&statuses), misled(&statuses));
-        leaders.insert(ShardId::META, self.me);
+        leaders.insert(ShardId::META, self.shared.me);
         let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
         let health = |node| match self.seen.health(node) {
             // This node would hand its leadership over again.
@@ -155,7 +145,7 @@ impl PlacementDriver {
     /// What the cluster would lose without a node, in words. Empty: nothing.
     #[must_use]
     pub fn lost_without(&self, node: NodeId) -> Vec<String> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let health = |node| self.seen.health(node);
         let view = View {
             placement: &placement,
@@ -195,13 +185,13 @@ impl PlacementDriver {
     /// The status of each live node.
     async fn statuses(&self, placement: &Placement) -> Vec<NodeStatus> {
         let ask = |node: NodeId| async move {
-            if node == self.me {
+            if node == self.shared.me {
                 return Some(self.status.status());
             }
-            self.peers.status_of(node, Class::Live).await.ok()
+            self.shared.peers.status_of(node, Class::Live).await.ok()
         };
         let alive = placement.nodes().map(|(id, _)| id);
-        let alive = alive.filter(|id| self.view.alive(*id));
+        let alive = alive.filter(|id| self.shared.view.alive(*id));
         join_all(alive.map(ask))
             .await
             .into_iter()
@@ -215,11 +205,8 @@ impl PlacementDriver {
             change,
             next: next.iter().map(|node| node.0).collect(),
         };
-        let command = MetaCommand {
-            now_ms: self.stamps.wall_ms(),
-            op: Some(meta_command::Op::MoveShard(to)),
-        };
-        self.router.meta(&self.meta, command).await.map(|_| ())
+        let op = meta_command::Op::MoveShard(to);
+        self.shared.change_meta(op).await.map(|_| ())
     }
 
     async fn have_lead(&self, shard: ShardId, leader: NodeId, to: NodeId) -> Result<(), Fault> {
@@ -227,14 +214,15 @@ impl PlacementDriver {
             shard: shard.0,
             to: to.0,
         };
-        if leader == self.me {
-            let raft = replica_of(&self.local_replicas, &self.meta, shard);
+        if leader == self.shared.me {
+            let raft = self.shared.raft_of(shard);
             return hand_over(raft, to).await;
         }
         let request = node_request::Request::LeadShard(lead);
-        let call = self
-            .peers
-            .call_living(leader, Class::Live, request, limits::RPC_DEADLINE);
+        let call =
+            self.shared
+                .peers
+                .call_living(leader, Class::Live, request, limits::RPC_DEADLINE);
         call.await.map(|_| ())
     }
 }

@@ -12,10 +12,7 @@ use folkmoot_wire::{Code, Fault, GroupId, RegionId};
 
 use crate::cluster_port::NodePort;
 use crate::leader::rehome::propose_step;
-use crate::read::local_reads::LocalReads;
-use crate::replica::local_replica::LocalReplicas;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// A move that has started.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,10 +27,7 @@ pub struct Begun {
 
 /// Starts moves of groups.
 pub struct RehomeRequests {
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) local_replicas: Arc<LocalReplicas>,
-    pub(crate) reads: Arc<LocalReads>,
+    pub(crate) shared: Arc<Shared>,
     pub(crate) cluster_port: Arc<NodePort>,
 }
 
@@ -45,7 +39,7 @@ impl RehomeRequests {
     /// region is the group's home already, `not_found` when the group does not exist,
     /// `unavailable` when the region or a voter cannot take part.
     pub async fn start(&self, group: GroupId, region: &str) -> Result<Begun, Fault> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let (from, to) = self.check(group, region).await?;
         let op = command::Op::BeginMove(BeginMove {
             epoch: 0,
@@ -55,7 +49,7 @@ impl RehomeRequests {
             group: group.to_bytes(),
             op: Some(op),
         };
-        let state = propose_step(&self.router, &self.view, &from, command).await?;
+        let state = propose_step(&self.shared.router, &self.shared.view, &from, command).await?;
         let name = |shard: &Shard| {
             let name = placement.region_name(shard.region).unwrap_or_default();
             (shard.id.0, name.to_owned())
@@ -80,7 +74,7 @@ impl RehomeRequests {
             let detail = "the audit log of a region stays in that region";
             return Err(Fault::new(Code::Invalid, detail));
         }
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let to = self.shard_in(&placement, &group, region)?;
         let (from, _) = self.home_state(group).await?;
         if from.region == to.region {
@@ -105,10 +99,12 @@ impl RehomeRequests {
             Fault::new(Code::UnknownRegion, format!("no region is called {region}"))
         })?;
         let mut nodes = placement.nodes().filter(|(_, node)| node.region == region);
-        let stays = nodes.any(|(id, node)| !node.draining && self.view.alive(id));
+        let stays = nodes.any(|(id, node)| !node.draining && self.shared.view.alive(id));
         let shard = placement.shard_of_slot(id, group.slot());
         let voters = shard.into_iter().flat_map(|shard| &shard.voters);
-        let living = voters.filter(|voter| self.view.alive(**voter)).count();
+        let living = voters
+            .filter(|voter| self.shared.view.alive(**voter))
+            .count();
         match shard {
             Some(shard) if stays && living * 2 > shard.voters.len() => Ok(shard),
             _ => {
@@ -131,9 +127,9 @@ impl RehomeRequests {
             .home_head(group)
             .await?
             .ok_or(Code::NotFound)?;
-        let shard = self.view.home_of(&group).ok_or(Code::NotFound)?;
-        if self.local_replicas.get(shard.id).is_some() {
-            let state = self.reads.home(&shard, &group)?;
+        let shard = self.shared.view.home_of(&group).ok_or(Code::NotFound)?;
+        if self.shared.local_replicas.get(shard.id).is_some() {
+            let state = self.shared.reads.home(&shard, &group)?;
             return Ok((shard, state));
         }
         let request = node_request::Request::FetchHead(FetchHead {
@@ -141,12 +137,7 @@ impl RehomeRequests {
             shard: shard.id.0,
             as_voter: true,
         });
-        match self
-            .cluster_port
-            .read_router
-            .ask(&shard, &group, request)
-            .await?
-        {
+        match self.shared.read_router.ask(&shard, &group, request).await? {
             node_reply::Reply::Head(head) => Ok((shard, head.home.unwrap_or_default())),
             _ => Err(Code::Internal.into()),
         }

@@ -23,6 +23,7 @@ use tokio_util::sync::CancellationToken;
 use crate::environment::Stamps;
 use crate::replica::local_replica::{LocalReplica, LocalReplicas};
 use crate::replica::meta_shard::MetaShard;
+use crate::shared::Shared;
 use crate::view::ClusterView;
 use crate::write::outcome::judged;
 use crate::write::router::Router;
@@ -262,10 +263,7 @@ pub fn split_command(
 
 /// Starts splits of shards.
 pub struct SplitRequests {
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) meta: Arc<MetaShard>,
-    pub(crate) stamps: Arc<Stamps>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl SplitRequests {
@@ -278,13 +276,10 @@ impl SplitRequests {
     /// slots, `busy` during another split or a change of voters, `unavailable` when a
     /// node does not support splits or does not answer.
     pub async fn start(&self, shard: ShardId, at: Option<Slot>) -> Result<Split, Fault> {
-        let (split, (first, last)) = split_command(&self.view.placement(), shard, at)?;
+        let (split, (first, last)) = split_command(&self.shared.view.placement(), shard, at)?;
         let at = split.at;
-        let command = MetaCommand {
-            now_ms: self.stamps.wall_ms(),
-            op: Some(meta_command::Op::SplitShard(split)),
-        };
-        let made = self.router.meta(&self.meta, command).await?;
+        let op = meta_command::Op::SplitShard(split);
+        let made = self.shared.change_meta(op).await?;
         let at = Slot(at as u16);
         let split = Split {
             shard,

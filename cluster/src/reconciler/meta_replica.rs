@@ -20,15 +20,15 @@ impl Reconciler {
     /// # Errors
     /// When the meta shard does not start or rejects the command.
     pub async fn found(&self, command: MetaCommand) -> Result<(), StartError> {
-        self.start_meta(&[self.me], true).await?;
-        match self.router.meta(&self.meta, command).await {
+        self.start_meta(&[self.shared.me], true).await?;
+        match self.shared.router.meta(&self.shared.meta, command).await {
             Ok(_) => {}
             // An earlier start created the cluster, but stopped before it stored this.
             Err(fault) if fault.code == Code::AlreadyExists => {}
             Err(fault) => return Err(StartError::Found(fault)),
         }
         // The next start reads this state.
-        MetaShard::keep(&*self.store, self.view.placement().state())?;
+        MetaShard::keep(&*self.shared.store, self.shared.view.placement().state())?;
         Ok(())
     }
 
@@ -37,7 +37,7 @@ impl Reconciler {
         let Some(shard) = placement.shard(ShardId::META) else {
             return Ok(());
         };
-        let here = self.meta.raft();
+        let here = self.shared.meta.raft();
         match (self.has_part_in(shard)?, here) {
             (true, None) if self.vote_eligibility.may_begin(shard) => self.begin_meta(shard).await,
             (true, Some(raft)) if self.is_mistimed(&raft, shard.id) => {
@@ -73,14 +73,17 @@ impl Reconciler {
     }
 
     pub(super) async fn end_meta(&self) {
-        if let Some(replica) = self.meta.take() {
+        if let Some(replica) = self.shared.meta.take() {
             replica.end().await;
         }
     }
 
     async fn start_meta(&self, voters: &[NodeId], first: bool) -> Result<(), StartError> {
-        let machine = MetaMachine::open(Arc::clone(&self.store), Arc::clone(&self.view))
-            .map_err(|error| StartError::Meta(error.to_string()))?;
+        let machine = MetaMachine::open(
+            Arc::clone(&self.shared.store),
+            Arc::clone(&self.shared.view),
+        )
+        .map_err(|error| StartError::Meta(error.to_string()))?;
         let mut options = self.raft_options(ShardId::META);
         // Only the first node creates the shard. Other replicas start from a snapshot,
         // because an older version may have applied old entries differently.
@@ -88,7 +91,7 @@ impl Reconciler {
         options.snapshot_first = !first;
         let raft = RaftShard::start(
             ShardId::META,
-            self.me,
+            self.shared.me,
             voters,
             self.stores.clone(),
             Box::new(machine),
@@ -100,20 +103,20 @@ impl Reconciler {
         self.heed(&raft, stop.clone());
         self.tasks
             .spawn(self.mover(ShardId::META, &raft).run(stop.clone()));
-        self.meta.set(MetaReplica { raft, stop });
+        self.shared.meta.set(MetaReplica { raft, stop });
         Ok(())
     }
 
     /// The task that changes a shard's voters.
     pub(super) fn mover(&self, shard: ShardId, raft: &Arc<RaftShard>) -> VoterChange {
-        let stamps = Arc::clone(&self.stamps);
+        let stamps = Arc::clone(&self.shared.stamps);
         VoterChange {
-            me: self.me,
+            me: self.shared.me,
             shard,
             raft: Arc::clone(raft),
-            router: Arc::clone(&self.router),
-            meta: Arc::clone(&self.meta),
-            view: Arc::clone(&self.view),
+            router: Arc::clone(&self.shared.router),
+            meta: Arc::clone(&self.shared.meta),
+            view: Arc::clone(&self.shared.view),
             timing: self.raft.clone(),
             now_ms: Box::new(move || stamps.wall_ms()),
         }

@@ -30,16 +30,15 @@ use crate::replica::change_feed::Applied;
 use crate::replica::local_replica::LocalReplica;
 use crate::replica::slot_ownership::{SlotOwnership, overlap};
 use crate::replica::state_machine::ShardMachine;
-use crate::write::apply_version::ApplyVersions;
 
 impl Reconciler {
     /// Whether this node has a replica of the shard. The placement on this node can be from
     /// before the replica was created. The replica then stays.
     pub(super) fn has_part_in(&self, shard: &Shard) -> Result<bool, StartError> {
-        if shard.replicas.contains(&self.me) {
+        if shard.replicas.contains(&self.shared.me) {
             return Ok(true);
         }
-        if self.followers.get(shard.id).is_some() {
+        if self.shared.followers.get(shard.id).is_some() {
             return Ok(false);
         }
         let late = shard.change <= self.part_since(shard)?;
@@ -48,11 +47,11 @@ impl Reconciler {
 
     /// The change of the shard's voters that created this node's replica.
     fn part_since(&self, shard: &Shard) -> Result<u64, StoreError> {
-        node_number(&*self.store, &keys::node::replica(shard.id))
+        node_number(&*self.shared.store, &keys::node::replica(shard.id))
     }
 
     fn directory_of(&self, shard: &Shard) -> Vec<DirectoryRange> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let ranges = placement.state().directory.iter();
         ranges
             .filter(|range| range.shard == shard.id.0)
@@ -74,7 +73,7 @@ impl Reconciler {
 
     /// Starts a replica, new or existing.
     pub(super) async fn start_replica(&self, shard: &Shard) -> Result<(), StartError> {
-        let followed = self.followers.remove(shard.id);
+        let followed = self.shared.followers.remove(shard.id);
         if let Some(follower) = &followed {
             follower.end().await;
         }
@@ -92,7 +91,7 @@ impl Reconciler {
 
     /// Stops and deletes a replica, if this node has one.
     pub(super) async fn remove_replica(&self, shard: &Shard) -> Result<(), StartError> {
-        if let Some(voter) = self.local_replicas.remove(shard.id) {
+        if let Some(voter) = self.shared.local_replicas.remove(shard.id) {
             voter.end().await;
         }
         if let Some(slots) = self.slots_on_disk(shard)? {
@@ -109,7 +108,7 @@ impl Reconciler {
     /// for these regions. The replicas keep their data. Leaders come last, and first hand
     /// their leadership over.
     pub(super) async fn retime(&self, placement: &Placement) -> Result<(), StartError> {
-        let mut late = self.local_replicas.all();
+        let mut late = self.shared.local_replicas.all();
         late.retain(|voter| self.is_mistimed(&voter.raft, voter.id));
         late.sort_by_key(|voter| voter.raft.status().is_leader);
         for voter in late {
@@ -117,7 +116,7 @@ impl Reconciler {
                 continue;
             };
             self.hand_over(voter.id, &voter.raft).await;
-            self.local_replicas.remove(voter.id);
+            self.shared.local_replicas.remove(voter.id);
             voter.end().await;
             self.start_voter(shard).await?;
             tracing::info!(
@@ -136,19 +135,19 @@ impl Reconciler {
 
     /// Hands leadership over before a replica restarts, unless the node stops and must not wait.
     pub(super) async fn hand_over(&self, shard: ShardId, raft: &RaftShard) {
-        let handed = succession::hand_over(&self.view, shard, raft);
+        let handed = succession::hand_over(&self.shared.view, shard, raft);
         self.ending.run_until_cancelled(handed).await;
     }
 
     pub(super) fn write_durably(&self, batch: Batch) -> Result<(), StoreError> {
-        self.store.write(batch)?;
-        self.store.sync()
+        self.shared.store.write(batch)?;
+        self.shared.store.sync()
     }
 
     /// Tells the followers of this node that its copy was replaced, so that they compare
     /// theirs.
     async fn restart_feed(&self, shard: &Shard, version: u64) {
-        if let Some(feed) = self.feeds.get(shard.id) {
+        if let Some(feed) = self.shared.feeds.get(shard.id) {
             let replaced = Applied {
                 pushes: Vec::new(),
                 version,
@@ -172,31 +171,31 @@ impl Reconciler {
                 region: shard.region,
                 slots,
                 generation: shard.generation,
-                cluster: self.cluster,
-                digest_key: digest_key(&self.cluster),
+                cluster: self.shared.cluster,
+                digest_key: digest_key(&self.shared.cluster),
             },
-            Arc::clone(&self.store) as Arc<dyn folkmoot_storage::Read>,
+            Arc::clone(&self.shared.store) as Arc<dyn folkmoot_storage::Read>,
         )?;
         let applied = apply.applied_index();
-        let is_upgraded = folkmoot_chat::applied(&*self.store, shard.id)?
+        let is_upgraded = folkmoot_chat::applied(&*self.shared.store, shard.id)?
             .is_some_and(|stored| stored.apply_version < version::APPLY);
         let extent = Arc::new(SlotOwnership::new(
             slots,
             held.is_some(),
-            Arc::clone(&self.view),
+            Arc::clone(&self.shared.view),
         ));
-        let known = self.feeds.get(shard.id).is_some();
+        let known = self.shared.feeds.get(shard.id).is_some();
         let kept = Shard {
             slots,
             ..shard.clone()
         };
-        let feed = self.feeds.start(&kept, applied)?;
+        let feed = self.shared.feeds.start(&kept, applied)?;
         if known {
             self.restart_feed(shard, applied).await;
         }
         let chains = Arc::new(SnapshotVerifier {
-            cluster: self.cluster,
-            damaged: Arc::clone(&self.reads.damaged),
+            cluster: self.shared.cluster,
+            damaged: Arc::clone(&self.shared.reads.damaged),
             keeps: Keeps {
                 shard: shard.id,
                 made: shard.made,
@@ -220,7 +219,7 @@ impl Reconciler {
         options.snapshot_first = shard.parent.is_some() || slots != shard.made;
         let raft = RaftShard::start(
             shard.id,
-            self.me,
+            self.shared.me,
             &shard.voters,
             self.stores.clone(),
             Box::new(machine),
@@ -230,79 +229,76 @@ impl Reconciler {
         .await?;
         let stop = self.stop.child_token();
         let leadership = self.heed(&raft, stop.clone());
-        let stamps = Arc::clone(&self.stamps);
+        let stamps = Arc::clone(&self.shared.stamps);
         let voter = LocalReplica::start(shard.id, raft, leadership, extent, stamps, stop.clone());
         let outbox = Outbox {
             voter: voter.clone(),
             added: work.outbox.subscribe(),
-            store: Arc::clone(&self.store),
-            router: Arc::clone(&self.router),
-            view: Arc::clone(&self.view),
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            view: Arc::clone(&self.shared.view),
         };
         let ledger_tasks = LedgerTasks {
             voter: voter.clone(),
             added: work.dues.subscribe(),
-            read_router: Arc::clone(&self.read_router),
-            store: Arc::clone(&self.store),
-            router: Arc::clone(&self.router),
-            view: Arc::clone(&self.view),
-            stamps: Arc::clone(&self.stamps),
+            read_router: Arc::clone(&self.shared.read_router),
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            view: Arc::clone(&self.shared.view),
+            stamps: Arc::clone(&self.shared.stamps),
             ledger: Arc::clone(&self.ledger),
         };
         let events = EventStream {
             voter: voter.clone(),
             region: shard.region,
             feed: feed.clone(),
-            store: Arc::clone(&self.store),
-            router: Arc::clone(&self.router),
-            view: Arc::clone(&self.view),
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            view: Arc::clone(&self.shared.view),
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.events),
         };
         let mover = self.mover(shard.id, &voter.raft);
         let collector = TombstoneGc {
             voter: voter.clone(),
-            store: Arc::clone(&self.store),
-            router: Arc::clone(&self.router),
-            peers: Arc::clone(&self.peers),
-            view: Arc::clone(&self.view),
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            peers: Arc::clone(&self.shared.peers),
+            view: Arc::clone(&self.shared.view),
         };
         let cuts = Cuts {
             voter: voter.clone(),
             deadlines: work.deadlines.clone(),
-            store: Arc::clone(&self.store),
-            router: Arc::clone(&self.router),
-            view: Arc::clone(&self.view),
-            stamps: Arc::clone(&self.stamps),
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            view: Arc::clone(&self.shared.view),
+            stamps: Arc::clone(&self.shared.stamps),
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.cuts),
         };
         let raiser = VersionRaiser {
             voter: voter.clone(),
-            store: Arc::clone(&self.store),
-            versions: ApplyVersions {
-                peers: Arc::clone(&self.peers),
-                router: Arc::clone(&self.router),
-            },
-            view: Arc::clone(&self.view),
+            store: Arc::clone(&self.shared.store),
+            versions: self.shared.versions(),
+            view: Arc::clone(&self.shared.view),
         };
         let rehomer = Rehomer {
             voter: voter.clone(),
             has_moves: work.has_moves.subscribe(),
-            store: Arc::clone(&self.store),
-            router: Arc::clone(&self.router),
-            view: Arc::clone(&self.view),
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            view: Arc::clone(&self.shared.view),
         };
         let splitter = Splitter {
             voter: voter.clone(),
-            local_replicas: Arc::clone(&self.local_replicas),
-            store: Arc::clone(&self.store),
-            router: Arc::clone(&self.router),
-            meta: Arc::clone(&self.meta),
-            view: Arc::clone(&self.view),
-            stamps: Arc::clone(&self.stamps),
+            local_replicas: Arc::clone(&self.shared.local_replicas),
+            store: Arc::clone(&self.shared.store),
+            router: Arc::clone(&self.shared.router),
+            meta: Arc::clone(&self.shared.meta),
+            view: Arc::clone(&self.shared.view),
+            stamps: Arc::clone(&self.shared.stamps),
         };
-        self.local_replicas.insert(voter);
+        self.shared.local_replicas.insert(voter);
         self.tasks.spawn(splitter.run(stop.clone()));
         self.tasks.spawn(collector.run(stop.clone()));
         self.tasks.spawn(cuts.run(stop.clone()));
@@ -338,11 +334,11 @@ impl Reconciler {
         }
         // The record comes from the snapshot, but the replica still has to delete the slots
         // that it had before.
-        if is_installing(shard.id, &*self.store)? {
+        if is_installing(shard.id, &*self.shared.store)? {
             return Ok(Some(shard.made));
         }
         Ok(Some(
-            slots_held(&*self.store, shard.id)?.unwrap_or(shard.made),
+            slots_held(&*self.shared.store, shard.id)?.unwrap_or(shard.made),
         ))
     }
 
@@ -355,16 +351,20 @@ impl Reconciler {
         if !shard.was_split() || has_replica(shard.id, self.stores.stored())? {
             return Ok(true);
         }
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         for other in placement.shards() {
             if other.id == shard.id || other.region != shard.region {
                 continue;
             }
-            let keeps = match self.local_replicas.get(other.id) {
+            let keeps = match self.shared.local_replicas.get(other.id) {
                 Some(voter) => Some(voter.extent.slots()),
                 None => self.slots_on_disk(other)?,
             };
-            let follower = self.followers.get(other.id).map(|follower| follower.slots);
+            let follower = self
+                .shared
+                .followers
+                .get(other.id)
+                .map(|follower| follower.slots);
             let mut kept = keeps.into_iter().chain(follower);
             if safeguard!(SplitApplied, kept.any(|kept| overlap(kept, shard.own))) {
                 return Ok(false);

@@ -17,7 +17,6 @@ use tokio::time::{sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::peers::rpc_client::{Class, RpcClient};
-use crate::replica::local_replica::LocalReplicas;
 use crate::view::ClusterView;
 
 /// Key, in [`Table::Node`], of the copy of the meta state.
@@ -52,19 +51,6 @@ pub struct MetaShard {
     view: Arc<ClusterView>,
     store: Arc<dyn Store>,
     replica: RwLock<Option<MetaReplica>>,
-}
-
-/// The replica of a shard on this node, including the meta shard.
-#[must_use]
-pub fn replica_of(
-    local_replicas: &LocalReplicas,
-    meta: &MetaShard,
-    shard: ShardId,
-) -> Option<Arc<RaftShard>> {
-    match shard {
-        ShardId::META => meta.raft(),
-        shard => local_replicas.get(shard).map(|voter| voter.raft),
-    }
 }
 
 impl MetaShard {

@@ -23,7 +23,6 @@ use tokio_util::task::TaskTracker;
 
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, Joins, StatusSource};
-use crate::environment::Stamps;
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::join::join_server;
 use crate::meetings::MeetingKeeper;
@@ -32,15 +31,11 @@ use crate::peers::rpc_client::gather;
 use crate::peers::tunnel_server::TunnelServer;
 use crate::presence::PresenceTracker;
 use crate::questions::Questions;
-use crate::read::authority_lease::AuthorityLeases;
-use crate::read::local_reads::LocalReads;
-use crate::replica::change_feed::ChangeFeeds;
 use crate::replica::encoded_commands::EncodedCommands;
-use crate::replica::local_replica::{LocalReplicas, hand_over};
-use crate::replica::meta_shard::{MetaShard, replica_of};
+use crate::replica::local_replica::hand_over;
 use crate::replica::proposal_batcher::NotDone;
 use crate::server::{follow_server, lane_server};
-use crate::view::ClusterView;
+use crate::shared::Shared;
 use crate::write::store_and_forward::StoreAndForward;
 
 /// Requests of one stream that are handled at once. More requests wait in the stream.
@@ -53,13 +48,7 @@ pub type StatePackets = mpsc::Sender<(NodeId, Bytes)>;
 
 /// Answers the requests of other nodes.
 pub struct RpcServer {
-    pub me: NodeId,
-    pub view: Arc<ClusterView>,
-    pub reads: Arc<LocalReads>,
-    pub local_replicas: Arc<LocalReplicas>,
-    pub leases: Arc<AuthorityLeases>,
-    pub feeds: Arc<ChangeFeeds>,
-    pub meta: Arc<MetaShard>,
+    pub(crate) shared: Arc<Shared>,
     pub packets: StatePackets,
     /// Admits new nodes.
     pub joins: Arc<dyn Joins>,
@@ -72,7 +61,6 @@ pub struct RpcServer {
     pub http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
     pub questions: Arc<Questions>,
     pub vote_eligibility: Arc<VoteEligibility>,
-    pub stamps: Arc<Stamps>,
     pub tunnels: TunnelServer,
     /// The tasks that serve connections.
     pub tasks: TaskTracker,
@@ -136,7 +124,10 @@ impl RpcServer {
         let Some(key) = connection.peer_key() else {
             return true;
         };
-        let accepted = self.view.wait_until_accepts(self.me, from, key, true);
+        let accepted = self
+            .shared
+            .view
+            .wait_until_accepts(self.shared.me, from, key, true);
         let accepted = timeout(limits::RPC_DEADLINE, accepted);
         matches!(self.stop.run_until_cancelled(accepted).await, Some(Ok(())))
     }
@@ -145,8 +136,9 @@ impl RpcServer {
     async fn distrusted(&self, from: NodeId, connection: &dyn Connection) {
         match connection.peer_key() {
             Some(key) => {
-                self.view
-                    .wait_until_accepts(self.me, from, key, false)
+                self.shared
+                    .view
+                    .wait_until_accepts(self.shared.me, from, key, false)
                     .await
             }
             None => std::future::pending().await,
@@ -156,8 +148,8 @@ impl RpcServer {
     /// Waits until a node has left the cluster, and a moment longer, so that the node can
     /// learn this.
     async fn left(&self, node: NodeId) {
-        if !self.view.has_left(node) {
-            self.view.wait_until_left(node).await;
+        if !self.shared.view.has_left(node) {
+            self.shared.view.wait_until_left(node).await;
             sleep(limits::LEFT_GRACE).await;
         }
     }
@@ -183,12 +175,12 @@ impl RpcServer {
         match open.what {
             Some(stream_open::What::Rpc(_)) => self.calls(from, stream, far).await,
             Some(stream_open::What::Lane(_)) => {
-                let replicas = &self.local_replicas;
+                let replicas = &self.shared.local_replicas;
                 let submit = |shard, commands, caller| replicas.submit(shard, commands, caller);
                 lane_server::serve(stream, far, submit).await;
             }
             Some(stream_open::What::Follow(_)) => {
-                follow_server::serve(Arc::clone(&self.feeds), stream, far).await;
+                follow_server::serve(Arc::clone(&self.shared.feeds), stream, far).await;
             }
             Some(stream_open::What::Gossip(_)) => self.gossip(from, stream).await,
             // The tunnel server has handled these streams.
@@ -248,7 +240,7 @@ impl RpcServer {
             what,
             node_request::Request::MetaCommand(_) | node_request::Request::Join(_)
         );
-        if changes && self.view.has_left(from) {
+        if changes && self.shared.view.has_left(from) {
             return Err(Code::Forbidden.into());
         }
         match what {
@@ -263,60 +255,67 @@ impl RpcServer {
             node_request::Request::FetchLog(fetch) => {
                 let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
-                let slice = self.reads.fetch_log(&shard.place(group), &fetch);
+                let slice = self.shared.reads.fetch_log(&shard.place(group), &fetch);
                 self.unless_moved(&shard, &group, slice.map(node_reply::Reply::Log))
             }
             node_request::Request::FetchRows(fetch) => {
                 let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
-                let page = self.reads.fetch_rows(&shard.place(group), &fetch);
+                let page = self.shared.reads.fetch_rows(&shard.place(group), &fetch);
                 self.unless_moved(&shard, &group, page.map(node_reply::Reply::Rows))
             }
             node_request::Request::FindMembers(find) => {
                 let (shard, group) = self.asked(find.shard, &find.group)?;
                 self.may_answer(&shard, find.as_voter)?;
-                let page = self.reads.find_members(&shard.place(group), find);
+                let page = self.shared.reads.find_members(&shard.place(group), find);
                 self.unless_moved(&shard, &group, page.map(node_reply::Reply::Members))
             }
             node_request::Request::CountReaders(asked) => {
                 let (shard, group) = self.asked(asked.shard, &asked.group)?;
                 self.may_answer(&shard, asked.as_voter)?;
-                let counts = self.reads.count_readers(&shard.place(group), &asked);
+                let counts = self.shared.reads.count_readers(&shard.place(group), &asked);
                 self.unless_moved(&shard, &group, counts.map(node_reply::Reply::ReaderCounts))
             }
             node_request::Request::FindReaders(asked) => {
                 let (shard, group) = self.asked(asked.shard, &asked.group)?;
                 self.may_answer(&shard, asked.as_voter)?;
-                let page = self.reads.page_of_readers(&shard.place(group), asked);
+                let page = self
+                    .shared
+                    .reads
+                    .page_of_readers(&shard.place(group), asked);
                 self.unless_moved(&shard, &group, page.map(node_reply::Reply::Members))
             }
             node_request::Request::FetchMessages(fetch) => {
                 let wanted = fetch.wanted.as_ref().ok_or(Code::Invalid)?;
                 let (shard, group) = self.asked(fetch.shard, &wanted.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
-                let found = self.reads.messages(&shard.place(group), &fetch);
+                let found = self.shared.reads.messages(&shard.place(group), &fetch);
                 self.unless_moved(&shard, &group, found.map(node_reply::Reply::Messages))
             }
             node_request::Request::FetchThreads(fetch) => {
                 let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
                 self.may_answer(&shard, fetch.as_voter)?;
-                let found = self.reads.threads(&shard.place(group), &fetch);
+                let found = self.shared.reads.threads(&shard.place(group), &fetch);
                 self.unless_moved(&shard, &group, found.map(node_reply::Reply::Threads))
             }
             node_request::Request::ScanGroups(scan) => {
                 let shard = self.shard(ShardId(scan.shard))?;
                 self.may_answer(&shard, true)?;
-                let owned = self.local_replicas.kept(shard.id);
-                let found = self.reads.scan_groups(&shard, owned, &scan)?;
+                let owned = self.shared.local_replicas.kept(shard.id);
+                let found = self.shared.reads.scan_groups(&shard, owned, &scan)?;
                 Ok(node_reply::Reply::ScannedGroups(found))
             }
             node_request::Request::LookUpUser(wanted) => {
                 self.may_answer(&self.shard(ShardId(wanted.shard))?, true)?;
-                Ok(node_reply::Reply::User(self.reads.user(&wanted)?))
+                Ok(node_reply::Reply::User(self.shared.reads.user(&wanted)?))
             }
             node_request::Request::ReconcileRows(asked) => {
                 let (shard, group) = self.asked(asked.shard, &asked.group)?;
-                let diff = self.reads.reconcile(&shard.place(group), &asked).await;
+                let diff = self
+                    .shared
+                    .reads
+                    .reconcile(&shard.place(group), &asked)
+                    .await;
                 self.unless_moved(&shard, &group, diff.map(node_reply::Reply::RowDiff))
             }
             node_request::Request::FetchHead(fetch) => self.head(&fetch),
@@ -352,14 +351,14 @@ impl RpcServer {
             node_request::Request::Question(question) => Ok(node_reply::Reply::Answer(
                 self.questions.answer(question).await?,
             )),
-            node_request::Request::FetchMeta(fetch) => {
-                Ok(node_reply::Reply::Meta(self.meta.answer(fetch).await))
-            }
+            node_request::Request::FetchMeta(fetch) => Ok(node_reply::Reply::Meta(
+                self.shared.meta.answer(fetch).await,
+            )),
             node_request::Request::MetaCommand(command) => Ok(node_reply::Reply::MetaOutcome(
-                self.meta.propose(command).await?,
+                self.shared.meta.propose(command).await?,
             )),
             node_request::Request::LeadShard(lead) => {
-                let raft = replica_of(&self.local_replicas, &self.meta, ShardId(lead.shard));
+                let raft = self.shared.raft_of(ShardId(lead.shard));
                 hand_over(raft, NodeId(lead.to)).await?;
                 Ok(node_reply::Reply::Done(Done {}))
             }
@@ -367,13 +366,13 @@ impl RpcServer {
                 self.vote_eligibility.told(from, &asked).await?,
             )),
             node_request::Request::ReadClock(_) => Ok(node_reply::Reply::Clock(Clock {
-                wall_ms: self.stamps.wall_ms(),
+                wall_ms: self.shared.stamps.wall_ms(),
             })),
             node_request::Request::Status(_) => Ok(node_reply::Reply::Status(self.status.status())),
             node_request::Request::ListGroups(list) => {
-                let placement = self.view.placement();
+                let placement = self.shared.view.placement();
                 Ok(node_reply::Reply::GroupHeads(
-                    self.reads.list(&placement, &list)?,
+                    self.shared.reads.list(&placement, &list)?,
                 ))
             }
             node_request::Request::Join(join) => Ok(node_reply::Reply::Joined(
@@ -390,7 +389,7 @@ impl RpcServer {
 
     async fn raft(&self, from: NodeId, message: RaftMessage) -> Result<node_reply::Reply, Fault> {
         let shard = ShardId(message.shard);
-        let Some(raft) = replica_of(&self.local_replicas, &self.meta, shard) else {
+        let Some(raft) = self.shared.raft_of(shard) else {
             return Err(Fault::new(
                 Code::Unavailable,
                 format!("this node has no replica of shard {shard}"),
@@ -406,7 +405,7 @@ impl RpcServer {
     /// Whether a node has a replica of a shard, by the placement or by the shard's own log:
     /// either can be outdated on this node. Consensus itself trusts every sender.
     fn has_part(&self, node: NodeId, shard: ShardId, raft: &RaftShard) -> bool {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let placed = placement.shard(shard);
         let is_newer = placement.node(node).is_none();
         if is_newer || placed.is_none_or(|placed| placed.replicas.contains(&node)) {
@@ -424,7 +423,7 @@ impl RpcServer {
             ShardId(propose.shard),
             EncodedCommands::new(&propose.commands),
         );
-        match self.local_replicas.propose(shard, commands).await {
+        match self.shared.local_replicas.propose(shard, commands).await {
             Ok(outcomes) => Ok(node_reply::Reply::Outcomes(Outcomes { outcomes })),
             Err(NotDone::NotLeader(hint)) => Ok(node_reply::Reply::NotLeader(hint)),
             Err(NotDone::Fault(fault)) => Err(fault),
@@ -455,7 +454,7 @@ impl RpcServer {
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         let shard = match shard {
             0 => {
-                let placement = self.view.placement();
+                let placement = self.shared.view.placement();
                 placement.birth_shard(&group).cloned().ok_or_else(unknown)?
             }
             shard => self.shard(ShardId(shard))?,
@@ -464,7 +463,7 @@ impl RpcServer {
     }
 
     fn shard(&self, shard: ShardId) -> Result<Shard, Fault> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         placement.shard(shard).cloned().ok_or_else(unknown)
     }
 
@@ -474,9 +473,11 @@ impl RpcServer {
         if !as_voter {
             return Ok(());
         }
-        if shard.voters.contains(&self.me) && self.local_replicas.kept(shard.id).is_some() {
+        if shard.voters.contains(&self.shared.me)
+            && self.shared.local_replicas.kept(shard.id).is_some()
+        {
             // A voter without a valid lease may be partitioned together with the caller.
-            return self.leases.check(shard.id);
+            return self.shared.leases.check(shard.id);
         }
         Err(Fault::new(
             Code::Unavailable,
@@ -494,8 +495,9 @@ impl RpcServer {
     }
 
     fn moved(&self, shard: &Shard, group: &GroupId) -> Result<Option<Moved>, Fault> {
-        self.reads
-            .moved(shard, group, self.local_replicas.kept(shard.id))
+        self.shared
+            .reads
+            .moved(shard, group, self.shared.local_replicas.kept(shard.id))
     }
 
     fn standings(&self, fetch: &FetchStandings) -> Reply {
@@ -511,12 +513,12 @@ impl RpcServer {
             .collect::<Result<_, _>>()
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         let mut standings = Vec::with_capacity(groups.len());
-        let read = self.reads.read_states(&shard, &user, &groups);
+        let read = self.shared.reads.read_states(&shard, &user, &groups);
         // As in `unless_moved`: one check after all reads is enough.
-        let keeps = self.local_replicas.kept(shard.id);
+        let keeps = self.shared.local_replicas.kept(shard.id);
         for (group, read) in groups.iter().zip(read) {
             let read = read?;
-            standings.push(match self.reads.moved(&shard, group, keeps)? {
+            standings.push(match self.shared.reads.moved(&shard, group, keeps)? {
                 Some(_) => Standing {
                     moved: true,
                     ..Standing::default()
@@ -537,8 +539,8 @@ impl RpcServer {
         self.may_answer(&shard, fetch.as_voter)?;
         let reply = node_reply::Reply::Head(GroupHead {
             group: fetch.group.clone(),
-            head: self.reads.head(&shard.place(group))?,
-            home: Some(self.reads.home(&shard, &group)?),
+            head: self.shared.reads.head(&shard.place(group))?,
+            home: Some(self.shared.reads.home(&shard, &group)?),
         });
         self.unless_moved(&shard, &group, Ok(reply))
     }

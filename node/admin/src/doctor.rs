@@ -48,7 +48,7 @@ fn cluster(running: &Running) -> Check {
 }
 
 fn clock(running: &Running) -> Check {
-    let Some(off_ms) = running.node.cluster.clock_sync.system_off() else {
+    let Some(off_ms) = running.node.cluster.clock_off_ms() else {
         return Check::unknown("clock", "too few other nodes answer to compare the clock");
     };
     let finding = format!("the clock is {off_ms} ms ahead of the other nodes");

@@ -101,13 +101,13 @@ pub(crate) async fn of_cluster(cluster: &Cluster, limits: Limits) -> Report {
 pub(crate) fn of_shard(cluster: &Cluster, (shard, limits): (u32, Limits)) -> Result<Report, Fault> {
     let placement = cluster.view.placement();
     let shard = placement.shard(ShardId(shard));
-    let shard = shard.filter(|shard| cluster.local_replicas.get(shard.id).is_some());
+    let shard = shard.filter(|shard| cluster.replica(shard.id).is_some());
     count(cluster, shard.ok_or(Code::Unavailable)?, limits.into()).map_err(storage)
 }
 
 fn count(cluster: &Cluster, shard: &Shard, limits: RetentionLimits) -> Result<Report, StoreError> {
     let retention = cluster.view.placement().state().retention.clone();
-    let (retention, now_ms) = (retention.unwrap_or_default(), cluster.stamps.wall_ms());
+    let (retention, now_ms) = (retention.unwrap_or_default(), cluster.wall_ms());
     let keyspace = Keyspace::new(&*cluster.store, shard.region);
     let (mut from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
     let mut report = Report::default();

@@ -20,7 +20,7 @@ impl Health {
         let node = &running.node;
         let mut unready = Vec::from_iter(running.store_failure());
         unready.extend(node.unready());
-        let mut warnings = Vec::from_iter(node.cluster.clock_sync.warning());
+        let mut warnings = Vec::from_iter(node.cluster.clock_warning());
         warnings.extend(disk_reserve::warning(node));
         warnings.extend(running.backups.warning());
         Self {

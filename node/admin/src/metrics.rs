@@ -236,12 +236,13 @@ fn describe() {
 /// Sets the metrics of the cluster.
 fn observe(node: &Node) {
     let status = node.cluster.status();
+    let figures = node.cluster.figures();
     let journal_bytes = node.cluster.journal.approximate_bytes();
     gauge!(JOURNAL_BYTES).set(journal_bytes as f64);
     gauge!(STORE_BYTES).set((node.cluster.store.approximate_bytes() + journal_bytes) as f64);
-    gauge!(LEASES_ENDED).set(node.cluster.leases.not_served() as f64);
-    gauge!(TENTATIVE).set(node.cluster.store_and_forward.waiting() as f64);
-    for (what, count) in node.cluster.store_and_forward.counts() {
+    gauge!(LEASES_ENDED).set(figures.expired_leases as f64);
+    gauge!(TENTATIVE).set(figures.tentative as f64);
+    for (what, count) in figures.tentative_counts {
         counter!(TENTATIVE_DONE, "what" => what).absolute(count);
     }
     let (found, mended) = node.cluster.reads.damaged.counts();
@@ -260,16 +261,16 @@ fn observe(node: &Node) {
         }
         observe_feed(node, ShardId(shard.shard), label);
     }
-    if let Some(off) = node.cluster.clock_sync.system_off() {
+    if let Some(off) = node.cluster.clock_off_ms() {
         gauge!(CLOCK_OFF).set(off as f64 / 1_000.0);
     }
-    gauge!(ONLINE).set(node.cluster.presences.online() as f64);
+    gauge!(ONLINE).set(figures.online as f64);
     observe_gossip(node);
     observe_tunnels(node);
 }
 
 fn observe_voter(node: &Node, shard: ShardId, label: &str) {
-    let Some(voter) = node.cluster.local_replicas.get(shard) else {
+    let Some(voter) = node.cluster.replica(shard) else {
         return;
     };
     let label = || label.to_owned();
@@ -305,11 +306,11 @@ fn observe_snapshots(of: &SnapshotStats, label: impl Fn() -> String) {
 }
 
 fn observe_feed(node: &Node, shard: ShardId, label: String) {
-    if let Some(feed) = node.cluster.feeds.get(shard) {
+    if let Some(feed) = node.cluster.feed(shard) {
         counter!(PUSHES_LOST, "shard" => label.clone()).absolute(feed.status().borrow().lost);
     }
     // Without a follower the counters are 0: an alert cannot see a series begin.
-    let follower = node.cluster.followers.get(shard);
+    let follower = node.cluster.follower(shard);
     let status = follower
         .map(|follower| follower.status())
         .unwrap_or_default();

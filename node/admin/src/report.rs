@@ -127,23 +127,23 @@ impl Reporter {
         let (day, sampled) = &mut *self.figures.lock();
         let mut entries = 0;
         for shard in cluster.view.placement().shards() {
-            let Some(feed) = cluster.feeds.get(shard.id) else {
+            let Some(feed) = cluster.feed(shard.id) else {
                 continue;
             };
             let total = feed.traffic.lock().total();
             let before = sampled.entries.insert(shard.id, total).unwrap_or(0);
             // Every voter sees the entries, and only one of them may count them.
-            if leads(cluster, shard) {
+            if cluster.leads(shard.id) {
                 entries += total.saturating_sub(before);
             }
         }
         day.add(Step {
-            number: cluster.stamps.wall_ms() / STEP_MS,
+            number: cluster.wall_ms() / STEP_MS,
             counted_ms: sampled.at.elapsed().as_millis() as u64,
             entries,
             deliveries: deliveries.count().saturating_sub(sampled.deliveries),
             delivery_ms: deliveries.sum_ms.saturating_sub(sampled.delivery_ms),
-            online: cluster.presences.online() as u64,
+            online: cluster.figures().online as u64,
             free_bytes,
         });
         sampled.at = Instant::now();
@@ -190,7 +190,7 @@ impl Reporter {
         });
         let mut report = NodeReport {
             unready: Health::of(running).unready,
-            warnings: Vec::from_iter(cluster.clock_sync.warning()),
+            warnings: Vec::from_iter(cluster.clock_warning()),
             disk,
             round_trips: round_trips(cluster),
             day: steps.unwrap_or_default(),
@@ -209,7 +209,7 @@ impl Reporter {
         }
         let placement = cluster.view.placement();
         for shard in placement.shards().filter(|shard| votes(cluster, shard)) {
-            if let Some(feed) = cluster.feeds.get(shard.id) {
+            if let Some(feed) = cluster.feed(shard.id) {
                 let rate = feed.traffic.lock().per_minute(Instant::now());
                 report.entries_per_minute.insert(shard.id.0, rate);
             }
@@ -224,11 +224,7 @@ impl Reporter {
 }
 
 fn votes(cluster: &Cluster, shard: &Shard) -> bool {
-    shard.voters.contains(&cluster.peers.me())
-}
-
-fn leads(cluster: &Cluster, shard: &Shard) -> bool {
-    cluster.local_replicas.leader(shard.id) == Some(cluster.peers.me())
+    shard.voters.contains(&cluster.me())
 }
 
 fn failed(error: &StoreError) -> Fault {
@@ -242,7 +238,7 @@ fn invalid(error: &impl ToString) -> Fault {
 /// The shortest round trip to each other region, in milliseconds.
 fn round_trips(cluster: &Cluster) -> BTreeMap<String, f64> {
     let placement = cluster.view.placement();
-    let here = placement.region_of_node(cluster.peers.me());
+    let here = placement.region_of_node(cluster.me());
     let mut shortest = BTreeMap::new();
     for (id, record) in placement.nodes() {
         if here != Some(&record.region)
@@ -260,7 +256,7 @@ fn round_trips(cluster: &Cluster) -> BTreeMap<String, f64> {
 fn largest_groups(running: &Running) -> Result<Vec<LargeGroup>, StoreError> {
     let cluster = &running.node.cluster;
     let placement = cluster.view.placement();
-    let led = placement.shards().filter(|shard| leads(cluster, shard));
+    let led = placement.shards().filter(|shard| cluster.leads(shard.id));
     let led: Vec<Shard> = led.cloned().collect();
     let mut groups = Vec::new();
     // Entries differ in size, so the largest groups are among several times as many long ones.
@@ -277,7 +273,7 @@ fn largest_groups(running: &Running) -> Result<Vec<LargeGroup>, StoreError> {
 }
 
 fn rates_in(cluster: &Cluster, shard: ShardId) -> Result<BTreeMap<GroupId, f64>, Fault> {
-    let feed = cluster.feeds.get(shard).ok_or(Code::Unavailable)?;
+    let feed = cluster.feed(shard).ok_or(Code::Unavailable)?;
     let rates = feed.traffic.lock().groups_per_minute(Instant::now());
     Ok(rates)
 }
@@ -308,7 +304,7 @@ fn person_report(running: &Running, user: &str) -> Result<PersonReport, Fault> {
     let push = running.node.push.as_ref();
     let calls = push.map(|push| push.last_calls_for(user));
     Ok(PersonReport {
-        is_in_use: match running.node.cluster.presences.connected(&user) {
+        is_in_use: match running.node.cluster.connected(&user) {
             Connected::InUse => Some(true),
             Connected::Away => Some(false),
             Connected::Unknown | Connected::Elsewhere => None,

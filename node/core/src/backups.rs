@@ -15,7 +15,6 @@ use folkmoot_backup::names::Series;
 use folkmoot_backup::repository::Repository;
 use folkmoot_backup::shard_writer::{Diverged, ShardWriter};
 use folkmoot_backup::{cleanup, files};
-use folkmoot_cluster::replica::meta_shard::replica_of;
 use folkmoot_consensus::Sequencer;
 use folkmoot_ops::Folder;
 use folkmoot_ports::restored::{is_paused, setting};
@@ -129,7 +128,7 @@ impl Backups {
         questions::serve(cluster, PROGRESS, move |request: Option<Request>| {
             answer(Weak::clone(&weak), request)
         });
-        let me = cluster.peers.me();
+        let me = cluster.me();
         questions::serve(cluster, TRY_OUT, move |settings: Settings| {
             try_out(settings, me)
         });
@@ -137,7 +136,7 @@ impl Backups {
     }
 
     fn now_ms(&self) -> u64 {
-        self.node.cluster.stamps.wall_ms()
+        self.node.cluster.wall_ms()
     }
 
     /// The settings, if this node must write backups now.
@@ -193,11 +192,11 @@ impl Backups {
         let (mut writers, mut has_new) = (self.writers.lock(), false);
         let (mut former, mut ended) = (std::mem::take(&mut *writers), Vec::new());
         for shard in cluster.view.placement().all_shards() {
-            let Some(raft) = replica_of(&cluster.local_replicas, &cluster.meta, shard.id) else {
+            let Some(raft) = cluster.raft_of(shard.id) else {
                 continue;
             };
             let status = raft.status();
-            let (leads, term) = (status.leader == Some(cluster.peers.me()), status.term);
+            let (leads, term) = (status.leader == Some(cluster.me()), status.term);
             let mut kept = former.remove(&shard.id);
             ended.extend(kept.take_if(|_| !leads).map(|(_, writer)| writer));
             kept.take_if(|(its_term, writer)| {
@@ -316,7 +315,7 @@ impl Backups {
             if let Some(repository) = &round.repository {
                 let (cluster, now_ms) = (&self.node.cluster, self.now_ms());
                 // First, because this makes room.
-                if cluster.meta.leads() && cleaned_ms + DAY_MS <= now_ms {
+                if cluster.leads(ShardId::META) && cleaned_ms + DAY_MS <= now_ms {
                     cleaned_ms = now_ms;
                     result = cleanup::delete_old(repository, now_ms).await.map(drop);
                 }
@@ -390,10 +389,7 @@ impl Backups {
     /// The nodes whose files this node has. With a shared bucket, the founder has those of removed
     /// nodes. Otherwise their copies in the backup are the last ones, and nobody may drop them.
     fn owners_of_files(&self) -> Vec<NodeId> {
-        let (placement, me) = (
-            self.node.cluster.view.placement(),
-            self.node.cluster.peers.me(),
-        );
+        let (placement, me) = (self.node.cluster.view.placement(), self.node.cluster.me());
         let nodes = (FOUNDER.0..placement.state().next_node).map(NodeId);
         let media = self.node.media.as_ref();
         let adopts = me == FOUNDER && media.is_some_and(|(media, _)| media.objects().is_shared());

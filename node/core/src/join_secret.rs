@@ -168,12 +168,12 @@ async fn admit(
         return Err(StatusCode::FORBIDDEN);
     }
     let cluster = &node.cluster;
-    let now_ms = cluster.stamps.wall_ms();
+    let now_ms = cluster.wall_ms();
     if Duration::from_millis(now_ms.abs_diff(request.time_ms)) > LIFE {
         return Err(StatusCode::CONFLICT);
     }
     let token = secret.token(&request, ca);
-    let registered = token.register(&cluster.router, &cluster.meta, now_ms, "", LIFE);
+    let registered = cluster.admit(&token, "", LIFE);
     registered
         .await
         .map_err(|_| StatusCode::SERVICE_UNAVAILABLE)?;

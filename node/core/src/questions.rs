@@ -67,7 +67,7 @@ pub(crate) async fn ask_encoded(
         topic: topic.to_owned(),
         json: question,
     };
-    if node == cluster.peers.me() {
+    if node == cluster.me() {
         return cluster.questions.answer(question).await;
     }
     if !cluster.view.alive(node) {

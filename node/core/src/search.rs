@@ -129,18 +129,18 @@ impl ClusterNodes {
 
     /// Whether this node has all groups of the shard.
     fn has_copy(&self, shard: &Shard) -> bool {
-        if self.cluster.local_replicas.kept(shard.id).is_some() {
+        if self.cluster.kept_slots(shard.id).is_some() {
             return true;
         }
-        let (placement, me) = (self.cluster.view.placement(), self.cluster.peers.me());
-        let follower = self.cluster.followers.get(shard.id);
+        let (placement, me) = (self.cluster.view.placement(), self.cluster.me());
+        let follower = self.cluster.follower(shard.id);
         placement.node(me).is_some_and(|me| me.follows_all)
             && follower.is_some_and(|follower| follower.status().watermark > 0)
     }
 
     /// Keeps the areas of the indexer up to date, until it is dropped.
     async fn assign_shards(self: Arc<Self>, indexer: Option<Arc<Indexer>>) {
-        let (view, me) = (&self.cluster.view, self.cluster.peers.me());
+        let (view, me) = (&self.cluster.view, self.cluster.me());
         if indexer.is_none() {
             self.off.write().insert(me);
         }
@@ -175,7 +175,7 @@ impl ClusterNodes {
     }
 
     fn areas(&self) -> Vec<Area> {
-        let (placement, me) = (self.cluster.view.placement(), self.cluster.peers.me());
+        let (placement, me) = (self.cluster.view.placement(), self.cluster.me());
         let copies = placement.shards().filter(|shard| self.has_copy(shard));
         let indexed = copies.filter(|shard| self.indexing(shard).contains(&me));
         let area = |shard: &Shard| Area {
@@ -189,7 +189,7 @@ impl ClusterNodes {
 #[async_trait]
 impl Nodes for ClusterNodes {
     fn nearest_indexing(&self, shard: &Shard) -> Vec<NodeId> {
-        let (view, me) = (&self.cluster.view, self.cluster.peers.me());
+        let (view, me) = (&self.cluster.view, self.cluster.me());
         let placement = view.placement();
         let region = placement.region_of_node(me);
         let mut nodes = self.indexing(shard);
@@ -202,11 +202,11 @@ impl Nodes for ClusterNodes {
     }
 
     fn may_answer(&self, shard: &Shard) -> bool {
-        self.has_copy(shard) && self.cluster.leases.check(shard.id).is_ok()
+        self.has_copy(shard) && self.cluster.has_lease(shard.id)
     }
 
     fn has_moved(&self, shard: &Shard, group: &GroupId) -> Result<bool, Fault> {
-        let slots = self.cluster.local_replicas.kept(shard.id);
+        let slots = self.cluster.kept_slots(shard.id);
         Ok(self.cluster.reads.moved(shard, group, slots)?.is_some())
     }
 

@@ -32,7 +32,7 @@ pub(crate) async fn share(node: Arc<Node>, steering: Arc<Steering>) {
 /// A node that does not answer misses these medians. Its own clients measure them too.
 async fn tell(node: &Node, medians: NetworkMedians) {
     let cluster = &node.cluster;
-    let me = cluster.peers.me();
+    let me = cluster.me();
     let placement = cluster.view.placement();
     let others = placement.nodes().map(|(id, _)| id);
     let others: Vec<NodeId> = others

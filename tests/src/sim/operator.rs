@@ -8,7 +8,7 @@ use anyhow::{Context, bail};
 use folkmoot_consensus::Sequencer;
 use folkmoot_node_core::node::Node;
 use folkmoot_replication::placement::FOUNDER;
-use folkmoot_wire::proto::{DrainNode, JoinReply, MetaCommand, meta_command};
+use folkmoot_wire::proto::{DrainNode, JoinReply, meta_command};
 use folkmoot_wire::{Code, NodeId, ShardId, Slot};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -216,12 +216,12 @@ impl<'a> Operator<'a> {
 
     fn see(&mut self, world: &World) {
         for (machine, node) in world.nodes() {
-            let elsewhere = machine.id() != Some(FOUNDER) && node.cluster.meta.leads();
+            let elsewhere = machine.id() != Some(FOUNDER) && node.cluster.leads(ShardId::META);
             if elsewhere && self.meta.insert(machine.index) {
                 self.oracle.sometimes.saw(State::MetaElsewhere);
             }
             let placement = node.cluster.view.placement();
-            for voter in node.cluster.local_replicas.all() {
+            for voter in node.cluster.replicas() {
                 let shard = placement.shard(voter.id);
                 let home = shard.and_then(|shard| placement.region_name(shard.region));
                 let abroad = home.is_some_and(|home| home != REGIONS[machine.region]);
@@ -250,17 +250,10 @@ impl<'a> Operator<'a> {
 }
 
 async fn command(node: &Node, id: NodeId, draining: bool) -> bool {
-    let command = MetaCommand {
-        now_ms: node.cluster.stamps.wall_ms(),
-        op: Some(meta_command::Op::DrainNode(DrainNode {
-            node: id.0,
-            draining,
-        })),
-    };
-    let done = timeout(
-        PATIENCE,
-        node.cluster.router.meta(&node.cluster.meta, command),
-    )
-    .await;
+    let op = meta_command::Op::DrainNode(DrainNode {
+        node: id.0,
+        draining,
+    });
+    let done = timeout(PATIENCE, node.cluster.change_meta(op)).await;
     matches!(done, Ok(Ok(_)))
 }

@@ -275,7 +275,7 @@ fn must_hold(
     let shard = homes
         .get(group)
         .and_then(|home| placement.shard(home.shard));
-    let votes = shard.is_some_and(|shard| shard.voters.contains(&node.cluster.peers.me()));
+    let votes = shard.is_some_and(|shard| shard.voters.contains(&node.cluster.me()));
     follows_all || votes || {
         let pages = book.pages();
         let here = |person: &&Person| pages.edges.get(&person.id) == Some(&machine.ip);

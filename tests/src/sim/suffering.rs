@@ -102,7 +102,7 @@ impl<'a> Suffering<'a> {
     /// Counts the appends that replicas refused since the last call.
     fn stale_appends(&mut self) {
         for (machine, node) in self.world.nodes() {
-            let shards = node.cluster.local_replicas.all();
+            let shards = node.cluster.replicas();
             let all: u64 = shards.iter().map(|voter| voter.raft.stale_appends()).sum();
             let before = self.stale.insert(machine.index, all).unwrap_or(0);
             // A new process starts at 0.
@@ -126,7 +126,7 @@ impl<'a> Suffering<'a> {
     /// Counts the leases that ended since the last call.
     fn leases(&mut self) {
         for (machine, node) in self.world.nodes() {
-            let ended = node.cluster.leases.not_served();
+            let ended = node.cluster.figures().expired_leases;
             let before = self.leases.insert(machine.index, ended).unwrap_or(0);
             for _ in before..ended {
                 self.oracle.sometimes.saw(State::LeaseEnded);

@@ -89,10 +89,7 @@ impl World {
         let region = REGIONS[self.machines[index].region];
         let token = JoinToken::generate(SIM_CA, &random);
         let (cluster, life) = (&founder.cluster, limits::JOIN_TOKEN_TTL);
-        let now_ms = cluster.stamps.wall_ms();
-        token
-            .register(&cluster.router, &cluster.meta, now_ms, region, life)
-            .await?;
+        cluster.admit(&token, region, life).await?;
         Ok(token)
     }
 

@@ -106,7 +106,7 @@ pub(super) async fn set(
 async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<(), Fault> {
     let placement = cluster.view.placement();
     let mut nodes: Vec<_> = placement.nodes().map(|(id, _)| id).collect();
-    nodes.retain(|id| cluster.view.alive(*id) || *id == cluster.peers.me());
+    nodes.retain(|id| cluster.view.alive(*id) || *id == cluster.me());
     let mut trials = Vec::new();
     for node in &nodes {
         let trial =
@@ -158,7 +158,7 @@ pub(super) async fn now(
 }
 
 async fn progress(cluster: &Cluster, request: Option<Request>) -> Value {
-    let now_ms = cluster.stamps.wall_ms();
+    let now_ms = cluster.wall_ms();
     let answers = questions::ask_all::<Progress>(cluster, PROGRESS, &request).await;
     let (mut is_busy, mut saved) = (false, BTreeMap::new());
     let (mut errors, mut silent_nodes) = (Vec::new(), Vec::new());
@@ -202,7 +202,7 @@ pub(super) async fn periods(State(admin): State<Arc<Admin>>) -> Result<Json<Valu
 pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Report>, Refusal> {
     let cluster = &admin.running.node.cluster;
     let repository = current(cluster)?.open().await.map_err(refused)?;
-    let report = check::check(&repository, cluster.stamps.wall_ms()).await;
+    let report = check::check(&repository, cluster.wall_ms()).await;
     let report = report.and_then(Report::passed).map_err(refused)?;
     note_check(cluster).await?;
     Ok(Json(report))
@@ -214,7 +214,7 @@ pub(super) async fn checked(State(admin): State<Arc<Admin>>) -> Result<Json<Valu
 }
 
 async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
-    settings::set(cluster, CHECKED, cluster.stamps.wall_ms().to_string()).await
+    settings::set(cluster, CHECKED, cluster.wall_ms().to_string()).await
 }
 
 pub(super) async fn go_live(State(admin): State<Arc<Admin>>) -> Result<Json<Value>, Refusal> {

@@ -121,7 +121,7 @@ pub(super) async fn identify(
 pub(super) fn key(running: &Running, secret: &str) -> Result<ApiKey, Fault> {
     let cluster = &running.node.cluster;
     let placement = cluster.view.placement();
-    api_keys::valid(placement.state(), secret, cluster.stamps.wall_ms()).cloned()
+    api_keys::valid(placement.state(), secret, cluster.wall_ms()).cloned()
 }
 
 pub(super) async fn of_key(running: &Running, key: &ApiKey) -> Result<Caller, Fault> {
@@ -149,7 +149,7 @@ pub(super) async fn of_key(running: &Running, key: &ApiKey) -> Result<Caller, Fa
 
 pub(super) async fn of_ticket(running: &Running, ticket: &Ticket) -> Result<Caller, Fault> {
     let expires_ms = ticket.expires_ms();
-    if expires_ms <= running.node.cluster.stamps.wall_ms() {
+    if expires_ms <= running.node.cluster.wall_ms() {
         let detail = "the sign-in to the console has ended: sign in again";
         return Err(Fault::new(Code::TokenExpired, detail));
     }

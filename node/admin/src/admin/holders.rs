@@ -12,7 +12,6 @@ use serde_json::{Value, json};
 
 use super::nodes::name;
 use super::state::{Admin, Refusal};
-use folkmoot_cluster::peers::rpc_client::Class;
 
 pub(super) async fn show(
     State(admin): State<Arc<Admin>>,
@@ -59,10 +58,7 @@ async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatu
     if !node.cluster.view.alive(id) {
         return None;
     }
-    let status = match id == node.cluster.peers.me() {
-        true => node.cluster.status(),
-        false => node.cluster.peers.status_of(id, Class::Bulk).await.ok()?,
-    };
+    let status = node.cluster.status_of(id).await.ok()?;
     let mut shards = status.shards.into_iter();
     shards.find(|one| one.shard == shard.0)
 }

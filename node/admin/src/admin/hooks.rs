@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::{Extension, Json};
-use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_node_core::audit::{Notes, without_secrets};
 use folkmoot_node_core::node::Node;
 use folkmoot_wire::proto::{ChangeHook, ConsumerStatus, Hook, meta_command::Op};
@@ -73,7 +72,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let placement = node.cluster.view.placement();
     let nodes = placement.nodes().map(|(id, _)| id);
     let statuses = join_all(nodes.map(|id| status_on(node, id))).await;
-    let now = node.cluster.stamps.wall_ms();
+    let now = node.cluster.wall_ms();
     let hooks = placement.state().hooks.iter();
     let hooks = hooks.flat_map(|hooks| &hooks.hooks);
     let hooks: Vec<Value> = hooks
@@ -88,10 +87,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
 
 /// The consumers on one node; none if it does not answer.
 async fn status_on(node: &Node, id: NodeId) -> Vec<ConsumerStatus> {
-    if id == node.cluster.peers.me() {
-        return node.cluster.status().consumers;
-    }
-    let status = node.cluster.peers.status_of(id, Class::Bulk).await;
+    let status = node.cluster.status_of(id).await;
     status.map(|status| status.consumers).unwrap_or_default()
 }
 

@@ -24,7 +24,7 @@ const SECONDS_MAX: u64 = 3_650 * 24 * 3600;
 
 pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let cluster = &admin.running.node.cluster;
-    let (placement, now_ms) = (cluster.view.placement(), cluster.stamps.wall_ms());
+    let (placement, now_ms) = (cluster.view.placement(), cluster.wall_ms());
     let state = placement.state();
     let keys = state.api_keys.iter().map(|key| view(state, key, now_ms));
     Json(json!({ "keys": keys.collect::<Vec<_>>() }))
@@ -117,7 +117,7 @@ pub(super) async fn create(
     }
     let (running, secret) = (&admin.running, api_keys::generate(&SystemRandom));
     let cluster = &running.node.cluster;
-    let now_ms = cluster.stamps.wall_ms();
+    let now_ms = cluster.wall_ms();
     let is_limited = new.role.is_some() || new.seconds.is_some() || !group_ids.is_empty();
     let key = ApiKey {
         hash: match is_limited {

@@ -55,7 +55,7 @@ pub(super) async fn ask(
             hash,
             device: device.take(DEVICE_MAX).collect(),
             address,
-            asked_ms: cluster.stamps.wall_ms(),
+            asked_ms: cluster.wall_ms(),
         })?;
     }
     let code = shown(&code_of(&hash));
@@ -76,7 +76,7 @@ async fn find(admin: &Admin, caller: &Caller, typed: &str) -> Result<(Laptop, Ap
         let detail = "no laptop waits with this code: check it, or run `folkmoot login` again";
         return Err(Fault::new(Code::NotFound, detail));
     };
-    let now_ms = cluster.stamps.wall_ms();
+    let now_ms = cluster.wall_ms();
     // A role from claims lasts as long as the sign-in. A stored one is looked up at each request.
     let (role, expires_ms) = match caller.has_claimed_role {
         true => (caller.role.name(), caller.expires_ms),

@@ -8,7 +8,7 @@ use axum::extract::{Path, State};
 use folkmoot_gossip::MemberState;
 use folkmoot_node_core::edge_directory::Published;
 use folkmoot_wire::duration::rounded;
-use folkmoot_wire::proto::{DrainNode, MetaCommand, NodeRecord, RemoveNode, meta_command::Op};
+use folkmoot_wire::proto::{DrainNode, NodeRecord, RemoveNode, meta_command::Op};
 use folkmoot_wire::{Code, Fault, NodeId};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -57,7 +57,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let node = &admin.running.node;
     let members = node.cluster.view.members();
     let placement = node.cluster.view.placement();
-    let now_ms = node.cluster.stamps.wall_ms();
+    let now_ms = node.cluster.wall_ms();
     let nodes: Vec<Value> = placement
         .nodes()
         .map(|(id, record)| {
@@ -157,14 +157,5 @@ fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
 }
 
 pub(super) async fn run(admin: &Admin, op: Op) -> Result<(), Fault> {
-    let node = &admin.running.node;
-    let command = MetaCommand {
-        now_ms: node.cluster.stamps.wall_ms(),
-        op: Some(op),
-    };
-    node.cluster
-        .router
-        .meta(&node.cluster.meta, command)
-        .await
-        .map(|_| ())
+    admin.running.node.cluster.change_meta(op).await.map(drop)
 }

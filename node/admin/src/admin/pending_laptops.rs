@@ -97,7 +97,7 @@ impl PendingLaptops {
 
     /// Finds a laptop here or at another node.
     pub(super) async fn find(&self, cluster: &Cluster, code: &str) -> Option<Laptop> {
-        let now_ms = cluster.stamps.wall_ms();
+        let now_ms = cluster.wall_ms();
         if let Some(laptop) = self.get(code, now_ms) {
             return Some(laptop);
         }

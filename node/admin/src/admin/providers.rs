@@ -193,6 +193,6 @@ pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticke
         user: Some(user.to_string()),
         claimed,
         session: Some(signed.await?.session.id),
-        issued_ms: running.node.cluster.stamps.wall_ms(),
+        issued_ms: running.node.cluster.wall_ms(),
     })
 }

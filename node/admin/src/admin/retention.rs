@@ -191,7 +191,7 @@ async fn fence_shard(cluster: &Cluster, shard: &Shard, meta_version: u64) -> Opt
         group: Bytes::new(),
         op: Some(command::Op::FenceCuts(FenceCuts { meta_version })),
     };
-    let outcomes = cluster.router.propose(shard, vec![fence]).await;
+    let outcomes = cluster.propose(shard, vec![fence]).await;
     let result = outcomes.ok().and_then(|mut all| all.pop()?.result);
     (!matches!(result, Some(outcome::Result::Done(_)))).then(|| shard.id.0.to_string())
 }

@@ -92,7 +92,7 @@ async fn prove(
         user: Some(user.to_string()),
         claimed: None,
         session: None,
-        issued_ms: running.node.cluster.stamps.wall_ms(),
+        issued_ms: running.node.cluster.wall_ms(),
     };
     if let Some(password) = &proof.password {
         let checked = check_password(running, headers, address, &proof.name, password).await;
@@ -191,7 +191,7 @@ pub async fn development_link(admin: &Admin) -> Result<String, Fault> {
         user: None,
         claimed: None,
         session: None,
-        issued_ms: running.node.cluster.stamps.wall_ms(),
+        issued_ms: running.node.cluster.wall_ms(),
     };
     let origin = match running.at.local_http {
         Some(at) => format!("http://{at}"),

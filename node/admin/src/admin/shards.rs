@@ -19,13 +19,11 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<Value> {
         .shards()
         .map(|shard| {
             let here = status.shards.iter().find(|s| s.shard == shard.id.0);
-            let replica = node.cluster.local_replicas.get(shard.id);
+            let replica = node.cluster.replica(shard.id);
             let behind = replica.as_ref().and_then(|replica| replica.behind().into_values().max());
             let membership = replica.map(|replica| replica.raft.membership());
             let upstream = node
-                .cluster
-                .followers
-                .get(shard.id)
+                .cluster.follower(shard.id)
                 .and_then(|follower| follower.status().upstream);
             json!({
                 "shard": shard.id.0,

@@ -78,11 +78,11 @@ pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<Value> {
         "shards_voted": voted,
         "shards_led": led,
         "sessions": { "quic": status.sessions_quic, "websocket": status.sessions_ws },
-        "clock_off_ms": running.node.cluster.clock_sync.system_off(),
-        "leader_changes": running.node.cluster.local_replicas.all().iter().map(|voter| voter.leadership.changes()).sum::<u64>(),
-        "tentative": running.node.cluster.store_and_forward.waiting(),
+        "clock_off_ms": running.node.cluster.clock_off_ms(),
+        "leader_changes": running.node.cluster.replicas().iter().map(|voter| voter.leadership.changes()).sum::<u64>(),
+        "tentative": running.node.cluster.figures().tentative,
         "reached_through": reached_through(&running.node.cluster.peers.tunnels().reached()),
-        "waits_to_vote": running.node.cluster.vote_eligibility.troubles(),
+        "waits_to_vote": running.node.cluster.waits_to_vote(),
         "meta_version": placement.state().version,
         "meta_voters": placement
             .shard(ShardId::META)
@@ -124,10 +124,7 @@ pub(super) async fn join_token(
     let cluster = &running.node.cluster;
     let known = cluster.view.region_in_other_case(&request.region);
     let region = known.unwrap_or(request.region);
-    let now_ms = cluster.stamps.wall_ms();
-    token
-        .register(&cluster.router, &cluster.meta, now_ms, &region, life)
-        .await?;
+    cluster.admit(&token, &region, life).await?;
     let addr = &running.at.advertise;
     let region = match region.as_str() {
         "" => "REGION",

@@ -88,7 +88,7 @@ async fn note_call(
     let status = response.status();
     let has_failed = matches!(status.as_u16(), 403 | 429 | 500..);
     let error = has_failed.then(|| format!("a request was answered with {status}"));
-    let now_ms = node.cluster.stamps.wall_ms();
+    let now_ms = node.cluster.wall_ms();
     calls.note(application.name, now_ms, error.as_deref());
     response
 }
@@ -117,7 +117,7 @@ fn application(
         return Err(Failure::new(Code::TokenMissing, message));
     }
     let placement = node.cluster.view.placement();
-    let now_ms = node.cluster.stamps.wall_ms();
+    let now_ms = node.cluster.wall_ms();
     let key = api_keys::valid(placement.state(), secret.trim(), now_ms);
     let key = key.map_err(|fault| Failure::new(fault.code, fault.detail))?;
     if key.scopes.is_empty() {

@@ -91,7 +91,7 @@ pub(super) fn routes(node: Arc<Node>) -> Router {
     });
     let service = Arc::clone(&sessions) as Arc<dyn HttpSessions>;
     // A node creates its routes once.
-    let _ = node.cluster.http_sessions.set(Arc::downgrade(&service));
+    node.cluster.serve_http_sessions(Arc::downgrade(&service));
     let shared: Shared = (node, sessions);
     Router::new()
         .route(HTTP_PATH, post(open))

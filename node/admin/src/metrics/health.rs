@@ -51,22 +51,7 @@ pub(super) fn observe(running: &Running) {
         (
             "folkmoot_retention_overdue_seconds",
             "how long the shards that this node leads have kept something that expired and has no hold",
-            Some(
-                running
-                    .node
-                    .cluster
-                    .cuts
-                    .overdue_since_ms()
-                    .map_or(0, |since_ms| {
-                        running
-                            .node
-                            .cluster
-                            .stamps
-                            .wall_ms()
-                            .saturating_sub(since_ms)
-                            / 1_000
-                    }),
-            ),
+            Some(overdue_seconds(running)),
         ),
         (
             "folkmoot_unreachable_nodes",
@@ -158,4 +143,10 @@ fn open_files() -> Option<u64> {
         0 => Some(std::fs::read_dir(FOLDER).ok()?.count() as u64),
         count => Some(count),
     }
+}
+
+fn overdue_seconds(running: &Running) -> u64 {
+    let cluster = &running.node.cluster;
+    let since_ms = cluster.figures().overdue_since_ms;
+    since_ms.map_or(0, |ms| cluster.wall_ms().saturating_sub(ms) / 1_000)
 }

@@ -42,7 +42,7 @@ impl Settings {
     /// The same settings with a series that begins now, so that all shards save their states again.
     pub fn with_new_series(self, cluster: &Cluster) -> Self {
         let series = Some(Series {
-            began_ms: cluster.stamps.wall_ms(),
+            began_ms: cluster.wall_ms(),
             first_new_shard: cluster.view.placement().state().next_shard,
         });
         Self { series, ..self }

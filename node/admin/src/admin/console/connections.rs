@@ -19,7 +19,7 @@ use crate::report::answers::{Calls, Wanted};
 pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Value> {
     let lookup = Lookup::new(&admin);
     let survey = Survey::take(&lookup, Wanted::default()).await;
-    let (state, now_ms) = (survey.placement.state(), lookup.cluster.stamps.wall_ms());
+    let (state, now_ms) = (survey.placement.state(), lookup.cluster.wall_ms());
     let hooks = state.hooks.iter().flat_map(|hooks| &hooks.hooks);
     let hooks = hooks.map(|hook| hook_json(&survey, hook, now_ms));
     let bots = state.bots.iter().filter_map(|bot| bot_json(&survey, bot));
@@ -96,7 +96,7 @@ pub(in crate::admin) async fn test_bot(
     let placement = cluster.view.placement();
     let bot = bot_named(placement.state(), &name);
     let bot = bot.ok_or_else(|| Fault::new(Code::NotFound, format!("there is no bot {name}")))?;
-    let called = admin.running.commands.test(bot, cluster.stamps.wall_ms());
+    let called = admin.running.commands.test(bot, cluster.wall_ms());
     Ok(tested(called.await.err().as_deref()))
 }
 

@@ -96,7 +96,7 @@ fn node_json(here: &Node, survey: &Survey, id: NodeId, record: &NodeRecord) -> (
             (false, None) => "unreachable",
         },
         "draining": record.draining,
-        "is_this_node": id == here.cluster.peers.me(),
+        "is_this_node": id == here.cluster.me(),
         "is_founder": id == FOUNDER,
         "troubles": troubles,
         "version": status.map(|status| &status.version),

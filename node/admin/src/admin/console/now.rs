@@ -30,12 +30,12 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Valu
         ..Wanted::default()
     };
     let survey = Survey::take(&lookup, wanted).await;
-    let me = lookup.cluster.peers.me();
+    let me = lookup.cluster.me();
     lookup.answer(json!({
         "node": { "node": me.0, "name": survey.name(me), "region": admin.running.identity.region },
         "problems": problems::of_cluster(&survey),
         "lacks": lacks(&admin, &survey),
-        "figures": figures(&survey, lookup.cluster.stamps.wall_ms()),
+        "figures": figures(&survey, lookup.cluster.wall_ms()),
     }))
 }
 

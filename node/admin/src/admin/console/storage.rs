@@ -28,7 +28,7 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Valu
         ..Wanted::default()
     };
     let survey = Survey::take(&lookup, wanted).await;
-    let now_ms = lookup.cluster.stamps.wall_ms();
+    let now_ms = lookup.cluster.wall_ms();
     let mut nodes = Vec::new();
     let mut largest: Vec<&LargeGroup> = Vec::new();
     for (node, report) in &survey.reports {

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use folkmoot_cluster::Cluster;
-use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_node_core::questions::{self, WAIT};
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::outage::Outage;
@@ -103,12 +102,8 @@ impl Survey {
 }
 
 async fn status_of(cluster: &Cluster, node: NodeId) -> Option<NodeStatus> {
-    if node == cluster.peers.me() {
-        return Some(cluster.status());
-    }
-    if !cluster.view.alive(node) {
+    if node != cluster.me() && !cluster.view.alive(node) {
         return None;
     }
-    let status = cluster.peers.status_of(node, Class::Bulk);
-    timeout(WAIT, status).await.ok()?.ok()
+    timeout(WAIT, cluster.status_of(node)).await.ok()?.ok()
 }

@@ -10,9 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::peers::rpc_client::Class;
-use folkmoot_wire::proto::{
-    AcmeChallenge, FetchMeta, MetaCommand, meta_command, node_reply, node_request,
-};
+use folkmoot_wire::proto::{AcmeChallenge, FetchMeta, meta_command, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, NodeId, limits, version};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use rcgen::{CertificateParams, CustomExtension, KeyPair};
@@ -86,7 +84,7 @@ pub(super) async fn publish(cluster: &Cluster, name: &str, digest: Bytes) -> Res
     let placement = cluster.view.placement();
     let living = placement.nodes().map(|(node, _)| node);
     let waits: Vec<_> = living
-        .filter(|node| *node == cluster.peers.me() || cluster.view.alive(*node))
+        .filter(|node| *node == cluster.me() || cluster.view.alive(*node))
         .map(|node| wait_for_version(cluster, node, version))
         .collect();
     let waits = stream::iter(waits).buffer_unordered(ASKED_AT_ONCE);
@@ -103,21 +101,18 @@ pub(super) async fn withdraw(cluster: &Cluster, name: &str) {
 /// Returns the version of the meta state that has the change.
 async fn set(cluster: &Cluster, name: &str, digest: Bytes) -> Result<u64, Fault> {
     cluster.check_meta_voters(version::APPLY_PROVIDERS).await?;
-    let now_ms = cluster.stamps.wall_ms();
-    let command = MetaCommand {
-        now_ms,
-        op: Some(meta_command::Op::SetChallenge(AcmeChallenge {
-            name: name.to_owned(),
-            digest,
-            node: cluster.peers.me().0,
-            expires_ms: now_ms + CHALLENGE_LIFE_MS,
-        })),
-    };
-    Ok(cluster.router.meta(&cluster.meta, command).await?.version)
+    let now_ms = cluster.wall_ms();
+    let op = meta_command::Op::SetChallenge(AcmeChallenge {
+        name: name.to_owned(),
+        digest,
+        node: cluster.me().0,
+        expires_ms: now_ms + CHALLENGE_LIFE_MS,
+    });
+    Ok(cluster.change_meta(op).await?.version)
 }
 
 async fn wait_for_version(cluster: &Cluster, node: NodeId, version: u64) -> Result<(), Fault> {
-    let has_it = if node == cluster.peers.me() {
+    let has_it = if node == cluster.me() {
         let arrival = cluster.view.wait_for_version(version);
         timeout(SPREAD_WAIT, arrival).await.is_ok()
     } else {

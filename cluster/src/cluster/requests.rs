@@ -1,0 +1,80 @@
+//! What operators ask of the other nodes.
+
+use std::time::Duration;
+
+use folkmoot_replication::placement::Shard;
+use folkmoot_wire::proto::{Command, MetaOutcome, NodeStatus, Outcome, meta_command};
+use folkmoot_wire::{Fault, NodeId};
+
+use super::Cluster;
+use crate::join::JoinToken;
+use crate::peers::rpc_client::Class;
+
+impl Cluster {
+    /// The status of a node, which may be this one.
+    ///
+    /// # Errors
+    /// `unavailable` or `deadline` when the node does not answer.
+    pub async fn status_of(&self, node: NodeId) -> Result<NodeStatus, Fault> {
+        match node == self.me() {
+            true => Ok(self.status()),
+            false => self.peers.status_of(node, Class::Bulk).await,
+        }
+    }
+
+    /// Proposes commands to a shard as a whole. Returns their outcomes, in order.
+    ///
+    /// # Errors
+    /// `unavailable` when no leader answers, or the error with which the leader refused.
+    pub async fn propose(
+        &self,
+        shard: &Shard,
+        commands: Vec<Command>,
+    ) -> Result<Vec<Outcome>, Fault> {
+        self.shared.router.propose(shard, commands).await
+    }
+
+    /// Proposes a change to the meta shard.
+    ///
+    /// # Errors
+    /// As [`Cluster::propose`].
+    pub async fn change_meta(&self, op: meta_command::Op) -> Result<MetaOutcome, Fault> {
+        self.shared.change_meta(op).await
+    }
+
+    /// Lets one node join with a token within the time `life`. An empty `region` allows all.
+    ///
+    /// # Errors
+    /// As [`Cluster::propose`].
+    pub async fn admit(
+        &self,
+        token: &JoinToken,
+        region: &str,
+        life: Duration,
+    ) -> Result<(), Fault> {
+        let op = token.registration(region, self.wall_ms() + life.as_millis() as u64);
+        self.change_meta(op).await.map(drop)
+    }
+
+    /// Checks that all live nodes support an apply version.
+    ///
+    /// # Errors
+    /// `unavailable` when a node does not, or does not answer.
+    pub async fn check_versions(&self, version: u32) -> Result<(), Fault> {
+        self.shared
+            .versions()
+            .check_living(&self.view, version)
+            .await
+    }
+
+    /// Checks that all voters of the meta shard would keep a command of an apply version.
+    ///
+    /// # Errors
+    /// `unavailable` when a voter may still have an older version.
+    pub async fn check_meta_voters(&self, version: u32) -> Result<(), Fault> {
+        self.shared
+            .versions()
+            .check_meta_voters(&self.view, &self.shared.meta, version)
+            .await
+    }
+}
