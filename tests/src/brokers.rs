@@ -8,16 +8,17 @@ use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail, ensure};
 use async_nats::jetstream;
 use folkmoot_demo::ports;
+use folkmoot_demo::supervisor::Process;
 use futures_util::StreamExt;
 use rskafka::client::ClientBuilder;
 use rskafka::client::partition::UnknownTopicHandling;
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use serde_json::Value;
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
@@ -96,16 +97,9 @@ pub struct Broker {
     /// The gate in front of it.
     pub gate: Gate,
     kind: Kind,
-    process: Child,
+    process: Process,
     /// The address behind the gate.
     behind: SocketAddr,
-}
-
-impl Drop for Broker {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
-    }
 }
 
 fn in_repository(path: &str) -> PathBuf {
@@ -167,7 +161,7 @@ impl Broker {
         let broker = Self {
             gate: Gate::with(listener, behind)?,
             kind,
-            process,
+            process: process.into(),
             behind,
         };
         let end = Instant::now() + STARTS;
@@ -232,11 +226,8 @@ impl Broker {
     /// # Errors
     /// When it has ended.
     pub fn pause(&self, paused: bool) -> anyhow::Result<()> {
-        let pid = i32::try_from(self.process.id())
-            .ok()
-            .and_then(Pid::from_raw);
         let signal = if paused { Signal::STOP } else { Signal::CONT };
-        Ok(kill_process(pid.context("a process has an id")?, signal)?)
+        self.process.signal(signal)
     }
 
     /// All stored events, in order for each group.

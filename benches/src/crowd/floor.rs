@@ -97,7 +97,7 @@ impl Host for Floor {
             format!("--folder={}", setup.folder.display()),
         ];
         let own = std::env::current_exe().context("the path of this program")?;
-        let server = Server::start("floor", &own, &args, &setup.folder, setup.core)?;
+        let server = process::start("floor", &own, &args, &setup.folder, setup.core)?;
         Ok(Box::new(Running {
             floor: *self,
             server,

@@ -11,7 +11,7 @@ use super::records::{Aside, Form};
 use super::tls::Certificate;
 use super::{Host, Product, Room, Setup, carrier, over};
 use crate::peer::prepare_nats;
-use crate::process::Server;
+use crate::process;
 
 const CONNECT: &str = "CONNECT {\"verbose\":false,\"pedantic\":false,\"lang\":\"rust\",\"version\":\"0\",\"protocol\":1}\r\n";
 
@@ -67,7 +67,7 @@ impl Host for Nats {
         }
         std::fs::write(&config, text)?;
         let args = ["--config".to_owned(), config.display().to_string()];
-        let server = Server::start("nats", program, &args, &setup.folder, setup.core)?;
+        let server = process::start("nats", program, &args, &setup.folder, setup.core)?;
         let trust = self.tls.then(|| Certificate::trust(&setup.folder));
         Plain::room(server, addr, trust.transpose()?, setup, &LANGUAGE).await
     }

@@ -11,7 +11,7 @@ use super::records::Form;
 use super::tls::Certificate;
 use super::{Host, Product, Room, Setup, carrier, over};
 use crate::peer::redis_version;
-use crate::process::Server;
+use crate::process;
 
 const SUBSCRIBE: &[u8] = b"*2\r\n$9\r\nSUBSCRIBE\r\n$4\r\nroom\r\n";
 /// The answer to a subscription.
@@ -86,7 +86,7 @@ impl Host for Redis {
             .into_iter()
             .flat_map(|(flag, value)| [flag.to_owned(), value])
             .collect();
-        let server = Server::start("redis", &self.program, &args, &setup.folder, setup.core)?;
+        let server = process::start("redis", &self.program, &args, &setup.folder, setup.core)?;
         let trust = self.tls.then(|| Certificate::trust(&setup.folder));
         Plain::room(server, addr, trust.transpose()?, setup, &LANGUAGE).await
     }

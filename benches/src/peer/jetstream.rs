@@ -136,7 +136,7 @@ fn config_file(at: usize, setup: &Setup) -> PathBuf {
 fn server(program: &Path, at: usize, setup: &Setup) -> anyhow::Result<Server> {
     let config = config_file(at, setup).display().to_string();
     let args = ["--config".to_owned(), config];
-    Server::start(&server_name(at), program, &args, &setup.folder, setup.core)
+    process::start(&server_name(at), program, &args, &setup.folder, setup.core)
 }
 
 fn server_name(at: usize) -> String {

@@ -78,7 +78,7 @@ impl Redis {
             .into_iter()
             .flat_map(|(flag, value)| [flag.to_owned(), value])
             .collect();
-        let server = Server::start("redis", &self.program, &args, &setup.folder, setup.core)?;
+        let server = process::start("redis", &self.program, &args, &setup.folder, setup.core)?;
         let mut servers = [server];
         process::until(&mut servers, || async move {
             let mut line = Line::connect(addr).await?;

@@ -1,30 +1,33 @@
 //! Starts, watches and stops the nodes of the demo. Each node is a process of this program
 //! with its own data folder and ports.
+//!
+//! Tests and benchmarks start their nodes in the same way, with [`Launch`] and [`Process`].
 
-mod child;
+mod launch;
+mod process;
 mod ready;
 
 use std::net::SocketAddr;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, bail};
-use serde_json::json;
-use tokio::time::{Instant, sleep};
+use anyhow::{Context, ensure};
+use tokio::task::JoinSet;
+use tokio::time::sleep;
 
 use super::cluster::{Cluster, Member, Place};
 use super::ports;
 use super::regions;
 use super::wan::{Carried, Proxy, Wan};
-use child::Child;
-pub(super) use child::become_node;
 use folkmoot_ops::AdminClient;
+pub use launch::Launch;
+pub use process::{Process, clean_command, end_with_parent, open_log, until};
 
 /// Time between two checks of the processes.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
-/// The supervisor kills a node that takes longer than this to stop.
-const GRACE: Duration = Duration::from_secs(20);
 /// The supervisor gives up on a node after this many starts.
 const STARTS_MAX: u32 = 20;
 
@@ -55,7 +58,10 @@ struct Site {
 
 /// The running nodes. Dropping this kills them.
 pub struct Supervisor {
-    children: Vec<Child>,
+    program: PathBuf,
+    processes: Vec<Process>,
+    /// For each process: how it starts, and how often it has started.
+    launches: Vec<(Launch, u32)>,
     /// Kept here because they stop when they are dropped.
     proxies: Vec<Proxy>,
 }
@@ -64,113 +70,86 @@ impl Supervisor {
     /// Starts all nodes and waits until each node knows all others.
     ///
     /// # Errors
-    /// When a node does not start. The error has the last lines of all logs.
+    /// When a node does not start. The error has the last lines of its log.
     pub async fn start(plan: &Plan, wan: &Arc<Wan>) -> anyhow::Result<(Self, Cluster)> {
         let sites = sites(plan, wan).await?;
         let mut supervisor = Self {
-            children: Vec::new(),
+            program: plan.program.clone(),
+            processes: Vec::new(),
+            launches: Vec::new(),
             proxies: Vec::new(),
         };
-        let members = match supervisor.start_all(plan, sites).await {
-            Ok(members) => members,
-            Err(error) => {
-                let logs = supervisor.log_tails();
-                return Err(error.context(format!("the nodes did not start\n{logs}")));
-            }
-        };
+        let members = supervisor.start_all(plan, sites).await;
+        let members = members.context("the nodes did not start")?;
         let cluster = Cluster::of(plan.regions, members).await?;
         Ok((supervisor, cluster))
     }
 
     async fn start_all(&mut self, plan: &Plan, sites: Vec<Site>) -> anyhow::Result<Vec<Member>> {
-        let flags: Vec<Vec<String>> = sites.iter().map(|site| flags(plan, site)).collect();
-        let mut places = Vec::with_capacity(sites.len());
+        ensure!(!sites.is_empty(), "the demo needs at least one node");
+        let mut members = Vec::with_capacity(sites.len());
         for site in sites {
-            places.push(site.place);
+            let launch = launch(plan, &site);
             self.proxies.extend([site.quic, site.gossip]);
-        }
-        let Some((first, _)) = places.split_first() else {
-            bail!("the demo needs at least one node");
-        };
-        child::run(&plan.program, "init", &flags[0]).await?;
-        for (at, place) in places.iter().enumerate() {
-            let mut extra = Vec::new();
-            if at > 0 {
-                let answer = first
-                    .api
-                    .post("/v1/tokens", &json!({ "region": "" }))
-                    .await?;
-                let token = answer["token"]
-                    .as_str()
-                    .context("the first node returned no join token")?;
-                extra.push(format!("--join={}", first.listen));
-                extra.push(format!("--token={token}"));
+            let mut once = Vec::new();
+            match self.launches.first() {
+                None => launch.init(command(&plan.program))?,
+                Some((founder, _)) => once = founder.invitation().await?,
             }
-            let log = plan.folder.join(format!("{}.log", place.name));
-            let all = (&flags[at][..], &extra[..]);
-            let child = Child::start(&plan.program, &place.name, all, log)?;
-            self.children.push(child);
-            ready::wait_for_node(place, &mut self.children).await?;
+            self.processes
+                .push(launch.start(command(&plan.program), &once)?);
+            let reasons = || async { Ok(launch.ready().await.err()) };
+            let ready = until(&mut self.processes, reasons).await;
+            ready.with_context(|| format!("waiting for {}", site.place.name))?;
+            self.launches.push((launch, 1));
+            members.push(Member::of(site.place).await?);
         }
-        let mut members = Vec::with_capacity(places.len());
-        for place in places {
-            members.push(Member::of(place).await?);
-        }
-        ready::wait_for_cluster(plan, &members, &mut self.children).await?;
+        ready::wait_for_cluster(plan, &members, &mut self.processes).await?;
         Ok(members)
     }
 
-    /// Starts killed nodes again. Returns the reason when a node stops by itself.
+    /// Starts killed nodes again. Returns the reason when a node stops by itself, which it does
+    /// only after a fatal error.
     pub async fn watch(&mut self) -> anyhow::Error {
         loop {
             sleep(CHECK_INTERVAL).await;
-            for child in &mut self.children {
-                match child.keep_alive(STARTS_MAX) {
-                    Ok(None) => {}
-                    Ok(Some(status)) => {
-                        let name = child.name();
-                        eprintln!("{name} was killed ({status}): starting it again");
-                    }
-                    Err(error) => return error,
-                }
+            if let Err(error) = self.keep_alive() {
+                return error;
             }
         }
+    }
+
+    fn keep_alive(&mut self) -> anyhow::Result<()> {
+        for (process, (launch, starts)) in self.processes.iter_mut().zip(&mut self.launches) {
+            let Some(status) = process.ended() else {
+                continue;
+            };
+            if status.signal().is_none() || *starts >= STARTS_MAX {
+                return process.must_run();
+            }
+            eprintln!(
+                "{} was killed ({status}): starting it again",
+                process.name()
+            );
+            *starts += 1;
+            *process = launch.start(command(&self.program), &[])?;
+        }
+        Ok(())
     }
 
     /// The process ids of the nodes.
     #[must_use]
     pub fn pids(&self) -> Vec<u32> {
-        self.children.iter().filter_map(Child::pid).collect()
+        self.processes.iter().filter_map(Process::pid).collect()
     }
 
     /// Stops all nodes. Kills nodes that do not stop in time.
     ///
     /// # Errors
-    /// When it had to kill a node. The error has the last lines of all logs.
-    pub async fn stop(mut self) -> anyhow::Result<()> {
-        for child in &self.children {
-            child.terminate();
-        }
-        let deadline = Instant::now() + GRACE;
-        let mut killed = Vec::new();
-        for child in &mut self.children {
-            if !child.stopped_by(deadline).await? {
-                killed.push(child.name().to_owned());
-            }
-        }
-        if killed.is_empty() {
-            return Ok(());
-        }
-        bail!(
-            "killed {}, because it did not stop within {} s\n{}",
-            killed.join(", "),
-            GRACE.as_secs(),
-            self.log_tails()
-        )
-    }
-
-    fn log_tails(&self) -> String {
-        self.children.iter().map(Child::log_tail).collect()
+    /// When it had to kill a node. The error has the last lines of its log.
+    pub async fn stop(self) -> anyhow::Result<()> {
+        let stopping: JoinSet<_> = self.processes.into_iter().map(Process::stop).collect();
+        stopping.join_all().await.into_iter().collect()
     }
 }
 
@@ -203,16 +182,11 @@ async fn sites(plan: &Plan, wan: &Arc<Wan>) -> anyhow::Result<Vec<Site>> {
     Ok(sites)
 }
 
-fn flags(plan: &Plan, site: &Site) -> Vec<String> {
+fn launch(plan: &Plan, site: &Site) -> Launch {
     let place = &site.place;
-    let path = |path: &Path| path.display().to_string();
     let mut flags = vec![
-        format!("--data={}", path(&place.folder)),
         format!("--name={}", place.name),
         format!("--region={}", regions::NAMES[place.region]),
-        format!("--listen={}", place.listen),
-        format!("--gossip={}", place.gossip),
-        format!("--admin={}", place.admin),
         format!("--local-http={}", site.local_http),
         "--sign-in-by-name=loopback".to_owned(),
         // The demo calls nothing outside this machine.
@@ -226,5 +200,31 @@ fn flags(plan: &Plan, site: &Site) -> Vec<String> {
         "--survival-goal=node".to_owned(),
     ];
     flags.extend(plan.flags.iter().cloned());
-    flags
+    Launch {
+        data: place.folder.clone(),
+        log: plan.folder.join(format!("{}.log", place.name)),
+        listen: place.listen,
+        gossip: place.gossip,
+        admin: place.admin,
+        flags,
+    }
+}
+
+/// A command of this program in a separate process group, so that Ctrl-C in the terminal
+/// reaches only the demo.
+fn command(program: &Path) -> Command {
+    let mut command = clean_command(program);
+    command
+        .args(["demo", "--as-node", &std::process::id().to_string(), "--"])
+        .process_group(0);
+    command
+}
+
+/// Turns this process into a node that stops when the demo ends. Returns only if this fails.
+pub(super) fn become_node(demo: u32, args: &[String]) -> anyhow::Error {
+    let program = std::env::current_exe().context("the path of this program");
+    match end_with_parent(demo).and(program) {
+        Ok(program) => Command::new(program).args(args).exec().into(),
+        Err(error) => error,
+    }
 }

@@ -9,7 +9,7 @@ use folkmoot_demo::regions;
 use folkmoot_demo::wan::Wan;
 use parking_lot::Mutex;
 use rustix::process::Signal;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
 use super::lab::{self, PER_REGION, REGIONS, Space};
@@ -97,14 +97,7 @@ impl Field {
     /// # Errors
     /// If the founder returns no token.
     pub async fn invitation(&self) -> anyhow::Result<Vec<String>> {
-        let founder = self.founder()?;
-        let api = founder.place()?.api;
-        let answer = api.post("/v1/tokens", &json!({ "region": "" })).await?;
-        let token = answer["token"].as_str().context("no join token")?;
-        Ok(vec![
-            format!("--join={}", founder.listen()),
-            format!("--token={token}"),
-        ])
+        self.founder()?.launch().invitation().await
     }
 
     /// The founder, which has the meta shard.

@@ -1,9 +1,9 @@
 //! One machine: a place in the network, a disk, a clock, and a real node.
 
-use std::fs::{self, File};
+use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Command, ExitStatus};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -11,13 +11,12 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use folkmoot_demo::cluster::Place;
 use folkmoot_demo::regions;
+use folkmoot_demo::supervisor::{Launch, Process, clean_command};
 use folkmoot_demo::wan::Wan;
 use folkmoot_ops::AdminClient;
 use parking_lot::Mutex;
-use rustix::process::{Pid, Signal, kill_process};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
-use tokio::time::{Instant, sleep, timeout};
+use rustix::process::Signal;
+use tokio::time::{Instant, sleep};
 
 use super::clock::Clock;
 use super::disk::Disk;
@@ -30,8 +29,6 @@ pub const SERVICE: u16 = 7443;
 const GOSSIP: u16 = 7444;
 const ADMIN: u16 = 7445;
 const LOOK: Duration = Duration::from_millis(50);
-/// A node that does not answer its admin API within this time counts as down.
-const ANSWER: Duration = Duration::from_secs(2);
 const ENDS: Duration = Duration::from_secs(30);
 
 /// A machine.
@@ -47,7 +44,7 @@ pub struct Machine {
     front: Front,
     /// The certificate for clients, outside of the data folder.
     certificate: [PathBuf; 2],
-    process: Mutex<Option<Child>>,
+    process: Mutex<Option<Process>>,
     /// Whether bytes of its data were changed, and the node has not joined again.
     damaged: AtomicBool,
     /// Whether its node may call the systems that receive events.
@@ -122,14 +119,12 @@ impl Machine {
         })
     }
 
-    fn flags(&self) -> Vec<String> {
+    /// How its node starts.
+    #[must_use]
+    pub fn launch(&self) -> Launch {
         let mut flags = vec![
-            format!("--data={}", self.disk.data().display()),
             format!("--name={}", self.space.name),
             format!("--region={}", regions::NAMES[self.space.region]),
-            format!("--listen={}", self.listen()),
-            format!("--gossip={}", self.at(GOSSIP)),
-            format!("--admin={}", self.at(ADMIN)),
             format!("--advertise={}", self.front.quic),
             format!("--advertise-gossip={}", self.front.gossip),
             "--swim=lan".to_owned(),
@@ -148,25 +143,21 @@ impl Machine {
             flags.push(format!("--certificate={}", certificate.display()));
             flags.push(format!("--certificate-key={}", key.display()));
         }
-        flags
+        Launch {
+            data: self.disk.data(),
+            log: self.log.clone(),
+            listen: self.listen(),
+            gossip: self.at(GOSSIP),
+            admin: self.at(ADMIN),
+            flags,
+        }
     }
 
-    fn command(&self, node: &Path, what: &str, extra: &[String]) -> anyhow::Result<Command> {
-        let log = File::options().create(true).append(true).open(&self.log)?;
-        let mut command = Command::new("nsenter");
+    fn command(&self, node: &Path) -> Command {
+        let mut command = clean_command("nsenter");
         command.arg(format!("--net={}", self.space.file().display()));
-        command.arg("env").args(self.clock.environment());
-        command.arg(node).arg(what).args(self.flags()).args(extra);
-        for (name, _) in std::env::vars_os() {
-            if name.to_string_lossy().starts_with("FOLKMOOT_") {
-                command.env_remove(name);
-            }
-        }
+        command.arg("env").args(self.clock.environment()).arg(node);
         command
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log);
-        Ok(command)
     }
 
     /// Runs `folkmoot init`.
@@ -174,11 +165,7 @@ impl Machine {
     /// # Errors
     /// If it fails.
     pub fn init(&self, node: &Path) -> anyhow::Result<()> {
-        let status = self.command(node, "init", &[])?.status()?;
-        if !status.success() {
-            bail!("init: {status}; see {}", self.log.display());
-        }
-        Ok(())
+        self.launch().init(self.command(node))
     }
 
     /// Starts `node` on the machine.
@@ -186,10 +173,8 @@ impl Machine {
     /// # Errors
     /// If no process can be created.
     pub fn start(&self, node: &Path, extra: &[String]) -> anyhow::Result<()> {
-        // An error means that the file did not exist.
-        let _ = fs::remove_file(self.disk.data().join("running.json"));
-        let child = self.command(node, "start", extra)?.spawn()?;
-        *self.process.lock() = Some(child);
+        let process = self.launch().start(self.command(node), extra)?;
+        *self.process.lock() = Some(process);
         Ok(())
     }
 
@@ -212,10 +197,7 @@ impl Machine {
     /// If none runs.
     pub fn signal(&self, signal: Signal) -> anyhow::Result<()> {
         let held = self.process.lock();
-        let child = held.as_ref().context("no node runs")?;
-        let pid = i32::try_from(child.id()).ok().and_then(Pid::from_raw);
-        kill_process(pid.context("the process has no id")?, signal)?;
-        Ok(())
+        held.as_ref().context("no node runs")?.signal(signal)
     }
 
     /// The binary that its node runs.
@@ -224,8 +206,11 @@ impl Machine {
     /// If none runs.
     pub fn runs(&self) -> anyhow::Result<PathBuf> {
         let held = self.process.lock();
-        let child = held.as_ref().context("no node runs")?;
-        Ok(fs::read_link(format!("/proc/{}/exe", child.id()))?)
+        let pid = held
+            .as_ref()
+            .and_then(Process::pid)
+            .context("no node runs")?;
+        Ok(fs::read_link(format!("/proc/{pid}/exe"))?)
     }
 
     /// Kills the node with SIGKILL, and waits for its end.
@@ -254,8 +239,7 @@ impl Machine {
     /// If none was started.
     pub fn ended(&self) -> anyhow::Result<Option<ExitStatus>> {
         let mut held = self.process.lock();
-        let child = held.as_mut().context("no node was started")?;
-        Ok(child.try_wait()?)
+        Ok(held.as_mut().context("no node was started")?.ended())
     }
 
     /// Waits until the node has ended.
@@ -285,13 +269,7 @@ impl Machine {
 
     /// Whether the node reports that it is ready; otherwise its reasons.
     pub async fn ready(&self) -> Result<(), String> {
-        let asked = timeout(ANSWER, get(self.at(ADMIN), "/readyz")).await;
-        let answer = asked.map_err(|_| "no answer".to_owned())?;
-        let answer = answer.map_err(|error| error.to_string())?;
-        match answer.split(' ').nth(1) {
-            Some("200") => Ok(()),
-            _ => Err(answer.lines().last().unwrap_or_default().to_owned()),
-        }
+        self.launch().ready().await
     }
 
     /// Waits until the node is ready.
@@ -338,13 +316,4 @@ impl Machine {
         let text = String::from_utf8_lossy(&text);
         text.lines().last().unwrap_or_default().to_owned()
     }
-}
-
-async fn get(addr: SocketAddr, path: &str) -> std::io::Result<String> {
-    let mut stream = TcpStream::connect(addr).await?;
-    let request = format!("GET {path} HTTP/1.0\r\nhost: node\r\n\r\n");
-    stream.write_all(request.as_bytes()).await?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).await?;
-    Ok(answer)
 }

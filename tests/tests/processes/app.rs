@@ -3,9 +3,10 @@
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
-use std::process::{Child, Stdio};
+use std::process::Stdio;
 
 use folkmoot_client::Client;
+use folkmoot_demo::supervisor::Process;
 use serde_json::{Value, json};
 
 use super::node::{Node, Running, command, until};
@@ -78,16 +79,6 @@ fn start(folder: &Path, flags: &[&str]) -> (Node, String) {
     (node, at)
 }
 
-/// A node whose output the test reads.
-struct Printing(Child);
-
-impl Drop for Printing {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
 #[test]
 fn the_printed_link_opens_the_app_signed_in() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -100,8 +91,9 @@ fn the_printed_link_opens_the_app_signed_in() {
     child.args(["--listen", ANYWHERE, "--gossip", ANYWHERE]);
     child.args(["--admin", ANYWHERE]);
     child.stdout(Stdio::piped()).stderr(Stdio::null());
-    let mut node = Printing(child.spawn().expect("the node runs"));
-    let output = BufReader::new(node.0.stdout.take().expect("its output"));
+    let mut child = child.spawn().expect("the node runs");
+    let output = BufReader::new(child.stdout.take().expect("its output"));
+    let _node = Process::from(child);
     let line = output.lines().next().expect("a line").expect("UTF-8");
     let link = line.strip_prefix("the app: http://").expect("a link");
     let (at, user) = link.split_once("/#").expect("a fragment");
@@ -228,14 +220,14 @@ fn the_operator_decides_what_is_served() {
 fn nodes_without_configured_ports_do_not_disturb_each_other() {
     let folder = tempfile::tempdir().expect("a folder");
     let data = |number: u32| folder.path().join(number.to_string());
-    let nodes: Vec<Printing> = (0..3)
+    let nodes: Vec<Process> = (0..3)
         .map(|number| {
             let mut child = command();
             child.args(["start", "--data"]).arg(data(number));
             child.args(["--listen", ANYWHERE, "--gossip", ANYWHERE]);
             child.args(["--admin", ANYWHERE]);
             child.stdout(Stdio::null()).stderr(Stdio::null());
-            Printing(child.spawn().expect("the node runs"))
+            Process::from(child.spawn().expect("the node runs"))
         })
         .collect();
     let mut found: Vec<String> = (0..3)

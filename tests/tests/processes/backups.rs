@@ -4,12 +4,13 @@ mod bad_input;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Output, Stdio};
+use std::process::{Output, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use folkmoot_client::{Carrier, Post, Upload};
+use folkmoot_demo::supervisor::Process;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
@@ -294,16 +295,6 @@ fn no_time_is_lost_when_a_new_node_takes_the_lead() {
     assert_eq!(texts_in(&backup.data("restored"), &id), ["not saved yet"]);
 }
 
-/// A process that ends with the test.
-struct Beside(Child);
-
-impl Drop for Beside {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
 #[test]
 fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster() {
     let cluster = Cluster::start(&["eu"], &["--shards=1"]);
@@ -325,14 +316,14 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
     node.json(&["backup", "now"]);
 
     let mut restore = backup.restore_command("copy", &[&before, "--beside"]);
-    let mut beside = Beside(
+    let mut beside = Process::from(
         restore
             .stdout(Stdio::null())
             .spawn()
             .expect("the command runs"),
     );
     let copy = until("the copy", || {
-        assert!(beside.0.try_wait().expect("a child").is_none());
+        assert!(beside.ended().is_none());
         Running::read(&backup.data("copy")).filter(Running::ready)
     });
     let ask_copy = |args: &[&str]| {

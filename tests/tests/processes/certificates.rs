@@ -3,10 +3,11 @@
 use std::fs;
 use std::net::{Ipv6Addr, TcpListener};
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use folkmoot_demo::ports;
+use folkmoot_demo::supervisor::Process;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -55,7 +56,7 @@ impl Front {
 
 /// Pebble. Dropping it ends the process.
 struct Authority {
-    child: Child,
+    process: Process,
     folder: TempDir,
     directory: String,
     /// The certificate that signs what it issues.
@@ -90,14 +91,14 @@ impl Authority {
             .spawn()
             .expect("Pebble runs: install it with `make deps-acme`");
         let mut authority = Self {
-            child,
+            process: child.into(),
             folder,
             directory: format!("https://{api}/dir"),
             root: String::new(),
         };
         let get = |url: &str| get(runtime, &own.cert.pem(), url);
         authority.root = until("Pebble's root", || {
-            assert_eq!(authority.child.try_wait().expect("a child"), None);
+            assert_eq!(authority.process.ended(), None);
             get(&authority.directory)?;
             get(&format!("https://{management}/roots/0"))
         });
@@ -114,13 +115,6 @@ impl Authority {
         node.env("FOLKMOOT_ACME", &self.directory)
             .env("FOLKMOOT_ACME_CA", self.ca());
         node
-    }
-}
-
-impl Drop for Authority {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
     }
 }
 

@@ -5,9 +5,10 @@ use std::fs;
 use std::io::{Read, Write};
 use std::net::{TcpStream, UdpSocket};
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::Arc;
 
+use folkmoot_demo::supervisor::Process;
 use folkmoot_transport::{Trust, tls};
 use rustix::process::{Pid, Signal, geteuid, kill_process};
 use serde_json::Value;
@@ -25,7 +26,7 @@ fn unshare(flags: &[&str]) -> Command {
 }
 
 /// The node as process 1 of a container. Dropping it ends the container.
-struct FirstProcess(Child);
+struct FirstProcess(Process);
 
 impl FirstProcess {
     fn start(data: &Path, flags: &[&str]) -> Self {
@@ -39,12 +40,12 @@ impl FirstProcess {
             .stdout(Stdio::null())
             .stderr(Stdio::null())
             .spawn();
-        Self(child.expect("unshare runs"))
+        Self(child.expect("unshare runs").into())
     }
 
     /// Sends SIGTERM to the node, which must end without an error.
     fn stop(mut self) {
-        let outside = self.0.id();
+        let outside = self.0.pid().expect("it runs");
         let children = format!("/proc/{outside}/task/{outside}/children");
         let inside = until("the node's process", || {
             let children = fs::read_to_string(&children).ok()?;
@@ -52,15 +53,8 @@ impl FirstProcess {
         });
         let pid = Pid::from_raw(inside).expect("not 0");
         kill_process(pid, Signal::TERM).expect("it runs");
-        let ended = until("the node's end", || self.0.try_wait().expect("a child"));
+        let ended = until("the node's end", || self.0.ended());
         assert!(ended.success(), "{ended}");
-    }
-}
-
-impl Drop for FirstProcess {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
     }
 }
 
@@ -119,7 +113,7 @@ fn the_default_command_of_the_image_is_reachable_from_outside() {
     image.env("FOLKMOOT_ADMIN", "127.0.0.1:0");
     let log = fs::File::create(folder.path().join("log")).expect("a file");
     let child = image.args(args).stderr(log).spawn();
-    let _node = FirstProcess(child.expect("the node runs"));
+    let _node = Process::from(child.expect("the node runs"));
     let at = until("the node's start", || Running::read(&data));
     let port = at.listen.strip_prefix("0.0.0.0:").expect("every address");
     TcpStream::connect(format!("127.0.0.2:{port}")).expect("it listens");

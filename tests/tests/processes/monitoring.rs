@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::net::{TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex};
 
 use folkmoot_client::Carrier;
 use folkmoot_demo::ports;
+use folkmoot_demo::supervisor::Process;
 use serde_json::Value;
 
 use super::http_server::serve;
@@ -213,7 +214,7 @@ fn pods_join_with_one_secret_and_an_empty_founder_creates_no_second_cluster() {
 
 /// A Prometheus with our rules. Dropping it ends the process.
 struct Prometheus {
-    process: Child,
+    _process: Process,
     /// Only its address for HTTP is set.
     at: Running,
 }
@@ -241,7 +242,10 @@ impl Prometheus {
             admin,
             ..Running::anywhere()
         };
-        Self { process, at }
+        Self {
+            _process: process.into(),
+            at,
+        }
     }
 
     fn firing(&self) -> Vec<Value> {
@@ -251,13 +255,6 @@ impl Prometheus {
             .filter(|alert| alert["state"] == "firing")
             .cloned()
             .collect()
-    }
-}
-
-impl Drop for Prometheus {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
     }
 }
 

@@ -1,13 +1,14 @@
 //! Nodes as processes, on free ports.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{Read, Write};
-use std::net::TcpStream;
+use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Output, Stdio};
+use std::process::{Command, ExitStatus, Output};
 use std::time::{Duration, Instant};
 
 use folkmoot_demo::ports;
+use folkmoot_demo::supervisor::{Launch, Process};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
@@ -40,6 +41,10 @@ pub fn json(output: &Output) -> Value {
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
+fn owned(flags: &[&str]) -> Vec<String> {
+    flags.iter().map(|flag| (*flag).to_owned()).collect()
+}
+
 /// The content of `running.json` in a data folder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Running {
@@ -64,15 +69,24 @@ impl Running {
         }
     }
 
-    /// Replaces each port 0. A port that the system chose could go to another test while the node
-    /// restarts.
-    fn with_reserved_ports(mut self) -> Self {
-        for addr in [&mut self.listen, &mut self.gossip, &mut self.admin] {
-            if let Some(host) = addr.strip_suffix(":0") {
-                *addr = format!("{host}:{}", ports::free().expect("a port").port());
+    /// How a node starts at these addresses.
+    fn launch(&self, data: &Path, flags: &[&str]) -> Launch {
+        let reserved = |addr: &str| {
+            let mut addr: SocketAddr = addr.parse().expect("an address");
+            // A port that the system chose could go to another test while the node restarts.
+            if addr.port() == 0 {
+                addr.set_port(ports::free().expect("a port").port());
             }
+            addr
+        };
+        Launch {
+            data: data.to_owned(),
+            log: data.with_extension("log"),
+            listen: reserved(&self.listen),
+            gossip: reserved(&self.gossip),
+            admin: reserved(&self.admin),
+            flags: owned(flags),
         }
-        self
     }
 
     pub fn read(data: &Path) -> Option<Self> {
@@ -150,8 +164,8 @@ impl Running {
 /// The node of a test. Dropping it kills the process.
 pub struct Node {
     pub data: PathBuf,
-    flags: Vec<String>,
-    child: Option<Child>,
+    launch: Launch,
+    process: Option<Process>,
     pub at: Running,
 }
 
@@ -174,23 +188,21 @@ impl Node {
         flags: &[&str],
         once: &[&str],
     ) -> Self {
+        Self::launch(at.launch(data, flags), command, once)
+    }
+
+    fn launch(launch: Launch, command: Command, once: &[&str]) -> Self {
         let mut node = Self {
-            data: data.to_owned(),
-            flags: flags.iter().map(|flag| (*flag).to_owned()).collect(),
-            child: None,
-            at: at.with_reserved_ports(),
+            data: launch.data.clone(),
+            launch,
+            process: None,
+            at: Running::anywhere(),
         };
         node.run(command, once);
         node
     }
 
-    fn start_process(&self, mut command: Command, once: &[&str]) -> Child {
-        let _ = fs::remove_file(self.data.join("running.json"));
-        let log = File::options()
-            .create(true)
-            .append(true)
-            .open(self.log_path())
-            .expect("a log");
+    fn start_process(&mut self, mut command: Command, once: &[&str]) {
         command
             // Few tests need this port. Those have a flag for it.
             .env("FOLKMOOT_LOCAL_HTTP", "off")
@@ -198,54 +210,33 @@ impl Node {
             .env("FOLKMOOT_SENDS_PER_SECOND", "2000")
             .env("FOLKMOOT_SENDS_BURST", "4000")
             .env("FOLKMOOT_MESSAGES_DAILY_MB", "10000")
-            .env("FOLKMOOT_GROUPS_DAILY", "10000")
-            .arg("start")
-            .arg("--data")
-            .arg(&self.data)
-            .args(["--listen", &self.at.listen])
-            .args(["--gossip", &self.at.gossip])
-            .args(["--admin", &self.at.admin])
-            .args(&self.flags)
-            .args(once)
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn()
-            .expect("the node runs")
+            .env("FOLKMOOT_GROUPS_DAILY", "10000");
+        let process = self.launch.start(command, &owned(once));
+        self.process = Some(process.expect("the node runs"));
     }
 
     fn run(&mut self, command: Command, once: &[&str]) {
-        let child = self.start_process(command, once);
-        let child = self.child.insert(child);
-        let data = &self.data;
-        let found = until("the node's start", || {
-            if child.try_wait().expect("a child").is_some() {
-                return Some(None);
-            }
-            Running::read(data).map(Some)
+        self.start_process(command, once);
+        self.at = until("the node's start", || {
+            self.process().must_run().expect("the node runs");
+            Running::read(&self.data)
         });
-        let Some(at) = found else {
-            panic!("the node ended: {}", self.log());
-        };
         // The node reports its advertised address, which may belong to a proxy.
-        let gossip = self.at.gossip.clone();
-        self.at = Running { gossip, ..at };
+        self.at.gossip = self.launch.gossip.to_string();
     }
 
-    fn log_path(&self) -> PathBuf {
-        self.data.with_extension("log")
+    fn process(&mut self) -> &mut Process {
+        self.process.as_mut().expect("it was started")
     }
 
     /// The log of the node.
     pub fn log(&self) -> String {
-        fs::read_to_string(self.log_path()).unwrap_or_default()
+        fs::read_to_string(&self.launch.log).unwrap_or_default()
     }
 
     /// Kills the node with SIGKILL.
     pub fn kill(&mut self) {
-        if let Some(mut child) = self.child.take() {
-            child.kill().expect("it runs");
-            child.wait().expect("it ends");
-        }
+        self.process = None;
     }
 
     /// Restarts the node with its folder and addresses.
@@ -261,31 +252,25 @@ impl Node {
     /// Restarts the node, which must end by itself; returns its output.
     pub fn refuses(&mut self) -> String {
         let before = self.log().len();
-        self.child = Some(self.start_process(command(), &[]));
+        self.start_process(command(), &[]);
         assert!(!self.ended().success());
-        self.child = None;
         self.log()[before..].to_owned()
     }
 
     /// Stops the node with SIGTERM; returns its exit status.
     pub fn stop(&mut self) -> ExitStatus {
-        let mut child = self.child.take().expect("it runs");
-        let pid = Pid::from_raw(child.id().try_into().expect("a pid")).expect("not 0");
-        kill_process(pid, Signal::TERM).expect("it runs");
-        child.wait().expect("it ends")
+        self.process().signal(Signal::TERM).expect("it runs");
+        self.ended()
     }
 
     /// Whether the node has ended by itself.
     pub fn has_ended(&mut self) -> bool {
-        let child = self.child.as_mut().expect("it was started");
-        child.try_wait().expect("a child").is_some()
+        self.process().ended().is_some()
     }
 
     /// Waits until the node ends by itself.
     pub fn ended(&mut self) -> ExitStatus {
-        // Keep it here until it has ended, so that it never outlives the test.
-        let child = self.child.as_mut().expect("it runs");
-        until("the node's end", || child.try_wait().expect("a child"))
+        until("the node's end", || self.process().ended())
     }
 
     /// Runs a `folkmoot` command against this node.
@@ -316,10 +301,7 @@ impl Node {
 
 impl Drop for Node {
     fn drop(&mut self) {
-        if let Some(child) = &mut self.child {
-            let _ = child.kill();
-            let _ = child.wait();
-        }
+        self.kill();
         if std::thread::panicking() {
             eprintln!("--- {}\n{}", self.data.display(), self.log());
         }
@@ -338,10 +320,7 @@ const GOALS: [&str; 2] = ["--survival-goal", "--voters"];
 impl Cluster {
     /// Starts one node for each of these regions, in this order.
     pub fn start(regions: &[&str], flags: &[&str]) -> Self {
-        Self::start_at(regions, |_| {
-            let flags = flags.iter().map(|flag| (*flag).to_owned()).collect();
-            (Running::anywhere(), flags)
-        })
+        Self::start_at(regions, |_| (Running::anywhere(), owned(flags)))
     }
 
     /// The same; `of` returns the addresses and the flags of each node.
@@ -392,17 +371,11 @@ impl Cluster {
             false => &["--survival-goal", "node"],
         };
         let flags = [&["--region", region, "--swim", "lan"], goal, flags].concat();
+        let launch = at.launch(&data, &flags);
         let node = match self.nodes.first() {
             None => {
-                let made = command()
-                    .arg("init")
-                    .arg("--data")
-                    .arg(&data)
-                    .args(&flags)
-                    .output();
-                let made = made.expect("the command runs");
-                assert!(made.status.success(), "{made:?}");
-                Node::spawn_at(at, command(), &data, &flags, &[])
+                launch.init(command()).expect("a cluster");
+                Node::launch(launch, command(), &[])
             }
             Some(first) => {
                 let token = first.json(&["token", "create", "--region", region]);
@@ -411,7 +384,7 @@ impl Cluster {
                 let port = first.at.listen.rsplit_once(':').expect("a port").1;
                 let join = format!("localhost:{port}");
                 let once = ["--join", &join, "--token", &token];
-                Node::spawn_at(at, command(), &data, &flags, &once)
+                Node::launch(launch, command(), &once)
             }
         };
         self.nodes.push(node);

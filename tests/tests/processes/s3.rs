@@ -1,11 +1,12 @@
 //! The stores for files: a folder, and an S3 server that checks signatures.
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use folkmoot_client::{Carrier, Post, Upload};
 use folkmoot_demo::ports;
+use folkmoot_demo::supervisor::Process;
 use reqwest::{Method, StatusCode};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy};
 use tokio::net::TcpStream;
@@ -24,17 +25,10 @@ const ALL_OF_S3: &str = r#"{"Version": "2012-10-17", "Statement":
 
 /// A running server with an empty bucket. Dropping it kills the process.
 pub struct S3 {
-    process: Child,
+    _process: Process,
     at: String,
     /// The id and the secret of a key for the bucket.
     pub key: [String; 2],
-}
-
-impl Drop for S3 {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
-    }
 }
 
 fn program() -> PathBuf {
@@ -63,7 +57,7 @@ impl S3 {
             .expect("the server runs");
         until("the S3 server", || std::net::TcpStream::connect(at).ok());
         let mut s3 = Self {
-            process,
+            _process: process.into(),
             at: format!("http://{at}"),
             key: Default::default(),
         };

@@ -8,6 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use folkmoot_client::GroupId;
 use folkmoot_demo::ports;
+use folkmoot_demo::supervisor::Launch;
 use folkmoot_ops::AdminClient;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -26,9 +27,7 @@ const PASSED: Duration = Duration::from_secs(10);
 pub(crate) struct Node {
     name: String,
     pub(crate) listen: SocketAddr,
-    gossip: SocketAddr,
-    admin: SocketAddr,
-    folder: PathBuf,
+    launch: Launch,
     api: AdminClient,
     /// The number of the node in the cluster.
     id: u64,
@@ -43,9 +42,7 @@ pub(crate) struct Cluster {
     program: PathBuf,
     shards: usize,
     voters: usize,
-    setup: Setup,
-    /// Additional flags of the nodes.
-    flags: Vec<String>,
+    core: Option<usize>,
 }
 
 impl Cluster {
@@ -57,30 +54,33 @@ impl Cluster {
         flags: Vec<String>,
     ) -> anyhow::Result<Self> {
         let program = product.program();
-        let flags = [flags_without_limits(program).await?, flags].concat();
-        write_certificate(&setup.folder)?;
+        let (shards, voters) = (product.shards, product.voters.unwrap_or(setup.replicas));
+        let [certificate, key] = write_certificate(&setup.folder)?;
+        let common = vec![
+            format!("--certificate={}", certificate.display()),
+            format!("--certificate-key={}", key.display()),
+            format!("--region={REGION}"),
+            format!("--shards={shards}"),
+            format!("--voters={voters}"),
+            "--log=warn".to_owned(),
+        ];
+        let flags = [common, flags_without_limits(program).await?, flags].concat();
         let mut cluster = Self {
             servers: Vec::new(),
             nodes: Vec::new(),
             program: program.to_owned(),
-            shards: product.shards,
-            voters: product.voters.unwrap_or(setup.replicas),
-            setup: setup.clone(),
-            flags,
+            shards,
+            voters,
+            core: setup.core,
         };
         for number in 0..setup.replicas {
-            let mut node = Node::new(number, &setup.folder)?;
-            let flags = cluster.flags(&node);
-            let mut args = vec!["start".to_owned()];
+            let mut node = Node::new(number, &setup.folder, &flags)?;
+            let mut once = Vec::new();
             match cluster.nodes.first() {
-                None => {
-                    let init = [&["init".to_owned()], &flags[..]].concat();
-                    process::output(program, &init).await?;
-                }
-                Some(first) => args.extend(first.invite().await?),
+                None => node.launch.init(process::command(program, None)?)?,
+                Some(first) => once = first.launch.invitation().await?,
             }
-            args.extend(flags);
-            cluster.servers.push(cluster.run(&node, &args)?);
+            cluster.servers.push(cluster.run(&node, &once)?);
             let api = &node.api;
             process::until(&mut cluster.servers, || async move {
                 let status = api.get("/v1/status").await?;
@@ -95,17 +95,9 @@ impl Cluster {
         Ok(cluster)
     }
 
-    fn flags(&self, node: &Node) -> Vec<String> {
-        let mut flags = node.flags(&self.setup);
-        flags.push(format!("--shards={}", self.shards));
-        flags.push(format!("--voters={}", self.voters));
-        flags.extend(self.flags.iter().cloned());
-        flags
-    }
-
-    fn run(&self, node: &Node, args: &[String]) -> anyhow::Result<Server> {
-        let Setup { folder, core, .. } = &self.setup;
-        Server::start(&node.name, &self.program, args, folder, *core)
+    fn run(&self, node: &Node, once: &[String]) -> anyhow::Result<Server> {
+        let command = process::command(&self.program, self.core)?;
+        node.launch.start(command, once)
     }
 
     /// Waits until every node sees all others, and every shard has a leader.
@@ -142,9 +134,7 @@ impl Cluster {
     /// Restarts a node. Waits until its copy of the group has everything that
     /// the others had at the start.
     pub(super) async fn again(&mut self, at: usize, group: GroupId) -> anyhow::Result<()> {
-        let mut args = vec!["start".to_owned()];
-        args.extend(self.flags(&self.nodes[at]));
-        self.servers[at] = self.run(&self.nodes[at], &args)?;
+        self.servers[at] = self.run(&self.nodes[at], &[])?;
         self.wait_whole().await?;
         let wanted = self.head(group).await?;
         let node = &self.nodes[at];
@@ -267,47 +257,24 @@ impl Cluster {
 }
 
 impl Node {
-    fn new(number: usize, folder: &Path) -> anyhow::Result<Self> {
+    fn new(number: usize, folder: &Path, flags: &[String]) -> anyhow::Result<Self> {
         let name = format!("node-{}", number + 1);
-        let admin = ports::free()?;
-        Ok(Self {
+        let launch = Launch {
+            data: folder.join(&name),
+            log: folder.join(format!("{name}.log")),
             listen: ports::free()?,
             gossip: ports::free()?,
-            admin,
-            folder: folder.join(&name),
+            admin: ports::free()?,
+            flags: [&[format!("--name={name}")], flags].concat(),
+        };
+        Ok(Self {
             name,
-            api: AdminClient::at(admin, true)?,
+            listen: launch.listen,
+            api: AdminClient::at(launch.admin, true)?,
+            launch,
             id: 0,
             fingerprint: String::new(),
         })
-    }
-
-    fn flags(&self, setup: &Setup) -> Vec<String> {
-        let [certificate, key] = certificate_files(&setup.folder);
-        vec![
-            format!("--data={}", self.folder.display()),
-            format!("--certificate={}", certificate.display()),
-            format!("--certificate-key={}", key.display()),
-            format!("--name={}", self.name),
-            format!("--region={REGION}"),
-            format!("--listen={}", self.listen),
-            format!("--gossip={}", self.gossip),
-            format!("--admin={}", self.admin),
-            "--log=warn".to_owned(),
-        ]
-    }
-
-    /// The flags with which a new node joins through this one.
-    async fn invite(&self) -> anyhow::Result<Vec<String>> {
-        let asked = json!({ "region": REGION });
-        let answer = self.api.post("/v1/tokens", &asked).await?;
-        let token = answer["token"]
-            .as_str()
-            .context("the node returned no join token")?;
-        Ok(vec![
-            format!("--join={}", self.listen),
-            format!("--token={token}"),
-        ])
     }
 
     /// Learns the node's number and certificate.
@@ -349,7 +316,7 @@ impl Node {
 
     /// The path of its store, for reading after the node has ended.
     pub(crate) fn store(&self) -> PathBuf {
-        self.folder.join("db")
+        self.launch.data.join("db")
     }
 
     /// A token for a user.
@@ -363,20 +330,16 @@ impl Node {
     }
 }
 
-/// The certificate and the key that all nodes use for clients.
-fn certificate_files(folder: &Path) -> [PathBuf; 2] {
-    ["certificate.pem", "certificate-key.pem"].map(|name| folder.join(name))
-}
-
 /// Writes one certificate for all nodes, so that a client can move from any node to any
-/// other.
-fn write_certificate(folder: &Path) -> anyhow::Result<()> {
+/// other. Returns the files of the certificate and of its key.
+fn write_certificate(folder: &Path) -> anyhow::Result<[PathBuf; 2]> {
     let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()])
         .context("creating a certificate")?;
-    let [certificate, key] = certificate_files(folder);
-    std::fs::write(certificate, made.cert.pem())?;
-    std::fs::write(key, made.signing_key.serialize_pem())?;
-    Ok(())
+    let [certificate, key] =
+        ["certificate.pem", "certificate-key.pem"].map(|name| folder.join(name));
+    std::fs::write(&certificate, made.cert.pem())?;
+    std::fs::write(&key, made.signing_key.serialize_pem())?;
+    Ok([certificate, key])
 }
 
 fn list<'a>(answer: &'a Value, key: &str) -> &'a [Value] {

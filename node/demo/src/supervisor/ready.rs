@@ -1,41 +1,12 @@
-//! Waits until the nodes are ready and know each other.
+//! Waits until the nodes know each other.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
-use anyhow::bail;
 use serde_json::Value;
-use tokio::time::{Instant, sleep};
 
 use super::Plan;
-use super::child::Child;
-use crate::cluster::{Member, Place};
-
-const POLL: Duration = Duration::from_millis(100);
-const DEADLINE: Duration = Duration::from_secs(60);
-
-/// Waits until a node reports that it is ready.
-pub(super) async fn wait_for_node(place: &Place, children: &mut [Child]) -> anyhow::Result<()> {
-    let http = reqwest::Client::builder().no_proxy().build()?;
-    let url = format!("http://{}/readyz", place.admin);
-    let deadline = Instant::now() + DEADLINE;
-    loop {
-        check_running(children)?;
-        let why = match http.get(&url).send().await {
-            Ok(answer) if answer.status().is_success() => return Ok(()),
-            Ok(answer) => answer.text().await.unwrap_or_default(),
-            Err(error) => error.to_string(),
-        };
-        if Instant::now() > deadline {
-            bail!("{} is not ready: {why}", place.name);
-        }
-        sleep(POLL).await;
-    }
-}
-
-fn check_running(children: &mut [Child]) -> anyhow::Result<()> {
-    children.iter_mut().try_for_each(Child::must_run)
-}
+use super::process::{Process, until};
+use crate::cluster::Member;
 
 /// Waits until each node sees all nodes alive, all shards created, and the shards spread
 /// evenly. Without an even spread, the cluster would move a shard during the replay, and the
@@ -43,21 +14,16 @@ fn check_running(children: &mut [Child]) -> anyhow::Result<()> {
 pub(super) async fn wait_for_cluster(
     plan: &Plan,
     members: &[Member],
-    children: &mut [Child],
+    processes: &mut [Process],
 ) -> anyhow::Result<()> {
-    let deadline = Instant::now() + DEADLINE;
-    loop {
-        check_running(children)?;
+    until(processes, || async move {
         let mut missing = None;
         for member in members {
             missing = missing.or(missing_on(plan, member, members.len()).await?);
         }
-        match missing {
-            None => return Ok(()),
-            Some(why) if Instant::now() > deadline => bail!("the cluster is not complete: {why}"),
-            Some(_) => sleep(POLL).await,
-        }
-    }
+        Ok(missing)
+    })
+    .await
 }
 
 /// What a node still waits for.

@@ -1,9 +1,10 @@
 //! The examples and the description of the API.
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command};
+use std::process::Command;
 
 use folkmoot_demo::ports;
+use folkmoot_demo::supervisor::Process;
 use serde_json::{Value, json};
 use tokio::time::{Duration, sleep};
 
@@ -48,16 +49,6 @@ fn example(name: &str, node: &Node, key: &str) -> Command {
     command
 }
 
-/// A program that runs until the end of its test.
-struct Program(Child);
-
-impl Drop for Program {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
 #[test]
 fn a_bot_answers_what_users_write() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -77,7 +68,7 @@ fn a_bot_answers_what_users_write() {
             "FOLKMOOT_SECRET",
             hook["secret"].as_str().expect("a secret"),
         );
-        let _bot = Program(bot.env("PORT", port).spawn().expect("python runs"));
+        let _bot = Process::from(bot.env("PORT", port).spawn().expect("python runs"));
         shop.user("ann", "Ann").await;
         let new = json!({ "name": "echo", "members": ["sub:ann"] });
         let (_, group) = shop.post("/v1/groups", new).await;
