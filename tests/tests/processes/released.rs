@@ -177,7 +177,10 @@ impl Of87febcc {
 
         for name in groups {
             let id = self.given["groups"][name].as_str().expect("an id");
-            self.shows(&format!("log of {name}"), || log_of(node, id).into());
+            let log = format!("log of {name}");
+            // Nodes may append entries of their own.
+            let length = self.shown[&log].as_array().expect("entries").len();
+            self.shows(&log, || log_of(node, id).into_iter().take(length).collect());
             let path = format!("/v1/groups/{id}");
             self.shows(&format!("group {name}"), || get("shop", &path));
             self.shows(&format!("messages of {name}"), || {
