@@ -1,5 +1,5 @@
 //! Measures the delays on a connection that loses packets, with and without separate streams for
-//! busy groups. docs/design/edge.md has the results.
+//! busy groups.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
