@@ -20,7 +20,7 @@ SHELL := /bin/bash
 .PHONY: help demo release package check test test-all api-fuzz bench phones monitoring
 .PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
 .PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
-.PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-brokers deps-system
+.PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-brokers deps-build
 MAKEFLAGS += --no-print-directory
 .NOTPARALLEL:
 
@@ -88,8 +88,8 @@ check: deps deps-node
 	@scripts/check.sh $(BASE)
 
 # Missing tools are reported first, not after the long builds.
-test: deps-node
-	@$(PHASES) 'make deps-system' 'make deps-nextest deps-prometheus deps-brokers deps-npm &' 'make deps' \
+test: deps-build deps-node
+	@$(PHASES) 'make deps-web deps-chaos deps-acme' 'make deps-nextest deps-prometheus deps-brokers deps-npm &' 'make deps' \
 		'make fmt tidy lint-scripts deny' 'make audit &' 'make clippy' 'scripts/rust-tests.sh --no-run' \
 		'nice make web-checks script-tests &' scripts/rust-tests.sh 'make sdk-tests' 'make browser-tests'
 
@@ -97,14 +97,13 @@ test-all:
 	@BROWSERS=both KAFKA=tansu $(MAKE) test
 	@$(MAKE) bench phones monitoring upgrade
 
-deps-system: deps-web deps-chaos deps-acme
+deps-build:
 	@scripts/ensure-deps.sh build
 
 deps-npm: deps-node
 	@scripts/ensure-npm.sh client-sdk/web client-sdk/react web
 
-deps:
-	@scripts/ensure-deps.sh build
+deps: deps-build
 	@scripts/ensure-rocksdb.sh
 
 deps-node:

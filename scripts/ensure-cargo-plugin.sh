@@ -6,6 +6,9 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 name=$1 version=$2
 prefix="$(scripts/tools-dir.sh)/$name-$version"
+mkdir -p "$(dirname "$prefix")"
+exec 9>"$prefix.lock"
+flock 9
 if [ ! -x "$prefix/bin/$name" ] && command -v micromamba >/dev/null; then
     micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge "$name=$version" >&2 || rm -rf "$prefix"
 fi

@@ -8,6 +8,9 @@ name=$1 version=$2
 shift 2
 program=${PROGRAM:-$name}
 tools="$("$(dirname "$0")/tools-dir.sh")"
+mkdir -p "$tools"
+exec 9>"$tools/lock"
+flock 9
 if ! "$tools/bin/$program" --version 2>/dev/null | grep -qF "$version"; then
     echo "==> Installing $name $version into $tools: some minutes on two cores" >&2
     export CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result};
 
-use crate::repo::{Repo, resolve};
+use crate::repo::Repo;
 
 const WEB: &[&str] = &["web/", "client-sdk/web/", "client-sdk/react/"];
 /// The TypeScript SDK has code that is generated from this file.
@@ -60,9 +60,7 @@ impl Plan {
         };
         for path in changed {
             plan.add(path);
-        }
-        for (source, included) in included_texts(repo) {
-            if changed.contains(&included) {
+            for source in readers(repo, path) {
                 plan.add(source);
             }
         }
@@ -109,12 +107,11 @@ impl Plan {
             .iter()
             .filter(|(folder, _)| slow_place(folder).is_none());
         self.tested_crates = quick.map(|(_, name)| name.clone()).collect();
-        self.clippy = true;
+        self.clippy_of_extra_crates = true;
     }
 
     fn add_everything(&mut self) {
         self.add_all_crates();
-        self.clippy_of_extra_crates = true;
         self.dependencies = true;
         self.scripts = true;
         self.web = true;
@@ -127,7 +124,7 @@ impl Plan {
             .iter()
             .map(|name| format!(" -p {name}"))
             .collect();
-        let tests = format!("scripts/rust-tests.sh --cargo-profile quick{packages}");
+        let tests = format!("scripts/rust-tests.sh --cargo-profile quick --all-features{packages}");
         let all = [
             (true, "make lint-scripts &"),
             (true, "make fmt tidy"),
@@ -196,13 +193,15 @@ fn crates(repo: &Repo) -> Result<BTreeMap<String, String>> {
     Ok(crates)
 }
 
-/// Each Rust source with each text that it includes, such as the test vectors of another SDK.
-fn included_texts(repo: &Repo) -> impl Iterator<Item = (&str, String)> {
+/// The Rust sources that name a file of another folder, such as the test vectors of another SDK.
+/// They spell its path in many ways, so only its name and that of its folder count.
+fn readers<'a>(repo: &'a Repo, path: &str) -> Vec<&'a str> {
+    if path.ends_with(".rs") || path.ends_with(".md") || path.contains("/dist/") {
+        return Vec::new();
+    }
+    let start = path.rmatch_indices('/').nth(1).map_or(0, |(at, _)| at + 1);
+    let ending = format!("/{}\"", &path[start..]);
     let sources = repo.files.iter().filter(|file| file.is("rs"));
-    sources.flat_map(|file| {
-        let folder = file.path.rsplit_once('/').map_or("", |(folder, _)| folder);
-        let calls = file.text.split("include_str!(").skip(1);
-        let targets = calls.filter_map(|call| call.split('"').nth(1));
-        targets.map(move |target| (file.path.as_str(), resolve(folder, target)))
-    })
+    let readers = sources.filter(|file| file.text.contains(&ending));
+    readers.map(|file| file.path.as_str()).collect()
 }

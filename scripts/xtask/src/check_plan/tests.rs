@@ -1,6 +1,8 @@
 use super::*;
 
-const ALL_CRATES: &str = "scripts/rust-tests.sh --cargo-profile quick -p chat -p transport -p wire";
+const ALL_CRATES: &str =
+    "scripts/rust-tests.sh --cargo-profile quick --all-features -p chat -p transport -p wire";
+const ALL_CLIPPY: &str = "make clippy CLIPPY=--workspace";
 const WEB_CHECKS: &str = "make web-checks web-unit-tests";
 
 fn plan(changed: Option<&[&str]>) -> Plan {
@@ -24,7 +26,7 @@ fn commands(changed: &[&str]) -> Vec<String> {
 }
 
 fn tests_of(name: &str) -> String {
-    format!("scripts/rust-tests.sh --cargo-profile quick -p {name}")
+    format!("scripts/rust-tests.sh --cargo-profile quick --all-features -p {name}")
 }
 
 #[test]
@@ -49,11 +51,11 @@ fn a_file_belongs_to_its_innermost_crate_even_if_it_is_deleted() {
 fn the_lock_file_and_the_schema_concern_all_crates() {
     assert_eq!(
         commands(&["Cargo.lock"]),
-        ["make deny", "make clippy", ALL_CRATES]
+        ["make deny", ALL_CLIPPY, ALL_CRATES]
     );
     assert_eq!(
         commands(&["wire/proto/a.proto"]),
-        [WEB_CHECKS, "make clippy", ALL_CRATES]
+        [WEB_CHECKS, ALL_CLIPPY, ALL_CRATES]
     );
 }
 
@@ -70,12 +72,11 @@ fn a_file_that_two_languages_read_is_checked_in_both() {
 
 #[test]
 fn unknown_changes_and_unknown_files_need_everything() {
-    let clippy = "make clippy CLIPPY=--workspace";
     let everything = [
         "make deny",
         "make script-tests",
         WEB_CHECKS,
-        clippy,
+        ALL_CLIPPY,
         ALL_CRATES,
     ];
     assert_eq!(plan(None).commands()[2..], everything);
@@ -88,7 +89,7 @@ fn unknown_changes_and_unknown_files_need_everything() {
 fn slow_tests_are_linted_and_named() {
     assert_eq!(commands(&["tests/tests/a.rs"]), ["make clippy"]);
     let plan = plan(Some(&["benches/src/a.rs"]));
-    assert_eq!(plan.commands()[2..], ["make clippy CLIPPY=--workspace"]);
+    assert_eq!(plan.commands()[2..], [ALL_CLIPPY]);
     assert_eq!(
         plan.left_out()[0],
         "the tests for your changes in benches/: make bench"
