@@ -37,7 +37,8 @@ function usePages(group: Group, prefix: string) {
     try {
       const found = await group.findMembers({ prefix, limit: PAGE, ...(page === undefined ? {} : { page }) });
       if (own !== turn.current) return;
-      setState((now) => ({
+      // A render from before the last answer can ask for the same page again.
+      setState((now) => (page !== undefined && page !== now?.next ? now : {
         prefix, members: [...(page === undefined ? [] : now?.members ?? []), ...found.members], next: found.next, isDone: found.next === undefined,
       }));
     } catch {
