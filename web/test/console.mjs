@@ -162,7 +162,9 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.reads("add a node to eu first", "dialog");
     await inspect(ada, "refusal");
     await addNode();
-    await ada.press("Check again", "dialog");
+    // The other nodes hear of a new one a moment after it is ready.
+    const again = `[...document.querySelectorAll("dialog button")].find((button) => button.innerText === "Check again")`;
+    await ada.browser.until(`(${again}?.click(), document.querySelector("dialog .sentences"))`, "a plan");
     await ada.reads("eu-4", "dialog .sentences");
     await inspect(ada, "preview");
     await confirmPreview(ada);

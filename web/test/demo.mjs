@@ -40,10 +40,9 @@ test("users in three regions see one order of messages, also after a region was 
   }
 
   await demo.tells(/(all regions agree)/);
-  await browser.until(ALL_SAME, "three equal chains");
-  const chains = await browser.value(`[${panes.map(chain).join(",")}]`);
-  assert.match(chains[0], /^[0-9a-f]{4,}/);
-  assert.deepEqual(chains, [chains[0], chains[0], chains[0]]);
+  // In one look, because the page may still be drawing the last messages.
+  await browser.until(`${ALL_SAME} && new Set([${panes.map(chain).join(",")}]).size === 1`, "three equal chains");
+  assert.match(await browser.value(chain(0)), /^[0-9a-f]{4,}/);
   for (const pane of panes) {
     const shown = await browser.value(seqs(pane));
     assert.ok(shown.length > 10 && inOrder(shown), `pane ${pane} has a gap: ${shown}`);
