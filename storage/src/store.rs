@@ -78,7 +78,8 @@ pub trait Store: Read + 'static {
     /// files. Slow: it rewrites the files.
     ///
     /// # Errors
-    /// If the store is closed or has failed.
+    /// If the store is closed or has failed, or a file could not be rewritten, as on a full disk.
+    /// Former values may then remain.
     fn rewrite(&self, table: Table, ranges: &[(Bytes, Bytes)]) -> Result<(), StoreError>;
 
     /// The approximate size of the store in bytes; 0 if it is closed.

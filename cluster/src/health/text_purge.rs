@@ -43,6 +43,8 @@ const PURGE: Duration = Duration::from_secs(60);
 const PURGE_AGAIN: Duration = Duration::from_millis(100);
 /// A node that restarts often must purge too, so the first time comes early.
 const FIRST: u32 = 24;
+/// How often a purge that fails is repeated within one interval.
+const RETRIES: u32 = 24;
 /// How often a waiting purge checks whether the disk is short of space.
 const DISK_CHECK: Duration = Duration::from_mins(5);
 
@@ -83,6 +85,9 @@ impl TextPurge {
                 ),
                 Err(error) => {
                     tracing::warn!(%error, "cannot remove the texts of recalled messages from the files of the store: trying again");
+                    // Not earlier on a short disk: each attempt fills it for a moment.
+                    sleep(self.every / RETRIES).await;
+                    pause = Duration::ZERO;
                 }
             }
         }
@@ -115,11 +120,23 @@ impl TextPurge {
         for voter in self.shared.local_replicas.all() {
             self.purge_commands(&voter, has_entries, &mut done).await?;
         }
-        let mut purged = 0;
-        let mut has_more = has_entries || !done.is_empty();
-        if has_more {
+        let has_texts = has_entries || !done.is_empty();
+        if has_texts {
             self.rewrite_journal().await?;
         }
+        // The ranges free space, so they come first. A failure of theirs keeps no recalled text.
+        let ranges = self.purge_ranges().await;
+        let entries = match has_texts {
+            true => self.purge_entries().await?,
+            false => 0,
+        };
+        let purged = ranges? + entries;
+        self.shared.store.write(done)?;
+        Ok(purged)
+    }
+
+    async fn purge_entries(&self) -> Result<usize, StoreError> {
+        let (mut purged, mut has_more) = (0, true);
         while has_more {
             let entries = recalled_entries(&*self.shared.store, ENTRIES)?;
             has_more = entries.len() == ENTRIES;
@@ -128,7 +145,11 @@ impl TextPurge {
             self.run_blocking(move || rewrite(&*store, &entries))
                 .await?;
         }
-        let mut after = Bytes::new();
+        Ok(purged)
+    }
+
+    async fn purge_ranges(&self) -> Result<usize, StoreError> {
+        let (mut purged, mut after) = (0, Bytes::new());
         loop {
             let ranges = deleted_ranges(&*self.shared.store, &after, ENTRIES)?;
             let Some(last) = ranges.last() else {
@@ -140,7 +161,6 @@ impl TextPurge {
             self.run_blocking(move || rewrite_ranges(&*store, &ranges))
                 .await?;
         }
-        self.shared.store.write(done)?;
         Ok(purged)
     }
 

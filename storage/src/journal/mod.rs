@@ -79,7 +79,7 @@ impl Journal {
         let recovered = recovery::recover(folder, synced, true)?;
         let end = recovered.index.end();
         // After the end of a process, records can be readable without being durable.
-        recovered.newest.truncate(folder, end)?;
+        recovered.make_durable(folder)?;
         let writer = Writer {
             file: recovered.newest,
             salt: recovered.header.salt,

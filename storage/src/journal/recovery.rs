@@ -22,6 +22,21 @@ pub(super) struct Recovered {
     pub(super) newest: Arc<JournalFile>,
     /// The header of the last intact record.
     pub(super) header: Header,
+    /// The intact records after the last known sync. They are all in the newest file.
+    unsynced: Vec<u8>,
+}
+
+impl Recovered {
+    /// Removes the torn end, and brings all that was read to the disk.
+    ///
+    /// A sync alone is not enough. After a failed one, Linux keeps the pages readable but marks them
+    /// as clean, so the next sync succeeds without writing them.
+    pub(super) fn make_durable(&self, folder: &Path) -> Result<(), StoreError> {
+        let end = self.index.end();
+        let from = end - self.unsynced.len() as u64;
+        self.newest.write(from, &self.unsynced)?;
+        self.newest.truncate(folder, end)
+    }
 }
 
 /// Reads a journal that is known to be synced up to `synced`. Changes no file.
@@ -42,15 +57,16 @@ pub(super) fn recover(
     for (number, &start) in starts.iter().enumerate() {
         let file = Arc::new(JournalFile::open(folder, start, is_writable)?);
         index.add_file(Arc::clone(&file));
-        let header = replay(&file, &mut index)?;
+        let bytes = file.read_all()?;
+        let header = replay(&file, &bytes, &mut index)?;
         // A file is synced before the next one begins.
         let next = starts.get(number + 1);
         if next.is_some_and(|next| *next != index.end()) {
             return Err(file.damaged(index.end(), "is not continued by the next file"));
         }
-        last = Some((file, header));
+        last = Some((file, header, bytes));
     }
-    let Some((newest, header)) = last else {
+    let Some((newest, header, bytes)) = last else {
         return Err(damaged("is missing".into()));
     };
     if header.first < starts[0] {
@@ -62,7 +78,10 @@ pub(super) fn recover(
             index.end()
         )));
     }
+    let offset = |position: u64| position.saturating_sub(newest.start) as usize;
+    let unsynced = bytes.get(offset(synced.max(header.synced))..offset(index.end()));
     Ok(Recovered {
+        unsynced: unsynced.unwrap_or_default().to_vec(),
         index,
         newest,
         header,
@@ -70,9 +89,8 @@ pub(super) fn recover(
 }
 
 /// Adds the records of a file to the index, up to the first gap. Returns the last header.
-fn replay(file: &JournalFile, index: &mut Index) -> Result<Header, StoreError> {
-    let bytes = file.read_all()?;
-    let (mut rest, mut last) = (&bytes[..], None);
+fn replay(file: &JournalFile, bytes: &[u8], index: &mut Index) -> Result<Header, StoreError> {
+    let (mut rest, mut last) = (bytes, None);
     while let Some((header, Some(body))) = record::decode(index.end(), rest) {
         let position = index.end();
         let added = index.add_record(body);

@@ -346,3 +346,25 @@ fn a_failed_write_stops_the_journal() {
     assert!(journal.close().is_err());
     assert_eq!(all(&Journal::open(&folder, 0, 100).unwrap()).len(), 1);
 }
+
+#[test]
+fn records_that_only_the_cache_had_are_written_again() {
+    let (_parent, folder, journal) = create(FILE_BYTES);
+    commit(&journal, put(0, text(0)));
+    let on_disk = synced(&journal);
+    for number in 1..3 {
+        journal.write(put(number, text(number))).unwrap();
+    }
+    drop(journal);
+    let path = files(&folder).remove(0);
+    let cached = fs::read(&path).unwrap();
+    for known in [0, on_disk] {
+        let recovered = super::recovery::recover(&folder, known, true).unwrap();
+        // What the disk has after a failed sync.
+        let mut disk = cached.clone();
+        disk[on_disk as usize..].fill(0);
+        fs::write(&path, disk).unwrap();
+        recovered.make_durable(&folder).unwrap();
+        assert_eq!(fs::read(&path).unwrap(), cached);
+    }
+}

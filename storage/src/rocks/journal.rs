@@ -154,7 +154,10 @@ impl RocksStore {
         tracing::info!(shards = shards.len(), "moved the Raft logs to the journal");
         // The table now gets too few writes for RocksDB to free this space by itself.
         let whole = (Bytes::new(), Bytes::from_static(keys::TABLE_END));
-        self.rewrite(Table::Raft, &[whole])
+        if let Err(error) = self.rewrite(Table::Raft, &[whole]) {
+            tracing::warn!(%error, "the former Raft logs keep their space until a purge of recalled texts");
+        }
+        Ok(())
     }
 }
 

@@ -2,6 +2,8 @@
 //! write-ahead log until all tables have been flushed, and in a table file until RocksDB rewrites
 //! that file.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use rocksdb::{BottommostLevelCompaction, CompactOptions, LiveFile};
 
@@ -27,13 +29,7 @@ pub(super) fn by_file(
     table: Table,
     ranges: &[(Bytes, Bytes)],
 ) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
-    let files = db
-        .live_files()
-        .map_err(|error| from_rocks("list the files of the store", &error))?;
-    let files = files
-        .into_iter()
-        .filter(|file| file.column_family_name == table.name());
-    let files: Vec<LiveFile> = files.collect();
+    let files = files_of(db, table)?;
     let last = files.iter().map(|file| file.level).max();
     let bounds = |file: &LiveFile| {
         let (first, last) = (file.start_key.as_ref()?, file.end_key.as_ref()?);
@@ -63,6 +59,9 @@ pub(super) fn by_file(
 }
 
 /// Rewrites the files with keys in a range.
+///
+/// RocksDB's C interface drops the result, so two signs must show a failure: the count of errors
+/// rises if the work breaks off, and the former files remain if it never begins.
 pub(super) fn rewrite(
     db: &Db,
     table: Table,
@@ -71,6 +70,38 @@ pub(super) fn rewrite(
     let mut options = CompactOptions::default();
     // Files on the last level may contain former values too.
     options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
+    // A file that only surrounds the range may have no key in it, and then rightly remains.
+    let begins_inside = |file: &LiveFile| {
+        let first = file.start_key.as_deref();
+        first.is_some_and(|first| &from[..] <= first && first < &to[..])
+    };
+    let former = files_of(db, table)?.into_iter().filter(begins_inside);
+    let former: BTreeSet<String> = former.map(|file| file.name).collect();
+    let errors = background_errors(db)?;
     db.compact_range_cf_opt(family(db, table)?, Some(from), Some(to), &options);
+    let files = files_of(db, table)?;
+    if background_errors(db)? != errors || files.iter().any(|file| former.contains(&file.name)) {
+        return Err(StoreError::Io {
+            action: format!("rewrite the files of the table {}", table.name()),
+            detail: format!(
+                "the disk may be full or damaged, see {}",
+                db.path().join("LOG").display()
+            ),
+        });
+    }
     Ok(())
+}
+
+fn files_of(db: &Db, table: Table) -> Result<Vec<LiveFile>, StoreError> {
+    let mut files = db
+        .live_files()
+        .map_err(|error| from_rocks("list the files of the store", &error))?;
+    files.retain(|file| file.column_family_name == table.name());
+    Ok(files)
+}
+
+/// How many flushes and compactions have failed, in all tables.
+fn background_errors(db: &Db) -> Result<Option<u64>, StoreError> {
+    db.property_int_value("rocksdb.background-errors")
+        .map_err(|error| from_rocks("count the errors of the store", &error))
 }

@@ -200,3 +200,35 @@ fn no_file_has_a_former_value_after_a_rewrite() {
     let kept = [1, 2, 3].map(|key| store.get(Table::Log, &[key]).unwrap().unwrap());
     assert_eq!(kept, [&b"before"[..], b"another", b"behind"]);
 }
+
+#[test]
+fn a_rewrite_that_breaks_off_is_an_error() {
+    let folder = TempDir::new().unwrap();
+    let store = open(folder.path());
+    let flush = |table: Table, keys: &[u8]| {
+        let mut batch = Batch::new();
+        for key in keys {
+            batch.put(table, vec![*key], b"a text".to_vec());
+        }
+        store.write(batch).unwrap();
+        store.rewrite(table, &[]).unwrap();
+    };
+    let rewrite = |table: Table, from: u8, to: u8| {
+        store.rewrite(table, &[(vec![from].into(), vec![to].into())])
+    };
+    flush(Table::Dedup, &[0]);
+    rewrite(Table::Dedup, 0, 1).unwrap();
+    flush(Table::Dedup, &[2, 8]);
+    rewrite(Table::Dedup, 4, 5).expect("a file around an empty range may remain");
+
+    flush(Table::Log, &[2, 8]);
+    let files = store.with(|db| Ok(db.live_files().unwrap())).unwrap();
+    let mut files = files.into_iter();
+    let file = files.find(|file| file.column_family_name == Table::Log.name());
+    let path = folder.path().join(format!("data/{}", file.unwrap().name));
+    let mut bytes = fs::read(&path).unwrap();
+    bytes[5] ^= 0xff;
+    fs::write(&path, bytes).unwrap();
+    let error = rewrite(Table::Log, 2, 3).unwrap_err().to_string();
+    assert!(error.contains("could not rewrite the files"), "{error}");
+}
