@@ -28,20 +28,17 @@ impl NodePort {
         at_home: bool,
     ) -> Result<Option<Row>, Fault> {
         let read_router = &self.read_router;
+        if at_home {
+            return read_router.home_row(shard, group, &key).await;
+        }
         let here =
             || read_router.read_locally(shard, group, |place| read_router.reads.row(place, &key));
-        let speaks = match at_home {
-            true => read_router.leads_home(shard),
-            false => read_router.is_up_to_date(shard, group)?,
-        };
-        if speaks {
+        if read_router.is_up_to_date(shard, group)? {
             return here();
         }
         match read_router.ask_row(shard, group, &key).await {
             Err(fault)
-                if !at_home
-                    && is_unreachable(&fault)
-                    && read_router.has_usable_copy(shard, group)? =>
+                if is_unreachable(&fault) && read_router.has_usable_copy(shard, group)? =>
             {
                 here()
             }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use folkmoot_wire::proto::{Command, SendScheduled, command, row};
+use folkmoot_wire::proto::{Command, Row, SendScheduled, command, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use tokio::time::timeout;
@@ -11,7 +11,7 @@ use crate::read::read_router::ReadRouter;
 use crate::write::outcome::judged;
 use crate::write::router::Router;
 
-/// How long a message waits for the home of its author. Then the group alone decides.
+/// How long one attempt waits for the home of the author.
 const AUTHOR_DEADLINE: Duration = Duration::from_secs(3);
 
 pub(super) async fn send(
@@ -24,7 +24,7 @@ pub(super) async fn send(
         return Err(Fault::new(Code::Internal, "the task is damaged"));
     };
     let send = SendScheduled {
-        disabled: is_disabled(read_router, user).await,
+        disabled: is_disabled(person(read_router, user).await)?,
         ..task.clone()
     };
     let command = Command {
@@ -35,14 +35,35 @@ pub(super) async fn send(
     outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
 }
 
-/// Only the home of a user knows this, and the rules of a group cannot ask it.
-async fn is_disabled(read_router: &ReadRouter, user: UserId) -> bool {
+/// Only the home of a user has this row, and the rules of a group cannot ask for it.
+async fn person(read_router: &ReadRouter, user: UserId) -> Result<Option<Row>, Fault> {
     let own = user.self_group();
     let row = read_router.with_home_of(&own, |shard| async move {
-        read_router.ask_row(&shard, &own, &RowKey::Person).await
+        read_router.home_row(&shard, &own, &RowKey::Person).await
     });
-    let Ok(Ok(Some(row))) = timeout(AUTHOR_DEADLINE, row).await else {
-        return false;
+    let silent = |_| Fault::new(Code::Unavailable, "the home of its author does not answer");
+    timeout(AUTHOR_DEADLINE, row).await.map_err(silent)?
+}
+
+/// Fails if the home has not answered, so that the task is repeated.
+fn is_disabled(answer: Result<Option<Row>, Fault>) -> Result<bool, Fault> {
+    let value = match answer {
+        // Without a self group, nothing has disabled the user.
+        Err(fault) if fault.code == Code::NotFound => None,
+        answer => answer?.and_then(|row| row.value),
     };
-    matches!(row.value, Some(row::Value::Person(person)) if person.disabled)
+    Ok(matches!(value, Some(row::Value::Person(person)) if person.disabled))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_answer_says_that_the_author_is_not_disabled() {
+        assert!(matches!(is_disabled(Ok(None)), Ok(false)));
+        assert!(matches!(is_disabled(Err(Code::NotFound.into())), Ok(false)));
+        assert!(is_disabled(Err(Code::Unavailable.into())).is_err());
+        assert!(is_disabled(Err(Code::Internal.into())).is_err());
+    }
 }

@@ -375,7 +375,20 @@ impl ReadRouter {
         self.check_moved(shard, group, self.ask_shard(shard, request).await?)
     }
 
-    /// Asks the home for a row. Accepts only an answer that is at least as new as the local
+    /// A row as its home has it, which may be this node.
+    pub(crate) async fn home_row(
+        &self,
+        shard: &Shard,
+        group: &GroupId,
+        key: &RowKey,
+    ) -> Result<Option<Row>, Fault> {
+        match self.leads_home(shard) {
+            true => self.read_locally(shard, group, |place| self.reads.row(place, key)),
+            false => self.ask_row(shard, group, key).await,
+        }
+    }
+
+    /// Asks the other voters for a row. Accepts only an answer that is at least as new as the local
     /// copy.
     ///
     /// # Errors

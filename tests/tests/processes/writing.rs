@@ -1,4 +1,6 @@
-//! Notes and scheduled messages in two regions, with the Rust SDK.
+//! Notes and scheduled messages, with the Rust SDK.
+
+use std::time::UNIX_EPOCH;
 
 use folkmoot_client::{Carrier, Code, Post};
 
@@ -72,6 +74,41 @@ fn notes_merge_and_a_scheduled_message_follows_its_group_without_its_author() {
         allowed.expect("scheduled");
         let next = entries.next().await.expect("an entry");
         assert_eq!(next.text().as_deref(), Some("allowed"));
+        bob.close().await;
+    });
+}
+
+#[test]
+fn a_single_node_posts_no_scheduled_message_of_a_disabled_user() {
+    let cluster = Cluster::start(&["eu"], &["--shards", "1"]);
+    let node = &cluster.nodes[0];
+    let (id, _) = make_group(node, "lounge", "eu");
+    runtime().block_on(async {
+        let shop = App::new(node, "shop", "users");
+        let ann = connect(node, "ann", Carrier::Quic).await;
+        let bob = connect(node, "bob", Carrier::Quic).await;
+        let (hers, his) = (ann.group(id), bob.group(id));
+        hers.join("Ann").await.expect("joined");
+        his.join("Bob").await.expect("joined");
+        his.activate().await.expect("active");
+        let mut entries = his.entries().await.expect("active");
+        let in_ms = |ms: u64| UNIX_EPOCH.elapsed().expect("a time").as_millis() as u64 + ms;
+        // A new cluster needs a moment to agree on its rules.
+        while let Err(error) = hers.schedule(Post::text("refused"), in_ms(4_000)).await {
+            assert_eq!(error.code(), Some(Code::UnknownRequest), "{error}");
+        }
+        let disable = serde_json::json!({ "disabled": true });
+        let path = format!("/v1/users/{}", ann.user());
+        assert_eq!(shop.patch(&path, disable).await.0, 200);
+        let allowed = his.schedule(Post::text("allowed"), in_ms(5_500)).await;
+        allowed.expect("scheduled");
+        loop {
+            let entry = entries.next().await.expect("an entry");
+            match entry.text().as_deref() {
+                Some("allowed") => break,
+                text => assert_ne!(text, Some("refused")),
+            }
+        }
         bob.close().await;
     });
 }
