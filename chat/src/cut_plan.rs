@@ -2,15 +2,19 @@
 
 use folkmoot_storage::{Read, StoreError, log};
 use folkmoot_wire::expiry::{self, Period};
+use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::retention::{
     CUT_ENTRIES, CUT_ROWS, CUT_TIMERS, HOOK_WAIT_MS, SCAN_EVERY_MS, SHORT_PERIOD_MS,
 };
 use folkmoot_wire::proto::cut_log::Step;
-use folkmoot_wire::proto::{EntryHeader, GroupValue, Head, RetentionLimits, row};
+use folkmoot_wire::proto::{EntryHeader, GroupValue, Head, Kind, RetentionLimits, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, safeguard};
 
 use crate::rules::cut::has_open_packet;
+
+/// The entries, and their bytes, that are read at once to count imported messages.
+const PAGE: (usize, usize) = (1_000, 1 << 20);
 
 /// What the leader does about a group. Times are in milliseconds since 1970.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -29,7 +33,7 @@ pub enum Plan {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Expired {
     pub entries: u64,
-    /// The messages among them.
+    /// The messages among them, with the imported ones.
     pub messages: u64,
     /// The group was dissolved, and goes as a whole.
     pub is_whole_group: bool,
@@ -86,9 +90,31 @@ impl<'a> Planner<'a> {
         let count = self.header(last)?.map_or(0, |header| header.count);
         Ok(Expired {
             entries: last.saturating_sub(floor.seq),
-            messages: count.saturating_sub(floor.count),
+            messages: count.saturating_sub(floor.count) + self.imported_messages(last)?,
             is_whole_group: self.has_rows_to_remove(),
         })
+    }
+
+    /// Counts the imported messages up to `last`. They are never unread, so the running count of
+    /// the headers leaves them out.
+    fn imported_messages(&self, last: u64) -> Result<u64, StoreError> {
+        // An import also adds to a direct chat that it has not created.
+        if !self.value.imported && self.group.class() != Class::Direct {
+            return Ok(0);
+        }
+        let is_imported = |header: &EntryHeader| {
+            header.said_ms > 0 && matches!(header.kind(), Kind::Message | Kind::Action)
+        };
+        let (mut after, mut count) = (self.head.floor_seq(), 0);
+        while after < last {
+            let page = log::read_entries(self.read, &self.group, after, last + 1, PAGE.0, PAGE.1)?;
+            after = page.last().map_or(last, |(seq, _)| *seq);
+            let headers = page
+                .iter()
+                .filter_map(|(_, entry)| entry.decode_header().ok());
+            count += headers.filter(is_imported).count() as u64;
+        }
+        Ok(count)
     }
 
     /// The next step. `first_owed` returns the first entry that a consumer of events lacks.

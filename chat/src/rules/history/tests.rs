@@ -1,12 +1,13 @@
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
     AddHistory, Append, Kind, MemberAuthority, MemberStatus, PastEntry, PastMember, PastResponse,
-    command, row,
+    RetentionLimits, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, version};
 use prost::Message;
 
+use crate::cut_plan::Planner;
 use crate::testing::{Got, Home, START_MS, append, got, group, open_body, user};
 
 const LONG_AGO_MS: u64 = START_MS / 2;
@@ -104,4 +105,30 @@ fn a_group_that_a_user_created_takes_no_history() {
     assert_eq!(before_upgrade, Got::No(Code::UnknownRequest));
     home.raise(version::APPLY_IMPORTS);
     assert_eq!(add(&mut home, history), Got::No(Code::Forbidden));
+}
+
+#[test]
+fn the_trial_of_a_limit_counts_past_messages() {
+    let mut home = imported_group();
+    // More than the planner reads at once.
+    for after in 1..=1_010 {
+        assert_eq!(
+            add(&mut home, message(after, LONG_AGO_MS + after)),
+            Got::Done
+        );
+    }
+    let live = home.fresh(user(1), Kind::Message);
+    assert_eq!(home.one(group(1), live), Got::Seq(1_012));
+    let (head, keep_ms) = (home.head(group(1)), 86_400_000);
+    let limits = RetentionLimits {
+        keep_ms,
+        ..RetentionLimits::default()
+    };
+    let messages_until = |ms: u64| {
+        let planner = Planner::new(&*home.store, group(1), &head, limits, ms + keep_ms);
+        planner.expect("reads").expired().expect("reads").messages
+    };
+    assert_eq!(messages_until(LONG_AGO_MS), 0);
+    assert_eq!(messages_until(LONG_AGO_MS + 37), 37);
+    assert_eq!(messages_until(2 * START_MS), 1_011);
 }
