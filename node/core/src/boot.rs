@@ -6,7 +6,7 @@
 
 mod certificate;
 mod client_keys;
-mod development;
+mod empty_folder;
 mod joining;
 mod location_database;
 mod media;
@@ -162,8 +162,8 @@ pub fn init(config: &Config, kind: Kind) -> anyhow::Result<Identity> {
 }
 
 /// Starts the node of the configured data folder. If the folder is new, the node joins the
-/// cluster in the key `join`. Without one, it creates a cluster if `url` is set, and otherwise a
-/// development cluster. Returns the TCP sockets, which the caller must serve.
+/// cluster in the key `join`. Without one, it creates a cluster, unless the configuration suggests
+/// that one exists. Returns the TCP sockets, which the caller must serve.
 ///
 /// # Errors
 /// When the node cannot start. The error says what the operator can do.
@@ -183,18 +183,8 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
         folder.identity()?
     } else if !joins.is_empty() {
         joining::join(config, &folder, &joins, &sockets.at).await?
-    } else if config.url()?.is_some() {
-        init(config, Kind::Cluster)?
     } else {
-        if let Some(reason) = development::obstacle(config)? {
-            bail!(
-                "{} does not belong to a node yet. If it did, mount its disk or restore it from a backup. \
-                 Otherwise create a cluster with `folkmoot init`, or join one with `folkmoot start --join ADDR --token TOKEN`. \
-                 Without either, `folkmoot start` creates a development cluster, which {reason}",
-                folder.path().display()
-            );
-        }
-        init(config, Kind::Development)?
+        init(config, empty_folder::kind_of_cluster(config)?)?
     };
     let (mut running, http) = open(config, &folder, identity, sockets, steering).await?;
     running._finding.extend(locations);
@@ -315,10 +305,7 @@ async fn open(
     let networks = config.networks("outgoing_networks")?;
     let networks = networks.without(at.http_sockets());
     let commands = Arc::new(Commands::new(networks.clone())?);
-    let previews: Option<Arc<dyn PreviewService>> = match config.text("link_previews") == "off" {
-        true => None,
-        false => Some(Arc::new(Previews::new(networks.clone())?)),
-    };
+    let previews = previews(config, &at)?;
     let node = Node::start(NodeParts {
         cluster: Parts {
             me: NodeId(identity.node),
@@ -443,6 +430,16 @@ async fn open(
         _finding: finding,
     };
     Ok((running, http))
+}
+
+/// Every user chooses what previews read, so they never get `outgoing_networks`.
+fn previews(config: &Config, at: &Addresses) -> anyhow::Result<Option<Arc<dyn PreviewService>>> {
+    if config.text("link_previews") == "off" {
+        return Ok(None);
+    }
+    let networks = config.networks("preview_networks")?;
+    let previews = Previews::new(networks.without(at.http_sockets()))?;
+    Ok(Some(Arc::new(previews)))
 }
 
 /// The ledger of the application, if there is one.

@@ -209,6 +209,7 @@ impl Config {
         self.zone()?;
         self.networks("outgoing_networks")?;
         self.networks("push_networks")?;
+        self.networks("preview_networks")?;
         self.needs("dns_acme_alias", "dns_zone")?;
         self.needs("dns", "dns_zone")?;
         self.needs("dns_zone", "dns")?;
@@ -324,15 +325,16 @@ impl Config {
         }
     }
 
-    /// Whether the admin API demands a key; `None`: the key is not set.
+    /// Whether the admin API demands a key; `None`: it does not, but nobody has chosen that.
+    /// Scripts for older versions send no key, and never set `url`.
     ///
     /// # Errors
     /// When the value is unknown, or turns the login off for other machines.
     pub fn admin_login(&self) -> Result<Option<bool>, ConfigError> {
         let is_local = self.addr("admin")?.ip().to_canonical().is_loopback();
         match self.text("admin_login") {
-            "" => Ok(None),
-            "on" => Ok(Some(true)),
+            "" if is_local && self.optional("url").is_none() => Ok(None),
+            "" | "on" => Ok(Some(true)),
             "off" if !is_local => Err(self.invalid(
                 "admin_login",
                 "`on`, because `admin` is not a loopback address",

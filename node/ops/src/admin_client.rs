@@ -25,6 +25,8 @@ pub struct AdminClient {
     /// The admin port; `None`: the client uses the clients' port.
     addr: Option<SocketAddr>,
     key: Option<String>,
+    /// See [`AdminClient::sharing_files`].
+    shares_files: bool,
     http: reqwest::Client,
     /// Commands that use this client print JSON instead of tables.
     pub json: bool,
@@ -40,6 +42,7 @@ impl AdminClient {
             base: format!("http://{addr}"),
             addr: Some(addr),
             key: None,
+            shares_files: false,
             http: reqwest::Client::builder().no_proxy().build()?,
             json,
         })
@@ -70,6 +73,7 @@ impl AdminClient {
             base: format!("{}/admin", url.origin().ascii_serialization()),
             addr: None,
             key: None,
+            shares_files: false,
             http: http.build()?,
             json,
         })
@@ -80,6 +84,14 @@ impl AdminClient {
     pub fn with_key(self, secret: String) -> Self {
         let key = Some(secret);
         Self { key, ..self }
+    }
+
+    /// Looks for the node's key on this machine whatever its address is: for a node that the caller
+    /// has started in another network namespace.
+    #[must_use]
+    pub fn sharing_files(mut self) -> Self {
+        self.shares_files = true;
+        self
     }
 
     /// The address of a [`remote`](Self::remote) client, such as `https://chat.example.org`.
@@ -164,7 +176,9 @@ impl AdminClient {
 
     /// The key in the file that a refusal names, if the node runs on this machine.
     fn machine_key(&self, refusal: &Value) -> anyhow::Result<Option<String>> {
-        let addr = self.addr.filter(|addr| is_on_this_machine(*addr));
+        let addr = self
+            .addr
+            .filter(|addr| self.shares_files || is_on_this_machine(*addr));
         let file = addr.zip(refusal["key_file"].as_str());
         file.map(|(addr, file)| admin_key::read(Path::new(file), addr))
             .transpose()

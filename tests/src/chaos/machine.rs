@@ -115,7 +115,7 @@ impl Machine {
             listen: self.listen(),
             gossip: self.at(GOSSIP),
             admin: self.at(ADMIN),
-            api: AdminClient::at(self.at(ADMIN), true)?,
+            api: AdminClient::at(self.at(ADMIN), true)?.sharing_files(),
         })
     }
 

@@ -102,19 +102,34 @@ fn cursors_members_and_profile_are_the_same_in_all_regions() {
     });
 }
 
+/// Serves a page on loopback, and returns its address.
+async fn page() -> String {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await;
+    let listener = listener.expect("a port");
+    let url = format!("http://{}/tea", listener.local_addr().expect("an address"));
+    let site = axum::Router::new().fallback(async || Html("<title>Tea</title>"));
+    tokio::spawn(async move { axum::serve(listener, site).await });
+    url
+}
+
+#[test]
+fn previews_do_not_reach_the_networks_of_hooks() {
+    let cluster = Cluster::start(&["eu"], &["--shards=1", "--outgoing-networks=127.0.0.1"]);
+    runtime().block_on(async {
+        let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+        let preview = ann.preview_link(page().await).await;
+        assert!(preview.expect("an answer").is_none());
+    });
+}
+
 #[test]
 fn receipts_and_link_previews_reach_another_region() {
-    let flags = ["--shards", "1", "--outgoing-networks", "127.0.0.1"];
+    let flags = ["--shards", "1", "--preview-networks", "127.0.0.1"];
     let cluster = Cluster::start(&["eu", "us"], &flags);
     let (id, group) = make_group(&cluster.nodes[0], "lounge", "eu");
     let runtime = runtime();
     let _open = runtime.block_on(async {
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0")
-            .await
-            .expect("a port");
-        let url = format!("http://{}/tea", listener.local_addr().expect("an address"));
-        let site = axum::Router::new().fallback(async || Html("<title>Tea</title>"));
-        tokio::spawn(async move { axum::serve(listener, site).await });
+        let url = page().await;
         let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
         let bob = connect(&cluster.nodes[1], "bob", Carrier::Quic).await;
         let cid = connect(&cluster.nodes[1], "cid", Carrier::WebSocket).await;

@@ -49,7 +49,7 @@ async function setReceipts(user, on) {
 
 test("people have faces, receipts, previews and shared files", { timeout: 400_000 }, async (t) => {
   const { site, agents } = await startSite(t);
-  const flags = ["--link-previews", "on", "--outgoing-networks", "127.0.0.1"];
+  const flags = ["--link-previews", "on", "--preview-networks", "127.0.0.1"];
   const { inBothBrowsers, newGroup, post, server } = await twoRegions(t, { others: { zoe: "Zoë Østergård", sara: "שרה 7" }, flags });
 
   // First, so that the index has all this when the last part asks for it.

@@ -17,21 +17,12 @@ pub(super) struct Login {
 impl Login {
     /// Creates the key if the login is on. Call this only while the node has its store open, so that
     /// a second process cannot replace the key of the first.
-    ///
-    /// Without the setting, the login is on if `url` is set. Scripts for older versions send no key,
-    /// and never set `url`.
     pub(super) fn of(config: &Config, kind: Kind) -> anyhow::Result<Option<Self>> {
         let folder = Folder::new(config.text("data"));
         let file = std::path::absolute(folder.path().join(admin_key::FILE))?;
         let setting = config.admin_login()?;
-        if !setting.unwrap_or(config.optional("url").is_some()) {
-            let admin = config.addr("admin")?;
-            if !admin.ip().to_canonical().is_loopback() {
-                tracing::warn!(
-                    "THE ADMIN API IS OPEN: everybody who reaches {admin} can operate the cluster and sign in as any user. \
-                     Set `admin_login` = \"on\", or keep `admin` on loopback and give your monitoring the address `metrics`"
-                );
-            } else if setting.is_none() && kind == Kind::Cluster {
+        if setting != Some(true) {
+            if setting.is_none() && kind == Kind::Cluster {
                 tracing::warn!(
                     "every user of this machine can operate the cluster. \
                      Set `admin_login` = \"on\" once your scripts send a key, or \"off\" to keep it so"

@@ -11,14 +11,7 @@ const NAME: &str = "settings";
 pub(super) fn check(running: &Running, config: &Config, has_login: bool) -> Vec<Check> {
     let is_cluster = running.identity.kind == Kind::Cluster;
     let mut checks = Vec::new();
-    if !has_login && !running.at.admin.ip().is_loopback() {
-        let check = Check::bad(
-            NAME,
-            "the admin API has no login, and listens beyond loopback",
-        );
-        let check = check.so("whoever reaches it operates the cluster and signs in as anybody");
-        checks.push(check.next("set admin_login = \"on\""));
-    } else if !has_login && is_cluster {
+    if !has_login && is_cluster {
         let check = Check::warning(NAME, "the admin API has no login");
         let check = check.so("every program on this machine operates the cluster");
         checks.push(check.next("set admin_login = \"on\""));

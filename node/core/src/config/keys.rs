@@ -57,7 +57,7 @@ pub const KEYS: &[Key] = &[
         "url",
         "",
         "address at which people open the app, such as `https://chat.example.org`: turns accounts on, and \
-         lets a new node without `join` create a cluster; unless `listen` is set, the node listens on its port",
+         lets a new node without `join`, `advertise` and `advertise_gossip` create a cluster; unless `listen` is set, the node listens on its port",
     ),
     key(
         "listen",
@@ -74,7 +74,7 @@ pub const KEYS: &[Key] = &[
         "admin_login",
         "",
         "`on`: the admin API demands the key in the data folder, except for health, metrics and reading \
-         nodes, regions and shards; `off` works on loopback only; default: on if `url` is set",
+         nodes, regions and shards; `off` works on loopback only; default: on if `url` is set or `admin` is not on loopback",
     ),
     key(
         "metrics",
@@ -344,6 +344,11 @@ pub const KEYS: &[Key] = &[
         "on",
         "`off`: this node reads no pages for the previews of links that its users send",
     ),
+    key(
+        "preview_networks",
+        "",
+        "private networks whose pages get link previews; every user can read their titles, descriptions and pictures",
+    ),
     path(
         "media",
         "",
@@ -385,7 +390,7 @@ pub const KEYS: &[Key] = &[
     key(
         "outgoing_networks",
         "",
-        "networks that hooks, bots and link previews may reach although their addresses are not public, such as `10.1.0.0/16,10.2.0.7`",
+        "networks that hooks, bots, sign-in providers and imports may reach although their addresses are not public, such as `10.1.0.0/16,10.2.0.7`",
     ),
     key(
         "opening_balance",

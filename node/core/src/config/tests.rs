@@ -77,6 +77,19 @@ fn the_admin_login_can_be_turned_off_only_on_loopback() {
 }
 
 #[test]
+fn the_admin_login_is_on_by_default_beyond_loopback_and_with_url() {
+    let login = |key, value| {
+        let config = layers("", &[], &[(key, value)]).expect("valid");
+        config.admin_login().expect("valid")
+    };
+    for admin in ["0.0.0.0:1", "[::]:1", "10.0.0.5:1"] {
+        assert_eq!(login("admin", admin), Some(true), "{admin}");
+    }
+    assert_eq!(login("url", "https://chat.example.org"), Some(true));
+    assert_eq!(login("admin", "[::1]:1"), None);
+}
+
+#[test]
 fn the_packaged_configuration_has_a_login() {
     let packaged = include_str!("../../../../deploy/debian/folkmoot.toml");
     let config = layers(packaged, &[], &[]).expect("valid");

@@ -30,6 +30,12 @@ impl Config {
         host.map(str::to_lowercase)
     }
 
+    /// Whether the operator has given this key a value, and not `url`.
+    pub(crate) fn is_chosen(&self, name: &str) -> bool {
+        let value = self.values.get(name).filter(|_| self.is_set(name));
+        value.is_some_and(|value| value.origin != IMPLIED && !value.text.is_empty())
+    }
+
     /// Gives the addresses that the operator has not set the values that `url` implies.
     pub(super) fn apply_url(&mut self) -> Result<(), ConfigError> {
         let Some(url) = self.url()? else {

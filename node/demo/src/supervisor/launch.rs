@@ -73,7 +73,7 @@ impl Launch {
     /// # Errors
     /// When this node returns no token.
     pub async fn invitation(&self) -> anyhow::Result<Vec<String>> {
-        let api = AdminClient::at(self.admin, true)?;
+        let api = AdminClient::at(self.admin, true)?.sharing_files();
         let answer = api.post("/v1/tokens", &json!({ "region": "" })).await?;
         let token = answer["token"]
             .as_str()
