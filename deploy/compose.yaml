@@ -1,7 +1,8 @@
 # Three regions of one node each on one machine, to try a real cluster.
 #
 #   cd deploy
-#   docker compose up -d --build --wait eu
+#   docker compose run --build --rm eu init    # once in the life of the cluster
+#   docker compose up -d --wait eu
 #   export US_TOKEN=$(docker compose exec eu folkmoot token create --region us --json | jq -r .token)
 #   export AP_TOKEN=$(docker compose exec eu folkmoot token create --region ap --json | jq -r .token)
 #   docker compose up -d
@@ -22,8 +23,7 @@ x-node: &node
 services:
   eu:
     <<: *node
-    # The founder: `init` once, when the folder is empty.
-    entrypoint: ["sh", "-ec", "test -e \"$$FOLKMOOT_DATA/identity.json\" || folkmoot init; exec folkmoot start"]
+    # The founder. It refuses an empty volume, which could be a lost one.
     environment:
       FOLKMOOT_REGION: eu
       FOLKMOOT_ADVERTISE: 172.30.74.10:7443

@@ -13,8 +13,8 @@ secret: folkmoot
 # the nodes order one for `config.url`.
 certificateSecret: ""
 
-# One StatefulSet for each region. The first pod of the first region creates the cluster.
-# Never rename or reorder the first region.
+# One StatefulSet for each region. After the first install, create the cluster with `folkmoot init`
+# in the first pod of the first region. Never rename or reorder the first region.
 regions:
   - name: main
     replicas: 3

@@ -168,17 +168,15 @@ fn doctor_names_a_closed_port_and_the_command_that_opens_it() {
     assert!(!text.contains(&format!("{port}/tcp")), "{text}");
 }
 
-/// The command of a pod. `cluster`: the address of the founder, and of the service for clients.
+/// The command of a pod. `cluster`: the address of the founder.
 fn pod(folder: &Path, name: &str, volume: &str, secret: &str, cluster: &str) -> Command {
     let path = std::env::var("PATH").expect("a PATH");
-    let (host, port) = cluster.rsplit_once(':').expect("a port");
     let mut pod = Command::new("bash");
     pod.arg(in_repository("deploy/helm/folkmoot/files/start.sh"))
         .env("PATH", format!("{}:{path}", folder.display()))
         .env("FOLKMOOT_DATA", folder.join(volume))
         .envs([("FOLKMOOT_NAME", name), ("FOLKMOOT_JOIN_SECRET", secret)])
         .envs([("FOUNDER", "chat-0"), ("FOUNDER_ADDRESS", cluster)])
-        .envs([("SERVICE_HOST", host), ("SERVICE_PORT", port)])
         .envs([("FOLKMOOT_SHARDS", "1"), ("FOLKMOOT_LOCAL_HTTP", "off")])
         .envs(["LISTEN", "GOSSIP", "ADMIN"].map(|key| (format!("FOLKMOOT_{key}"), "127.0.0.1:0")));
     pod
@@ -194,7 +192,21 @@ fn pods_join_with_one_secret_and_an_empty_founder_creates_no_second_cluster() {
         let pod = pod(folder, name, name, &secret, cluster);
         Node::spawn(pod, &folder.join(name), &[], &[])
     };
-    // Nothing can listen on port 0.
+    // No other pod answers, as after a restart of all of them.
+    let (log, data) = (folder.join("waiting.log"), folder.join("chat-0"));
+    let mut first = pod(folder, "chat-0", "chat-0", &secret, "127.0.0.1:0");
+    let waiting = Process::start(&mut first, &log).expect("the script runs");
+    until("the founder waits", || {
+        let said = fs::read_to_string(&log).ok()?;
+        said.contains("Restore it from a backup").then_some(())
+    });
+    drop(waiting);
+    assert!(!data.exists());
+    let init = command()
+        .args(["init", "--name=chat-0", "--data"])
+        .arg(&data)
+        .output();
+    assert!(init.expect("the command runs").status.success());
     let founder = start("chat-0", "127.0.0.1:0");
     let at = &founder.at.listen;
     let _others = [start("chat-1", at), start("chat-2", at)];
@@ -209,7 +221,6 @@ fn pods_join_with_one_secret_and_an_empty_founder_creates_no_second_cluster() {
     };
     assert!(refusal("chat-3", &secret.to_uppercase()).contains("has another `join_secret`"));
     assert!(refusal("chat-3", "short").contains("at least 32 characters"));
-    assert!(refusal("chat-0", &secret).contains("Restore it from a backup"));
 }
 
 /// A Prometheus with our rules. Dropping it ends the process.

@@ -72,8 +72,6 @@ spec:
             - { name: FOLKMOOT_ADVERTISE, value: "$(FOLKMOOT_NAME).{{ include "folkmoot.domain" $ }}:7443" }
             - { name: FOUNDER, value: {{ include "folkmoot.founder" $ | quote }} }
             - { name: FOUNDER_ADDRESS, value: "{{ include "folkmoot.founder" $ }}.{{ include "folkmoot.domain" $ }}:7443" }
-            - { name: SERVICE_HOST, value: {{ $.Release.Name | quote }} }
-            - { name: SERVICE_PORT, value: {{ $.Values.service.port | quote }} }
             {{- range $key, $value := $config }}
             - name: FOLKMOOT_{{ upper $key }}
               {{- /* YAML reads `on` and `off` as booleans, and Helm prints large numbers with an exponent. */}}
