@@ -120,22 +120,19 @@ impl TextPurge {
         for voter in self.shared.local_replicas.all() {
             self.purge_commands(&voter, has_entries, &mut done).await?;
         }
-        let has_texts = has_entries || !done.is_empty();
-        if has_texts {
-            self.rewrite_journal().await?;
-        }
-        // The ranges free space, so they come first. A failure of theirs keeps no recalled text.
-        let ranges = self.purge_ranges().await;
-        let entries = match has_texts {
-            true => self.purge_entries().await?,
-            false => 0,
+        let entries = match has_entries || !done.is_empty() {
+            true => self.purge_entries().await,
+            false => Ok(0),
         };
-        let purged = ranges? + entries;
+        // Also after a failure: the ranges may free the space that was missing.
+        let ranges = self.purge_ranges().await;
+        let purged = entries? + ranges?;
         self.shared.store.write(done)?;
         Ok(purged)
     }
 
     async fn purge_entries(&self) -> Result<usize, StoreError> {
+        self.rewrite_journal().await?;
         let (mut purged, mut has_more) = (0, true);
         while has_more {
             let entries = recalled_entries(&*self.shared.store, ENTRIES)?;

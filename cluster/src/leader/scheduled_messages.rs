@@ -47,11 +47,7 @@ async fn person(read_router: &ReadRouter, user: UserId) -> Result<Option<Row>, F
 
 /// Fails if the home has not answered, so that the task is repeated.
 fn is_disabled(answer: Result<Option<Row>, Fault>) -> Result<bool, Fault> {
-    let value = match answer {
-        // Without a self group, nothing has disabled the user.
-        Err(fault) if fault.code == Code::NotFound => None,
-        answer => answer?.and_then(|row| row.value),
-    };
+    let value = answer?.and_then(|row| row.value);
     Ok(matches!(value, Some(row::Value::Person(person)) if person.disabled))
 }
 
@@ -62,7 +58,7 @@ mod tests {
     #[test]
     fn only_an_answer_says_that_the_author_is_not_disabled() {
         assert!(matches!(is_disabled(Ok(None)), Ok(false)));
-        assert!(matches!(is_disabled(Err(Code::NotFound.into())), Ok(false)));
+        assert!(is_disabled(Err(Code::NotFound.into())).is_err());
         assert!(is_disabled(Err(Code::Unavailable.into())).is_err());
         assert!(is_disabled(Err(Code::Internal.into())).is_err());
     }
