@@ -6,14 +6,28 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_wire::proto::{
-    Attachment, Content, GetMessages, Kind, MediaRequest, ProfileBody, SealedEntry, media_reply,
-    media_request,
+    Attachment, Content, GetMessages, Kind, MediaRequest, ProfileBody, Row, SealedEntry,
+    media_reply, media_request, row,
 };
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
 use futures_util::stream::BoxStream;
 use prost::Message;
 
 use crate::ClusterPort;
+
+/// The record of a file has the [`object_name`] of the file with this ending.
+pub const RECORD: &str = ".about";
+/// A node that deletes a file leaves an empty *deletion note* with its [`object_name`] in this
+/// folder. The backup thus tells a deleted file from a lost one, and removes the note later.
+pub const DELETION_NOTES: &str = "deleted";
+
+/// The name of a file in its store. It begins with the owner, and few objects share a folder.
+#[must_use]
+pub fn object_name(file: &ObjectId) -> String {
+    let text = file.to_string();
+    let (_, end) = text.split_at(text.len() - 2);
+    format!("{}/{end}/{text}", file.node())
+}
 
 /// The bytes of a file, piece by piece.
 pub type FileBytes = BoxStream<'static, Result<Bytes, Fault>>;
@@ -105,6 +119,25 @@ pub fn files_of(entry: &SealedEntry) -> Vec<ObjectId> {
             let picture = change.settings.and_then(|settings| settings.picture);
             files(picture.as_slice())
         }
+        _ => Vec::new(),
+    }
+}
+
+/// The ids of all files that a row names: pictures, stickers, and those of scheduled messages.
+#[must_use]
+pub fn files_of_row(row: Row) -> Vec<ObjectId> {
+    let id = |bytes: &[u8]| ObjectId::from_slice(bytes).ok();
+    match row.value {
+        Some(row::Value::Group(group)) => Vec::from_iter(id(&group.picture)),
+        Some(row::Value::Person(person)) => Vec::from_iter(id(&person.picture)),
+        Some(row::Value::Stickers(value)) => {
+            let stickers = value.stickers.iter();
+            stickers.filter_map(|sticker| id(&sticker.object)).collect()
+        }
+        Some(row::Value::Scheduled(value)) => (value.messages.into_iter())
+            .filter_map(|message| Content::decode(message.body).ok())
+            .flat_map(|content| files(&content.attachments))
+            .collect(),
         _ => Vec::new(),
     }
 }

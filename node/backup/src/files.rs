@@ -1,7 +1,11 @@
 //! Copies uploaded files into a backup, once each, and brings them back.
 //!
-//! An object of the media service becomes the parts `files/NAME_NUMBER_COUNT`. When its original
-//! is gone, `files/NAME_deleted_TIME` says since when. The copy goes when no week needs it.
+//! An object of the media service becomes the parts `files/NAME_NUMBER_COUNT`. When a node has
+//! deleted it, `files/NAME_deleted_TIME` says since when. The copy goes when no week needs it.
+//! An original that is merely missing keeps its copy: a lost disk looks like an empty folder.
+
+#[cfg(test)]
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -9,10 +13,15 @@ use std::path::Path;
 use anyhow::Context;
 use bytes::Bytes;
 use folkmoot_object_store::{Listed, ObjectError, Objects};
+use folkmoot_ports::media::{DELETION_NOTES, RECORD};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use tokio::io::AsyncWriteExt;
+use tokio::time::Instant;
 
+use crate::calendar::DAY_MS;
+use crate::catalog::CLOCKS_DIFFER_MS;
 use crate::cleanup::KEPT_MS;
+use crate::named_files::NamedFiles;
 use crate::names::{FILES, label_of};
 use crate::repository::{AT_ONCE, Damaged, Reader, Repository};
 
@@ -76,7 +85,8 @@ pub(crate) fn copies(objects: Vec<Listed>) -> BTreeMap<String, FileCopy> {
     copies
 }
 
-/// Brings the copies of the objects in one folder of `media` up to date.
+/// Brings the copies of the objects in one folder of `media` up to date. Returns the number of
+/// files that `media` has lost, and that the backup keeps.
 ///
 /// # Errors
 /// When either side fails. A repetition continues.
@@ -85,12 +95,14 @@ pub async fn save(
     media: &Objects,
     folder: &str,
     now_ms: u64,
-) -> anyhow::Result<()> {
-    let storage = &repository.storage;
+) -> anyhow::Result<usize> {
+    let (storage, began) = (&repository.storage, Instant::now());
     let mut copies = copies(storage.list(&format!("{FILES}/{folder}")).await?);
-    let originals: Result<Vec<Listed>, _> = media.list(folder).try_collect().await;
+    let originals = list(media, folder).await?;
+    // Long lists take minutes, and a marker must not be older than its deletion.
+    let listed_ms = now_ms + began.elapsed().as_millis() as u64;
     let (mut result, mut failures) = (Ok(()), 0);
-    for original in originals.context("cannot list the uploaded files")? {
+    for original in &originals {
         let copy = copies.remove(&original.name).unwrap_or_default();
         // A restore has brought the file back.
         if let Some((_, marker)) = &copy.deleted {
@@ -98,25 +110,84 @@ pub async fn save(
         }
         if !copy.is_complete() {
             // One unreadable file must not keep the others out.
-            let saved = save_parts(repository, media, &original, &copy).await;
+            let saved = save_parts(repository, media, original, &copy).await;
             failures += usize::from(saved.is_err());
             result = result.and(saved);
             if failures >= FAILURES_MAX {
-                return result;
+                return result.map(|()| 0);
             }
         }
     }
+    let lost = lost_files(media, folder, &originals, &copies).await?;
     for (original, copy) in copies {
-        if copy.deleted.is_none() {
-            let label = format!("{FILES}/{original}_deleted_{now_ms}");
-            repository.put(&label, Vec::new()).await?;
-        } else if copy.is_deleted_at(now_ms.saturating_sub(KEPT_MS)) {
-            for name in &copy.names {
+        if copy.is_deleted_at(now_ms.saturating_sub(KEPT_MS)) {
+            // The marker goes last, so that no rest looks like a lost file.
+            let marker = copy.deleted.as_ref().map(|(_, marker)| marker);
+            let others = copy.names.iter().filter(|name| Some(*name) != marker);
+            let names: Vec<&String> = others.chain(marker).collect();
+            for name in names {
                 storage.delete(name).await?;
             }
+        } else if copy.deleted.is_none() && !lost.contains(original.trim_end_matches(RECORD)) {
+            let label = format!("{FILES}/{original}_deleted_{listed_ms}");
+            repository.put(&label, Vec::new()).await?;
         }
     }
-    result
+    // Not at once: with a shared bucket, another node may still be copying the file.
+    remove_deletion_notes(media, folder, now_ms.saturating_sub(DAY_MS)).await?;
+    result.map(|()| lost.len())
+}
+
+async fn list(media: &Objects, folder: &str) -> anyhow::Result<Vec<Listed>> {
+    let listed: Result<Vec<Listed>, _> = media.list(folder).try_collect().await;
+    listed.context("cannot list the uploaded files")
+}
+
+/// The names of the files that no node has deleted, among the copies whose originals are `gone`.
+async fn lost_files(
+    media: &Objects,
+    folder: &str,
+    originals: &[Listed],
+    gone: &BTreeMap<String, FileCopy>,
+) -> anyhow::Result<BTreeSet<String>> {
+    let is_kept = |copy: &FileCopy| copy.deleted.is_none() && copy.is_complete();
+    if !gone.values().any(is_kept) {
+        return Ok(BTreeSet::new());
+    }
+    // After the list of the originals, because a node writes the note before it deletes.
+    let notes = list(media, &format!("{DELETION_NOTES}/{folder}")).await?;
+    let present: BTreeSet<&String> = (originals.iter().chain(&notes))
+        .map(|object| &object.name)
+        .collect();
+    let mut lost = BTreeSet::new();
+    for (name, _) in gone.iter().filter(|(_, copy)| is_kept(copy)) {
+        let file = name.trim_end_matches(RECORD);
+        let record = format!("{file}{RECORD}");
+        // Without a record, the upload was never finished.
+        let has_record = present.contains(&record) || gone.get(&record).is_some_and(is_kept);
+        if has_record && !present.contains(&format!("{DELETION_NOTES}/{file}")) {
+            lost.insert(file.to_owned());
+        }
+    }
+    Ok(lost)
+}
+
+/// Removes the notes about the files of one folder that were deleted before `before_ms`.
+///
+/// # Errors
+/// When `media` fails.
+pub async fn remove_deletion_notes(
+    media: &Objects,
+    folder: &str,
+    before_ms: u64,
+) -> anyhow::Result<()> {
+    for note in list(media, &format!("{DELETION_NOTES}/{folder}")).await? {
+        if note.changed_ms < before_ms {
+            let removed = media.delete(&note.name).await;
+            removed.with_context(|| format!("cannot delete {}", note.name))?;
+        }
+    }
+    Ok(())
 }
 
 async fn save_parts(
@@ -147,6 +218,33 @@ async fn save_parts(
     Ok(())
 }
 
+/// One line for each file that was named at `at_ms`, and that the backup lacks or is going to erase.
+///
+/// # Errors
+/// When the backup cannot be listed.
+pub async fn compare(
+    repository: &Repository,
+    named: &NamedFiles,
+    at_ms: u64,
+) -> anyhow::Result<Vec<String>> {
+    let copies = copies(repository.storage.list(FILES).await?);
+    let mut problems = lacking(named, |name| {
+        copies.get(name).is_some_and(FileCopy::is_complete)
+    });
+    let is_deleted = |copy: &FileCopy| copy.is_deleted_at(at_ms.saturating_sub(CLOCKS_DIFFER_MS));
+    for file in named.describe(|name| copies.get(name).is_some_and(is_deleted)) {
+        problems.push(format!("the backup takes {file} for deleted, and will erase it: bring it back with `folkmoot restore --files-of NODE --at TIME`"));
+    }
+    Ok(problems)
+}
+
+fn lacking(named: &NamedFiles, has: impl Fn(&str) -> bool) -> Vec<String> {
+    let files = named.describe(|name| !has(name)).into_iter();
+    files
+        .map(|file| format!("the backup lacks {file}"))
+        .collect()
+}
+
 /// What a restore has done with the objects of the media service.
 #[derive(Debug, Default)]
 pub struct RestoredFiles {
@@ -155,25 +253,30 @@ pub struct RestoredFiles {
     pub problems: Vec<String>,
 }
 
-/// Writes the objects that `media` lacks of those that the nodes before `first_new_node` had at
-/// `at_ms`. Large ones pass through `scratch`, which must be the folder of `media` if it has one.
+/// Writes the objects of these `owners` that `media` lacks: those that are `named`, and all others
+/// that were not deleted at `at_ms`. Large ones pass through `scratch`, which must be the folder of
+/// `media` if it has one.
 ///
 /// # Errors
 /// When `media` fails, or the backup cannot be listed.
 pub async fn restore(
     reader: &Reader,
     (media, scratch): (&Objects, &Path),
-    first_new_node: u32,
+    owners: impl IntoIterator<Item = u32>,
+    named: &NamedFiles,
     at_ms: u64,
 ) -> anyhow::Result<RestoredFiles> {
     let mut restored = RestoredFiles::default();
-    for owner in 1..first_new_node {
+    // The objects that `media` has in the end, or that have their own problem.
+    let mut handled = BTreeSet::new();
+    for owner in owners {
         let storage = &reader.repository.storage;
         let mut copies = copies(storage.list(&format!("{FILES}/{owner}")).await?);
-        let present = media.list(&owner.to_string()).map_ok(|object| object.name);
-        let present: Result<BTreeSet<String>, _> = present.try_collect().await;
-        let present = present.context("cannot list the uploaded files")?;
-        copies.retain(|name, copy| !present.contains(name) && !copy.is_deleted_at(at_ms));
+        let present = list(media, &owner.to_string()).await?;
+        handled.extend(present.into_iter().map(|object| object.name));
+        copies.retain(|name, copy| {
+            (named.needs(name) || !copy.is_deleted_at(at_ms)) && handled.insert(name.clone())
+        });
         let work = stream::iter(copies.into_iter().enumerate()).map(|(number, (name, copy))| {
             let scratch = scratch.join(format!("restoring-{number}"));
             async move { restore_object(reader, media, &scratch, &name, copy).await }
@@ -184,6 +287,9 @@ pub async fn restore(
             restored.problems.extend(problem);
         }
     }
+    restored
+        .problems
+        .extend(lacking(named, |name| handled.contains(name)));
     Ok(restored)
 }
 

@@ -6,6 +6,9 @@
 // The library prefers its post-quantum keys, which the `age` of Debian and Ubuntu cannot use yet.
 #![allow(deprecated)]
 
+use std::fs::File;
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 use age::secrecy::ExposeSecret;
@@ -16,6 +19,9 @@ use anyhow::{Context, anyhow, ensure};
 const PLAIN_MAX: u64 = 64 * 1024 * 1024;
 /// The level of zstd.
 const COMPRESSION: i32 = 3;
+/// The beginning of a recovery key, and its whole length.
+const KEY_PREFIX: &str = "AGE-SECRET-KEY-1";
+const KEY_LENGTH: usize = 74;
 
 /// Opens the objects of a backup.
 #[derive(Clone)]
@@ -28,18 +34,55 @@ impl RecoveryKey {
         Self(Identity::generate())
     }
 
-    /// Reads a file with the key on one line. Lines that begin with `#` are comments.
+    /// Reads a file with the key, also after a password manager or an editor has changed its lines
+    /// or its encoding. A key on a line of its own goes before one in a comment.
     ///
     /// # Errors
     /// When the file cannot be read or has no key.
     pub fn read(file: &Path) -> anyhow::Result<Self> {
         let name = file.display();
-        let text = std::fs::read_to_string(file);
-        let text = text.with_context(|| format!("cannot read the recovery key in {name}"))?;
-        let key = text.lines().find_map(|line| line.trim().parse().ok());
+        let bytes = std::fs::read(file);
+        let bytes = bytes.with_context(|| format!("cannot read the recovery key in {name}"))?;
+        // Leaves out byte order marks, and the zeros of UTF-16.
+        let ascii = bytes.into_iter().filter(|byte| (1..128).contains(byte));
+        let text: String = ascii.map(char::from).collect();
+        let joined: String = text.split_whitespace().collect();
+        let starts = joined.match_indices(KEY_PREFIX);
+        let anywhere = starts.filter_map(|(at, _)| joined.get(at..at + KEY_LENGTH));
+        let mut candidates = text.lines().chain(anywhere);
+        let key = candidates.find_map(|text| text.trim().parse().ok());
         key.map(Self).with_context(|| {
-            format!("{name} has no recovery key: one of its lines must be the complete line that begins with AGE-SECRET-KEY")
+            format!("{name} has no recovery key: a key begins with {KEY_PREFIX} and has {KEY_LENGTH} characters")
         })
+    }
+
+    /// Writes the key into a new file that only its owner can read.
+    ///
+    /// # Errors
+    /// When the file exists, or cannot be written.
+    pub fn write(&self, file: &Path, url: &str) -> anyhow::Result<()> {
+        let name = file.display();
+        ensure!(
+            !file.exists(),
+            "{name} exists, and may have the only key of a backup: choose another name, or use its key with --key"
+        );
+        let write = || {
+            let mut new = File::options()
+                .write(true)
+                .create_new(true)
+                .mode(0o600)
+                .open(file)?;
+            writeln!(new, "{}", self.with_comment(url))?;
+            new.sync_all()
+        };
+        write().with_context(|| format!("cannot write the recovery key to {name}"))
+    }
+
+    /// Two lines: where the backup is, and the secret.
+    #[must_use]
+    pub fn with_comment(&self, url: &str) -> String {
+        let secret = self.reveal();
+        format!("# The recovery key of the Folkmoot backup in {url}\n{secret}")
     }
 
     /// The secret as one line of text.

@@ -13,6 +13,7 @@ pub mod files;
 pub mod keys;
 pub mod kit;
 pub mod location;
+pub mod named_files;
 pub mod names;
 pub mod repository;
 pub mod restore;

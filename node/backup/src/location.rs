@@ -18,6 +18,12 @@ pub struct Location {
     pub key_id: String,
     #[serde(default)]
     pub secret: String,
+    /// The third part of a temporary access key. A cluster never stores one, because it expires.
+    #[serde(skip)]
+    pub session_token: Option<String>,
+    /// Whether the bucket has accepted a write with a checksum.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub sends_checksums: bool,
 }
 
 enum Target {
@@ -46,6 +52,8 @@ impl Location {
             region: "us-east-1".to_owned(),
             key_id: self.key_id.clone(),
             secret: self.secret.clone(),
+            session_token: self.session_token.clone(),
+            sends_checksums: self.sends_checksums,
         };
         for (parameter, value) in form_urlencoded::parse(query.as_bytes()) {
             let is_http = value.starts_with("https://") || value.starts_with("http://");

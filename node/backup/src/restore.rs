@@ -11,6 +11,7 @@ use std::sync::Arc;
 use folkmoot_storage::{Indexed, RocksOptions, RocksStore, Store};
 use folkmoot_wire::proto::MetaState;
 
+use crate::named_files::NamedFiles;
 use crate::repository::Reader;
 
 pub use plan::{Plan, Wanted};
@@ -21,6 +22,7 @@ pub struct Restored {
     pub meta: MetaState,
     /// How many times the applied log gave the groups that the running cluster had.
     pub compared_states: usize,
+    pub named_files: NamedFiles,
 }
 
 /// Carries out a plan in a new store in `folder`. Calls `progress` with the number of bytes
@@ -40,9 +42,11 @@ pub async fn restore_store(
     let store = Indexed::over(files)?;
     let compared_states = replay::all_shards(reader, plan, &store, progress).await?;
     let meta = one_node::hand_to_founder(&*store, plan, now_ms)?;
+    let named_files = NamedFiles::of(&*store)?;
     store.close()?;
     Ok(Restored {
         meta,
         compared_states,
+        named_files,
     })
 }

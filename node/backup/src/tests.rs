@@ -2,19 +2,17 @@
 
 use std::path::Path;
 
-use folkmoot_object_store::Objects;
 use folkmoot_wire::ShardId;
 
 use crate::calendar::{DAY_MS, WEEK_MS, monday_of};
 use crate::catalog::{CLOCKS_DIFFER_MS, Catalog};
 use crate::cleanup::{KEPT_MS, delete_old};
-use crate::files;
 use crate::keys::RecoveryKey;
 use crate::location::Location;
 use crate::names::{Series, Week};
 use crate::repository::{Damaged, Reader, Repository};
 
-async fn backup_in(folder: &Path) -> Reader {
+pub(crate) async fn backup_in(folder: &Path) -> Reader {
     let location = Location {
         url: folder.join("backup").display().to_string(),
         ..Location::default()
@@ -90,31 +88,23 @@ async fn an_object_under_the_name_of_another_one_is_damaged() {
     assert!(reader.get(&first).await.unwrap_err().is::<Damaged>());
 }
 
-#[tokio::test]
-async fn a_deleted_file_can_be_restored_as_long_as_its_week() {
+#[test]
+fn a_key_file_is_never_replaced_and_survives_editors() {
     let folder = tempfile::tempdir().unwrap();
-    let reader = backup_in(folder.path()).await;
-    let media = Objects::in_folder(&folder.path().join("media")).unwrap();
-    let save = async |ms| {
-        files::save(&reader.repository, &media, "1", ms)
-            .await
-            .unwrap()
-    };
-    let restored_at = async |ms: u64| {
-        let target = tempfile::tempdir().unwrap();
-        let objects = Objects::in_folder(target.path()).unwrap();
-        files::restore(&reader, (&objects, target.path()), 2, ms)
-            .await
-            .unwrap();
-        objects.get("1/ab/photo").await.ok()
-    };
-    media.put("1/ab/photo", "pixels").await.unwrap();
-    save(10).await;
-    media.delete("1/ab/photo").await.unwrap();
-    save(20).await;
-    save(19 + KEPT_MS).await;
-    assert_eq!(restored_at(19).await, Some("pixels".into()));
-    assert_eq!(restored_at(20).await, None);
-    save(20 + KEPT_MS).await;
-    assert_eq!(reader.repository.storage.list("files").await.unwrap(), []);
+    let (key, file) = (RecoveryKey::generate(), folder.path().join("key"));
+    let other = RecoveryKey::generate();
+    key.write(&file, "/backup").unwrap();
+    assert!(other.write(&file, "/backup").is_err());
+    let (text, secret) = (std::fs::read_to_string(&file).unwrap(), key.reveal());
+    let forms: [Vec<u8>; 5] = [
+        text.replace('\n', " ").into(),
+        format!("\u{feff}{secret}").into(),
+        format!("{}\r\n{} notes", &secret[..40], &secret[40..]).into(),
+        format!("# formerly {}\n{text}", other.reveal()).into(),
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+    ];
+    for form in forms {
+        std::fs::write(&file, form).unwrap();
+        assert_eq!(RecoveryKey::read(&file).unwrap().reveal(), secret);
+    }
 }

@@ -16,6 +16,7 @@ use folkmoot_backup::repository::Repository;
 use folkmoot_backup::shard_writer::{Diverged, ShardWriter};
 use folkmoot_backup::{cleanup, files};
 use folkmoot_consensus::Sequencer;
+use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
 use folkmoot_ports::restored::{is_paused, setting};
 use folkmoot_replication::placement::FOUNDER;
@@ -24,7 +25,7 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::config::Config;
 use crate::node::Node;
@@ -43,6 +44,11 @@ const RETRY: Duration = Duration::from_secs(10);
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 /// Logs that a node saves at the same time.
 const LOGS_AT_ONCE: usize = 16;
+/// How long deletion notes wait for a backup that is off. Beyond it: should the same backup
+/// continue, it keeps these files and reports them as lost.
+const NOTES_WAIT_MS: u64 = 365 * DAY_MS;
+/// Time between two removals of old deletion notes while there is no backup.
+const NOTES_EVERY: Duration = Duration::from_secs(3_600);
 
 /// Asks for a round now.
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -154,7 +160,7 @@ impl Backups {
             let active = self.active_settings();
             let work = async {
                 let Some((settings, series)) = &active else {
-                    return std::future::pending().await;
+                    return self.remove_deletion_notes().await;
                 };
                 let (rounds, next_round) = watch::channel(Round::default());
                 tokio::join!(
@@ -362,27 +368,77 @@ impl Backups {
         kit.save(repository, self.now_ms()).await
     }
 
-    /// Saves the folders of the media service that have changed, and once a day all of them.
+    /// Saves the folders of the media service that have changed; all of them once a day, and when
+    /// an operator asks.
     async fn save_files(&self, mut rounds: watch::Receiver<Round>) {
-        let (mut waiting, mut compared_ms) = (BTreeSet::new(), 0);
+        let (mut waiting, mut compared_ms, mut answered) = (BTreeSet::new(), 0, 0);
         while rounds.changed().await.is_ok() {
             let round = rounds.borrow_and_update().clone();
             let mut result = Ok(());
             if let (Some(repository), Some((media, _))) = (&round.repository, &self.node.media) {
                 waiting.extend(media.take_changed_folders());
-                if compared_ms + DAY_MS <= self.now_ms() {
-                    compared_ms = self.now_ms();
+                if round.requests.all > answered || compared_ms + DAY_MS <= self.now_ms() {
+                    (compared_ms, answered) = (self.now_ms(), round.requests.all);
                     waiting.extend(self.owners_of_files().iter().map(NodeId::to_string));
                 }
-                for folder in std::mem::take(&mut waiting) {
-                    let saved = files::save(repository, media.objects(), &folder, self.now_ms());
-                    if let Err(error) = saved.await {
-                        waiting.insert(folder);
-                        result = result.and(Err(error.context("uploaded files")));
-                    }
-                }
+                result = self
+                    .save_folders(repository, media.objects(), &mut waiting)
+                    .await;
             }
             self.finish(Task::Files, round.requests, result);
+        }
+    }
+
+    /// The folders that fail or have lost files keep `waiting`.
+    async fn save_folders(
+        &self,
+        repository: &Repository,
+        media: &Objects,
+        waiting: &mut BTreeSet<String>,
+    ) -> anyhow::Result<()> {
+        let (mut result, mut lost, mut owners) = (Ok(()), 0, BTreeSet::new());
+        let folders = std::mem::take(waiting);
+        for folder in &folders {
+            let owner = folder.split('/').next().unwrap_or_default();
+            if owner != folder && folders.contains(owner) {
+                continue;
+            }
+            match files::save(repository, media, folder, self.now_ms()).await {
+                Ok(0) => continue,
+                Ok(count) => {
+                    lost += count;
+                    owners.insert(owner);
+                }
+                Err(error) => result = result.and(Err(error.context("uploaded files"))),
+            }
+            waiting.insert(folder.clone());
+        }
+        result?;
+        anyhow::ensure!(
+            lost == 0,
+            "uploaded files are missing ({lost}) that this node has not deleted. The backup keeps their copies, and saves all else. Check `media` and `s3_bucket`, or bring them back on this node with `folkmoot restore URL --key FILE --config FILE --files-of {}`",
+            Vec::from_iter(owners).join(",")
+        );
+        Ok(())
+    }
+
+    /// Keeps the deletion notes from piling up while no backup reads them. Runs until it is dropped.
+    async fn remove_deletion_notes(&self) {
+        loop {
+            sleep(NOTES_EVERY).await;
+            let Some((media, _)) = &self.node.media else {
+                continue;
+            };
+            let may_continue = Settings::of(self.node.cluster.view.placement().state()).is_some();
+            let wait_ms = if may_continue { NOTES_WAIT_MS } else { 0 };
+            let before_ms = self.now_ms().saturating_sub(wait_ms);
+            for owner in self.owners_of_files() {
+                let folder = owner.to_string();
+                let removed = files::remove_deletion_notes(media.objects(), &folder, before_ms);
+                if let Err(error) = removed.await {
+                    tracing::warn!("the notes about deleted files stay for now: {error:#}");
+                }
+            }
         }
     }
 

@@ -88,6 +88,17 @@ impl Config {
     /// # Errors
     /// For unknown keys, unreadable files and invalid values.
     pub fn load(layers: Layers) -> Result<Self, ConfigError> {
+        let mut config = Self::unchecked(layers)?;
+        config.apply_url()?;
+        config.check()?;
+        Ok(config)
+    }
+
+    /// Only combines the layers, for keys that are a part of a configuration.
+    ///
+    /// # Errors
+    /// For unknown keys and unreadable files.
+    pub fn unchecked(layers: Layers) -> Result<Self, ConfigError> {
         let mut config = Self {
             values: BTreeMap::new(),
             notes: Vec::new(),
@@ -105,8 +116,6 @@ impl Config {
             let origin = format!("--{}", name.replace('_', "-"));
             config.entry(name, text, origin, expand_home)?;
         }
-        config.apply_url()?;
-        config.check()?;
         Ok(config)
     }
 
@@ -248,6 +257,7 @@ impl Config {
         self.one_of("find_users", &["on", "off"], "`on` or `off`")?;
         self.one_of("link_previews", &["on", "off"], "`on` or `off`")?;
         self.number("opening_balance")?;
+        self.one_of("s3_checksums", &["on", "off"], "`on` or `off`")?;
         self.one_of("s3_addressing", &["path", "host"], "`path` or `host`")?;
         for name in ["media_file_mb", "media_daily_mb", "media_cache_mb"] {
             self.above_zero(name)?;

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::catalog::{CLOCKS_DIFFER_MS, Catalog, Period};
 use folkmoot_backup::keys::RecoveryKey;
 use folkmoot_node_admin::admin::size;
+use folkmoot_node_core::config::expand_home;
 use folkmoot_ops::AdminClient;
 use serde_json::{Value, json};
 use tokio::time::sleep;
@@ -22,13 +23,14 @@ const PERIODS: &[Column] = &[("every second from", "from"), ("to", "until")];
 const POLL: Duration = Duration::from_millis(200);
 /// How often to ask for a round, while shards have no leader or the nodes report errors.
 const ATTEMPTS: (u32, u32) = (15, 2);
+const KEEP_SAFE: &str = "in a safe place outside the cluster. Nobody can restore the backup without the recovery key, and Folkmoot does not show it again";
 
 pub(super) fn command() -> Command {
     Command::new("backup")
         .about("Back the cluster up into a folder or a bucket, every minute from now on")
         .long_about(
             "Back the cluster up into a folder that all nodes share, or into an S3 bucket. The command \
-             prints the recovery key once, and waits for the first backup. From then on the nodes save \
+             writes or prints the recovery key once, and waits for the first backup. From then on the nodes save \
              what is new every minute. `folkmoot restore` brings back any second of the last four weeks. \
              For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
         )
@@ -36,6 +38,13 @@ pub(super) fn command() -> Command {
         .arg(Arg::new("url").help(
             "An absolute path, or s3://BUCKET/PREFIX with ?region=NAME&endpoint=https://HOST if needed",
         ))
+        .arg(
+            Arg::new("new_key")
+                .long("new-key")
+                .value_name("FILE")
+                .conflicts_with("key")
+                .help("Write the recovery key into this new file instead of printing it"),
+        )
         .arg(key_arg("Use the recovery key in this file instead of a new one"))
         .subcommand(
             Command::new("ls")
@@ -89,6 +98,11 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         );
     }
     let location = location(url)?;
+    ensure!(
+        location.session_token.is_none(),
+        "AWS_SESSION_TOKEN is set, so the access key is temporary, and the backup would stop when it expires: use a permanent key, and unset AWS_SESSION_TOKEN"
+    );
+    let url = &location.url;
     let is_known = api.get("/v1/backup").await?["url"] == location.url;
     let given = recovery_key(args)?;
     let new = (given.is_none() && !is_known).then(RecoveryKey::generate);
@@ -99,18 +113,42 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
             .or(new.as_ref())
             .map(|key| key.public().text())
     );
-    api.post("/v1/backup", &body).await?;
-    let (url, secret) = (&location.url, new.map(|key| key.reveal()));
+    let file = args.get_one::<String>("new_key");
+    // First, so that no backup begins whose key nobody has.
+    if let Some(file) = file {
+        let key = new.as_ref().context(
+            "this backup has its recovery key already, which stays valid: leave out --new-key to change the access key or to continue the backup",
+        )?;
+        key.write(&expand_home(file), url)?;
+    }
+    let begun = api.post("/v1/backup", &body).await;
+    // The file stays: without an answer, the backup may have begun.
+    if let (Err(_), Some(file)) = (&begun, file) {
+        note!("{file} has the new recovery key. Try again with --key in place of --new-key");
+    }
+    begun?;
     // Before the first backup, which can take hours.
+    let shown = new.filter(|_| file.is_none());
     if api.json {
-        json_lines(&json!({ "url": url, "recovery_key": secret }))?;
-    } else if let Some(secret) = secret {
-        out!("# The recovery key of the Folkmoot backup in {url}\n{secret}")?;
+        json_lines(&json!({ "url": url, "recovery_key": shown.map(|key| key.reveal()) }))?;
+    } else if let Some(key) = shown {
+        out!("{}", key.with_comment(url))?;
+        note!("Keep these two lines {KEEP_SAFE}");
+    }
+    if let Some(file) = file {
+        note!("Keep {file} {KEEP_SAFE}");
+    }
+    if is_known && given.is_none() {
         note!(
-            "Keep these two lines in a safe place outside the cluster. Nobody can restore the backup without them, and Folkmoot does not show them again"
+            "The former recovery key stays valid, and is not shown again. If `>` has just overwritten your only copy, nobody can restore this backup: begin a new one at another URL"
         );
     }
-    note!("The nodes write the first backup. They continue if you end this command");
+    let what = if is_known {
+        "what is new"
+    } else {
+        "the first backup"
+    };
+    note!("The nodes write {what}. They continue if you end this command");
     let saved_ms = save_now(api, false).await?;
     note!(
         "The backup has everything up to {}. The nodes add what is new every minute",

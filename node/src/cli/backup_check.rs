@@ -4,14 +4,17 @@ use std::fs;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::check::{Report, check};
+use folkmoot_backup::files;
 use folkmoot_backup::keys::RecoveryKey;
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::location::Location;
+use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::Reader;
 use folkmoot_backup::restore::{Plan, Wanted, restore_store};
 use folkmoot_cluster::environment::{Clock, SystemClock};
@@ -23,8 +26,11 @@ use folkmoot_replication::placement::{FOUNDER, Placement};
 use folkmoot_storage::RocksStore;
 use serde_json::{Value, json};
 
-use super::output::{end_progress, json_lines, out, progress};
+use super::output::{end_progress, json_lines, note, out, progress};
 use super::views::text;
+
+/// A file reaches the backup with the next round of its node: up to this long after its message.
+const FILES_FOLLOW_MS: u64 = 70_000;
 
 pub(super) fn command() -> Command {
     Command::new("check")
@@ -40,7 +46,7 @@ pub(super) fn command() -> Command {
                 .long("deep")
                 .action(ArgAction::SetTrue)
                 .requires("key")
-                .help("Also restore the backup into a folder in TMPDIR, and verify every group"),
+                .help("Also restore the backup into a folder in TMPDIR, verify every group, and look for every file that a message names"),
         )
 }
 
@@ -71,6 +77,8 @@ pub(super) fn location(url: &str) -> anyhow::Result<Location> {
         url: url.to_owned(),
         key_id: variable("AWS_ACCESS_KEY_ID"),
         secret: variable("AWS_SECRET_ACCESS_KEY"),
+        session_token: Some(variable("AWS_SESSION_TOKEN")).filter(|token| !token.is_empty()),
+        ..Location::default()
     })
 }
 
@@ -94,10 +102,13 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         return json_lines(&result);
     }
     let bytes = size(result["bytes"].as_u64().unwrap_or(0));
-    out!(
-        "The backup is complete: {} objects with {bytes}",
-        result["objects"]
-    )?;
+    let objects = &result["objects"];
+    match args.get_flag("deep") {
+        true => out!("The backup is complete: {objects} objects with {bytes}")?,
+        false => out!(
+            "The backup has no damage: {objects} objects with {bytes}. Only --deep shows whether it has every file that a message names"
+        )?,
+    }
     if let Some(at_ms) = result["restored_ms"].as_u64() {
         out!(
             "A restore to {} gives {} groups with {} entries, and all their chains and digests hold",
@@ -168,10 +179,33 @@ async fn restore_and_verify(
             report.note(format!("shard {}: {problem}", found.shard));
         }
     }
+    for problem in compare_files(reader, &restored.named_files, plan.at_ms).await? {
+        report.note(problem);
+    }
     let mut result = json!(report.passed()?);
     result["restored_ms"] = plan.at_ms.into();
     result["groups"] = shards.iter().map(|found| found.groups).sum::<u64>().into();
     result["entries"] = shards.iter().map(|found| found.entries).sum::<u64>().into();
     result["compared_shards"] = restored.compared_states.into();
     Ok(result)
+}
+
+/// Looks a second time if a running cluster may still be saving the files.
+async fn compare_files(
+    reader: &Reader,
+    named: &NamedFiles,
+    at_ms: u64,
+) -> anyhow::Result<Vec<String>> {
+    let age_ms = SystemClock.wall_ms().saturating_sub(at_ms);
+    let wait = Duration::from_millis(FILES_FOLLOW_MS.saturating_sub(age_ms));
+    let problems = files::compare(&reader.repository, named, at_ms).await?;
+    if problems.is_empty() || wait.is_zero() {
+        return Ok(problems);
+    }
+    let (count, seconds) = (problems.len(), wait.as_secs());
+    note!(
+        "The backup lacks files ({count}). Waiting {seconds} s, in case the nodes are saving them"
+    );
+    tokio::time::sleep(wait).await;
+    files::compare(&reader.repository, named, at_ms).await
 }

@@ -4,14 +4,15 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::Context;
+use anyhow::{Context, anyhow, ensure};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use folkmoot_backup::calendar::{parse_time, second};
 use folkmoot_backup::kit::Kit;
+use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::{Damaged, Reader};
 use folkmoot_backup::restore::{Plan, Wanted};
 use folkmoot_node_admin::admin::size;
-use folkmoot_node_core::boot::restored_folder::{self, CONFIGURATION, Restore};
+use folkmoot_node_core::boot::restored_folder::{self, CONFIGURATION, PlaceForFiles, Restore};
 use folkmoot_node_core::config::{Config, KEYS, Layers};
 use folkmoot_ops::{AdminClient, Folder};
 use serde_json::{Value, json};
@@ -36,6 +37,8 @@ const OF_A_COPY: [(&str, &str); 8] = [
     ("log", "error"),
 ];
 
+const OTHER_PLACES: &str = "This is about `media` or `s3_bucket` of the restored node, not about the backup. Choose a folder with --media DIR, the data folder with --media '' --s3-bucket '', or a bucket with --s3-bucket, --s3-endpoint, --s3-key-id and --s3-secret";
+
 /// `configured` adds the keys of the configuration.
 pub(super) fn command(configured: fn(Command) -> Command) -> Command {
     let flag = |id: &'static str, long: &'static str, help: &'static str| {
@@ -49,7 +52,8 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
         .long_about(
             "Bring a cluster back from its backup into an empty data folder. The result is one node with \
              all shards and files, which other nodes can join. Keys of the configuration replace those that \
-             the backup has from the founder. For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+             the backup has from the founder. For a bucket, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, \
+             and AWS_SESSION_TOKEN if the key is temporary.",
         )
         .arg(
             Arg::new("backup")
@@ -67,6 +71,15 @@ pub(super) fn command(configured: fn(Command) -> Command) -> Command {
         )
         .arg(flag("accept_loss", "accept-loss", "Also restore if the backup of some shards ends before that time"))
         .arg(flag("beside", "beside", "Run the result as a copy on loopback, for `group export`, while the real cluster runs").requires("data"))
+        .arg(
+            Arg::new("files_of")
+                .long("files-of")
+                .value_name("NODES")
+                .value_delimiter(',')
+                .value_parser(clap::value_parser!(u32))
+                .conflicts_with_all(["beside", "accept_loss", "go_live"])
+                .help("Only bring back lost files that were uploaded to these nodes, such as 1,3. Give the configuration of the node that misses them; it may run"),
+        )
         .arg(flag("go_live", "go-live", "Let the running, restored cluster send pushes, call hooks and bots, pay, and write backups").conflicts_with_all(["backup", "key", "at", "beside"]));
     configured(command.next_help_heading("Configuration"))
 }
@@ -87,7 +100,15 @@ pub(super) async fn go_live(api: &AdminClient) -> anyhow::Result<()> {
 }
 
 pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> anyhow::Result<()> {
-    let folder = Folder::new(std::path::absolute(start::config(args)?.text("data"))?);
+    // The keys are checked together with the former ones.
+    let given = Config::unchecked(start::layers(args))?;
+    let folder = Folder::new(std::path::absolute(given.text("data")).context("--data")?);
+    let work = async {
+        match args.get_many::<u32>("files_of") {
+            Some(nodes) => restore_files(args, &folder, nodes.copied().collect()).await,
+            None => restore(args, &folder).await,
+        }
+    };
     let stopped = async {
         match &mut signals {
             Some(signals) => signals.received().await,
@@ -95,7 +116,7 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
         }
     };
     let config = tokio::select! {
-        config = restore(args, &folder) => config.map_err(with_advice)?,
+        config = work => config.map_err(with_advice)?,
         () = stopped => anyhow::bail!("the restore was interrupted: repeat the command"),
     };
     if !args.get_flag("beside") {
@@ -111,19 +132,59 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
 
 fn with_advice(error: anyhow::Error) -> anyhow::Error {
     match error.is::<Damaged>() {
-        true => anyhow::anyhow!(
+        true => anyhow!(
             "{error:#}. Move this object out of the backup and repeat the command: it then restores without it, or says what it can restore"
         ),
         false => error,
     }
 }
 
+async fn open_backup(args: &ArgMatches) -> anyhow::Result<Reader> {
+    let key = recovery_key(args)?.context("--key")?;
+    Reader::open(&location(text(args, "backup"))?, key).await
+}
+
+/// Gives an existing node the files that it has lost. Returns its configuration.
+async fn restore_files(
+    args: &ArgMatches,
+    folder: &Folder,
+    owners: Vec<u32>,
+) -> anyhow::Result<Config> {
+    let (config, reader) = (start::config(args)?, open_backup(args).await?);
+    ensure!(
+        folder.exists()? && folder.identity()?.cluster == reader.repository.cluster,
+        "{} has no node of this backup's cluster: give --config or the flags with which the node runs",
+        folder.path().display()
+    );
+    folder.check_owner()?;
+    let place = PlaceForFiles::open(&config, folder).await?;
+    let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
+    let files = place
+        .fill(&reader, owners, &NamedFiles::default(), at_ms)
+        .await?;
+    match args.get_flag("json") {
+        true => {
+            json_lines(&json!({ "objects_of_files": files.count, "lost_files": files.problems }))?
+        }
+        false => out!(
+            "Brought {} objects back to {}. `folkmoot backup now` says whether more are missing",
+            files.count,
+            place.name
+        )?,
+    }
+    ensure!(
+        files.problems.is_empty(),
+        "not restored:\n{}",
+        files.problems.join("\n")
+    );
+    Ok(config)
+}
+
 /// Returns the configuration of the restored node.
 async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     let is_copy = args.get_flag("beside");
     restored_folder::check_empty(folder)?;
-    let key = recovery_key(args)?.context("--key")?;
-    let reader = Reader::open(&location(text(args, "backup"))?, key).await?;
+    let reader = open_backup(args).await?;
     let wanted = Wanted {
         at_ms: args.get_one::<u64>("at").copied(),
         accepts_loss: args.get_flag("accept_loss"),
@@ -137,7 +198,8 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         note!("Shard {shard} loses everything after {}", second(*until_ms));
     }
     restored_folder::begin(folder)?;
-    let config = configure(args, folder, &kit.configuration)?;
+    let (config, place) = configure(args, folder, &kit.configuration).await?;
+    note!("Uploaded files go to {}", place.name);
     let began = Instant::now();
     let mut show = |done: u64| {
         let left = plan.bytes().saturating_sub(done) as f64 / done.max(1) as f64;
@@ -152,7 +214,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
         plan: &plan,
         kit: &kit,
         folder,
-        config: &config,
+        place: &place,
         is_copy,
     };
     let files = restore.run(&mut show).await?;
@@ -181,12 +243,19 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
 }
 
 /// Writes and loads the configuration of the restored node: that of the former founder, and above it
-/// what this command has got.
-fn configure(
+/// what this command has got. Tries the place for files, before the long part of the restore.
+async fn configure(
     args: &ArgMatches,
     folder: &Folder,
     former: &BTreeMap<String, String>,
-) -> anyhow::Result<Config> {
+) -> anyhow::Result<(Config, PlaceForFiles)> {
+    let layers = start::layers(args);
+    let flags: BTreeMap<&str, String> = layers.flags.iter().cloned().collect();
+    let is_cleared = |name: &str| flags.get(name).is_some_and(String::is_empty);
+    let is_of_bucket = |name: &str| name.starts_with("s3_");
+    let given = Config::unchecked(layers)?.portable();
+    let may_leave_bucket =
+        flags.contains_key("media") && !given.keys().any(|name| is_of_bucket(name));
     let mut keys = former.clone();
     // A newer version may have dropped a key.
     keys.retain(|name, _| KEYS.iter().any(|key| key.name == name));
@@ -194,13 +263,34 @@ fn configure(
         keys.retain(|name, _| name == "issuer");
         keys.extend(OF_A_COPY.map(|(name, value)| (name.to_owned(), value.to_owned())));
     } else {
-        keys.extend(start::config(args)?.portable());
+        keys.extend(given);
+        keys.retain(|name, _| match is_of_bucket(name) {
+            true => !is_cleared(name) && !is_cleared("s3_bucket"),
+            false => name != "media" || !is_cleared(name),
+        });
     }
     keys.insert(
         "data".to_owned(),
         folder.path().to_string_lossy().into_owned(),
     );
-    restored_folder::write_configuration(folder, &keys)?;
+    let mut config = write_and_load(folder, &keys)?;
+    let mut place = PlaceForFiles::open(&config, folder).await;
+    // Beside a bucket that works, `media` is only for the cache and for unfinished uploads.
+    if let Err(error) = &place
+        && may_leave_bucket
+        && keys.contains_key("s3_bucket")
+    {
+        note!("--media replaces the former `s3_bucket`: {error:#}");
+        keys.retain(|name, _| !is_of_bucket(name));
+        config = write_and_load(folder, &keys)?;
+        place = PlaceForFiles::open(&config, folder).await;
+    }
+    let place = place.map_err(|error| anyhow!("{error:#}\n{OTHER_PLACES}"))?;
+    Ok((config, place))
+}
+
+fn write_and_load(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::Result<Config> {
+    restored_folder::write_configuration(folder, keys)?;
     let layers = Layers {
         file: Some(folder.path().join(CONFIGURATION)),
         ..Layers::default()

@@ -30,6 +30,10 @@ const LOG_LINES: usize = 10_000;
 
 /// Reads the configuration from the flags, the environment and the file of a command.
 pub(super) fn config(args: &ArgMatches) -> anyhow::Result<Config> {
+    Ok(Config::load(layers(args))?)
+}
+
+pub(super) fn layers(args: &ArgMatches) -> Layers {
     let flags = KEYS
         .iter()
         .filter(|key| args.value_source(key.name) == Some(ValueSource::CommandLine))
@@ -39,14 +43,14 @@ pub(super) fn config(args: &ArgMatches) -> anyhow::Result<Config> {
         })
         .collect();
     let file = args.get_one::<String>("config");
-    Ok(Config::load(Layers {
+    Layers {
         // An empty variable counts as not set.
         file: file
             .filter(|path| !path.is_empty())
             .map(|path| expand_home(path)),
         environment: std::env::vars_os().collect(),
         flags,
-    })?)
+    }
 }
 
 /// Writes the log to stderr, on a thread of its own: a full disk, a closed terminal or a reader

@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use folkmoot_ports::media::NewFile;
+use folkmoot_ports::media::{NewFile, object_name};
 use folkmoot_wire::proto::{Attachment, StoredObject, StoredUpload};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, Slot, UserId, limits};
 use tokio::io::AsyncReadExt;
@@ -14,7 +14,7 @@ use crate::Media;
 use crate::content::kind;
 use crate::content::metadata::{self, Cleaned};
 use crate::content::picture::{self, Picture, Preview};
-use crate::objects::{Records, failed};
+use crate::objects::failed;
 use crate::uploads::{Open, has_room};
 
 /// The longest end of a name that counts as its extension, in bytes.
@@ -127,7 +127,7 @@ impl Media {
             thumbhash: picture.thumbhash.into(),
             ..Attachment::default()
         };
-        let name = Records::name(&file);
+        let name = object_name(&file);
         let stored = self.records.objects.put_file(&name, &ready).await;
         stored.map_err(|error| failed(&error))?;
         // Last, because each attempt makes another one.
@@ -179,7 +179,7 @@ impl Media {
             height: preview.height,
             ..Attachment::default()
         };
-        let name = Records::name(&id);
+        let name = object_name(&id);
         let stored = self.records.objects.put(&name, bytes).await;
         stored.map_err(|error| failed(&error))?;
         self.records

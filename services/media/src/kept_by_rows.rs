@@ -4,11 +4,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use folkmoot_ports::media::files;
-use folkmoot_wire::proto::{Content, StoredObject, row};
+use folkmoot_ports::media::files_of_row;
+use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, ObjectId, UserId, stickers};
-use prost::Message;
+use folkmoot_wire::{Fault, GroupId, ObjectId, UserId};
 
 use crate::Media;
 
@@ -31,44 +30,25 @@ impl Media {
         if group.self_user().is_some() {
             kept.extend(self.picture_of_user(group).await?);
         } else {
-            kept.extend(self.picture_of_group(group).await?);
+            // The entry that set the picture may have expired.
+            kept.extend(self.files_in(group, RowKey::Group).await?);
         }
         let uploaders = found.iter().map(|(_, record)| &record.user);
         let uploaders = uploaders.filter_map(|user| UserId::from_slice(user).ok());
         let uploaders: BTreeSet<UserId> = uploaders.collect();
         for user in uploaders {
-            kept.extend(self.scheduled_files(group, user).await?);
+            kept.extend(self.files_in(group, RowKey::Scheduled(user)).await?);
         }
         found.retain(|(file, _)| !kept.contains(file));
         Ok(found)
     }
 
-    /// The entry that set the picture may have expired.
-    async fn picture_of_group(&self, group: GroupId) -> Result<Option<ObjectId>, Fault> {
-        let row = self.cluster_port.row_at_home(group, RowKey::Group).await?;
-        Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Group(value)) => ObjectId::from_slice(&value.picture).ok(),
-            _ => None,
-        })
-    }
-
     pub(crate) async fn sticker_files(&self, group: GroupId) -> Result<Vec<ObjectId>, Fault> {
-        let row = self.cluster_port.row_at_home(group, RowKey::Stickers);
-        let all = stickers::of_row(row.await?).stickers.into_iter();
-        let ids = all.filter_map(|sticker| ObjectId::from_slice(&sticker.object).ok());
-        Ok(ids.collect())
+        self.files_in(group, RowKey::Stickers).await
     }
 
-    async fn scheduled_files(&self, group: GroupId, user: UserId) -> Result<Vec<ObjectId>, Fault> {
-        let key = RowKey::Scheduled(user);
+    async fn files_in(&self, group: GroupId, key: RowKey) -> Result<Vec<ObjectId>, Fault> {
         let row = self.cluster_port.row_at_home(group, key).await?;
-        let Some(row::Value::Scheduled(value)) = row.and_then(|row| row.value) else {
-            return Ok(Vec::new());
-        };
-        let bodies = value.messages.into_iter().map(|message| message.body);
-        let contents = bodies.filter_map(|body| Content::decode(body).ok());
-        Ok(contents
-            .flat_map(|content| files(&content.attachments))
-            .collect())
+        Ok(row.map(files_of_row).unwrap_or_default())
     }
 }

@@ -5,6 +5,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use folkmoot_object_store::{ObjectError, Objects};
+use folkmoot_ports::media::{DELETION_NOTES, RECORD, object_name};
 use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, ObjectId};
 use moka::future::Cache;
@@ -18,8 +19,6 @@ const RECORDS: u64 = 10_000;
 const FRESH: Duration = Duration::from_secs(30);
 /// The same while the store does not answer, so that messages can still name files.
 const STALE: Duration = Duration::from_secs(3600);
-/// The end of the names of records.
-const RECORD: &str = ".about";
 
 /// The error for a file that does not exist, or that the user may not see.
 pub(crate) fn missing() -> Fault {
@@ -60,24 +59,17 @@ impl Records {
         }
     }
 
-    /// The name of an object. It begins with the owner, and few objects share a folder.
-    pub(crate) fn name(file: &ObjectId) -> String {
-        let text = file.to_string();
-        let (_, end) = text.split_at(text.len() - 2);
-        format!("{}/{end}/{text}", file.node())
-    }
-
     /// The file of an object with this name; `None` for records.
     pub(crate) fn file_of(name: &str) -> Option<ObjectId> {
         name.rsplit('/').next()?.parse().ok()
     }
 
     fn record_name(file: &ObjectId) -> String {
-        Self::name(file) + RECORD
+        object_name(file) + RECORD
     }
 
     fn note_change(&self, file: &ObjectId) {
-        if let Some((folder, _)) = Self::name(file).rsplit_once('/') {
+        if let Some((folder, _)) = object_name(file).rsplit_once('/') {
             let folders = self.changed_folders.lock();
             let mut folders = folders.unwrap_or_else(PoisonError::into_inner);
             folders.insert(folder.to_owned());
@@ -162,14 +154,28 @@ impl Records {
         match change(&mut record) {
             true if record == *before => Ok(()),
             true => self.write(file, record).await,
-            false => self.delete(file).await,
+            false => self.delete_with_note(file).await,
         }
     }
 
-    /// Deletes a file. Its record goes first, so that no record is without its file.
+    /// Deletes a file that nobody needs, and lets the backup drop its copy.
+    async fn delete_with_note(&self, file: &ObjectId) -> Result<(), Fault> {
+        let note = format!("{DELETION_NOTES}/{}", object_name(file));
+        let noted = self.objects.put(&note, "").await;
+        self.delete(file).await?;
+        // A full store has room only now.
+        if noted.is_err() {
+            let noted = self.objects.put(&note, "").await;
+            noted.map_err(|error| failed(&error))?;
+        }
+        Ok(())
+    }
+
+    /// Deletes a file, but not its copy in the backup. Its record goes first, so that no record is
+    /// without its file.
     pub(crate) async fn delete(&self, file: &ObjectId) -> Result<(), Fault> {
         self.forget(file).await;
-        for name in [Self::record_name(file), Self::name(file)] {
+        for name in [Self::record_name(file), object_name(file)] {
             let deleted = self.objects.delete(&name).await;
             deleted.map_err(|error| failed(&error))?;
         }

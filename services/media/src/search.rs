@@ -86,7 +86,8 @@ impl Media {
                             groups.entry(group).or_default().push((file, record));
                         }
                     }
-                    // The node stopped between the file and its record.
+                    // The node stopped between the file and its record. If the record was lost
+                    // instead, the backup keeps both.
                     Err(fault) if fault.code == Code::NotFound => {
                         if listed.changed_ms < before_ms {
                             self.delete(&file).await;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_ports::MediaService;
-use folkmoot_ports::media::{FileBytes, NewFile};
+use folkmoot_ports::media::{FileBytes, NewFile, object_name};
 use folkmoot_wire::proto::{
     Attachment, CopyObject, DescribeObject, Done, MediaRequest, NameObject, ReadObject,
     StoredObject, UnnameObject, media_reply, media_request,
@@ -15,7 +15,7 @@ use futures_util::future::try_join_all;
 use futures_util::stream;
 
 use crate::Media;
-use crate::objects::{Records, failed, missing};
+use crate::objects::{failed, missing};
 
 /// Messages that can name the same file, unless it is a sticker.
 const MESSAGES_MAX: usize = 1_000;
@@ -163,7 +163,7 @@ impl Media {
         let to = size.min(from + limits::MEDIA_PART as u64);
         let objects = &self.records.objects;
         let read = || async {
-            let name = Records::name(&file);
+            let name = object_name(&file);
             let bytes = match to - from == size {
                 // Some servers do not support ranges well.
                 true => objects.get(&name).await,
@@ -217,7 +217,7 @@ impl Media {
     async fn copy_here(&self, file: ObjectId, wanted: CopyObject) -> Result<StoredObject, Fault> {
         let before = self.records.read(&file).await?;
         let id = self.new_id();
-        let (from, to) = (Records::name(&file), Records::name(&id));
+        let (from, to) = (object_name(&file), object_name(&id));
         let attachment = before.attachment.clone().unwrap_or_default();
         let copied = self.records.objects.copy(&from, &to, attachment.size);
         copied.await.map_err(|error| failed(&error))?;
@@ -291,7 +291,7 @@ impl Media {
                     return Err(Code::TooLarge.into());
                 }
                 let objects = &self.records.objects;
-                let (name, to) = (Records::name(&file), from.saturating_add(length));
+                let (name, to) = (object_name(&file), from.saturating_add(length));
                 let bytes = objects.read(&name, from..to).await;
                 let bytes = bytes.map_err(|error| failed(&error))?;
                 Ok(media_reply::What::Bytes(bytes))

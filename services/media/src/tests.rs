@@ -1,6 +1,8 @@
 use std::collections::BTreeSet;
 
-use folkmoot_wire::proto::{EntryHeader, Kind, NodeRecord, SealedEntry};
+use folkmoot_object_store::Objects;
+use folkmoot_ports::media::{DELETION_NOTES, object_name};
+use folkmoot_wire::proto::{Attachment, EntryHeader, Kind, NodeRecord, SealedEntry, StoredObject};
 use folkmoot_wire::{Code, NodeId, ObjectId, RegionId, Slot, UserId};
 use prost::Message;
 use tokio::time::{Duration, Instant};
@@ -9,6 +11,7 @@ use crate::daily_quota::DailyQuota;
 use crate::downloads::{Part, part};
 use crate::finish::clean_name;
 use crate::naming_entries::NamingEntries;
+use crate::objects::Records;
 use crate::search::adopted_nodes;
 
 #[test]
@@ -104,4 +107,21 @@ fn a_user_can_upload_again_after_a_while() {
     let later = now + Duration::from_millis(refused.retry_after_ms);
     assert!(quota.take(user(1), 3_000_000, later).is_ok());
     assert!(quota.take(user(3), 11_000_000, now).is_err());
+}
+
+#[tokio::test]
+async fn only_a_file_that_is_known_to_be_unused_leaves_a_note_for_the_backup() {
+    let folder = tempfile::tempdir().unwrap();
+    let records = Records::new(Objects::in_folder(folder.path()).unwrap());
+    let [unused, without_record] = [1, 2].map(|n| ObjectId::new(NodeId(1), [n; 16]));
+    let record = StoredObject {
+        attachment: Some(Attachment::default()),
+        ..StoredObject::default()
+    };
+    records.write(&unused, record).await.unwrap();
+    records.change(&unused, |_| false).await.unwrap();
+    records.delete(&without_record).await.unwrap();
+    let notes = folder.path().join(DELETION_NOTES);
+    assert!(notes.join(object_name(&unused)).exists());
+    assert!(!notes.join(object_name(&without_record)).exists());
 }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::stream::{BoxStream, StreamExt};
-use object_store::aws::AmazonS3Builder;
+use object_store::aws::{AmazonS3Builder, Checksum};
 use object_store::local::LocalFileSystem;
 use object_store::path::Path as Name;
 use object_store::{ObjectStore, ObjectStoreExt, RetryConfig};
@@ -80,7 +80,7 @@ fn is_full(error: &std::io::Error) -> bool {
 }
 
 /// A bucket of an S3 server.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct Bucket {
     pub name: String,
     /// The address of the server. `None`: that of AWS for the region.
@@ -90,6 +90,10 @@ pub struct Bucket {
     pub region: String,
     pub key_id: String,
     pub secret: String,
+    /// The third part of a temporary access key.
+    pub session_token: Option<String>,
+    /// Whether writes carry a checksum. Object Lock demands it, and some servers refuse it.
+    pub sends_checksums: bool,
 }
 
 impl Bucket {
@@ -164,6 +168,12 @@ impl Objects {
             .with_disable_bulk_delete(true)
             .with_http_connector(deadlines::Connector)
             .with_retry(retry);
+        if let Some(token) = &bucket.session_token {
+            builder = builder.with_token(token);
+        }
+        if bucket.sends_checksums {
+            builder = builder.with_checksum_algorithm(Checksum::SHA256);
+        }
         if let Some(endpoint) = &bucket.full_endpoint() {
             builder = builder
                 .with_endpoint(endpoint)
@@ -180,6 +190,18 @@ impl Objects {
     #[must_use]
     pub fn is_shared(&self) -> bool {
         self.folder.is_none()
+    }
+
+    /// Checks that the bucket answers to its key, or that the folder takes an object.
+    ///
+    /// # Errors
+    /// When it does not.
+    pub async fn try_out(&self) -> Result<()> {
+        if self.is_shared() {
+            return self.list("trial").next().await.transpose().map(drop);
+        }
+        self.put("trial", "").await?;
+        self.delete("trial").await
     }
 
     /// Stores a small object.

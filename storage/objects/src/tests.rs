@@ -108,9 +108,7 @@ fn the_bucket_can_stand_before_the_host() {
             name: "files".into(),
             endpoint: Some("https://oss.example.org/".into()),
             is_in_host,
-            region: String::new(),
-            key_id: String::new(),
-            secret: String::new(),
+            ..Bucket::default()
         };
         bucket.full_endpoint().unwrap_or_default()
     };

@@ -1,6 +1,7 @@
 //! Backups, and restores after everything is lost or beside the running cluster.
 
 mod bad_input;
+mod lost_files;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -71,7 +71,7 @@ pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Json(request): Json<SetRequest>,
 ) -> Result<Json<Value>, Refusal> {
-    let (cluster, location) = (&admin.running.node.cluster, request.location);
+    let (cluster, mut location) = (&admin.running.node.cluster, request.location);
     check_not_paused(cluster)?;
     if location.url.len() + location.key_id.len() + location.secret.len() > LOCATION_MAX {
         let detail = format!("the URL and the access key can have {LOCATION_MAX} bytes together");
@@ -82,7 +82,7 @@ pub(super) async fn set(
         None => current(cluster)?.public_key,
     };
     let key = PublicKey::parse(&public_key).map_err(refused)?;
-    let created = Repository::create(&location, key, &admin.running.identity.cluster).await;
+    let created = create(&mut location, key, &admin.running.identity.cluster).await;
     created.map_err(refused)?;
     let is_same =
         |former: &Settings| former.location.url == location.url && former.public_key == public_key;
@@ -101,6 +101,18 @@ pub(super) async fn set(
     }
     settings.store(cluster).await?;
     Ok(Json(json!({ "url": settings.location.url })))
+}
+
+/// Also finds out whether a bucket takes checksums: Object Lock demands them, and some servers
+/// refuse them.
+async fn create(location: &mut Location, key: PublicKey, cluster: &str) -> anyhow::Result<()> {
+    location.sends_checksums = location.url.starts_with("s3://");
+    let mut created = Repository::create(location, key.clone(), cluster).await;
+    if created.is_err() && location.sends_checksums {
+        location.sends_checksums = false;
+        created = Repository::create(location, key, cluster).await.or(created);
+    }
+    created.map(drop)
 }
 
 async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<(), Fault> {
@@ -213,7 +225,13 @@ pub(super) async fn checked(State(admin): State<Arc<Admin>>) -> Result<Json<Valu
     Ok(Json(json!({ "checked": true })))
 }
 
+/// No check passes while a node cannot save its part.
 async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
+    if let Some(error) = progress(cluster, None).await["errors"][0].as_str() {
+        return Err(conflict(format!(
+            "what is saved has no damage, but the backup fails on {error}"
+        )));
+    }
     settings::set(cluster, CHECKED, cluster.wall_ms().to_string()).await
 }
 

@@ -53,5 +53,7 @@ fn bucket(config: &Config) -> Option<Bucket> {
         region: config.text("s3_region").to_owned(),
         key_id: config.text("s3_key_id").to_owned(),
         secret: config.text("s3_secret").to_owned(),
+        session_token: None,
+        sends_checksums: config.text("s3_checksums") == "on",
     })
 }

@@ -7,17 +7,19 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
 use std::os::unix::fs::DirBuilderExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, bail};
 use folkmoot_backup::calendar::second;
 use folkmoot_backup::files::{self, RestoredFiles};
 use folkmoot_backup::kit::Kit;
+use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::Reader;
 use folkmoot_backup::restore::{Plan, restore_store};
 use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
 use folkmoot_cluster::join::CERTIFICATE_LIFE;
+use folkmoot_object_store::Objects;
 use folkmoot_ops::data_folder::{Folder, Identity, pem};
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::{ClusterCa, NodeKey};
@@ -93,14 +95,53 @@ pub fn write_configuration(folder: &Folder, keys: &BTreeMap<String, String>) -> 
     folder.write(CONFIGURATION, text.as_bytes())
 }
 
+/// Where a restore puts uploaded files.
+pub struct PlaceForFiles {
+    /// For the operator.
+    pub name: String,
+    objects: Objects,
+    scratch: PathBuf,
+}
+
+impl PlaceForFiles {
+    /// Opens the place that a configuration names, and tries it.
+    pub async fn open(config: &Config, folder: &Folder) -> anyhow::Result<Self> {
+        let (objects, scratch) = media::objects(config, folder)?;
+        let unusable = |name: &str| format!("cannot use {name} for uploaded files");
+        let mut name = scratch.display().to_string();
+        fs::create_dir_all(&scratch).with_context(|| unusable(&name))?;
+        if let Some(bucket) = config.optional("s3_bucket") {
+            name = format!("the bucket {bucket}");
+        }
+        objects.try_out().await.with_context(|| unusable(&name))?;
+        Ok(Self {
+            name,
+            objects,
+            scratch,
+        })
+    }
+
+    /// Adds the files that are missing here, as [`files::restore`] describes.
+    pub async fn fill(
+        &self,
+        reader: &Reader,
+        owners: impl IntoIterator<Item = u32>,
+        named: &NamedFiles,
+        at_ms: u64,
+    ) -> anyhow::Result<RestoredFiles> {
+        let media = (&self.objects, self.scratch.as_path());
+        let restored = files::restore(reader, media, owners, named, at_ms).await;
+        restored.with_context(|| format!("cannot bring the uploaded files to {}", self.name))
+    }
+}
+
 /// A restore into a folder that has [begun](begin).
 pub struct Restore<'a> {
     pub reader: &'a Reader,
     pub plan: &'a Plan,
     pub kit: &'a Kit,
     pub folder: &'a Folder,
-    /// Says where uploaded files belong.
-    pub config: &'a Config,
+    pub place: &'a PlaceForFiles,
     /// A copy gets no key of the CA, and a gossip key that no other node has.
     pub is_copy: bool,
 }
@@ -111,10 +152,8 @@ impl Restore<'_> {
         let (reader, plan, folder) = (self.reader, self.plan, self.folder);
         let now_ms = SystemClock.wall_ms();
         let restored = restore_store(reader, plan, &folder.store(), now_ms, progress).await?;
-        let (objects, scratch) = media::objects(self.config, folder)?;
-        fs::create_dir_all(&scratch)?;
-        let media = (&objects, scratch.as_path());
-        let files = files::restore(reader, media, plan.meta.next_node, plan.at_ms).await?;
+        let (owners, named) = (FOUNDER.0..plan.meta.next_node, &restored.named_files);
+        let files = self.place.fill(reader, owners, named, plan.at_ms).await?;
         let identity = self.founder(&restored.meta)?;
         AuditLog::leave(folder.path(), self.audit_entry(&identity, now_ms))?;
         let ca = ClusterCa::from_pem(&self.kit.ca_certificate, &self.kit.ca_key)?;

@@ -384,6 +384,11 @@ pub const KEYS: &[Key] = &[
         "path",
         "`host`: addresses have the bucket before the host, as Alibaba Cloud OSS demands",
     ),
+    key(
+        "s3_checksums",
+        "off",
+        "`on`: writes carry a checksum, as a bucket with Object Lock demands",
+    ),
     key("s3_region", "us-east-1", "region of the bucket"),
     key("s3_key_id", "", "id of the access key for S3"),
     secret("s3_secret", "secret of the access key for S3"),

@@ -9,13 +9,14 @@ use folkmoot_ops::data_folder::Folder;
 use tokio::sync::watch;
 
 use super::{Backup, moment, texts_in};
+use crate::http_server::{respond, serve_with};
 use crate::node::{Cluster, Node, command, json, until};
 use crate::people::{connect, make_group, runtime};
 use crate::s3::{BUCKET, S3, Way, stand_before};
 use crate::small_disk::SmallDisk;
 
 #[track_caller]
-fn assert_fails(output: &Output, expected: &str) {
+pub(super) fn assert_fails(output: &Output, expected: &str) {
     let said = String::from_utf8_lossy(&output.stderr);
     assert!(
         !output.status.success() && said.contains(expected),
@@ -207,4 +208,32 @@ fn a_slow_or_refusing_bucket_loses_nothing() {
     let audit = node.json(&["audit"]).to_string();
     assert!(audit.contains("backup.set"), "{audit}");
     assert!(!audit.contains(secret) && !node.log().contains(secret));
+}
+
+#[test]
+fn a_bucket_gets_the_session_token_and_a_write_with_and_without_a_checksum() {
+    let (sender, requests) = std::sync::mpsc::channel();
+    let s3 = serve_with(move |request, stream| {
+        let is_write = request.what.starts_with("PUT");
+        let _ = sender.send((is_write, request.headers));
+        respond(stream, if is_write { 400 } else { 404 }, "", "")
+    });
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &["--shards=1"], &[]);
+    let run = |args: &[&str], token: &str| {
+        let mut run = command();
+        run.args(["--at-admin", &node.at.admin]).args(args);
+        run.arg(format!("s3://locked/chat?endpoint=http://{s3}"));
+        run.envs([("AWS_ACCESS_KEY_ID", "a"), ("AWS_SECRET_ACCESS_KEY", "b")]);
+        run.env("AWS_SESSION_TOKEN", token);
+        run.output().expect("the command runs")
+    };
+    run(&["backup", "ls"], "session");
+    let (_, headers) = requests.try_recv().expect("a request");
+    assert_eq!(headers["x-amz-security-token"], "session");
+    assert_fails(&run(&["backup"], "session"), "use a permanent key");
+    assert_fails(&run(&["backup"], ""), "cannot write");
+    let writes = requests.try_iter().filter(|(is_write, _)| *is_write);
+    let checksums = writes.map(|(_, headers)| headers.contains_key("x-amz-checksum-sha256"));
+    assert_eq!(Vec::from_iter(checksums), [true, false]);
 }

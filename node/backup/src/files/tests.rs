@@ -1,0 +1,173 @@
+use folkmoot_ports::media::object_name;
+use folkmoot_storage::value::encode_value;
+use folkmoot_storage::{Batch, MemStore, Store, Table, keys};
+use folkmoot_wire::proto::{
+    Attachment, Content, EntryHeader, Kind, PersonValue, Row, SealedEntry, row,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{NodeId, ObjectId, RegionId, Slot, UserId};
+use prost::Message;
+
+use super::*;
+use crate::tests::backup_in;
+
+/// A node with one photo, which the backup has.
+struct Saved {
+    folder: tempfile::TempDir,
+    reader: Reader,
+    media: Objects,
+    photo: String,
+    record: String,
+}
+
+fn file(number: u8) -> ObjectId {
+    ObjectId::new(NodeId(1), [number; 16])
+}
+
+impl Saved {
+    async fn new() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let saved = Self {
+            reader: backup_in(folder.path()).await,
+            media: Objects::in_folder(&folder.path().join("media")).unwrap(),
+            photo: object_name(&file(1)),
+            record: object_name(&file(1)) + RECORD,
+            folder,
+        };
+        saved.media.put(&saved.photo, "pixels").await.unwrap();
+        saved.media.put(&saved.record, "about").await.unwrap();
+        assert_eq!(saved.save_on(1).await, 0);
+        saved
+    }
+
+    async fn save_on(&self, day: u64) -> usize {
+        save(&self.reader.repository, &self.media, "1", day * DAY_MS)
+            .await
+            .unwrap()
+    }
+
+    async fn restore_to(&self, day: u64, named: &NamedFiles) -> RestoredFiles {
+        let scratch = self.folder.path().join("media");
+        let media = (&self.media, scratch.as_path());
+        restore(&self.reader, media, [1], named, day * DAY_MS)
+            .await
+            .unwrap()
+    }
+
+    async fn delete_photo(&self) {
+        let note = format!("{DELETION_NOTES}/{}", self.photo);
+        self.media.put(&note, "").await.unwrap();
+        self.media.delete(&self.record).await.unwrap();
+        self.media.delete(&self.photo).await.unwrap();
+    }
+}
+
+/// A group that has moved to another region, with one file in a message and one in a row.
+fn naming(in_message: ObjectId, in_row: ObjectId) -> NamedFiles {
+    let group = UserId::new(RegionId(1), Slot(1), [1; 11]).self_group();
+    let header = EntryHeader {
+        kind: Kind::Message as i32,
+        ..EntryHeader::default()
+    };
+    let attachments = vec![Attachment {
+        object: in_message.to_bytes(),
+        ..Attachment::default()
+    }];
+    let content = Content {
+        attachments,
+        ..Content::default()
+    };
+    let entry = SealedEntry {
+        header: header.encode_to_vec().into(),
+        body: content.encode_to_vec().into(),
+        ..SealedEntry::default()
+    };
+    let person = PersonValue {
+        picture: in_row.to_bytes(),
+        ..PersonValue::default()
+    };
+    let row = Row {
+        value: Some(row::Value::Person(person)),
+        ..Row::default()
+    };
+    let moved = |key: Bytes| Bytes::from(keys::migrated::stored_key(RegionId(2), &key).to_vec());
+    let (store, mut batch) = (MemStore::new(), Batch::new());
+    let key = moved(keys::log::key(&group, 7));
+    batch.put(Table::Log, key, encode_value(&entry));
+    let key = moved(keys::rows::key(&group, &RowKey::Person));
+    batch.put(Table::Rows, key, encode_value(&row));
+    store.write(batch).unwrap();
+    NamedFiles::of(&store).unwrap()
+}
+
+#[tokio::test]
+async fn a_deleted_file_can_be_restored_as_long_as_its_week() {
+    let (saved, none) = (Saved::new().await, NamedFiles::default());
+    saved.delete_photo().await;
+    assert_eq!(saved.save_on(2).await, 0);
+    saved.save_on(36).await;
+    assert_eq!(saved.restore_to(3, &none).await.count, 0);
+    assert_eq!(saved.restore_to(1, &none).await.count, 2);
+    saved.delete_photo().await;
+    saved.save_on(38).await;
+    assert_eq!(
+        saved.reader.repository.storage.list(FILES).await.unwrap(),
+        []
+    );
+    // Notes have the time of the real clock.
+    saved.save_on(1_000_000).await;
+    assert_eq!(list(&saved.media, DELETION_NOTES).await.unwrap(), []);
+}
+
+#[tokio::test]
+async fn a_lost_file_keeps_its_copy_and_is_reported_until_it_is_back() {
+    let saved = Saved::new().await;
+    let (photo, record) = (&saved.photo, &saved.record);
+    for lost in [vec![photo, record], vec![photo], vec![record]] {
+        for name in &lost {
+            saved.media.delete(name).await.unwrap();
+        }
+        assert_eq!([saved.save_on(2).await, saved.save_on(99).await], [1, 1]);
+        let restored = saved.restore_to(100, &NamedFiles::default()).await;
+        assert_eq!(restored.count, lost.len());
+        assert_eq!(saved.media.get(photo).await.unwrap(), "pixels");
+        assert_eq!(saved.save_on(100).await, 0);
+    }
+}
+
+#[tokio::test]
+async fn an_upload_that_was_never_finished_is_no_loss() {
+    let (saved, unfinished) = (Saved::new().await, object_name(&file(2)));
+    saved.media.put(&unfinished, "pixels").await.unwrap();
+    saved.save_on(2).await;
+    saved.media.delete(&unfinished).await.unwrap();
+    assert_eq!(saved.save_on(3).await, 0);
+    assert_eq!(saved.restore_to(4, &NamedFiles::default()).await.count, 0);
+}
+
+#[tokio::test]
+async fn a_check_and_a_restore_name_the_files_that_the_backup_lacks() {
+    let saved = Saved::new().await;
+    for (in_message, in_row, expected) in [(2, 1, "of entry 7"), (1, 2, "of a picture")] {
+        let named = naming(file(in_message), file(in_row));
+        let problems = compare(&saved.reader.repository, &named, DAY_MS)
+            .await
+            .unwrap();
+        assert!(
+            problems.len() == 1 && problems[0].contains(expected),
+            "{problems:?}"
+        );
+        assert_eq!(saved.restore_to(1, &named).await.problems, problems);
+    }
+}
+
+/// Earlier releases marked lost files as deleted.
+#[tokio::test]
+async fn a_named_file_is_restored_although_it_is_marked_as_deleted() {
+    let (saved, named) = (Saved::new().await, naming(file(1), file(1)));
+    saved.delete_photo().await;
+    saved.save_on(2).await;
+    let problems = compare(&saved.reader.repository, &named, 3 * DAY_MS).await;
+    assert!(problems.unwrap()[0].contains("will erase it"));
+    assert_eq!(saved.restore_to(3, &named).await.count, 2);
+}

@@ -1,0 +1,79 @@
+//! The uploaded files that entries and rows name. A backup is complete when it has all of them.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_ports::media::{RECORD, files_of, files_of_row, object_name};
+use folkmoot_storage::value::decode_value;
+use folkmoot_storage::{Direction, Read, Table, keys};
+use folkmoot_wire::{GroupId, ObjectId};
+
+/// Entries or rows that are read at once.
+const PAGE: usize = 256;
+
+/// Each file with its group, and with the seq of an entry that names it; `None`: only a row does.
+#[derive(Debug, Default)]
+pub struct NamedFiles(BTreeMap<ObjectId, (GroupId, Option<u64>)>);
+
+impl NamedFiles {
+    /// Reads all entries and rows of a store. A damaged one shows no file to anybody, and must not
+    /// stop a restore: the deep check reports it when it verifies the groups.
+    pub(crate) fn of(store: &dyn Read) -> anyhow::Result<Self> {
+        let mut named = BTreeMap::new();
+        each(store, Table::Rows, |key, value| {
+            for file in decode_value(value).map(files_of_row).unwrap_or_default() {
+                named.insert(file, (keys::rows::parse(key)?.0, None));
+            }
+            Ok(())
+        })?;
+        each(store, Table::Log, |key, value| {
+            for file in files_of(&decode_value(value).unwrap_or_default()) {
+                let (group, seq) = keys::log::parse(key)?;
+                named.insert(file, (group, Some(seq)));
+            }
+            Ok(())
+        })?;
+        Ok(Self(named))
+    }
+
+    /// Whether the object with this name is one of the files, or its record.
+    pub(crate) fn needs(&self, object: &str) -> bool {
+        let id = object.trim_end_matches(RECORD).rsplit('/').next();
+        let file = id.and_then(|id| id.parse::<ObjectId>().ok());
+        file.is_some_and(|file| self.0.contains_key(&file))
+    }
+
+    /// Describes each file for whose bytes or record `is_meant` holds. It gets the name of an object.
+    pub(crate) fn describe(&self, is_meant: impl Fn(&str) -> bool) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (file, (group, seq)) in &self.0 {
+            let name = object_name(file);
+            if is_meant(&name) || is_meant(&format!("{name}{RECORD}")) {
+                lines.push(match seq {
+                    Some(seq) => format!("the file {name} of entry {seq} in group {group}"),
+                    None => format!("the file {name} of a picture, sticker or scheduled message in group {group}"),
+                });
+            }
+        }
+        lines
+    }
+}
+
+/// Visits a whole table. The keys begin with their group, also if it has moved to another region.
+fn each(
+    store: &dyn Read,
+    table: Table,
+    mut visit: impl FnMut(&Bytes, Bytes) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let mut from = Bytes::new();
+    loop {
+        let page = store.scan(table, &from, keys::TABLE_END, PAGE, Direction::Forward)?;
+        let Some((last, _)) = page.last() else {
+            return Ok(());
+        };
+        from = keys::successor(last);
+        for (key, value) in page {
+            visit(&keys::migrated::group_key(&key), value)?;
+        }
+    }
+}
