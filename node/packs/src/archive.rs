@@ -6,6 +6,7 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context, bail};
 use folkmoot_wire::limits::packs::ARCHIVE_FILES;
@@ -23,6 +24,7 @@ enum Place {
 struct Item {
     place: Place,
     size: u64,
+    is_taken: AtomicBool,
 }
 
 /// Only listed files can be read, so a path in a record never leads out of the archive.
@@ -30,6 +32,8 @@ struct Item {
 pub(crate) struct Archive {
     zip: Option<ZipArchive<SharedFile>>,
     items: BTreeMap<String, Item>,
+    /// What nobody can read: links, and the files outside the folder that was entered.
+    out_of_reach: Vec<String>,
 }
 
 impl Archive {
@@ -77,6 +81,8 @@ impl Archive {
             };
             if entry.is_file() {
                 archive.add(&name, Place::InZip(index), entry.size())?;
+            } else if !entry.is_dir() {
+                archive.add_link(&name)?;
             }
         }
         archive.zip = Some(zip);
@@ -94,19 +100,41 @@ impl Archive {
                 self.add_folder(&entry.path(), &format!("{name}/"))?;
             } else if about.is_file() {
                 self.add(&name, Place::OnDisk(entry.path()), about.len())?;
+            } else {
+                self.add_link(&name)?;
             }
         }
         Ok(())
     }
 
-    fn add(&mut self, path: &str, place: Place, size: u64) -> anyhow::Result<()> {
-        if self.items.len() >= ARCHIVE_FILES {
+    fn check_room(&self) -> anyhow::Result<()> {
+        if self.items.len() + self.out_of_reach.len() >= ARCHIVE_FILES {
             bail!("the archive has more than {ARCHIVE_FILES} files: import it in parts");
         }
+        Ok(())
+    }
+
+    fn add_link(&mut self, path: &str) -> anyhow::Result<()> {
+        self.check_room()?;
+        self.out_of_reach.push(normalized(path));
+        Ok(())
+    }
+
+    fn add(&mut self, path: &str, place: Place, size: u64) -> anyhow::Result<()> {
+        self.check_room()?;
         let path = normalized(path);
-        let is_of_macos = |part: &str| part == "__MACOSX" || part.starts_with("._");
+        let is_of_macos =
+            |part: &str| matches!(part, "__MACOSX" | ".DS_Store") || part.starts_with("._");
         if !path.split('/').any(is_of_macos) {
-            self.items.insert(path, Item { place, size });
+            let is_taken = AtomicBool::new(false);
+            self.items.insert(
+                path,
+                Item {
+                    place,
+                    size,
+                    is_taken,
+                },
+            );
         }
         Ok(())
     }
@@ -118,11 +146,28 @@ impl Archive {
         let path = found.min_by_key(|path| path.matches('/').count())?.clone();
         let name = name_of(&path);
         let folder = &path[..path.len() - name.len()];
-        let items = std::mem::take(&mut self.items).into_iter();
-        let inside =
-            items.filter_map(|(path, item)| Some((path.strip_prefix(folder)?.to_owned(), item)));
-        self.items = inside.collect();
+        for (path, item) in std::mem::take(&mut self.items) {
+            if let Some(inside) = path.strip_prefix(folder) {
+                self.items.insert(inside.to_owned(), item);
+            } else {
+                self.out_of_reach.push(path);
+            }
+        }
         Some(name)
+    }
+
+    /// Notes that the pack or the report will have this file. Reading a file does so too.
+    pub(crate) fn take(&self, path: &str) {
+        if let Some(item) = self.items.get(&normalized(path)) {
+            item.is_taken.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// The paths of all files that nobody has taken.
+    pub(crate) fn rest(&self) -> impl Iterator<Item = &String> {
+        let items = self.items.iter();
+        let rest = items.filter(|(_, item)| !item.is_taken.load(Ordering::Relaxed));
+        rest.map(|(path, _)| path).chain(&self.out_of_reach)
     }
 
     /// The paths that begin with `prefix`, in order.
@@ -144,6 +189,7 @@ impl Archive {
         path: &str,
         read: impl FnOnce(&mut dyn Read) -> anyhow::Result<T>,
     ) -> anyhow::Result<T> {
+        self.take(path);
         let open = || {
             let item = self.items.get(&normalized(path));
             let item = item.context("the archive has no such file")?;

@@ -15,7 +15,7 @@ use crate::archive::Archive;
 use crate::format::{self, Group, Manifest, Message, Person};
 use crate::json;
 use crate::report::Skipped;
-pub use draft::{Draft, Limits, Totals};
+pub use draft::{Draft, Guests, Limits, Totals};
 
 /// The program that has written an archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,6 +25,22 @@ pub enum Origin {
     Mattermost,
     /// Element's export of rooms.
     Matrix,
+}
+
+impl Origin {
+    /// The folder or file to name, if the file at `path` looks as if it had messages.
+    fn place_of_messages(self, path: &str) -> Option<&str> {
+        match self {
+            Self::Slack => slack::folder_of_day(path),
+            Self::Folkmoot => path.strip_suffix("/messages.jsonl"),
+            Self::Mattermost => {
+                (path.ends_with(".jsonl") && !path.starts_with("data/")).then_some(path)
+            }
+            Self::Matrix => {
+                (path.ends_with(".zip") && !matrix::is_attachment(path)).then_some(path)
+            }
+        }
+    }
 }
 
 /// Reads an archive: a ZIP, its unpacked folder, or a single file. The draft keeps its messages in
@@ -41,6 +57,14 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
             Origin::Slack => slack::read(&mut archive, &mut draft)?,
             Origin::Mattermost => mattermost::read(&mut archive, &mut draft)?,
             Origin::Matrix => matrix::read(&archive, &mut draft)?,
+        }
+        for path in archive.rest() {
+            draft
+                .skipped
+                .add("file of the archive that was not read", path);
+            draft
+                .unread
+                .extend(origin.place_of_messages(path).map(str::to_owned));
         }
         draft.complete(archive);
         anyhow::Ok(draft)
@@ -62,7 +86,9 @@ pub fn skipped_in_export(path: &Path) -> anyhow::Result<Skipped> {
 }
 
 fn read_pack(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<()> {
-    draft.source = Manifest::read(archive)?.source;
+    let manifest = Manifest::read(archive)?;
+    draft.source = manifest.source;
+    draft.skipped.merge(&manifest.skipped);
     for person in archive.read(format::PEOPLE, json::lines::<Person>)? {
         // Only the operator says who a person is here.
         let target = String::new();

@@ -60,6 +60,10 @@ record! {
         source: String,
         /// What the writer has left out.
         skipped: Skipped,
+        /// The time of the newest message, by which an import recognises an older archive; 0: unknown.
+        latest_ms: u64,
+        /// The operator wants direct chats to get the messages back that a period has deleted.
+        bring_back: bool,
     }
 }
 
@@ -70,6 +74,7 @@ impl Manifest {
             version: VERSION,
             source,
             skipped,
+            ..Self::default()
         }
     }
 
@@ -102,6 +107,12 @@ record! {
         sub: String,
         issuer: String,
         disabled: bool,
+        /// Disabled only as a bot, or as somebody whom the list of people lacks.
+        outsider: bool,
+        /// The source let this person into some of its public groups only.
+        guest: bool,
+        /// An administrator of the source.
+        admin: bool,
         /// The user to whom the operator has mapped this person, if any.
         target: String,
     }
@@ -115,6 +126,12 @@ record! {
         name: String,
         created_ms: u64,
         open: bool,
+        /// Public in the source, but not for all of its people, and therefore not `open`.
+        partly_open: bool,
+        /// The source may have more members than it lists.
+        partial_members: bool,
+        /// People who are known to have left, although the list of members is partial.
+        left: Vec<String>,
         member_cap: u32,
         history_from_join: bool,
         topic: String,

@@ -1,6 +1,7 @@
 //! Imports a pack. Every step first looks at what the cluster has, so a second run, also after an
 //! interruption, adds only the rest.
 
+mod access;
 mod content;
 mod group;
 mod log;
@@ -16,9 +17,11 @@ use parking_lot::Mutex;
 use crate::archive::Archive;
 use crate::format::{self, Group, Manifest, Person};
 use crate::json;
-use crate::report::{Report, Skipped};
+use crate::report::Report;
 use crate::services::{Services, wait};
 use people::People;
+
+const OUTDATED: &str = "an earlier import had newer messages, so existing groups keep their members and stay open or closed";
 
 /// How much of its pack an import has read.
 #[derive(Debug, Clone, Copy, Default)]
@@ -33,13 +36,21 @@ struct Import<'a> {
     pack: Archive,
     source: String,
     people: People,
-    skipped: Mutex<Skipped>,
+    /// The groups have messages of a newer archive, so this one says nothing about today's rights.
+    is_outdated: bool,
+    bring_back: bool,
+    report: Mutex<Report>,
     progress: &'a Mutex<Progress>,
 }
 
 impl Import<'_> {
     fn skip(&self, reason: &str, example: &str) {
-        self.skipped.lock().add(reason, example);
+        self.report.lock().skipped.add(reason, example);
+    }
+
+    fn note(&self, group: &Group, what: &str) {
+        let about = format!("group {} ({})", group.id, group.name);
+        self.report.lock().note(&about, what);
     }
 }
 
@@ -60,7 +71,12 @@ pub(crate) fn run(
     progress: &Mutex<Progress>,
 ) -> anyhow::Result<Report> {
     let mut pack = Archive::of_zip(pack)?;
-    let source = Manifest::read(&mut pack)?.source;
+    let Manifest {
+        source,
+        latest_ms,
+        bring_back,
+        ..
+    } = Manifest::read(&mut pack)?;
     let people: Vec<Person> = pack.read(format::PEOPLE, json::lines)?;
     let groups: Vec<Group> = pack.read(format::GROUPS, json::lines)?;
     let mut report = Report::default();
@@ -69,14 +85,21 @@ pub(crate) fn run(
         report.people = plans.iter().map(people::Plan::report).collect();
         return Ok(report);
     }
+    let is_outdated = latest_ms > 0 && group::any_is_newer(services, &source, &groups, latest_ms)?;
     wait(people::create(services, &mut plans))?;
+    match is_outdated {
+        true => report.note("the archive", OUTDATED),
+        false => wait(people::disable_leavers(services, &plans, &mut report))?,
+    }
     report.people = plans.iter().map(people::Plan::report).collect();
     let import = Import {
         services,
         pack,
         source,
         people: People::new(plans),
-        skipped: Mutex::default(),
+        is_outdated,
+        bring_back,
+        report: Mutex::new(report),
         progress,
     };
     for (position, group) in groups.iter().enumerate() {
@@ -90,15 +113,18 @@ pub(crate) fn run(
                 import.skip("group that was dissolved after its import", &group.name)
             }
             Some(Code::Forbidden) => import.skip("group whose id another group has", &group.name),
-            _ => report.groups.extend(imported.with_context(|| {
-                format!(
-                    "the import has stopped in group {}: run it again to add the rest",
-                    group.id
-                )
-            })?),
+            _ => import
+                .report
+                .lock()
+                .groups
+                .extend(imported.with_context(|| {
+                    format!(
+                        "the import has stopped in group {}: run it again to add the rest",
+                        group.id
+                    )
+                })?),
         }
         progress.lock().groups += 1;
     }
-    report.skipped = import.skipped.into_inner();
-    Ok(report)
+    Ok(import.report.into_inner())
 }

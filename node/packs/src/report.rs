@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use folkmoot_wire::text::cut;
 use serde::{Deserialize, Serialize};
 
 /// Examples that a report keeps for each reason.
@@ -10,6 +11,8 @@ const EXAMPLES: usize = 5;
 const REASONS: usize = 50;
 /// Most characters of a reason or an example.
 const TEXT_MAX: usize = 200;
+/// Most notes of an import.
+const NOTES: usize = 10_000;
 
 /// What was left out, by the reason.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -67,6 +70,19 @@ pub struct Report {
     pub people: Vec<PersonReport>,
     pub groups: Vec<GroupReport>,
     pub skipped: Skipped,
+    /// What the import has decided about rights, for the operator to check.
+    #[serde(default)]
+    pub notes: Vec<String>,
+}
+
+impl Report {
+    /// Adds a note about a person or a group. Beyond the limit, it only counts it.
+    pub(crate) fn note(&mut self, about: &str, what: &str) {
+        match self.notes.len() < NOTES {
+            true => self.notes.push(format!("{}: {what}", cut(about, TEXT_MAX))),
+            false => self.skipped.add("note beyond the limit of a report", about),
+        }
+    }
 }
 
 /// A person of the pack, and their user in the cluster.
@@ -81,6 +97,8 @@ pub struct PersonReport {
     /// `account:NAME`, `sub:SUB`, `provider:ISSUER:SUB` or `nobody`. Empty: as before the import.
     pub signs_in_as: String,
     pub is_new: bool,
+    #[serde(default)]
+    pub is_guest: bool,
     /// An import has created the account, and it has no password yet.
     pub needs_password: bool,
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use folkmoot_ops::AdminClient;
-use folkmoot_packs::convert::{self, Draft, Limits, Origin};
+use folkmoot_packs::convert::{self, Draft, Guests, Limits, Origin};
 use folkmoot_packs::{ImportStatus, Report};
 use serde_json::{Value, json};
 use tokio::task::block_in_place;
@@ -41,7 +41,15 @@ const PEOPLE: &[Column] = &[
     ("e-mail", "email"),
     ("signs in as", "signs_in_as"),
     ("new", "is_new"),
+    ("guest", "is_guest"),
 ];
+const GUESTS: [(&str, Guests); 3] = [
+    ("keep", Guests::Keep),
+    ("disable", Guests::Disable),
+    ("promote", Guests::Promote),
+];
+const ABOUT_GUESTS: &str = "`keep` leaves guests in their channels, and makes all public channels closed groups; \
+    `disable` treats them as deleted people; `promote` lets them join all public channels";
 /// How often to ask whether another import has ended, and how far this one is.
 const POLL: Duration = Duration::from_secs(1);
 const PROGRESS_EVERY: Duration = Duration::from_secs(10);
@@ -52,6 +60,7 @@ fn with_archive(command: Command) -> Command {
             .value_name("FILE")
             .value_parser(value_parser!(PathBuf))
     };
+    let flag = |name: &'static str| Arg::new(name).long(name).action(ArgAction::SetTrue);
     command
         .arg(
             path("file")
@@ -69,6 +78,14 @@ fn with_archive(command: Command) -> Command {
         .arg(Arg::new("source").long("source").value_name("NAME").help(
             "Keep this archive apart from imports with another name, although their ids are equal",
         ))
+        .arg(
+            Arg::new("guests")
+                .long("guests")
+                .value_parser(GUESTS.map(|(name, _)| name))
+                .help(ABOUT_GUESTS),
+        )
+        .arg(flag("allow-unread").help("Succeed although some folders with messages are not read"))
+        .arg(flag("bring-back").help("Give direct chats the messages that a period has deleted"))
         .arg(
             Arg::new("dry_run")
                 .long("dry-run")
@@ -121,6 +138,15 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
             totals.expired
         );
     }
+    if totals.closed > 0 {
+        note!(
+            "{} public channels were not open to everybody, and become closed groups",
+            totals.closed
+        );
+    }
+    for place in &draft.unread {
+        note!("not read: {}", printable(place));
+    }
     // Questions about people come up before the long upload.
     let mut report = send(
         api,
@@ -130,6 +156,7 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
     .await?;
     let is_real = !args.get_flag("dry_run");
     if is_real {
+        check_guests(&draft, args)?;
         let pack = spool(|file| draft.write(file))?;
         report = tokio::select! {
             report = send(api, "/v1/imports", pack) => report?,
@@ -141,16 +168,37 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
     if api.json {
         let mut answer = json!(report);
         answer["archive"] = json!(totals);
+        answer["unread"] = json!(draft.unread);
         json_lines(&answer)?;
     } else {
         print(&report, is_real, links.is_some())?;
     }
-    match links {
-        Some(path) => write_links(api, &report, path)
-            .await
-            .with_context(|| format!("--links {}", path.display())),
-        None => Ok(()),
+    if let Some(path) = links {
+        let written = write_links(api, &report, path).await;
+        written.with_context(|| format!("--links {}", path.display()))?;
     }
+    // The trial first shows who the guests are.
+    check_guests(&draft, args)?;
+    if !draft.unread.is_empty() && !args.get_flag("allow-unread") {
+        bail!(
+            "the import lacks the messages in the {} places that are named as \"not read\". Import each \
+             export by itself, and give each folder the name or the id of its channel. To do without \
+             these messages, add --allow-unread",
+            draft.unread.len()
+        );
+    }
+    Ok(())
+}
+
+fn check_guests(draft: &Draft, args: &ArgMatches) -> anyhow::Result<()> {
+    let guests = draft.totals().guests;
+    if guests > 0 && !args.contains_id("guests") {
+        bail!(
+            "nothing has changed: the archive has {guests} guests, whom --dry-run marks, and here every \
+             user can join every open group. Decide with --guests: {ABOUT_GUESTS}"
+        );
+    }
+    Ok(())
 }
 
 fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Result<Draft> {
@@ -162,6 +210,11 @@ fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Resul
         .get_one::<PathBuf>("file")
         .context("name the archive")?;
     let mut draft = convert::read(origin, file, limits)?;
+    draft.bring_back = args.get_flag("bring-back");
+    let decision = args.get_one::<String>("guests").map(String::as_str);
+    if let Some((_, guests)) = GUESTS.iter().find(|(name, _)| Some(*name) == decision) {
+        draft.decide(*guests);
+    }
     if let Some(name) = args.get_one::<String>("source") {
         draft.source += &format!("/{name}");
     }
@@ -218,6 +271,9 @@ fn print(report: &Report, is_real: bool, has_links: bool) -> anyhow::Result<()> 
         };
         let (id, added, existing) = (&group.id, group.added, group.existing);
         out!("group {source} is now {id} ({name}): {added} new messages, {existing} were there")?;
+    }
+    for line in &report.notes {
+        out!("check {}", printable(line))?;
     }
     for line in report.skipped.lines() {
         out!("left out: {}", printable(&line))?;

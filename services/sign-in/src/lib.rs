@@ -27,6 +27,7 @@ pub use accounts::{NewAccount, Proof};
 pub use device::device_name;
 pub use invitations::{Entered, Invitation};
 pub use links::Link;
+pub use names::sign_in_name;
 pub use passkeys::PasskeyError;
 pub use provider_sign_in::{Arrival, Departure, Vouched};
 pub use refusal::Refusal;

@@ -7,7 +7,8 @@ use crate::refusal::Refusal;
 
 /// The form in which names are compared: without differences of case, width, spaces and invisible
 /// characters.
-pub(crate) fn sign_in_name(name: &str) -> String {
+#[must_use]
+pub fn sign_in_name(name: &str) -> String {
     let visible: String = text::clean_name(name).chars().filter(is_visible).collect();
     let normalizer = ComposingNormalizerBorrowed::new_nfkc();
     let lower = normalizer.normalize(&visible).to_lowercase();

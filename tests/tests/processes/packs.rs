@@ -1,5 +1,6 @@
 //! Imports and exports, with the commands and real nodes.
 
+mod again;
 mod round_trips;
 mod slack;
 

@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use super::map;
 use crate::archive::Archive;
-use crate::format::{self, File, Group, Manifest, Member, Message, Person, Response};
+use crate::format::{self, File, Group, Manifest, Member, Message, Person, Response, Role};
 use crate::report::Skipped;
 use crate::zip_output::ZipOutput;
 
@@ -24,6 +24,17 @@ pub struct Limits {
     pub kept_since_ms: u64,
 }
 
+/// What becomes of guests. Folkmoot has none: every user can join every open group.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Guests {
+    /// They stay in their groups, and all groups are closed.
+    Keep,
+    /// They count as deleted people.
+    Disable,
+    /// They can join the public channels.
+    Promote,
+}
+
 /// What an archive contains.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct Totals {
@@ -32,6 +43,10 @@ pub struct Totals {
     pub messages: u64,
     /// Those of the messages that retention would delete at once.
     pub expired: u64,
+    /// Those of the people who are guests, and not deleted.
+    pub guests: usize,
+    /// Public channels that become closed groups, because they were not open to all.
+    pub closed: usize,
 }
 
 /// Where a message waits in the spool. The order of the fields is that of a pack.
@@ -49,6 +64,10 @@ pub struct Draft {
     pub source: String,
     /// What the archive has and the pack will not.
     pub skipped: Skipped,
+    /// The folders and files that seem to have messages, and were not read.
+    pub unread: BTreeSet<String>,
+    /// Direct chats get the messages back that a period has deleted.
+    pub bring_back: bool,
     limits: Limits,
     totals: Totals,
     archive: Archive,
@@ -83,12 +102,19 @@ pub(super) fn emoji(name: &str) -> String {
     parts.unwrap_or_else(|| format!(":{name}:"))
 }
 
+/// Closes a public channel that some people could not enter.
+pub(super) fn close(group: &mut Group) {
+    group.partly_open |= std::mem::take(&mut group.open);
+}
+
 impl Draft {
     pub(super) fn new(limits: Limits) -> anyhow::Result<Self> {
         let spool = tempfile::tempfile().context("cannot create a temporary file: set TMPDIR")?;
         Ok(Self {
             source: String::new(),
             skipped: Skipped::default(),
+            unread: BTreeSet::new(),
+            bring_back: false,
             limits,
             totals: Totals::default(),
             archive: Archive::default(),
@@ -105,12 +131,50 @@ impl Draft {
         self.people.get(id)
     }
 
+    fn active_people(&self) -> impl Iterator<Item = &Person> {
+        self.people.values().filter(|person| !person.disabled)
+    }
+
+    /// Whether a team with these people has everybody, apart from guests.
+    pub(super) fn is_everybody(&self, team: &BTreeSet<String>) -> bool {
+        self.active_people()
+            .all(|person| person.guest || team.contains(&person.id))
+    }
+
+    /// Applies the operator's decision about guests.
+    pub fn decide(&mut self, guests: Guests) {
+        match guests {
+            Guests::Keep if self.totals().guests > 0 => self.confine_guests(),
+            Guests::Keep | Guests::Promote => {}
+            Guests::Disable => {
+                for person in self.people.values_mut() {
+                    person.disabled |= person.guest;
+                }
+            }
+        }
+    }
+
+    fn confine_guests(&mut self) {
+        for (group, members) in &mut self.groups {
+            close(group);
+            for member in members {
+                let person = self.people.get(&member.person);
+                if person.is_some_and(|person| person.guest && !person.disabled) {
+                    member.role = member.role.max(Role::Member);
+                    group.rules.members_add = false;
+                }
+            }
+        }
+    }
+
     /// Adds a person, or replaces the one with this id.
     pub(super) fn add_person(&mut self, person: Person) -> anyhow::Result<()> {
         if self.people.len() >= PACK_RECORDS {
             bail!("the archive has more than {PACK_RECORDS} people");
         }
-        if !person.id.is_empty() {
+        if person.id.is_empty() {
+            self.skipped.add("person without an id", &person.name);
+        } else {
             self.people.insert(person.id.clone(), person);
         }
         Ok(())
@@ -118,13 +182,14 @@ impl Draft {
 
     /// Adds somebody whom the list of people lacks: a deleted user, or a guest from elsewhere.
     pub(super) fn add_stranger(&mut self, id: &str, name: &str) -> anyhow::Result<()> {
-        if self.people.contains_key(id) {
+        if id.is_empty() || self.people.contains_key(id) {
             return Ok(());
         }
         self.add_person(Person {
             id: id.to_owned(),
             name: if name.is_empty() { id } else { name }.to_owned(),
             disabled: true,
+            outsider: true,
             ..Person::default()
         })
     }
@@ -153,6 +218,7 @@ impl Draft {
         }
         for path in [&mut file.path, &mut file.cover] {
             let in_archive = std::mem::take(path);
+            archive.take(&in_archive);
             if archive
                 .size(&in_archive)
                 .is_some_and(|size| size <= self.limits.largest_file)
@@ -245,6 +311,12 @@ impl Draft {
         Totals {
             people: self.people.len(),
             groups: self.groups.len(),
+            guests: self.active_people().filter(|person| person.guest).count(),
+            closed: self
+                .groups
+                .iter()
+                .filter(|(group, _)| group.partly_open)
+                .count(),
             ..self.totals
         }
     }
@@ -252,7 +324,7 @@ impl Draft {
     /// Reads the file that says who people are in the cluster. Returns its names that fit nobody.
     ///
     /// # Errors
-    /// When the file is unreadable, or has an invalid line.
+    /// When the file is unreadable, or has a line that is invalid or fits several people.
     pub fn map(&mut self, path: &Path) -> anyhow::Result<Vec<String>> {
         let read = || map::parse(&std::fs::read(path)?);
         let targets = read().with_context(|| format!("--map {}", path.display()))?;
@@ -262,7 +334,12 @@ impl Draft {
             if let Some((name, target)) = names.iter().find_map(|name| targets.get_key_value(name))
             {
                 person.target.clone_from(target);
-                unused.remove(name);
+                if !unused.remove(name) {
+                    bail!(
+                        "--map: several people of the archive are {name}, and would read each other's messages: name each by their id, such as {}",
+                        person.id
+                    );
+                }
             }
         }
         Ok(unused.into_iter().cloned().collect())
@@ -312,10 +389,17 @@ impl Draft {
     fn finish(&self, mut zip: ZipOutput, groups: &[(Group, Vec<Member>)]) -> anyhow::Result<()> {
         zip.add_lines(format::PEOPLE, self.people.values())?;
         zip.add_lines(format::GROUPS, groups.iter().map(|(group, _)| group))?;
-        zip.add_lines(
-            format::MANIFEST,
-            [Manifest::new(self.source.clone(), Skipped::default())],
-        )?;
+        let manifest = Manifest {
+            latest_ms: self
+                .lines
+                .iter()
+                .map(|line| line.time_ms)
+                .max()
+                .unwrap_or(0),
+            bring_back: self.bring_back,
+            ..Manifest::new(self.source.clone(), Skipped::default())
+        };
+        zip.add_lines(format::MANIFEST, [manifest])?;
         zip.finish()
     }
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::draft::{Draft, add_reaction};
 use crate::archive::Archive;
-use crate::format::{File, Group, Member, Message, MessageKind, Person, Response, Role};
+use crate::format::{File, Group, Member, Message, MessageKind, Person, Response, Role, Rules};
 use crate::json::{self, first_text, list, text};
 
 /// The folders for attachments, by the type of their messages.
@@ -23,13 +23,14 @@ const FOLDERS: [(&str, &str); 5] = [
 /// The power level from which a member of a room is a moderator.
 const MODERATOR: i64 = 50;
 
+pub(super) fn is_attachment(path: &str) -> bool {
+    let mut folders = path.rsplit('/').skip(1);
+    folders.any(|folder| FOLDERS.iter().any(|(_, name)| *name == folder))
+}
+
 pub(super) fn read(archive: &Archive, draft: &mut Draft) -> anyhow::Result<()> {
     "matrix".clone_into(&mut draft.source);
     let paths = archive.paths("");
-    let is_attachment = |path: &str| {
-        let mut folders = path.rsplit('/').skip(1);
-        folders.any(|folder| FOLDERS.iter().any(|(_, name)| *name == folder))
-    };
     for path in paths
         .iter()
         .filter(|path| paths.len() == 1 || (path.ends_with(".json") && !is_attachment(path)))
@@ -67,6 +68,12 @@ struct Presence {
     joined_ms: u64,
 }
 
+impl Presence {
+    fn is_outside(&self) -> bool {
+        matches!(self.membership.as_str(), "leave" | "invite" | "knock")
+    }
+}
+
 /// Older versions of Element wrap an event that was encrypted.
 fn decrypted(event: &Value) -> &Value {
     event.get("decrypted").unwrap_or(event)
@@ -85,7 +92,7 @@ impl Room {
         match text(&event["type"]) {
             "m.room.create" => sender.clone_into(&mut self.creator),
             "m.room.join_rules" => self.is_public = content["join_rule"] == "public",
-            "m.room.power_levels" => self.power_levels = content["users"].clone(),
+            "m.room.power_levels" => self.power_levels = content.clone(),
             "m.room.pinned_events" => self.pins = content["pinned"].clone(),
             "m.room.history_visibility" => {
                 self.hides_history =
@@ -118,14 +125,42 @@ impl Room {
         Ok(())
     }
 
+    /// Element names the creator by the display name, or else by the id.
+    fn find_creator(&mut self, name: &str) {
+        let people = self.people.iter();
+        let mut named = people.filter(|(id, presence)| *id == name || presence.name == name);
+        if let (Some((id, _)), None) = (named.next(), named.next())
+            && self.creator.is_empty()
+            && !name.is_empty()
+        {
+            self.creator.clone_from(id);
+        }
+    }
+
+    /// The power level that messages need.
+    fn level_to_post(&self) -> i64 {
+        let levels = &self.power_levels;
+        let level = levels["events"]["m.room.message"].as_i64();
+        level.or(levels["events_default"].as_i64()).unwrap_or(0)
+    }
+
+    fn left(&self) -> Vec<String> {
+        let people = self.people.iter();
+        let left = people.filter(|(_, presence)| presence.is_outside());
+        left.map(|(id, _)| id.clone()).collect()
+    }
+
     fn members(&self, is_direct: bool) -> Vec<Member> {
         let members = self.people.iter().filter_map(|(id, presence)| {
+            let own = self.power_levels["users"][id].as_i64();
+            let level = own.or(self.power_levels["users_default"].as_i64());
             let role = match presence.membership.as_str() {
                 _ if is_direct => Role::Member,
                 "ban" => Role::Banned,
-                "leave" | "invite" | "knock" => return None,
-                _ if *id == self.creator => Role::Owner,
-                _ if self.power_levels[id].as_i64() >= Some(MODERATOR) => Role::Admin,
+                _ if presence.is_outside() => return None,
+                _ if *id == self.creator && own.is_none_or(|own| own >= MODERATOR) => Role::Owner,
+                _ if own >= Some(MODERATOR) => Role::Admin,
+                _ if level.unwrap_or(0) < self.level_to_post() => Role::ReadOnly,
                 _ => Role::Member,
             };
             Some(Member {
@@ -143,6 +178,7 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
         json::each_item(file, |event| room.note(decrypted(&event)))
     })?;
     room.people.remove("");
+    room.find_creator(text(&about["room_creator"]));
     if room.id.is_empty() {
         draft.skipped.add("file without the events of a room", path);
         return Ok(());
@@ -168,6 +204,13 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
         direct,
         name: first_text(&[&about["room_name"], &room.id.as_str().into()]).to_owned(),
         open: room.is_public,
+        // An export can begin after the join of a silent member.
+        partial_members: true,
+        left: room.left(),
+        rules: Rules {
+            admins_post: room.level_to_post() >= MODERATOR,
+            ..Rules::default()
+        },
         history_from_join: room.hides_history,
         topic: text(&about["topic"]).to_owned(),
         ..Group::default()
@@ -184,9 +227,9 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
                     .skipped
                     .add("message that Element could not decrypt", "");
             } else if !matches!(kind, "m.room.message" | "m.sticker") {
-                if event["state_key"].is_null()
-                    && !matches!(kind, "m.reaction" | "m.room.redaction")
-                {
+                if !event["state_key"].is_null() {
+                    draft.skipped.add("note of Matrix about a change", kind);
+                } else if !matches!(kind, "m.reaction" | "m.room.redaction") {
                     draft.skipped.add("event that is no message", kind);
                 }
             } else if content["body"].is_string() {
@@ -202,10 +245,17 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
                     message,
                     edit["origin_server_ts"].as_u64().unwrap_or(0),
                 )?;
+            } else {
+                draft.skipped.add("message that was deleted", "");
             }
             Ok(())
         })
     })?;
+    for message in room.reactions.keys() {
+        draft
+            .skipped
+            .add("reactions to a message that the archive lacks", message);
+    }
     Ok(())
 }
 

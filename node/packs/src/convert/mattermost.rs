@@ -6,10 +6,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::{Context, bail};
 use serde_json::{Value, json};
 
-use super::draft::{Draft, add_reaction, emoji};
+use super::draft::{Draft, add_reaction, close, emoji};
 use crate::archive::Archive;
 use crate::format::{File, Group, Member, Message, MessageKind, Person, Role, Rules, key_of};
 use crate::json::{self, first_text, list, text};
+
+/// Who can enter the public channels of a team.
+#[derive(Default)]
+struct Entrance {
+    is_open: bool,
+    is_by_invitation: bool,
+    people: BTreeSet<String>,
+}
 
 struct Reader<'a> {
     archive: &'a Archive,
@@ -19,6 +27,8 @@ struct Reader<'a> {
     /// Mattermost names the channels of each user, before or after these.
     members: BTreeMap<String, Vec<Member>>,
     teams: BTreeSet<String>,
+    /// By the names of their teams.
+    entrances: BTreeMap<String, Entrance>,
     /// The groups and keys of the posts so far.
     posts: BTreeSet<(usize, u64)>,
 }
@@ -35,6 +45,7 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
         groups: BTreeMap::new(),
         members: BTreeMap::new(),
         teams: BTreeSet::new(),
+        entrances: BTreeMap::new(),
         posts: BTreeSet::new(),
     };
     let archive = reader.archive;
@@ -48,12 +59,20 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     archive.read(&path, |file| {
         json::each_line(file, |line: Value| reader.read_content(&line))
     })?;
+    let mut open_teams = reader.entrances;
+    open_teams.retain(|_, team| {
+        !team.is_by_invitation && (team.is_open || reader.draft.is_everybody(&team.people))
+    });
     for (id, position) in &reader.groups {
         let (group, members) = &mut reader.draft.groups[*position];
         members.extend(reader.members.remove(id).unwrap_or_default());
-        if reader.teams.len() > 1
-            && let Some((team, _)) = id.split_once('/')
-        {
+        let Some((team, _)) = id.split_once('/') else {
+            continue;
+        };
+        if !open_teams.contains_key(team) {
+            close(group);
+        }
+        if reader.teams.len() > 1 {
             group.name = format!("{} ({team})", group.name);
         }
     }
@@ -69,10 +88,21 @@ impl Reader<'_> {
         let kind = text(&line["type"]);
         let record = &line[kind];
         match kind {
+            "team" => {
+                let entrance = self.entrance(record);
+                entrance.is_open = record["allow_open_invite"] == true;
+                entrance.is_by_invitation = record["type"] == "I";
+                Ok(())
+            }
             "channel" => self.read_channel(record),
             "user" | "bot" => self.read_user(record, kind == "bot"),
             _ => Ok(()),
         }
+    }
+
+    fn entrance(&mut self, team: &Value) -> &mut Entrance {
+        let name = text(&team["name"]).to_owned();
+        self.entrances.entry(name).or_default()
     }
 
     fn read_channel(&mut self, channel: &Value) -> anyhow::Result<()> {
@@ -101,6 +131,7 @@ impl Reader<'_> {
     fn read_user(&mut self, user: &Value, is_bot: bool) -> anyhow::Result<()> {
         let login = text(&user["username"]);
         for team in list(&user["teams"]) {
+            self.entrance(team).people.insert(login.to_owned());
             for channel in list(&team["channels"]) {
                 let is_admin = text(&channel["roles"]).contains("channel_admin");
                 let member = Member::new(login, if is_admin { Role::Admin } else { Role::Member });
@@ -115,6 +146,11 @@ impl Reader<'_> {
             text(&user["first_name"]),
             text(&user["last_name"])
         ));
+        let has_role = |names: [&str; 2]| {
+            let records = list(&user["teams"]).iter().chain([user]);
+            let mut roles = records.flat_map(|record| text(&record["roles"]).split(' '));
+            roles.any(|role| names.contains(&role))
+        };
         self.draft.add_person(Person {
             id: login.to_owned(),
             name: first_text(&[
@@ -127,6 +163,9 @@ impl Reader<'_> {
             login: login.to_owned(),
             email: text(&user["email"]).to_owned(),
             disabled: is_bot || user["delete_at"].as_u64() > Some(0),
+            outsider: is_bot,
+            guest: has_role(["system_guest", "team_guest"]),
+            admin: has_role(["system_admin", "team_admin"]),
             ..Person::default()
         })
     }
@@ -152,7 +191,15 @@ impl Reader<'_> {
                     .add("emoji of the team", text(&post["name"]));
                 return Ok(());
             }
-            _ => return Ok(()),
+            "direct_channel" if !text(&post["header"]).is_empty() => {
+                self.draft.skipped.add("header of a direct chat", "");
+                return Ok(());
+            }
+            "version" | "team" | "channel" | "user" | "bot" | "direct_channel" => return Ok(()),
+            _ => {
+                self.draft.skipped.add("record of another type", kind);
+                return Ok(());
+            }
         };
         let first = self.read_post(group, post, "")?;
         for reply in list(&post["replies"]) {

@@ -1,14 +1,18 @@
 //! Reads the export of a Slack workspace: lists of people and conversations, and a folder for each
-//! conversation with a file for each day.
+//! conversation with a file for each day. Enterprise Grid has the same again in `teams/NAME/`.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context;
+use chrono::NaiveDate;
 use serde_json::{Value, json};
 
-use super::draft::{Draft, add_reaction, emoji};
+use super::draft::{Draft, add_reaction, close, emoji};
 use crate::archive::Archive;
 use crate::format::{File, Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
 
+const ORGANIZATION: &str = "org_users.json";
 const CHANNELS: &str = "channels.json";
 const DIRECT: &str = "dms.json";
 const SEVERAL: &str = "mpims.json";
@@ -30,31 +34,101 @@ const EVENTS: [&str; 12] = [
 ];
 
 pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<()> {
-    let found = archive.enter(|name| LISTS.contains(&name));
+    let found = archive.enter(|name| LISTS.contains(&name) || name == ORGANIZATION);
     found.context("this is no export of Slack: it has no channels.json")?;
     let archive = &*archive;
     "slack".clone_into(&mut draft.source);
-    for path in ["org_users.json", "users.json"] {
-        if archive.size(path).is_some() {
-            archive.read(path, |file| {
-                json::each_item(file, |user| draft.add_person(person(&user)))
+    read_people(archive, draft, ORGANIZATION)?;
+    read_people(archive, draft, "users.json")?;
+    let mut teams = Vec::new();
+    for top in team_folders(archive) {
+        let people = read_people(archive, draft, &format!("{top}users.json"))?;
+        teams.push((top, people));
+    }
+    let teams = teams.into_iter();
+    let mut tops: BTreeMap<String, bool> = teams
+        .map(|(top, people)| (top, draft.is_everybody(&people)))
+        .collect();
+    // The export does not say which workspaces share the channels at its top.
+    tops.insert(String::new(), tops.values().all(|has_all| *has_all));
+    let (mut groups, mut conversations) = (BTreeMap::new(), Vec::new());
+    for (top, has_all) in &tops {
+        for kind in LISTS {
+            each_record(archive, &format!("{top}{kind}"), |about| {
+                let group = match groups.get(id_of(&about)) {
+                    Some(shared) => *shared,
+                    None => add_group(draft, kind, &about)?,
+                };
+                groups.insert(id_of(&about).to_owned(), group);
+                if !has_all {
+                    close(&mut draft.groups[group].0);
+                }
+                conversations.extend(conversation(archive, top, group, &about));
+                Ok(())
             })?;
         }
     }
-    let mut conversations = Vec::new();
-    for path in LISTS
-        .into_iter()
-        .filter(|path| archive.size(path).is_some())
-    {
-        archive.read(path, |file| {
-            json::each_item(file, |about| {
-                conversations.extend(add_conversation(archive, draft, path, &about)?);
-                Ok(())
-            })
-        })?;
-    }
     let mut conversations = conversations.iter();
     conversations.try_for_each(|conversation| read_days(archive, draft, conversation))
+}
+
+fn team_folders(archive: &Archive) -> BTreeSet<String> {
+    let paths = archive.paths("teams/");
+    let folders = paths.iter().filter_map(|path| {
+        let (folder, name) = path.rsplit_once('/')?;
+        (LISTS.contains(&name) && folder.matches('/').count() == 1).then(|| format!("{folder}/"))
+    });
+    folders.collect()
+}
+
+/// The folder of a file with a day of a conversation. Folders with `FC:` have comments on canvases.
+pub(super) fn folder_of_day(path: &str) -> Option<&str> {
+    let (folder, name) = path.rsplit_once('/')?;
+    NaiveDate::parse_from_str(name, "%Y-%m-%d.json").ok()?;
+    // Windows replaces the colon.
+    let is_of_canvas = |part: &str| part.starts_with("FC:") || part.starts_with("FC_");
+    (!folder.split('/').any(is_of_canvas)).then_some(folder)
+}
+
+/// Reads a list, if the archive has it.
+fn each_record(
+    archive: &Archive,
+    path: &str,
+    each: impl FnMut(Value) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    if archive.size(path).is_some() {
+        archive.read(path, |file| json::each_item(file, each))?;
+    }
+    Ok(())
+}
+
+/// Returns the ids of the active people in a list.
+fn read_people(
+    archive: &Archive,
+    draft: &mut Draft,
+    path: &str,
+) -> anyhow::Result<BTreeSet<String>> {
+    let mut active = BTreeSet::new();
+    each_record(archive, path, |user| {
+        let mut person = person(&user);
+        if !person.disabled {
+            active.insert(person.id.clone());
+        }
+        if let Some(known) = draft.person(&person.id) {
+            let guest = person.guest || known.guest;
+            // Who has left one workspace can still be in the organization.
+            if path.contains('/') {
+                person = known.clone();
+            }
+            person.guest = guest;
+        }
+        draft.add_person(person)
+    })?;
+    Ok(active)
+}
+
+fn has_any(record: &Value, flags: &[&str]) -> bool {
+    flags.iter().any(|flag| record[*flag] == true)
 }
 
 fn person(user: &Value) -> Person {
@@ -65,12 +139,19 @@ fn person(user: &Value) -> Person {
         &profile["display_name"],
         &user["name"],
     ];
+    let is_bot = user["is_bot"] == true || user["id"] == "USLACKBOT";
     Person {
         id: text(&user["id"]).to_owned(),
         name: first_text(&names).to_owned(),
         login: text(&user["name"]).to_owned(),
         email: text(&profile["email"]).to_owned(),
-        disabled: user["deleted"] == true || user["is_bot"] == true || user["id"] == "USLACKBOT",
+        disabled: user["deleted"] == true || is_bot,
+        outsider: is_bot,
+        guest: has_any(
+            user,
+            &["is_restricted", "is_ultra_restricted", "is_stranger"],
+        ),
+        admin: has_any(user, &["is_admin", "is_owner", "is_primary_owner"]),
         ..Person::default()
     }
 }
@@ -92,12 +173,12 @@ struct Conversation {
     pins: Vec<String>,
 }
 
-fn add_conversation(
-    archive: &Archive,
-    draft: &mut Draft,
-    kind: &str,
-    about: &Value,
-) -> anyhow::Result<Option<Conversation>> {
+fn id_of(about: &Value) -> &str {
+    first_text(&[&about["id"], &about["name"]])
+}
+
+/// Returns the position of the group.
+fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usize> {
     let mut members: Vec<Member> = Vec::new();
     for id in list(&about["members"]).iter().map(text) {
         draft.add_stranger(id, "")?;
@@ -108,6 +189,14 @@ fn add_conversation(
         };
         members.push(Member::new(id, role));
     }
+    let open = kind == CHANNELS && about["is_private"] != true;
+    // Slack lists no members of an archived channel. Of a private one, the creator may have been removed.
+    let partial_members = open && members.is_empty();
+    let creator = draft.person(text(&about["creator"]));
+    if let Some(creator) = creator.filter(|creator| partial_members && !creator.guest) {
+        members.push(Member::new(&creator.id, Role::Owner));
+    }
+    let posters = list(&about["properties"]["posting_restricted_to"]["type"]);
     let name = match kind {
         SEVERAL => {
             let people = members
@@ -126,32 +215,39 @@ fn add_conversation(
         false => String::new(),
     };
     let group = Group {
-        id: first_text(&[&about["id"], &about["name"]]).to_owned(),
+        id: id_of(about).to_owned(),
         direct: kind == DIRECT,
         name,
         created_ms: millis(&about["created"]),
-        open: kind == CHANNELS && about["is_private"] != true,
+        open,
+        partial_members,
         topic: setting("topic"),
         announcement: setting("purpose"),
         rules: Rules {
-            admins_post: about["is_archived"] == true,
+            admins_post: has_any(about, &["is_archived", "is_read_only"])
+                || posters
+                    .iter()
+                    .any(|kind| matches!(text(kind), "admin" | "owner")),
             members_add: is_channel,
             ..Rules::default()
         },
         ..Group::default()
     };
-    let group = draft.add_group(group, members)?;
+    draft.add_group(group, members)
+}
+
+fn conversation(archive: &Archive, top: &str, group: usize, about: &Value) -> Option<Conversation> {
     let pins = list(&about["pins"]).iter();
     let pins = pins.map(|pin| text(&pin["id"]).to_owned()).collect();
-    let folders = [&about["name"], &about["id"]].map(|name| format!("{}/", text(name)));
+    let folders = [&about["name"], &about["id"]].map(|name| format!("{top}{}/", text(name)));
     let folder = folders
         .into_iter()
         .find(|folder| !archive.paths(folder).is_empty());
-    Ok(folder.map(|folder| Conversation {
+    folder.map(|folder| Conversation {
         group,
         folder,
         pins,
-    }))
+    })
 }
 
 fn read_days(
@@ -165,14 +261,18 @@ fn read_days(
         pins,
     } = conversation;
     for path in archive.paths(folder) {
-        if !path.ends_with(".json") || path.matches('/').count() > 1 {
+        if !path.ends_with(".json") || path.matches('/').count() > folder.matches('/').count() {
             continue;
         }
-        archive.read(&path, |file| {
+        let fields = archive.read(&path, |file| {
             json::each_item(file, |item| {
                 let subtype = text(&item["subtype"]);
-                if EVENTS.iter().any(|end| subtype.ends_with(end)) || item["ts"].is_null() {
+                if EVENTS.iter().any(|end| subtype.ends_with(end)) {
                     draft.skipped.add("note of Slack about a change", subtype);
+                    return Ok(());
+                }
+                if item["ts"].is_null() {
+                    draft.skipped.add("record that is no message", &path);
                     return Ok(());
                 }
                 let mut message = message(archive, draft, folder, &item);
@@ -180,11 +280,48 @@ fn read_days(
                 draft.add_edited(archive, *group, message, millis(&item["edited"]["ts"]))
             })
         })?;
+        if fields.is_object() && fields.get("messages").is_none() {
+            draft.skipped.add("record that is no message", &path);
+        }
     }
     Ok(())
 }
 
-fn message(archive: &Archive, draft: &Draft, folder: &str, item: &Value) -> Message {
+/// Whether an attachment is a message that somebody has forwarded.
+fn is_shared(attachment: &Value) -> bool {
+    has_any(attachment, &["is_share", "is_msg_unfurl"])
+}
+
+/// The text of a message with its blocks and attachments. `is_typed`: a person has typed the text,
+/// so blocks of rich text repeat it, and it has the links of the previews.
+fn markdown(draft: &mut Draft, item: &Value, written: &str, is_typed: bool) -> String {
+    let blocks = list(&item["blocks"]).iter();
+    let blocks: Vec<_> = blocks
+        .filter(|block| !is_typed || block["type"] != "rich_text")
+        .collect();
+    let mut all = folkmoot_api::slack_markdown(&json!({ "text": written, "blocks": blocks }));
+    for attachment in list(&item["attachments"]) {
+        let link = first_text(&[&attachment["from_url"], &attachment["original_url"]]);
+        if is_shared(attachment) {
+            let mut shared = attachment.clone();
+            shared["text"] = with_names(draft, text(&attachment["text"])).0.into();
+            let quote = folkmoot_api::slack_markdown(&shared);
+            all += &format!("\n> {}\n", quote.replace('\n', "\n> "));
+        } else if is_typed && !link.is_empty() {
+            draft.skipped.add("preview of a link", "");
+        } else {
+            match folkmoot_api::slack_markdown(attachment).as_str() {
+                "" => draft
+                    .skipped
+                    .add("attachment without a text", text(&item["ts"])),
+                card => all += &format!("\n{card}"),
+            }
+        }
+    }
+    all.trim_end().to_owned()
+}
+
+fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> Message {
     let id = item["ts"]
         .as_str()
         .map_or_else(|| item["ts"].to_string(), str::to_owned);
@@ -199,13 +336,7 @@ fn message(archive: &Archive, draft: &Draft, folder: &str, item: &Value) -> Mess
         &item["bot_id"],
     ];
     let (written, mentions) = with_names(draft, text(&item["text"]));
-    // The blocks of a person repeat the text, and their attachments are previews of links.
-    let content = match is_of_bot || !item["bot_id"].is_null() || written.is_empty() {
-        true => {
-            json!({ "text": written, "blocks": item["blocks"], "attachments": item["attachments"] })
-        }
-        false => json!({ "text": written }),
-    };
+    let is_typed = !is_of_bot && item["bot_id"].is_null() && !written.is_empty();
     let mut responses = Vec::new();
     for reaction in list(&item["reactions"]) {
         let emoji = emoji(text(&reaction["name"]));
@@ -217,11 +348,13 @@ fn message(archive: &Archive, draft: &Draft, folder: &str, item: &Value) -> Mess
     let files = list(&item["files"])
         .iter()
         .chain(item.get("file").filter(|file| file.is_object()));
-    let files = files.filter(|file| file["mode"] != "tombstone");
-    let mut text = folkmoot_api::slack_markdown(&content);
+    let attachments = list(&item["attachments"]).iter();
+    let files = files.chain(attachments.flat_map(|attachment| list(&attachment["files"])));
+    let mut text = markdown(draft, item, &written, is_typed);
     let mut attached = Vec::new();
     for file in files {
         match file["is_external"] == true {
+            _ if file["mode"] == "tombstone" => draft.skipped.add("file that was deleted", ""),
             true => {
                 text += &format!(
                     "\n{}",

@@ -1,3 +1,6 @@
+mod completeness;
+mod rights;
+
 use std::fs;
 use std::io::{self, Read};
 use std::path::Path;
@@ -79,6 +82,12 @@ fn convert_bytes(origin: Origin, bytes: &[u8]) -> anyhow::Result<Pack> {
     let file = tempfile::NamedTempFile::new()?;
     fs::write(file.path(), bytes)?;
     convert(origin, file.path())
+}
+
+fn draft(origin: Origin, contents: &[(&str, Value)]) -> Draft {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    fs::write(file.path(), zipped(&files(contents))).unwrap();
+    read(origin, file.path(), LIMITS).unwrap()
 }
 
 fn slack() -> Files {
@@ -178,7 +187,9 @@ fn an_archive_gives_the_same_pack_however_somebody_saved_it() {
         folder.path().join("My export/__uploads/F1/0.txt"),
     )
     .unwrap();
-    assert_eq!(convert(Origin::Slack, folder.path()).unwrap(), expected);
+    let mut pack = convert(Origin::Slack, folder.path()).unwrap();
+    assert!(pack.skipped.remove(0).contains("F1/0.txt"));
+    assert_eq!(pack, expected);
 }
 
 #[test]
@@ -359,7 +370,15 @@ fn matrix_gives_replies_edits_reactions_and_files() {
         ("", "$2", "")
     );
     assert!(file.files[0].path.ends_with("05 AM.txt"), "{file:?}");
-    assert_eq!(pack.skipped, ["1 × message that Element could not decrypt"]);
+    assert_eq!(
+        pack.skipped,
+        [
+            "1 × file of the archive that was not read (matrix - Tea/files/a-1-1-1970 at 1-00-00 AM.txt)",
+            "1 × message that Element could not decrypt",
+            "1 × message that was deleted",
+            "1 × note of Matrix about a change (m.room.member)"
+        ]
+    );
 }
 
 #[test]

@@ -41,11 +41,30 @@ pub(crate) fn write(services: &Services, zip: &mut ZipOutput, id: GroupId) -> an
     let users = ids.iter().filter_map(|id| id.parse().ok());
     let people = stream::iter(users).map(|user| person(services, user));
     let people: Vec<Person> = wait(people.buffered(PEOPLE_AT_ONCE).try_collect())?;
+    count_notes_and_stickers(&mut exporter, id)?;
     let manifest = Manifest::new(services.source(), exporter.skipped);
     zip.add_lines(&format::members_path(0), members)?;
     zip.add_lines(format::PEOPLE, people)?;
     zip.add_lines(format::GROUPS, [group])?;
     zip.add_lines(format::MANIFEST, [manifest])
+}
+
+/// A pack has no place for these.
+fn count_notes_and_stickers(exporter: &mut Exporter, id: GroupId) -> Result<(), Fault> {
+    let services = exporter.services;
+    for row in services.rows(id, RowKind::Note) {
+        if let (_, row::Value::Note(note)) = row?
+            && !note.deleted
+        {
+            exporter.skipped.add("shared note", &note.title);
+        }
+    }
+    if let Some(row::Value::Stickers(value)) = services.row(id, RowKey::Stickers)? {
+        for sticker in value.stickers {
+            exporter.skipped.add("sticker or emoji", &sticker.name);
+        }
+    }
+    Ok(())
 }
 
 fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {

@@ -4,25 +4,18 @@
 use std::collections::BTreeSet;
 
 use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_wire::proto::{
-    self, AddHistory, Append, GroupDataBody, GroupRules, Kind, MemberAuthority, MemberStatus,
-    PastMember, ProfileBody, SettingsChange, SlowBody,
-};
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits, text};
+use folkmoot_wire::proto::{Append, GroupDataBody, GroupRules, Kind, SettingsChange, SlowBody};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, limits, text};
 
+use super::access::{self, Members, add_members, may_own, nick_of};
 use super::content::Contents;
-use super::log::Log;
+use super::log::{Log, by_import, settings};
 use super::messages::Messages;
-use super::people::{Resident, nick};
 use super::{Import, kept_since_ms};
 use crate::format::{self, Group, Member, Message, Role, Rules};
 use crate::json;
 use crate::report::GroupReport;
-
-/// Members in one command.
-const MEMBERS: usize = 250;
-
-type Members<'a> = [(&'a Member, &'a Resident)];
+use crate::services::Services;
 
 /// `None`: the report says why the group is left out.
 pub(super) fn import<'a>(
@@ -38,9 +31,9 @@ pub(super) fn import<'a>(
         .filter_map(|member| Some((member, import.people.get(&member.person)?)));
     let mut members: Vec<_> = members.collect();
     members.retain(|(_, resident)| group.direct || !resident.is_former);
-    members.sort_by_key(|(member, _)| member.role);
+    members.sort_by_key(|(member, resident)| (member.role, !resident.is_admin));
     let id = match (group.direct, &members[..]) {
-        (false, _) => id_of(import, group)?,
+        (false, _) => id_of(import.services, &import.source, group)?,
         (true, [(_, only)]) if records.len() == 1 => GroupId::direct(&only.user, &only.user),
         (true, [(_, first), (_, second)]) => GroupId::direct(&first.user, &second.user),
         (true, _) => {
@@ -55,6 +48,19 @@ pub(super) fn import<'a>(
     let mut log = Log::read(import.services, id)?;
     if log.last == 0 {
         log.change("creation", group.created_ms, creation(group, &members)?)?;
+        note_owner(import, group, &members);
+    }
+    if let Some(value) = existing.as_ref().filter(|_| !group.direct) {
+        if !value.imported {
+            return Err(Fault::from(Code::Forbidden).into());
+        }
+        if import.is_outdated {
+            let present = access::present(import, id)?;
+            members.retain(|(_, resident)| present.contains_key(&resident.user));
+        } else if !access::narrow(import, &mut log, group, value.open, &members)? {
+            import.skip("group whose owner may no longer read it", &group.name);
+            return Ok(None);
+        }
     }
     // Only in a new group: the period must not delete what members have written here.
     if log.last == 1 && (group.keep_ms > 0 || group.keep_messages > 0) {
@@ -105,41 +111,58 @@ pub(super) fn import<'a>(
     }))
 }
 
+/// Whether an earlier import has given one of the groups a message from after `latest_ms`.
+pub(super) fn any_is_newer(
+    services: &Services,
+    source: &str,
+    groups: &[Group],
+    latest_ms: u64,
+) -> anyhow::Result<bool> {
+    let mut is_newer = false;
+    for group in groups.iter().filter(|group| !group.direct) {
+        services.each_entry(id_of(services, source, group)?, 0, |header, _| {
+            is_newer |= header.kind() == Kind::Message && header.said_ms > latest_ms;
+            Ok(())
+        })?;
+    }
+    Ok(is_newer)
+}
+
+fn note_owner(import: &Import, group: &Group, members: &Members) {
+    let what = match members.iter().find(|pair| may_own(pair)) {
+        _ if group.direct => return,
+        Some((member, _)) if member.role == Role::Owner => return,
+        Some(pair) => format!("its owner is a guess: {}", nick_of(pair)),
+        None if members.is_empty() => "it has no members, so it is in nobody's list".to_owned(),
+        None => "it has no owner".to_owned(),
+    };
+    import.note(group, &what);
+}
+
 /// The id is a hash, apart from its region: that of the node which made the first import.
-fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
-    let name = format!("{}\0{}", import.source, group.id);
+fn id_of(services: &Services, source: &str, group: &Group) -> Result<GroupId, Fault> {
+    let name = format!("{source}\0{}", group.id);
     let hash = blake3::derive_key("folkmoot v1 imported group", name.as_bytes());
     let mut unique = [0; 11];
     unique.copy_from_slice(&hash[2..13]);
     let id = |region| GroupId::new(region, Slot(u16::from_be_bytes([hash[0], hash[1]])), unique);
-    let port = &import.services.cluster_port;
+    let port = &services.cluster_port;
     let placement = port.placement();
     let own = placement
         .region_id(&port.region())
         .ok_or(Code::UnknownRegion)?;
     let regions: BTreeSet<RegionId> = placement.shards().map(|shard| shard.region).collect();
     for region in regions {
-        if region != own && import.services.group(id(region))?.is_some() {
+        if region != own && services.group(id(region))?.is_some() {
             return Ok(id(region));
         }
     }
     Ok(id(own))
 }
 
-fn nick_of((member, resident): &(&Member, &Resident)) -> String {
-    match member.nick.as_str() {
-        "" => resident.nick.clone(),
-        own => nick(own),
-    }
-}
-
-/// The member with the highest role creates the group, and is its owner. That member sees everything,
-/// so a group in which all have a hidden past gets no owner.
+/// The first member who may own the group creates it.
 fn creation(group: &Group, members: &Members) -> Result<Append, Fault> {
-    let may_own = |(member, _): &&(&Member, &Resident)| {
-        group.direct || (member.role <= Role::Member && member.hidden_until_ms == 0)
-    };
-    let creator = members.iter().find(may_own);
+    let creator = members.iter().find(|pair| group.direct || may_own(pair));
     let name = text::clean_name(&group.name);
     let room = (2 * members.len() as u32).max(limits::MEMBER_CAP_DEFAULT);
     let member_cap = if group.member_cap == 0 {
@@ -166,23 +189,6 @@ fn creation(group: &Group, members: &Members) -> Result<Append, Fault> {
         sender_name: creator_nick,
         ..first
     })
-}
-
-fn by_import(kind: Kind, body: &impl prost::Message) -> Append {
-    Append {
-        kind: kind as i32,
-        sender_name: "Import".to_owned(),
-        body: body.encode_to_vec().into(),
-        ..Append::default()
-    }
-}
-
-fn settings(change: SettingsChange) -> Append {
-    let body = ProfileBody {
-        settings: Some(change),
-        ..ProfileBody::default()
-    };
-    by_import(Kind::Profile, &body)
 }
 
 /// Makes a change. If the group refuses it, the report says so.
@@ -230,7 +236,7 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
     if let Some(picture) = group
         .picture
         .as_ref()
-        .filter(|_| !log.has_change("settings"))
+        .filter(|_| log.seq_of_change("settings").is_none())
     {
         change.picture = Contents::new(import, log.group).attachment(picture)?;
     }
@@ -262,49 +268,6 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
             time_ms,
             by_import(Kind::Profile, &body),
         )?;
-    }
-    Ok(())
-}
-
-/// Adds the members. The other participants only get the note that their export needs.
-fn add_members(log: &Log, members: &Members, mut others: BTreeSet<UserId>) -> anyhow::Result<()> {
-    let hidden = members.iter().map(|(member, _)| member.hidden_until_ms);
-    let first_seqs = log.first_seqs_after(hidden.collect());
-    let mut past = Vec::new();
-    for pair @ (member, resident) in members {
-        others.remove(&resident.user);
-        let (status, role) = match member.role {
-            _ if log.has_left(resident.user)? => continue,
-            Role::Owner | Role::Admin => (MemberStatus::Member, proto::Role::Admin),
-            Role::Member => (MemberStatus::Member, proto::Role::Member),
-            Role::ReadOnly => (MemberStatus::Member, proto::Role::ReadOnly),
-            Role::Banned => (MemberStatus::Banned, proto::Role::None),
-        };
-        past.push(PastMember {
-            user: resident.user.to_bytes(),
-            nick: nick_of(pair),
-            authority: Some(MemberAuthority {
-                status: status as i32,
-                role: role as i32,
-                muted_until_ms: member.muted_until_ms,
-                banned_until_ms: member.banned_until_ms,
-                visible_from: first_seqs
-                    .get(&member.hidden_until_ms)
-                    .copied()
-                    .unwrap_or(1),
-                ..MemberAuthority::default()
-            }),
-        });
-    }
-    past.extend(others.difference(&log.departed).map(|user| PastMember {
-        user: user.to_bytes(),
-        ..PastMember::default()
-    }));
-    for members in past.chunks(MEMBERS) {
-        log.propose(AddHistory {
-            members: members.to_vec(),
-            ..AddHistory::default()
-        })?;
     }
     Ok(())
 }

@@ -8,10 +8,12 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::limits::packs::GROUP_MESSAGES;
 use folkmoot_wire::proto::{
-    AddHistory, Append, EntryHeader, Kind, PastEntry, SealedEntry, command,
+    AddHistory, Append, EntryHeader, ForApplication, Kind, PastEntry, ProfileBody, SealedEntry,
+    SettingsChange, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
+use prost::Message as _;
 
 use super::content;
 use crate::format::key_of;
@@ -60,6 +62,27 @@ pub(super) struct Log<'a> {
     incomplete: BTreeMap<u64, u64>,
     /// Users who left the group or were removed, and whose row may be gone.
     pub(super) departed: BTreeSet<UserId>,
+    /// The seqs at which users have joined or were added. An import adds members without an entry.
+    pub(super) joined: BTreeMap<UserId, u64>,
+    /// The owner has opened the group after its import.
+    pub(super) is_opened_here: bool,
+}
+
+pub(super) fn by_import(kind: Kind, body: &impl prost::Message) -> Append {
+    Append {
+        kind: kind as i32,
+        sender_name: "Import".to_owned(),
+        body: body.encode_to_vec().into(),
+        ..Append::default()
+    }
+}
+
+pub(super) fn settings(change: SettingsChange) -> Append {
+    let body = ProfileBody {
+        settings: Some(change),
+        ..ProfileBody::default()
+    };
+    by_import(Kind::Profile, &body)
 }
 
 fn key_of_change(name: &str) -> u64 {
@@ -78,6 +101,8 @@ impl<'a> Log<'a> {
             recalled: BTreeSet::new(),
             incomplete: BTreeMap::new(),
             departed: BTreeSet::new(),
+            joined: BTreeMap::new(),
+            is_opened_here: false,
         };
         log.catch_up()?;
         Ok(log)
@@ -107,6 +132,16 @@ impl<'a> Log<'a> {
         }
         if header.kind() == Kind::Recall {
             self.recalled.insert(message);
+        }
+        if header.kind() == Kind::Join {
+            let user = UserId::from_slice(&header.subject).or(UserId::from_slice(&header.sender));
+            self.joined.extend(user.ok().map(|user| (user, seq)));
+        }
+        if header.kind() == Kind::Profile
+            && let Ok(body) = ProfileBody::decode(entry.body.clone())
+            && let Some(open) = body.settings.and_then(|change| change.open)
+        {
+            self.is_opened_here = open;
         }
         self.departed
             .extend(folkmoot_ports::removed_user(header).map(|(user, _)| user));
@@ -144,8 +179,8 @@ impl<'a> Log<'a> {
         Ok(self.cut_ms > 0 && self.services.row(user.self_group(), departure)?.is_some())
     }
 
-    pub(super) fn has_change(&self, name: &str) -> bool {
-        self.seq(key_of_change(name)).is_some()
+    pub(super) fn seq_of_change(&self, name: &str) -> Option<u64> {
+        self.seq(key_of_change(name))
     }
 
     /// Whether the log has this message of this sender, and nobody has recalled it.
@@ -258,6 +293,26 @@ impl<'a> Log<'a> {
             }
         };
         Ok(entries.iter().map(place).collect())
+    }
+
+    /// Changes a member now, with the rights of an owner.
+    pub(super) fn moderate(&mut self, user: UserId, append: Append) -> anyhow::Result<()> {
+        let port = &self.services.cluster_port;
+        let (hlc, node) = (port.stamp()?, port.node());
+        let mut salt = [0; SALT_LEN];
+        port.random(&mut salt);
+        let op = command::Op::ForApplication(ForApplication {
+            append: Some(Append {
+                id: MessageId { hlc, node }.to_bytes(),
+                client_msg_id: ClientMsgId::new(hlc, short(&salt)).to_bytes(),
+                salt: Bytes::copy_from_slice(&salt),
+                subject: user.to_bytes(),
+                ..append
+            }),
+            ..ForApplication::default()
+        });
+        wait(patiently(|| port.propose(self.group, op.clone())))?;
+        self.catch_up()
     }
 
     pub(super) fn propose(&self, history: AddHistory) -> Result<(), Fault> {

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_ports::media::files;
 use folkmoot_wire::entry::APPEND_POLL;
+use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{AddHistory, Append, Content, Kind, PastResponse, PollRules};
 use folkmoot_wire::{ObjectId, UserId, content, limits, text};
 use prost::Message as _;
@@ -53,8 +54,7 @@ impl<'a, 'l> Messages<'a, 'l> {
         Self {
             import,
             contents: Contents::new(import, log.group),
-            // Deleted messages must not return, even if the period is longer now.
-            kept_since_ms: kept_since_ms.max(log.cut_ms),
+            kept_since_ms,
             log,
             stand_ins: BTreeMap::new(),
             waiting: Vec::new(),
@@ -77,6 +77,19 @@ impl<'a, 'l> Messages<'a, 'l> {
         self.log.may_edit(key, &sender) || self.waiting.iter().any(is_it)
     }
 
+    /// Deleted messages do not return by accident, even if the period is longer now. They would go
+    /// to the end of the log, where members see them who joined later: only a direct chat has none.
+    fn why_it_stays_deleted(&self, message: &Message) -> Option<&'static str> {
+        match self.log.group.class() {
+            _ if message.time_ms >= self.log.cut_ms => None,
+            Class::Direct if self.import.bring_back => None,
+            Class::Direct => {
+                Some("message from the deleted part of a direct chat: --bring-back adds it")
+            }
+            _ => Some("message that is older than retention allows"),
+        }
+    }
+
     pub(super) fn add(&mut self, message: &Message) -> anyhow::Result<()> {
         self.import.progress.lock().messages += 1;
         let (key, target) = (key_of(&message.id), key_if_any(&message.edits));
@@ -91,10 +104,14 @@ impl<'a, 'l> Messages<'a, 'l> {
             self.thread_of(message, key);
             self.add_missing_files(message, target.unwrap_or(key), key)?;
         } else if target.is_some_and(|target| !self.may_edit(target, &message.author)) {
+            self.import.skip("edit without a message of its author", "");
             return Ok(());
         } else if message.time_ms < self.kept_since_ms {
             self.import
                 .skip("message that is older than retention allows", "");
+            return Ok(());
+        } else if let Some(reason) = self.why_it_stays_deleted(message) {
+            self.import.skip(reason, "");
             return Ok(());
         } else {
             let content = self.contents.content(message)?;

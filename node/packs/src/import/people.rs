@@ -3,16 +3,19 @@
 //! Nobody has verified the name or the e-mail address of an account. An import therefore never gives
 //! a history to an account that it has not created, unless the operator says so.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, bail};
-use folkmoot_ports::commands;
+use bytes::Bytes;
+use folkmoot_ports::{GroupsWanted, commands};
+use folkmoot_sign_in::sign_in_name;
+use folkmoot_wire::proto::row;
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits, text};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use crate::format::Person;
-use crate::report::PersonReport;
+use crate::report::{PersonReport, Report};
 use crate::services::{Services, patiently};
 
 /// The realm of people who had left before the import. Nobody can sign in there.
@@ -43,6 +46,20 @@ enum Identity {
     Former,
 }
 
+/// For whom the account with the name of a person was made.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Holder {
+    /// There is no such account.
+    Nobody,
+    ThisPerson,
+    OtherImported,
+    /// No import has made it.
+    Unknown,
+}
+
+/// The names of the accounts that imports have made, by the marks of their people.
+type Accounts = BTreeMap<String, Vec<String>>;
+
 pub(super) struct Plan {
     person: Person,
     /// Names the person among those of all imports.
@@ -51,8 +68,9 @@ pub(super) struct Plan {
     user: Option<UserId>,
     is_new: bool,
     needs_password: bool,
-    /// The account with this name may belong to somebody else.
-    is_ambiguous: bool,
+    holder: Holder,
+    /// The source has deleted or deactivated this person.
+    has_left: bool,
 }
 
 /// Finds the people in the cluster, and changes nothing.
@@ -61,30 +79,147 @@ pub(super) async fn plan(
     source: &str,
     people: Vec<Person>,
 ) -> anyhow::Result<Vec<Plan>> {
+    let accounts = imported_accounts(services, source, &people).await;
+    let accounts = &accounts.context("cannot look for the accounts of earlier imports")?;
     let plans = stream::iter(people).map(|person| async move {
         let id = person.id.clone();
-        let plan = Plan::new(services, source, person).await;
+        let plan = Plan::new(services, source, person, accounts).await;
         plan.with_context(|| format!("person {id}"))
     });
     let plans: Vec<Plan> = plans.buffered(AT_ONCE).try_collect().await?;
-    let ambiguous = plans.iter().filter(|plan| plan.is_ambiguous);
-    let lines = ambiguous.map(|plan| format!("{},{}", plan.person.id, plan.signs_in_as()));
-    let lines: Vec<String> = lines.collect();
+    check_distinct(&plans)?;
+    Ok(plans)
+}
+
+fn mark_of(source: &str, person: &Person) -> String {
+    format!("{source}:{}", person.id)
+}
+
+/// People change their names between two exports. No index has the marks, so this reads all users.
+async fn imported_accounts(
+    services: &Services,
+    source: &str,
+    people: &[Person],
+) -> anyhow::Result<Accounts> {
+    let unknown = people
+        .iter()
+        .filter(|person| person.target.is_empty() && person.sub.is_empty());
+    let mut accounts: Accounts = unknown
+        .map(|person| (mark_of(source, person), Vec::new()))
+        .collect();
+    if accounts.is_empty() || services.sign_in.url().is_none() || source == services.source() {
+        return Ok(accounts);
+    }
+    let mut wanted = GroupsWanted {
+        users: true,
+        search: String::new(),
+        from: Bytes::new(),
+        limit: limits::PAGE_ROWS,
+    };
+    loop {
+        let page = patiently(|| services.cluster_port.scan_groups(&wanted)).await?;
+        let reads = stream::iter(page.groups).map(|found| async move {
+            let group = GroupId::from_slice(&found.group)?;
+            anyhow::Ok(services.read_row(group, RowKey::Credentials).await?)
+        });
+        let rows: Vec<_> = reads.buffered(AT_ONCE).try_collect().await?;
+        for row in rows {
+            if let Some(row::Value::Credentials(held)) = row
+                && let Some(names) = accounts.get_mut(&held.imported_as)
+                && !held.name.is_empty()
+            {
+                names.push(held.name);
+            }
+        }
+        if page.next.is_empty() {
+            return Ok(accounts);
+        }
+        wanted.from = page.next;
+    }
+}
+
+/// Refuses to give a person the user of somebody else, unless the operator has said so.
+fn check_distinct(plans: &[Plan]) -> anyhow::Result<()> {
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for plan in plans {
+        *counts.entry(plan.destination()).or_default() += 1;
+    }
+    let mut lines = Vec::new();
+    let unnamed = plans.iter().filter(|plan| plan.person.target.is_empty());
+    for plan in unnamed {
+        let is_shared = counts.get(&plan.destination()) > Some(&1);
+        let id = &plan.person.id;
+        let target = match (plan.holder, is_shared) {
+            // The other one gets a line, or the operator has named this account for them.
+            (Holder::ThisPerson, _) | (Holder::Nobody, false) => continue,
+            (Holder::Unknown, false) => plan.signs_in_as(),
+            (Holder::OtherImported, _) | (_, true) => match &plan.identity {
+                Identity::Account(name) => format!("account:{}", nick(&format!("{name} {id}"))),
+                _ => format!("sub:{}", plan.mark),
+            },
+        };
+        lines.push(format!("{id},{target}"));
+    }
     if !lines.is_empty() {
         bail!(
-            "nothing has changed: {} people have the names of existing accounts. Put these lines into a \
-             file for --map. Where the account belongs to somebody else, change the name in the line.\n{}",
+            "nothing has changed: {} people have the name or the address of an existing account, or of \
+             another person in the archive. Put these lines into a file for --map. Where the account \
+             belongs to somebody else, change the name in the line. People who get the same user read \
+             each other's messages.\n{}",
             lines.len(),
             lines[..lines.len().min(LISTED)].join("\n")
         );
     }
-    Ok(plans)
+    Ok(())
+}
+
+/// Disables the accounts that an import has made for people whom the source has deleted since.
+/// The report only names other users, and those with a role: the cluster may need them.
+pub(super) async fn disable_leavers(
+    services: &Services,
+    plans: &[Plan],
+    report: &mut Report,
+) -> Result<(), Fault> {
+    let staying = plans.iter().filter(|plan| !plan.has_left);
+    let staying: BTreeSet<UserId> = staying.filter_map(|plan| plan.user).collect();
+    for plan in plans {
+        let Some(user) = plan.user.filter(|user| !staying.contains(user)) else {
+            continue;
+        };
+        let placement = services.cluster_port.placement();
+        let has_role = placement
+            .state()
+            .roles
+            .iter()
+            .any(|held| held.user == user.to_bytes());
+        let what = match (&plan.identity, plan.holder) {
+            (Identity::Former, _) => continue,
+            (_, Holder::ThisPerson) if plan.person.target.is_empty() && !has_role => {
+                let port = &services.cluster_port;
+                patiently(|| port.propose(user.self_group(), commands::set_disabled(true))).await?;
+                "has left the source, and is disabled"
+            }
+            _ => "has left the source: disable this user, who can otherwise join open groups",
+        };
+        report.note(&format!("user {user} ({})", plan.person.name), what);
+    }
+    Ok(())
 }
 
 pub(super) async fn create(services: &Services, plans: &mut [Plan]) -> anyhow::Result<()> {
-    let creations = stream::iter(plans).map(|plan| async move {
-        let created = patiently(|| plan.create(services)).await;
-        plan.user = Some(created.with_context(|| format!("person {}", plan.person.id))?);
+    // People whom the operator has made one user must not both create its account.
+    let mut by_user: BTreeMap<String, Vec<&mut Plan>> = BTreeMap::new();
+    for plan in plans {
+        by_user.entry(plan.destination()).or_default().push(plan);
+    }
+    let creations = stream::iter(by_user.into_values()).map(|plans| async move {
+        let mut user = None;
+        for plan in plans {
+            plan.user = plan.user.or(user);
+            let created = patiently(|| plan.create(services)).await;
+            user = Some(created.with_context(|| format!("person {}", plan.person.id))?);
+            plan.user = user;
+        }
         anyhow::Ok(())
     });
     creations.buffer_unordered(AT_ONCE).try_collect().await
@@ -147,33 +282,67 @@ async fn exists(services: &Services, user: UserId) -> Result<bool, Fault> {
 }
 
 impl Plan {
-    async fn new(services: &Services, source: &str, person: Person) -> anyhow::Result<Self> {
-        let mark = format!("{source}:{}", person.id);
+    async fn new(
+        services: &Services,
+        source: &str,
+        person: Person,
+        accounts: &Accounts,
+    ) -> anyhow::Result<Self> {
+        let mark = mark_of(source, &person);
         let is_named = !person.target.is_empty();
-        let identity = match person.id.parse() {
+        let mut identity = match person.id.parse() {
             _ if is_named => named_identity(services, &person.target)?,
             Ok(user) if source == services.source() && exists(services, user).await? => {
                 Identity::User(user)
             }
             _ => default_identity(services, &person, &mark),
         };
+        if let (Identity::Account(name), Some(earlier)) = (&mut identity, accounts.get(&mark))
+            && !earlier.contains(&sign_in_name(name))
+            && let Some(first) = earlier.first()
+        {
+            name.clone_from(first);
+        }
+        // About its own users, the cluster knows more than a pack does.
+        let is_own = !is_named && matches!(identity, Identity::User(_));
         let mut plan = Self {
+            has_left: person.disabled && !person.outsider && !is_own,
             person,
             mark,
             identity,
             user: None,
             is_new: false,
             needs_password: false,
-            is_ambiguous: false,
+            holder: Holder::Nobody,
         };
         plan.find(services).await?;
-        plan.is_ambiguous &= !is_named;
-        if plan.person.disabled && !is_named && (plan.user.is_none() || plan.is_ambiguous) {
-            (plan.identity, plan.is_ambiguous) = (Identity::Former, false);
+        if plan.person.disabled && !is_named && !is_own && !plan.keeps_user(services).await? {
+            (plan.identity, plan.holder) = (Identity::Former, Holder::Nobody);
             plan.find(services).await?;
         }
+        plan.needs_password &= !plan.has_left;
         plan.is_new = plan.user.is_none();
         Ok(plan)
+    }
+
+    /// Whether the user that was found for a disabled person is theirs. Somebody else may have
+    /// got their name or their address.
+    async fn keeps_user(&self, services: &Services) -> Result<bool, Fault> {
+        if self.holder != Holder::Nobody || self.user.is_none() {
+            return Ok(self.holder == Holder::ThisPerson);
+        }
+        let former = patiently(|| services.cluster_port.find_user(FORMER_REALM, &self.mark));
+        Ok(former.await?.is_none())
+    }
+
+    /// Equal for people who would become one user.
+    fn destination(&self) -> String {
+        match (self.user, &self.identity) {
+            (Some(user), _) => user.to_string(),
+            (None, Identity::Account(name)) => format!("account:{}", sign_in_name(name)),
+            (None, Identity::Former) => format!("nobody:{}", self.mark),
+            (None, _) => self.signs_in_as(),
+        }
     }
 
     async fn find(&mut self, services: &Services) -> Result<(), Fault> {
@@ -195,7 +364,12 @@ impl Plan {
             Identity::Account(name) => {
                 let account = patiently(|| sign_in.find_account(name)).await?;
                 let credentials = account.as_ref().map(|(_, credentials)| credentials);
-                self.is_ambiguous = credentials.is_some_and(|held| held.imported_as != *mark);
+                self.holder = match credentials.map(|held| held.imported_as.as_str()) {
+                    None => Holder::Nobody,
+                    Some("") => Holder::Unknown,
+                    Some(held) if held == mark => Holder::ThisPerson,
+                    Some(_) => Holder::OtherImported,
+                };
                 self.needs_password = credentials.is_none_or(|held| {
                     !held.imported_as.is_empty() && held.password_changed_ms == 0
                 });
@@ -258,6 +432,7 @@ impl Plan {
             user: self.user.map(|user| user.to_string()),
             signs_in_as: self.signs_in_as(),
             is_new: self.is_new,
+            is_guest: self.person.guest,
             needs_password: self.needs_password,
         }
     }
@@ -267,12 +442,18 @@ impl Plan {
 pub(super) struct Resident {
     pub(super) user: UserId,
     pub(super) nick: String,
-    /// The person cannot sign in, and joins no group.
+    /// The person has left the source or cannot sign in, and is in no group.
     pub(super) is_former: bool,
+    pub(super) is_guest: bool,
+    /// An administrator of the source.
+    pub(super) is_admin: bool,
 }
 
-/// The people of the pack by their id in it.
-pub(super) struct People(BTreeMap<String, Resident>);
+/// The people of the pack.
+pub(super) struct People {
+    by_id: BTreeMap<String, Resident>,
+    ids: BTreeMap<UserId, String>,
+}
 
 impl People {
     pub(super) fn new(plans: Vec<Plan>) -> Self {
@@ -280,18 +461,35 @@ impl People {
             let resident = Resident {
                 user: plan.user?,
                 nick: nick(&plan.person.name),
-                is_former: matches!(plan.identity, Identity::Former),
+                is_former: plan.has_left || matches!(plan.identity, Identity::Former),
+                is_guest: plan.person.guest,
+                is_admin: plan.person.admin,
             };
             Some((plan.person.id, resident))
         });
-        Self(residents.collect())
+        let by_id: BTreeMap<String, Resident> = residents.collect();
+        let mut ids = BTreeMap::new();
+        for (id, resident) in &by_id {
+            if !resident.is_former || !ids.contains_key(&resident.user) {
+                ids.insert(resident.user, id.clone());
+            }
+        }
+        Self { by_id, ids }
+    }
+
+    /// Of several people who are this user, one who has not left.
+    pub(super) fn of_user(&self, user: UserId) -> Option<&Resident> {
+        self.get(self.ids.get(&user)?)
     }
 
     pub(super) fn get(&self, id: &str) -> Option<&Resident> {
-        self.0.get(id)
+        self.by_id.get(id)
     }
 
     pub(super) fn user(&self, id: &str) -> Option<UserId> {
         self.get(id).map(|resident| resident.user)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -26,7 +26,7 @@ fn ts(seconds: u64) -> String {
     format!("{}.000100", THEN + seconds)
 }
 
-fn said(seconds: u64, user: &str, text: &str, more: Value) -> Value {
+pub(super) fn said(seconds: u64, user: &str, text: &str, more: Value) -> Value {
     let mut message = json!({ "type": "message", "ts": ts(seconds), "user": user, "text": text });
     for (name, value) in more.as_object().into_iter().flatten() {
         message[name] = value.clone();
@@ -34,7 +34,7 @@ fn said(seconds: u64, user: &str, text: &str, more: Value) -> Value {
     message
 }
 
-fn write(folder: &Path, file: &str, content: &Value) {
+pub(super) fn write(folder: &Path, file: &str, content: &Value) {
     let file = folder.join(file);
     fs::create_dir_all(file.parent().expect("a folder")).expect("a folder");
     fs::write(file, content.to_string()).expect("written");

@@ -1,0 +1,66 @@
+//! What an archive has is in the pack or in the report.
+
+use super::*;
+
+#[test]
+fn slack_reads_all_workspaces_and_names_the_folders_of_no_channel() {
+    let day = || json!([{ "ts": "1.0", "user": "U1", "text": "hello" }]);
+    let draft = draft(
+        Origin::Slack,
+        &[
+            ("a/org_users.json", json!([{ "id": "U1" }, { "id": "U2" }])),
+            ("a/channels.json", json!([{ "id": "C1", "name": "büro" }])),
+            ("a/b├╝ro/2020-01-01.json", day()),
+            ("a/canvases.json", json!([{}])),
+            ("a/FC:F1:plan/2020-01-01.json", day()),
+            ("a/teams/sales/users.json", json!([{ "id": "U1" }])),
+            (
+                "a/teams/sales/channels.json",
+                json!([{ "id": "C1" }, { "id": "C2", "name": "leads" }]),
+            ),
+            ("a/teams/sales/leads/2020-01-01.json", day()),
+            ("b/büro/2021-01-01.json", day()),
+        ],
+    );
+    let totals = draft.totals();
+    assert_eq!((totals.groups, totals.closed, totals.messages), (2, 2, 1));
+    assert_eq!(Vec::from_iter(&draft.unread), ["b/büro", "b├╝ro"]);
+    let line = &draft.skipped.lines()[0];
+    assert!(
+        line.starts_with("4 ×") && line.contains("canvases.json"),
+        "{line}"
+    );
+}
+
+#[test]
+fn slack_keeps_forwarded_messages_and_tables() {
+    let attachments = json!([
+        { "is_share": true, "from_url": "https://example.org/1", "author_name": "Bo", "text": "ask <@U1>", "files": [{ "id": "F1" }] },
+        { "from_url": "https://example.org/2", "text": "a preview" },
+        { "blocks": [{ "type": "table", "rows": [[{ "type": "raw_text", "text": "cell" }]] }] },
+    ]);
+    let day = json!([{ "ts": "1.0", "user": "U1", "text": "look", "attachments": attachments }]);
+    let mut export = slack();
+    export[2].1 = day.to_string().into_bytes();
+    export.pop();
+    let pack = convert_bytes(Origin::Slack, &zipped(&export)).unwrap();
+    let message = &pack.groups[0].2[0];
+    assert_eq!(message.text, "look\n> Bo\n> ask @Ada L\n\ncell");
+    assert_eq!(pack.files, [message.files[0].path.clone()]);
+    assert_eq!(pack.skipped, ["1 × preview of a link"]);
+}
+
+#[test]
+fn mattermost_names_unknown_records_and_a_second_export() {
+    let user = json!({ "type": "user", "user": { "username": "ada" } });
+    let lines = format!("{user}\n{}", json!({ "type": "scheme" }));
+    let draft = draft(
+        Origin::Mattermost,
+        &[("a.jsonl", lines.into()), ("b.jsonl", user)],
+    );
+    assert_eq!(Vec::from_iter(&draft.unread), ["b.jsonl"]);
+    assert_eq!(
+        draft.skipped.lines()[1],
+        "1 × record of another type (scheme)"
+    );
+}

@@ -1,0 +1,89 @@
+//! What limits a person in the source does so in the pack.
+
+use super::*;
+
+fn with_guest() -> Draft {
+    let users = json!([{ "id": "U1", "name": "alex" }, { "id": "U2", "name": "alex", "is_restricted": true }]);
+    let channels = json!([
+        { "id": "C1", "creator": "U2", "members": ["U2"] },
+        { "id": "C2", "creator": "U1", "is_archived": true },
+        { "id": "C3", "creator": "U2", "is_archived": true },
+        { "id": "C4", "creator": "U1", "is_archived": true, "is_private": true },
+    ]);
+    draft(
+        Origin::Slack,
+        &[("users.json", users), ("channels.json", channels)],
+    )
+}
+
+#[test]
+fn guests_meet_open_groups_only_if_they_are_promoted() {
+    for (decision, guests, open) in [
+        (Guests::Keep, 1, false),
+        (Guests::Disable, 0, true),
+        (Guests::Promote, 1, true),
+    ] {
+        let mut draft = with_guest();
+        draft.decide(decision);
+        assert_eq!(draft.totals().guests, guests);
+        assert_eq!(draft.groups[0].0.rules.members_add, open);
+        assert_eq!(draft.groups[1].0.open, open);
+    }
+}
+
+#[test]
+fn an_archived_channel_gets_a_creator_who_could_read_it() {
+    let groups = with_guest().groups;
+    assert_eq!(groups[1].1, [Member::new("U1", Role::Owner)]);
+    assert!(groups[2].1.is_empty() && groups[3].1.is_empty());
+}
+
+#[test]
+fn a_line_of_the_map_must_fit_one_person() {
+    let map = tempfile::NamedTempFile::new().unwrap();
+    for (lines, is_ok) in [("alex,sub:1", false), ("alex,sub:1\nU2,sub:2", true)] {
+        fs::write(map.path(), lines).unwrap();
+        assert_eq!(with_guest().map(map.path()).is_ok(), is_ok);
+    }
+}
+
+#[test]
+fn a_channel_of_mattermost_is_open_if_everybody_could_enter_its_team() {
+    for (kind, open_invite, team_of_bo, open) in [
+        ("O", true, "other", true),
+        ("O", false, "t", true),
+        ("O", false, "other", false),
+        ("I", false, "t", false),
+    ] {
+        let lines = [
+            json!({ "type": "team", "team": { "name": "t", "type": kind, "allow_open_invite": open_invite } }),
+            json!({ "type": "channel", "channel": { "team": "t", "name": "c", "type": "O" } }),
+            json!({ "type": "user", "user": { "username": "bo", "teams": [{ "name": team_of_bo }] } }),
+            json!({ "type": "user", "user": { "username": "gus", "roles": "system_guest" } }),
+        ];
+        let lines = lines.map(|line| line.to_string()).join("\n");
+        let draft = draft(Origin::Mattermost, &[("a.jsonl", lines.into())]);
+        assert_eq!((draft.groups[0].0.open, draft.totals().guests), (open, 1));
+    }
+}
+
+#[test]
+fn matrix_knows_the_creator_the_muted_and_those_who_left() {
+    let member = |id: &str, name: &str, membership: &str| json!({ "type": "m.room.member", "room_id": "!r", "state_key": id, "content": { "membership": membership, "displayname": name } });
+    let events = [
+        member("@a", "Ada", "join"),
+        member("@b", "Bo", "leave"),
+        member("@z", "Zoe", "join"),
+        json!({ "type": "m.room.power_levels", "content": { "users": { "@a": -1 } } }),
+    ];
+    let export = json!({ "room_creator": "Zoe", "messages": events });
+    let (room, members) = &draft(Origin::Matrix, &[("export.json", export)]).groups[0];
+    assert_eq!(
+        members,
+        &[
+            Member::new("@a", Role::ReadOnly),
+            Member::new("@z", Role::Owner)
+        ]
+    );
+    assert_eq!(room.left, ["@b"]);
+}

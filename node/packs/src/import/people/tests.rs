@@ -1,0 +1,49 @@
+use super::*;
+
+fn account(id: &str, name: &str, holder: Holder) -> Plan {
+    Plan {
+        person: Person {
+            id: id.to_owned(),
+            ..Person::default()
+        },
+        mark: format!("slack:{id}"),
+        identity: Identity::Account(name.to_owned()),
+        user: None,
+        is_new: true,
+        needs_password: true,
+        holder,
+        has_left: false,
+    }
+}
+
+fn advice(plans: &[Plan]) -> Vec<String> {
+    let error = check_distinct(plans).unwrap_err().to_string();
+    error.lines().skip(1).map(str::to_owned).collect()
+}
+
+#[test]
+fn the_advice_never_makes_one_user_of_two_people() {
+    let both = |first, second| [account("U1", "alex", first), account("U2", "Alex", second)];
+    for holder in [Holder::Nobody, Holder::Unknown] {
+        assert_eq!(
+            advice(&both(holder, holder)),
+            ["U1,account:alex U1", "U2,account:Alex U2"]
+        );
+    }
+    let later = both(Holder::ThisPerson, Holder::OtherImported);
+    assert_eq!(advice(&later), ["U2,account:Alex U2"]);
+    assert_eq!(advice(&later[1..]), ["U2,account:Alex U2"]);
+}
+
+#[test]
+fn only_the_operator_makes_one_user_of_two_people_with_one_address() {
+    let mut plans = ["U1", "U2"].map(|id| Plan {
+        identity: Identity::Subject("alex@example.org".to_owned()),
+        ..account(id, "", Holder::Nobody)
+    });
+    assert_eq!(advice(&plans), ["U1,sub:slack:U1", "U2,sub:slack:U2"]);
+    for plan in &mut plans {
+        plan.person.target = plan.signs_in_as();
+    }
+    check_distinct(&plans).unwrap();
+}
