@@ -59,6 +59,15 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
             Origin::Matrix => matrix::read(&archive, &mut draft)?,
         }
         for path in archive.rest() {
+            let unpacked = path
+                .strip_suffix(".zip")
+                .filter(|_| origin == Origin::Matrix);
+            if unpacked.is_some_and(|name| !archive.paths(&format!("{name}/")).is_empty()) {
+                draft
+                    .skipped
+                    .add("ZIP archive beside its unpacked folder", path);
+                continue;
+            }
             draft
                 .skipped
                 .add("file of the archive that was not read", path);

@@ -64,6 +64,8 @@ record! {
         latest_ms: u64,
         /// The operator wants direct chats to get the messages back that a period has deleted.
         bring_back: bool,
+        /// Whether to take away the rights that the archive no longer gives. `None`: stop if there are any.
+        revoke: Option<bool>,
     }
 }
 
@@ -132,6 +134,9 @@ record! {
         partial_members: bool,
         /// People who are known to have left, although the list of members is partial.
         left: Vec<String>,
+        /// The archive does not say whether the group is open, or who its admins are.
+        unknown_open: bool,
+        unknown_roles: bool,
         member_cap: u32,
         history_from_join: bool,
         topic: String,

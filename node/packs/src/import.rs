@@ -11,6 +11,7 @@ mod people;
 use std::fs::File;
 
 use anyhow::Context;
+use folkmoot_ports::commands::set_disabled;
 use folkmoot_wire::{Code, Fault};
 use parking_lot::Mutex;
 
@@ -18,10 +19,8 @@ use crate::archive::Archive;
 use crate::format::{self, Group, Manifest, Person};
 use crate::json;
 use crate::report::Report;
-use crate::services::{Services, wait};
+use crate::services::{Services, patiently, wait};
 use people::People;
-
-const OUTDATED: &str = "an earlier import had newer messages, so existing groups keep their members and stay open or closed";
 
 /// How much of its pack an import has read.
 #[derive(Debug, Clone, Copy, Default)]
@@ -36,11 +35,16 @@ struct Import<'a> {
     pack: Archive,
     source: String,
     people: People,
-    /// The groups have messages of a newer archive, so this one says nothing about today's rights.
-    is_outdated: bool,
+    /// The time of the newest message in the pack; 0: unknown.
+    latest_ms: u64,
+    revokes: bool,
     bring_back: bool,
     report: Mutex<Report>,
     progress: &'a Mutex<Progress>,
+}
+
+fn title(group: &Group) -> String {
+    format!("group {} ({})", group.id, group.name)
 }
 
 impl Import<'_> {
@@ -49,8 +53,7 @@ impl Import<'_> {
     }
 
     fn note(&self, group: &Group, what: &str) {
-        let about = format!("group {} ({})", group.id, group.name);
-        self.report.lock().note(&about, what);
+        self.report.lock().note(&title(group), what);
     }
 }
 
@@ -75,33 +78,54 @@ pub(crate) fn run(
         source,
         latest_ms,
         bring_back,
+        revoke,
         ..
     } = Manifest::read(&mut pack)?;
     let people: Vec<Person> = pack.read(format::PEOPLE, json::lines)?;
     let groups: Vec<Group> = pack.read(format::GROUPS, json::lines)?;
-    let mut report = Report::default();
     let mut plans = wait(people::plan(services, &source, people))?;
-    if is_trial {
-        report.people = plans.iter().map(people::Plan::report).collect();
-        return Ok(report);
-    }
-    let is_outdated = latest_ms > 0 && group::any_is_newer(services, &source, &groups, latest_ms)?;
-    wait(people::create(services, &mut plans))?;
-    match is_outdated {
-        true => report.note("the archive", OUTDATED),
-        false => wait(people::disable_leavers(services, &plans, &mut report))?,
-    }
-    report.people = plans.iter().map(people::Plan::report).collect();
-    let import = Import {
+    let mut import = Import {
         services,
         pack,
         source,
-        people: People::new(plans),
-        is_outdated,
+        people: People::new(&plans),
+        latest_ms,
+        revokes: revoke == Some(true),
         bring_back,
-        report: Mutex::new(report),
+        report: Mutex::default(),
         progress,
     };
+    if is_trial || revoke.is_none() {
+        let mut trial = Report::default();
+        for leaver in wait(people::leavers(services, &plans))? {
+            if leaver.may_disable {
+                trial.lose(&leaver.title, "disable the account");
+            }
+        }
+        for (position, group) in groups.iter().enumerate() {
+            for step in group::lost_rights(&import, position, group)? {
+                trial.lose(&title(group), &step.to_string());
+            }
+        }
+        if is_trial {
+            trial.people = plans.iter().map(people::Plan::report).collect();
+            return Ok(trial);
+        }
+        trial.require_no_lost_rights()?;
+    }
+    wait(people::create(services, &mut plans))?;
+    import.people = People::new(&plans);
+    import.report.lock().people = plans.iter().map(people::Plan::report).collect();
+    for leaver in wait(people::leavers(services, &plans))? {
+        let what = if leaver.may_disable && import.revokes {
+            let (port, group) = (&services.cluster_port, leaver.user.self_group());
+            wait(patiently(|| port.propose(group, set_disabled(true))))?;
+            "has left the source, and is disabled now"
+        } else {
+            "has left the source, but is not disabled here"
+        };
+        import.report.lock().note(&leaver.title, what);
+    }
     for (position, group) in groups.iter().enumerate() {
         let imported = group::import(&import, position, group);
         let fault = imported

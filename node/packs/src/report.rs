@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use folkmoot_wire::text::cut;
+use folkmoot_wire::text::{clean_name, cut};
 use serde::{Deserialize, Serialize};
 
 /// Examples that a report keeps for each reason.
@@ -73,9 +73,45 @@ pub struct Report {
     /// What the import has decided about rights, for the operator to check.
     #[serde(default)]
     pub notes: Vec<String>,
+    /// Of a trial: what it would take to leave nobody more rights than the archive gives.
+    #[serde(default)]
+    pub lost_rights: Vec<String>,
+    /// The groups of the pack that got no messages, because their owners may no longer read them.
+    #[serde(default)]
+    pub held_back: Vec<String>,
 }
 
 impl Report {
+    pub(crate) fn lose(&mut self, about: &str, what: &str) {
+        match self.lost_rights.len() < NOTES {
+            true => self
+                .lost_rights
+                .push(format!("{}: {what}", cut(about, TEXT_MAX))),
+            false => self
+                .skipped
+                .add("lost right beyond the limit of a report", about),
+        }
+    }
+
+    /// For an import without a decision about lost rights.
+    ///
+    /// # Errors
+    /// If there are any. The error lists them.
+    pub fn require_no_lost_rights(&self) -> anyhow::Result<()> {
+        anyhow::ensure!(
+            self.lost_rights.is_empty(),
+            "nothing has changed: people have rights here that this archive does not give them. If it is \
+             the newest one, and --map is as before, `--lost-rights revoke` does the following, which no \
+             import undoes. With `--lost-rights keep`, they can read its messages.\n{}",
+            self.lost_rights
+                .iter()
+                .map(|line| clean_name(line))
+                .collect::<Vec<_>>()
+                .join("\n")
+        );
+        Ok(())
+    }
+
     /// Adds a note about a person or a group. Beyond the limit, it only counts it.
     pub(crate) fn note(&mut self, about: &str, what: &str) {
         match self.notes.len() < NOTES {

@@ -84,6 +84,12 @@ fn with_archive(command: Command) -> Command {
                 .value_parser(GUESTS.map(|(name, _)| name))
                 .help(ABOUT_GUESTS),
         )
+        .arg(
+            Arg::new("lost-rights")
+                .long("lost-rights")
+                .value_parser(["revoke", "keep"])
+                .help("Decides about rights of an earlier import that this archive does not give"),
+        )
         .arg(flag("allow-unread").help("Succeed although some folders with messages are not read"))
         .arg(flag("bring-back").help("Give direct chats the messages that a period has deleted"))
         .arg(
@@ -156,7 +162,7 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
     .await?;
     let is_real = !args.get_flag("dry_run");
     if is_real {
-        check_guests(&draft, args)?;
+        check_decisions(&draft, &report, args)?;
         let pack = spool(|file| draft.write(file))?;
         report = tokio::select! {
             report = send(api, "/v1/imports", pack) => report?,
@@ -178,7 +184,14 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
         written.with_context(|| format!("--links {}", path.display()))?;
     }
     // The trial first shows who the guests are.
-    check_guests(&draft, args)?;
+    check_decisions(&draft, &report, args)?;
+    if !report.held_back.is_empty() {
+        bail!(
+            "these groups got no messages, because their owners may no longer read them: {}. Give each \
+             another owner and run the command again, or use `--lost-rights keep`",
+            printable(&report.held_back.join(", "))
+        );
+    }
     if !draft.unread.is_empty() && !args.get_flag("allow-unread") {
         bail!(
             "the import lacks the messages in the {} places that are named as \"not read\". Import each \
@@ -190,7 +203,7 @@ async fn import(api: &AdminClient, origin: Origin, args: &ArgMatches) -> anyhow:
     Ok(())
 }
 
-fn check_guests(draft: &Draft, args: &ArgMatches) -> anyhow::Result<()> {
+fn check_decisions(draft: &Draft, report: &Report, args: &ArgMatches) -> anyhow::Result<()> {
     let guests = draft.totals().guests;
     if guests > 0 && !args.contains_id("guests") {
         bail!(
@@ -198,7 +211,10 @@ fn check_guests(draft: &Draft, args: &ArgMatches) -> anyhow::Result<()> {
              user can join every open group. Decide with --guests: {ABOUT_GUESTS}"
         );
     }
-    Ok(())
+    match draft.revoke {
+        Some(_) => Ok(()),
+        None => report.require_no_lost_rights(),
+    }
 }
 
 fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Result<Draft> {
@@ -210,6 +226,9 @@ fn read(origin: Origin, args: &ArgMatches, node: &ImportStatus) -> anyhow::Resul
         .get_one::<PathBuf>("file")
         .context("name the archive")?;
     let mut draft = convert::read(origin, file, limits)?;
+    draft.revoke = args
+        .get_one::<String>("lost-rights")
+        .map(|word| word == "revoke");
     draft.bring_back = args.get_flag("bring-back");
     let decision = args.get_one::<String>("guests").map(String::as_str);
     if let Some((_, guests)) = GUESTS.iter().find(|(name, _)| Some(*name) == decision) {
@@ -271,6 +290,9 @@ fn print(report: &Report, is_real: bool, has_links: bool) -> anyhow::Result<()> 
         };
         let (id, added, existing) = (&group.id, group.added, group.existing);
         out!("group {source} is now {id} ({name}): {added} new messages, {existing} were there")?;
+    }
+    for line in &report.lost_rights {
+        out!("to revoke in {}", printable(line))?;
     }
     for line in &report.notes {
         out!("check {}", printable(line))?;

@@ -68,6 +68,8 @@ pub struct Draft {
     pub unread: BTreeSet<String>,
     /// Direct chats get the messages back that a period has deleted.
     pub bring_back: bool,
+    /// Whether to take away the rights that the archive no longer gives. `None`: stop if there are any.
+    pub revoke: Option<bool>,
     limits: Limits,
     totals: Totals,
     archive: Archive,
@@ -115,6 +117,7 @@ impl Draft {
             skipped: Skipped::default(),
             unread: BTreeSet::new(),
             bring_back: false,
+            revoke: None,
             limits,
             totals: Totals::default(),
             archive: Archive::default(),
@@ -345,12 +348,12 @@ impl Draft {
         Ok(unused.into_iter().cloned().collect())
     }
 
-    /// Writes a pack that has only the people.
+    /// Writes a pack for a trial: the people and their groups, without messages.
     ///
     /// # Errors
     /// When the output fails.
     pub fn write_people(&self, output: &mut dyn Write) -> anyhow::Result<()> {
-        self.finish(ZipOutput::new(output), &[])
+        self.finish(ZipOutput::new(output))
     }
 
     /// Writes the pack.
@@ -361,8 +364,7 @@ impl Draft {
         self.spool.flush()?;
         let mut zip = ZipOutput::new(output);
         let (mut rest, mut line) = (&self.lines[..], Vec::new());
-        for (position, (_, members)) in self.groups.iter().enumerate() {
-            zip.add_lines(&format::members_path(position), members)?;
+        for position in 0..self.groups.len() {
             let lines;
             (lines, rest) = rest.split_at(rest.partition_point(|line| line.group == position));
             let size = lines.iter().map(|line| line.length as u64).sum();
@@ -383,12 +385,15 @@ impl Draft {
             self.archive
                 .read(path, |content| Ok(io::copy(content, file)?))?;
         }
-        self.finish(zip, &self.groups)
+        self.finish(zip)
     }
 
-    fn finish(&self, mut zip: ZipOutput, groups: &[(Group, Vec<Member>)]) -> anyhow::Result<()> {
+    fn finish(&self, mut zip: ZipOutput) -> anyhow::Result<()> {
+        for (position, (_, members)) in self.groups.iter().enumerate() {
+            zip.add_lines(&format::members_path(position), members)?;
+        }
         zip.add_lines(format::PEOPLE, self.people.values())?;
-        zip.add_lines(format::GROUPS, groups.iter().map(|(group, _)| group))?;
+        zip.add_lines(format::GROUPS, self.groups.iter().map(|(group, _)| group))?;
         let manifest = Manifest {
             latest_ms: self
                 .lines
@@ -397,6 +402,7 @@ impl Draft {
                 .max()
                 .unwrap_or(0),
             bring_back: self.bring_back,
+            revoke: self.revoke,
             ..Manifest::new(self.source.clone(), Skipped::default())
         };
         zip.add_lines(format::MANIFEST, [manifest])?;

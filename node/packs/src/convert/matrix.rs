@@ -51,7 +51,7 @@ struct Room {
     id: String,
     creator: String,
     is_direct: bool,
-    is_public: bool,
+    is_public: Option<bool>,
     hides_history: bool,
     power_levels: Value,
     pins: Value,
@@ -91,7 +91,7 @@ impl Room {
         self.people.entry(sender.to_owned()).or_default();
         match text(&event["type"]) {
             "m.room.create" => sender.clone_into(&mut self.creator),
-            "m.room.join_rules" => self.is_public = content["join_rule"] == "public",
+            "m.room.join_rules" => self.is_public = Some(content["join_rule"] == "public"),
             "m.room.power_levels" => self.power_levels = content.clone(),
             "m.room.pinned_events" => self.pins = content["pinned"].clone(),
             "m.room.history_visibility" => {
@@ -151,6 +151,8 @@ impl Room {
     }
 
     fn members(&self, is_direct: bool) -> Vec<Member> {
+        // From version 12 on, the id of a room has no server, and its creator needs no power level.
+        let lists_creator = !self.power_levels.is_null() && self.id.contains(':');
         let members = self.people.iter().filter_map(|(id, presence)| {
             let own = self.power_levels["users"][id].as_i64();
             let level = own.or(self.power_levels["users_default"].as_i64());
@@ -158,7 +160,9 @@ impl Room {
                 _ if is_direct => Role::Member,
                 "ban" => Role::Banned,
                 _ if presence.is_outside() => return None,
-                _ if *id == self.creator && own.is_none_or(|own| own >= MODERATOR) => Role::Owner,
+                _ if *id == self.creator && (own >= Some(MODERATOR) || !lists_creator) => {
+                    Role::Owner
+                }
                 _ if own >= Some(MODERATOR) => Role::Admin,
                 _ if level.unwrap_or(0) < self.level_to_post() => Role::ReadOnly,
                 _ => Role::Member,
@@ -203,7 +207,9 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
         id: room.id.clone(),
         direct,
         name: first_text(&[&about["room_name"], &room.id.as_str().into()]).to_owned(),
-        open: room.is_public,
+        open: room.is_public == Some(true),
+        unknown_open: room.is_public.is_none(),
+        unknown_roles: room.power_levels.is_null(),
         // An export can begin after the join of a silent member.
         partial_members: true,
         left: room.left(),

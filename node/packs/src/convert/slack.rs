@@ -191,9 +191,9 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
     }
     let open = kind == CHANNELS && about["is_private"] != true;
     // Slack lists no members of an archived channel. Of a private one, the creator may have been removed.
-    let partial_members = open && members.is_empty();
+    let partial_members = members.is_empty();
     let creator = draft.person(text(&about["creator"]));
-    if let Some(creator) = creator.filter(|creator| partial_members && !creator.guest) {
+    if let Some(creator) = creator.filter(|creator| open && partial_members && !creator.guest) {
         members.push(Member::new(&creator.id, Role::Owner));
     }
     let posters = list(&about["properties"]["posting_restricted_to"]["type"]);

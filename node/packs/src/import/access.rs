@@ -1,11 +1,12 @@
-//! Who is in an imported group. A newer archive takes the rights away that the source has taken
-//! away, before its messages arrive.
+//! Who is in an imported group, and which rights a later archive no longer gives. No archive proves
+//! that it is the newest and complete, so only the operator decides to take them away.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use folkmoot_wire::proto::{
-    self, AddHistory, Append, BanBody, Kind, MemberAuthority, MemberStatus, PastMember, RoleBody,
-    SettingsChange, row,
+    self, AddHistory, Append, BanBody, GroupValue, Kind, MemberAuthority, MemberStatus, PastMember,
+    RoleBody, SettingsChange, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, UserId};
@@ -25,7 +26,7 @@ const CLOSED: &str = "closed";
 /// The members in the archive, those with the best claim to own the group first.
 pub(super) type Members<'a> = [(&'a Member, &'a Resident)];
 /// The members in the cluster, with their nicks.
-type Present = BTreeMap<UserId, (MemberAuthority, String)>;
+pub(super) type Present = BTreeMap<UserId, (MemberAuthority, String)>;
 
 pub(super) fn nick_of((member, resident): &(&Member, &Resident)) -> String {
     match member.nick.as_str() {
@@ -66,18 +67,61 @@ pub(super) fn present(import: &Import, group: GroupId) -> Result<Present, Fault>
     Ok(present)
 }
 
-/// Closes a group of an earlier import, and removes and demotes its members, as the archive says.
-/// `false`: the owner has to go but has no successor, so the group must get no messages.
-pub(super) fn narrow(
-    import: &Import,
-    log: &mut Log,
-    group: &Group,
-    is_open: bool,
-    members: &Members,
-) -> anyhow::Result<bool> {
-    if is_open && !group.open {
-        close(import, log, group)?;
+/// Takes a right away.
+pub(super) enum Step {
+    Close,
+    Member {
+        user: UserId,
+        nick: String,
+        is_owner: bool,
+        loss: Loss,
+    },
+}
+
+pub(super) enum Loss {
+    Membership,
+    Ban { until_ms: u64 },
+    Role(proto::Role),
+}
+
+impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self::Member {
+            nick,
+            is_owner,
+            loss,
+            ..
+        } = self
+        else {
+            return f.write_str("close it");
+        };
+        let verb = match loss {
+            Loss::Membership => "remove",
+            Loss::Ban { .. } => "ban",
+            Loss::Role(_) => "demote",
+        };
+        let title = if *is_owner { "the owner " } else { "" };
+        write!(f, "{verb} {title}{nick}")
     }
+}
+
+fn closing_of(group: &Group) -> &'static str {
+    if group.partly_open { CLOSED } else { PRIVATE }
+}
+
+/// Compares a group of an earlier import with the archive. The owner's step is the last, because it can fail.
+pub(super) fn steps(
+    import: &Import,
+    log: &Log,
+    group: &Group,
+    value: &GroupValue,
+    members: &Members,
+) -> anyhow::Result<Vec<Step>> {
+    let closes = value.open && !group.open && !group.unknown_open && !log.is_opened_here;
+    let mut steps = Vec::from_iter(closes.then_some(Step::Close));
+    let is_before = |seq: u64, closing: &str| {
+        (closes && closing == closing_of(group)) || Some(seq) < log.seq_of_change(closing)
+    };
     // Of two people who are one user, the higher role counts.
     let listed = members
         .iter()
@@ -86,107 +130,99 @@ pub(super) fn narrow(
     let listed: BTreeMap<UserId, &Member> = listed.collect();
     let left = group.left.iter().filter_map(|id| import.people.user(id));
     let left: BTreeSet<UserId> = left.collect();
-    let mut present: Vec<_> = present(import, log.group)?.into_iter().collect();
-    present.sort_by_key(|(_, (authority, _))| authority.role() != proto::Role::Owner);
-    let mut successor = None;
-    for (user, (authority, nick)) in present {
-        let removal = match listed.get(&user) {
+    let must_leave = |user: UserId, authority: &MemberAuthority| {
+        let resident = import.people.of_user(user);
+        let is_guest = resident.is_some_and(|resident| resident.is_guest);
+        match log.joined.get(&user) {
+            Some(_) if group.partial_members => false,
+            // Who came while the group was open has no right to the closed one.
+            Some(seq) => is_before(*seq, PRIVATE) || (is_guest && is_before(*seq, CLOSED)),
+            None if resident.is_some_and(|resident| resident.is_former) => true,
+            None if group.partial_members => left.contains(&user),
+            // Retention may have deleted the join of somebody whom the source never had.
+            None => log.cut_ms == 0 || authority.quiet > 0 || resident.is_some(),
+        }
+    };
+    for (user, (authority, nick)) in present(import, log.group)? {
+        // A role that somebody has assigned here has an entry.
+        let follows_archive = authority.quiet > 0 && !group.unknown_roles;
+        let loss = match listed.get(&user) {
             Some(member) if member.role == Role::Banned && !log.joined.contains_key(&user) => {
-                let ban = BanBody {
+                Loss::Ban {
                     until_ms: member.banned_until_ms,
-                    ..BanBody::default()
-                };
-                by_import(Kind::Ban, &ban)
-            }
-            Some(member) => {
-                // A role that somebody has assigned here has an entry.
-                let is_imported = authority.quiet > 0 && successor != Some(user);
-                if is_imported && (role_of(member) as i32) < authority.role {
-                    log.moderate(user, assign(role_of(member)))?;
-                    import.note(group, &format!("{nick} has a lower role now"));
                 }
-                continue;
             }
-            None if must_leave(import, log, group, (user, &authority), &left) => {
-                by_import(Kind::Leave, &())
+            Some(member) if follows_archive && (role_of(member) as i32) < authority.role => {
+                Loss::Role(role_of(member))
             }
-            None => {
-                if !group.open && !group.partly_open {
-                    import.note(
-                        group,
-                        &format!("{nick} stays, but the archive does not list this member"),
-                    );
-                }
-                continue;
-            }
+            None if must_leave(user, &authority) => Loss::Membership,
+            _ => continue,
         };
-        if authority.role() == proto::Role::Owner {
-            successor = hand_over(import, log, group, members)?;
-            if successor.is_none() {
-                let what = format!(
-                    "the archive no longer lists its owner {nick}, and nobody can take over: add another owner, and run the import again"
-                );
-                import.note(group, &what);
-                // Everybody can read an open group anyway.
-                if group.open {
-                    continue;
+        let is_owner = authority.role() == proto::Role::Owner;
+        steps.push(Step::Member {
+            user,
+            nick,
+            is_owner,
+            loss,
+        });
+    }
+    steps.sort_by_key(|step| matches!(step, Step::Member { is_owner: true, .. }));
+    Ok(steps)
+}
+
+/// Takes the [`steps`]. `false`: the owner of a private group cannot go, so it must get no messages.
+pub(super) fn revoke(
+    import: &Import,
+    log: &mut Log,
+    group: &Group,
+    value: &GroupValue,
+    members: &Members,
+) -> anyhow::Result<bool> {
+    for step in steps(import, log, group, value, members)? {
+        match &step {
+            Step::Close => {
+                let change = SettingsChange {
+                    open: Some(false),
+                    ..SettingsChange::default()
+                };
+                log.change(closing_of(group), log.latest_ms, settings(change))?;
+            }
+            Step::Member {
+                user,
+                is_owner,
+                loss,
+                ..
+            } => {
+                if *is_owner && !hand_over(import, log, group, members)? {
+                    import.note(group, &format!("cannot {step}: nobody can take over"));
+                    return Ok(group.open || group.partly_open);
                 }
-                return Ok(false);
+                let append = match *loss {
+                    Loss::Membership => by_import(Kind::Leave, &()),
+                    Loss::Ban { until_ms } => by_import(
+                        Kind::Ban,
+                        &BanBody {
+                            until_ms,
+                            ..BanBody::default()
+                        },
+                    ),
+                    Loss::Role(role) => assign(role),
+                };
+                log.moderate(*user, append)?;
             }
         }
-        log.moderate(user, removal)?;
-        import.note(group, &format!("{nick} is removed"));
+        import.note(group, &format!("done: {step}"));
     }
     Ok(true)
 }
 
-fn close(import: &Import, log: &mut Log, group: &Group) -> anyhow::Result<()> {
-    if log.is_opened_here {
-        import.note(group, "it stays open, because its owner has opened it here");
-        return Ok(());
-    }
-    let change = SettingsChange {
-        open: Some(false),
-        ..SettingsChange::default()
-    };
-    let name = if group.partly_open { CLOSED } else { PRIVATE };
-    log.change(name, log.latest_ms, settings(change))?;
-    import.note(group, "it is closed now");
-    Ok(())
-}
-
-/// Decides about a member whom the archive does not list.
-fn must_leave(
-    import: &Import,
-    log: &Log,
-    group: &Group,
-    (user, authority): (UserId, &MemberAuthority),
-    left: &BTreeSet<UserId>,
-) -> bool {
-    let resident = import.people.of_user(user);
-    if resident.is_some_and(|resident| resident.is_former) {
-        return true;
-    }
-    match log.joined.get(&user) {
-        // Who came while the channel was public has no right to the private one.
-        Some(seq) if Some(*seq) < log.seq_of_change(PRIVATE) => true,
-        Some(seq) => {
-            resident.is_some_and(|resident| resident.is_guest)
-                && Some(*seq) < log.seq_of_change(CLOSED)
-        }
-        None if group.partial_members => left.contains(&user),
-        // Retention may have deleted the join of somebody whom the source never had.
-        None => log.cut_ms == 0 || authority.quiet > 0 || resident.is_some(),
-    }
-}
-
-/// Returns the new owner, if there is one.
+/// Returns whether the group has a new owner.
 fn hand_over(
     import: &Import,
     log: &mut Log,
     group: &Group,
     members: &Members,
-) -> anyhow::Result<Option<UserId>> {
+) -> anyhow::Result<bool> {
     for pair @ (_, resident) in members.iter().filter(|pair| may_own(pair)) {
         if !log.has_left(resident.user)? {
             add_members(log, &[*pair], BTreeSet::new())?;
@@ -195,10 +231,45 @@ fn hand_over(
                 group,
                 &format!("its new owner is a guess: {}", nick_of(pair)),
             );
-            return Ok(Some(resident.user));
+            return Ok(true);
         }
     }
-    Ok(None)
+    Ok(false)
+}
+
+/// Reports where a group remains different from the archive.
+pub(super) fn note_differences(
+    import: &Import,
+    log: &Log,
+    group: &Group,
+    present: &Present,
+    members: &Members,
+) {
+    let mut others = present.clone();
+    for pair @ (member, resident) in members {
+        let what = match others.remove(&resident.user) {
+            Some((held, _)) if resident.is_guest && held.role() == proto::Role::Owner => {
+                "is a guest, and owns it"
+            }
+            None if member.role != Role::Banned && log.departed.contains(&resident.user) => {
+                "has left or was removed here, and is not added again"
+            }
+            _ => continue,
+        };
+        import.note(group, &format!("{} {what}", nick_of(pair)));
+    }
+    if group.open || group.unknown_open {
+        return;
+    }
+    if log.is_opened_here {
+        import.note(group, "it stays open, because its owner has opened it here");
+    }
+    for (_, nick) in others.values() {
+        import.note(
+            group,
+            &format!("{nick} stays, but is no member in the archive"),
+        );
+    }
 }
 
 /// Adds the members. The other participants only get the note that their export needs.

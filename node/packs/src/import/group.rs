@@ -7,15 +7,15 @@ use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_wire::proto::{Append, GroupDataBody, GroupRules, Kind, SettingsChange, SlowBody};
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, limits, text};
 
-use super::access::{self, Members, add_members, may_own, nick_of};
+use super::access::{self, Members, Step, add_members, may_own, nick_of};
 use super::content::Contents;
 use super::log::{Log, by_import, settings};
 use super::messages::Messages;
+use super::people::Resident;
 use super::{Import, kept_since_ms};
 use crate::format::{self, Group, Member, Message, Role, Rules};
 use crate::json;
 use crate::report::GroupReport;
-use crate::services::Services;
 
 /// `None`: the report says why the group is left out.
 pub(super) fn import<'a>(
@@ -26,14 +26,9 @@ pub(super) fn import<'a>(
     let records: Vec<Member> = import
         .pack
         .read(&format::members_path(position), json::lines)?;
-    let members = records
-        .iter()
-        .filter_map(|member| Some((member, import.people.get(&member.person)?)));
-    let mut members: Vec<_> = members.collect();
-    members.retain(|(_, resident)| group.direct || !resident.is_former);
-    members.sort_by_key(|(member, resident)| (member.role, !resident.is_admin));
+    let mut members = members_of(import, group, &records);
     let id = match (group.direct, &members[..]) {
-        (false, _) => id_of(import.services, &import.source, group)?,
+        (false, _) => id_of(import, group)?,
         (true, [(_, only)]) if records.len() == 1 => GroupId::direct(&only.user, &only.user),
         (true, [(_, first), (_, second)]) => GroupId::direct(&first.user, &second.user),
         (true, _) => {
@@ -54,13 +49,19 @@ pub(super) fn import<'a>(
         if !value.imported {
             return Err(Fault::from(Code::Forbidden).into());
         }
-        if import.is_outdated {
-            let present = access::present(import, id)?;
-            members.retain(|(_, resident)| present.contains_key(&resident.user));
-        } else if !access::narrow(import, &mut log, group, value.open, &members)? {
-            import.skip("group whose owner may no longer read it", &group.name);
+        if import.revokes && !access::revoke(import, &mut log, group, value, &members)? {
+            import.report.lock().held_back.push(group.id.clone());
             return Ok(None);
         }
+        let present = access::present(import, id)?;
+        if (1..log.imported_ms).contains(&import.latest_ms) {
+            import.note(
+                group,
+                "an earlier import was newer, so this one adds no members",
+            );
+            members.retain(|(_, resident)| present.contains_key(&resident.user));
+        }
+        access::note_differences(import, &log, group, &present, &members);
     }
     // Only in a new group: the period must not delete what members have written here.
     if log.last == 1 && (group.keep_ms > 0 || group.keep_messages > 0) {
@@ -111,21 +112,45 @@ pub(super) fn import<'a>(
     }))
 }
 
-/// Whether an earlier import has given one of the groups a message from after `latest_ms`.
-pub(super) fn any_is_newer(
-    services: &Services,
-    source: &str,
-    groups: &[Group],
-    latest_ms: u64,
-) -> anyhow::Result<bool> {
-    let mut is_newer = false;
-    for group in groups.iter().filter(|group| !group.direct) {
-        services.each_entry(id_of(services, source, group)?, 0, |header, _| {
-            is_newer |= header.kind() == Kind::Message && header.said_ms > latest_ms;
-            Ok(())
-        })?;
+fn members_of<'a>(
+    import: &'a Import,
+    group: &Group,
+    records: &'a [Member],
+) -> Vec<(&'a Member, &'a Resident)> {
+    let members = records
+        .iter()
+        .filter_map(|member| Some((member, import.people.get(&member.person)?)));
+    let mut members: Vec<_> = members.collect();
+    members.retain(|(_, resident)| group.direct || !resident.is_former);
+    members.sort_by_key(|(member, resident)| (member.role, !resident.is_admin));
+    members
+}
+
+/// What an import that revokes rights would do to the group. Changes nothing.
+pub(super) fn lost_rights(
+    import: &Import,
+    position: usize,
+    group: &Group,
+) -> anyhow::Result<Vec<Step>> {
+    if group.direct {
+        return Ok(Vec::new());
     }
-    Ok(is_newer)
+    let id = id_of(import, group)?;
+    let value = import.services.group(id)?;
+    let Some(value) = value.filter(|value| value.imported && !value.dissolved) else {
+        return Ok(Vec::new());
+    };
+    let records: Vec<Member> = import
+        .pack
+        .read(&format::members_path(position), json::lines)?;
+    let log = Log::read(import.services, id)?;
+    access::steps(
+        import,
+        &log,
+        group,
+        &value,
+        &members_of(import, group, &records),
+    )
 }
 
 fn note_owner(import: &Import, group: &Group, members: &Members) {
@@ -140,20 +165,20 @@ fn note_owner(import: &Import, group: &Group, members: &Members) {
 }
 
 /// The id is a hash, apart from its region: that of the node which made the first import.
-fn id_of(services: &Services, source: &str, group: &Group) -> Result<GroupId, Fault> {
-    let name = format!("{source}\0{}", group.id);
+fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
+    let name = format!("{}\0{}", import.source, group.id);
     let hash = blake3::derive_key("folkmoot v1 imported group", name.as_bytes());
     let mut unique = [0; 11];
     unique.copy_from_slice(&hash[2..13]);
     let id = |region| GroupId::new(region, Slot(u16::from_be_bytes([hash[0], hash[1]])), unique);
-    let port = &services.cluster_port;
+    let port = &import.services.cluster_port;
     let placement = port.placement();
     let own = placement
         .region_id(&port.region())
         .ok_or(Code::UnknownRegion)?;
     let regions: BTreeSet<RegionId> = placement.shards().map(|shard| shard.region).collect();
     for region in regions {
-        if region != own && services.group(id(region))?.is_some() {
+        if region != own && import.services.group(id(region))?.is_some() {
             return Ok(id(region));
         }
     }

@@ -54,6 +54,8 @@ pub(super) struct Log<'a> {
     /// The seq of the newest entry that this has seen.
     pub(super) last: u64,
     pub(super) latest_ms: u64,
+    /// The time of the newest message of earlier imports.
+    pub(super) imported_ms: u64,
     /// Retention has deleted the entries up to this time.
     pub(super) cut_ms: u64,
     by_key: BTreeMap<u64, Known>,
@@ -96,6 +98,7 @@ impl<'a> Log<'a> {
             group,
             last: 0,
             latest_ms: 0,
+            imported_ms: 0,
             cut_ms: 0,
             by_key: BTreeMap::new(),
             recalled: BTreeSet::new(),
@@ -132,6 +135,9 @@ impl<'a> Log<'a> {
         }
         if header.kind() == Kind::Recall {
             self.recalled.insert(message);
+        }
+        if header.kind() == Kind::Message {
+            self.imported_ms = self.imported_ms.max(header.said_ms);
         }
         if header.kind() == Kind::Join {
             let user = UserId::from_slice(&header.subject).or(UserId::from_slice(&header.sender));

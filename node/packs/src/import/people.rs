@@ -15,7 +15,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use crate::format::Person;
-use crate::report::{PersonReport, Report};
+use crate::report::PersonReport;
 use crate::services::{Services, patiently};
 
 /// The realm of people who had left before the import. Nobody can sign in there.
@@ -165,7 +165,8 @@ fn check_distinct(plans: &[Plan]) -> anyhow::Result<()> {
             "nothing has changed: {} people have the name or the address of an existing account, or of \
              another person in the archive. Put these lines into a file for --map. Where the account \
              belongs to somebody else, change the name in the line. People who get the same user read \
-             each other's messages.\n{}",
+             each other's messages. A person signs in only with the `sub` that your application \
+             has for them.\n{}",
             lines.len(),
             lines[..lines.len().min(LISTED)].join("\n")
         );
@@ -173,13 +174,16 @@ fn check_distinct(plans: &[Plan]) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Disables the accounts that an import has made for people whom the source has deleted since.
-/// The report only names other users, and those with a role: the cluster may need them.
-pub(super) async fn disable_leavers(
-    services: &Services,
-    plans: &[Plan],
-    report: &mut Report,
-) -> Result<(), Fault> {
+/// A user who is enabled here, although the source has deleted the person.
+pub(super) struct Leaver {
+    pub(super) user: UserId,
+    pub(super) title: String,
+    /// An import has made the account, and it has no role for which the cluster may need it.
+    pub(super) may_disable: bool,
+}
+
+pub(super) async fn leavers(services: &Services, plans: &[Plan]) -> Result<Vec<Leaver>, Fault> {
+    let mut leavers = Vec::new();
     let staying = plans.iter().filter(|plan| !plan.has_left);
     let staying: BTreeSet<UserId> = staying.filter_map(|plan| plan.user).collect();
     for plan in plans {
@@ -192,18 +196,18 @@ pub(super) async fn disable_leavers(
             .roles
             .iter()
             .any(|held| held.user == user.to_bytes());
-        let what = match (&plan.identity, plan.holder) {
-            (Identity::Former, _) => continue,
-            (_, Holder::ThisPerson) if plan.person.target.is_empty() && !has_role => {
-                let port = &services.cluster_port;
-                patiently(|| port.propose(user.self_group(), commands::set_disabled(true))).await?;
-                "has left the source, and is disabled"
-            }
-            _ => "has left the source: disable this user, who can otherwise join open groups",
-        };
-        report.note(&format!("user {user} ({})", plan.person.name), what);
+        let person = services.read_row(user.self_group(), RowKey::Person).await?;
+        if !matches!(person, Some(row::Value::Person(person)) if person.disabled) {
+            leavers.push(Leaver {
+                user,
+                title: format!("user {user} ({})", plan.person.name),
+                may_disable: plan.holder == Holder::ThisPerson
+                    && plan.person.target.is_empty()
+                    && !has_role,
+            });
+        }
     }
-    Ok(())
+    Ok(leavers)
 }
 
 pub(super) async fn create(services: &Services, plans: &mut [Plan]) -> anyhow::Result<()> {
@@ -456,8 +460,8 @@ pub(super) struct People {
 }
 
 impl People {
-    pub(super) fn new(plans: Vec<Plan>) -> Self {
-        let residents = plans.into_iter().filter_map(|plan| {
+    pub(super) fn new(plans: &[Plan]) -> Self {
+        let residents = plans.iter().filter_map(|plan| {
             let resident = Resident {
                 user: plan.user?,
                 nick: nick(&plan.person.name),
@@ -465,7 +469,7 @@ impl People {
                 is_guest: plan.person.guest,
                 is_admin: plan.person.admin,
             };
-            Some((plan.person.id, resident))
+            Some((plan.person.id.clone(), resident))
         });
         let by_id: BTreeMap<String, Resident> = residents.collect();
         let mut ids = BTreeMap::new();

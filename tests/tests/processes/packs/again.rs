@@ -18,13 +18,13 @@ fn a_newer_export_takes_rights_away_and_an_older_one_gives_none() {
     let (node, _) = accounts::start(folder.path(), &["--link-previews=off"]);
     let export = folder.path().join("export");
     let command = ["import", "slack", path(&export), "--guests=promote"];
-    let import = |seconds: u64, users: &Value, channel: Value| {
+    let save = |seconds: u64, users: &Value, channel: Value| {
         write(&export, "users.json", users);
         write(&export, "channels.json", &json!([channel]));
         let day = json!([said(seconds, "U3", "hello", Value::Null)]);
         write(&export, "C1/2017-07-14.json", &day);
-        node.json(&command)
     };
+    let decided = |word| node.json(&[&command[..], &["--lost-rights", word]].concat());
     let mut users = json!([
         { "id": "U1", "name": "gus", "is_restricted": true },
         { "id": "U2", "name": "bo" },
@@ -32,11 +32,12 @@ fn a_newer_export_takes_rights_away_and_an_older_one_gives_none() {
         { "id": "U4", "name": "di", "is_admin": true },
         { "id": "U5", "name": "ed" },
     ]);
-    let first = import(
+    save(
         10,
         &users,
         json!({ "id": "C1", "members": ["U1", "U2", "U3", "U4"] }),
     );
+    let first = node.json(&command);
     assert_eq!(
         first["notes"],
         json!(["group C1 (): its owner is a guess: di"])
@@ -44,15 +45,27 @@ fn a_newer_export_takes_rights_away_and_an_older_one_gives_none() {
     assert!(refusal(&node, &command[..3]).contains("--guests"));
 
     (users[2]["name"], users[3]["deleted"]) = ("cyril".into(), true.into());
-    let second = import(
+    save(
         20,
         &users,
         json!({ "id": "C1", "is_private": true, "members": ["U1", "U3", "U4"] }),
     );
+    let question = refusal(&node, &command);
+    for step in [
+        "disable the",
+        "close it",
+        "remove bo",
+        "remove the owner di",
+    ] {
+        assert!(question.contains(step), "{question}");
+    }
+    let second = decided("revoke");
+    assert_eq!(node.json(&command)["notes"], json!([]));
     assert_eq!(second["people"][2]["user"], first["people"][2]["user"]);
     assert_eq!(second["people"][3]["needs_password"], false);
     assert_eq!(second["groups"][0]["added"], 1);
-    import(5, &users, json!({ "id": "C1", "members": ["U5"] }));
+    save(5, &users, json!({ "id": "C1", "members": ["U5"] }));
+    assert_eq!(decided("keep")["groups"][0]["added"], 1);
 
     runtime().block_on(async {
         let app = App::new(&node, "reader", ALL);

@@ -36,6 +36,7 @@ fn an_archived_channel_gets_a_creator_who_could_read_it() {
     let groups = with_guest().groups;
     assert_eq!(groups[1].1, [Member::new("U1", Role::Owner)]);
     assert!(groups[2].1.is_empty() && groups[3].1.is_empty());
+    assert!(groups[3].0.partial_members);
 }
 
 #[test]
@@ -86,4 +87,5 @@ fn matrix_knows_the_creator_the_muted_and_those_who_left() {
         ]
     );
     assert_eq!(room.left, ["@b"]);
+    assert!(room.unknown_open && !room.unknown_roles);
 }
