@@ -254,8 +254,8 @@ pub struct RestoredFiles {
 }
 
 /// Writes the objects of these `owners` that `media` lacks: those that are `named`, and all others
-/// that were not deleted at `at_ms`. Large ones pass through `scratch`, which must be the folder of
-/// `media` if it has one.
+/// that were not deleted at `at_ms` and have no deletion note. Large ones pass through `scratch`,
+/// which must be the folder of `media` if it has one.
 ///
 /// # Errors
 /// When `media` fails, or the backup cannot be listed.
@@ -274,8 +274,12 @@ pub async fn restore(
         let mut copies = copies(storage.list(&format!("{FILES}/{owner}")).await?);
         let present = list(media, &owner.to_string()).await?;
         handled.extend(present.into_iter().map(|object| object.name));
+        let notes = list(media, &format!("{DELETION_NOTES}/{owner}")).await?;
+        let notes: BTreeSet<String> = notes.into_iter().map(|note| note.name).collect();
         copies.retain(|name, copy| {
-            (named.needs(name) || !copy.is_deleted_at(at_ms)) && handled.insert(name.clone())
+            let note = format!("{DELETION_NOTES}/{}", name.trim_end_matches(RECORD));
+            let is_deleted = copy.is_deleted_at(at_ms) || notes.contains(&note);
+            (named.needs(name) || !is_deleted) && handled.insert(name.clone())
         });
         let work = stream::iter(copies.into_iter().enumerate()).map(|(number, (name, copy))| {
             let scratch = scratch.join(format!("restoring-{number}"));

@@ -416,7 +416,7 @@ impl Backups {
         result?;
         anyhow::ensure!(
             lost == 0,
-            "uploaded files are missing ({lost}) that this node has not deleted. The backup keeps their copies, and saves all else. Check `media` and `s3_bucket`, or bring them back on this node with `folkmoot restore URL --key FILE --config FILE --files-of {}`",
+            "uploaded files are missing ({lost}) that this node has not deleted. The backup keeps their copies. Check `media` and `s3_bucket`, or bring them back on this node with `folkmoot restore URL --key FILE --config FILE --files-of {}`",
             Vec::from_iter(owners).join(",")
         );
         Ok(())
@@ -475,13 +475,14 @@ impl Backups {
         }
     }
 
-    /// The oldest failure that lasts.
+    /// The failures that last, and the time of the oldest. Lost files must not hide a failing log.
     fn failure(&self) -> Option<(String, u64)> {
         let outcomes = self.outcomes.lock();
         let failures = outcomes
             .values()
             .filter_map(|outcome| outcome.failure.clone());
-        failures.min_by_key(|(_, since_ms)| *since_ms)
+        let (reasons, times): (Vec<String>, Vec<u64>) = failures.unzip();
+        Some((reasons.join("; "), times.into_iter().min()?))
     }
 
     fn progress(&self) -> Progress {

@@ -124,7 +124,9 @@ async fn begin(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     let begun = api.post("/v1/backup", &body).await;
     // The file stays: without an answer, the backup may have begun.
     if let (Err(_), Some(file)) = (&begun, file) {
-        note!("{file} has the new recovery key. Try again with --key in place of --new-key");
+        note!(
+            "{file} has a new recovery key, which opens no earlier backup. Delete it, unless `folkmoot backup ls` shows that this backup has begun"
+        );
     }
     begun?;
     // Before the first backup, which can take hours.

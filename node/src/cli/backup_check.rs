@@ -98,16 +98,20 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         }
         Some(key) => check_here(text(args, "url"), key, args.get_flag("deep")).await?,
     };
+    if text(args, "url").is_empty() {
+        let silent = super::table::text(&api.get("/v1/backup").await?["silent_nodes"]);
+        if !silent.is_empty() {
+            note!("The backup may lack files of these nodes, which do not answer: {silent}");
+        }
+    }
     if api.json {
         return json_lines(&result);
     }
     let bytes = size(result["bytes"].as_u64().unwrap_or(0));
     let objects = &result["objects"];
-    match args.get_flag("deep") {
-        true => out!("The backup is complete: {objects} objects with {bytes}")?,
-        false => out!(
-            "The backup has no damage: {objects} objects with {bytes}. Only --deep shows whether it has every file that a message names"
-        )?,
+    out!("The backup is complete: {objects} objects with {bytes}")?;
+    if !args.get_flag("deep") {
+        out!("Only --deep shows whether it also has every file that a message names")?;
     }
     if let Some(at_ms) = result["restored_ms"].as_u64() {
         out!(

@@ -37,7 +37,7 @@ const OF_A_COPY: [(&str, &str); 8] = [
     ("log", "error"),
 ];
 
-const OTHER_PLACES: &str = "This is about `media` or `s3_bucket` of the restored node, not about the backup. Choose a folder with --media DIR, the data folder with --media '' --s3-bucket '', or a bucket with --s3-bucket, --s3-endpoint, --s3-key-id and --s3-secret";
+const OTHER_PLACES: &str = "This is about `media` or `s3_bucket` of the restored node, not about the backup. Choose a folder with --media DIR --s3-bucket '', the data folder with --media '' --s3-bucket '', or a bucket with --s3-bucket, --s3-endpoint, --s3-key-id and --s3-secret";
 
 /// `configured` adds the keys of the configuration.
 pub(super) fn command(configured: fn(Command) -> Command) -> Command {
@@ -157,6 +157,14 @@ async fn restore_files(
         folder.path().display()
     );
     folder.check_owner()?;
+    // No recall would ever reach the files of another node in this node's folder.
+    let me = folder.identity()?.node;
+    let serves_others =
+        config.optional("s3_bucket").is_some() || folder.path().join(CONFIGURATION).exists();
+    ensure!(
+        serves_others || owners == [me],
+        "this is node {me}: run the command on the node that reports the files. Only a node with `s3_bucket`, or a restored one with {CONFIGURATION} in its folder, has those of others"
+    );
     let place = PlaceForFiles::open(&config, folder).await?;
     let at_ms = args.get_one::<u64>("at").copied().unwrap_or(u64::MAX);
     let files = place
@@ -278,6 +286,7 @@ async fn configure(
     // Beside a bucket that works, `media` is only for the cache and for unfinished uploads.
     if let Err(error) = &place
         && may_leave_bucket
+        && is_refusal(error)
         && keys.contains_key("s3_bucket")
     {
         note!("--media replaces the former `s3_bucket`: {error:#}");
@@ -287,6 +296,13 @@ async fn configure(
     }
     let place = place.map_err(|error| anyhow!("{error:#}\n{OTHER_PLACES}"))?;
     Ok((config, place))
+}
+
+/// Whether a bucket has answered that it or its key is gone. Other failures may pass. The S3
+/// library has the status of a failed list only in its text.
+fn is_refusal(error: &anyhow::Error) -> bool {
+    let text = format!("{error:#}");
+    text.contains("403 Forbidden") || text.contains("404 Not Found")
 }
 
 fn write_and_load(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::Result<Config> {

@@ -225,7 +225,7 @@ pub(super) async fn checked(State(admin): State<Arc<Admin>>) -> Result<Json<Valu
     Ok(Json(json!({ "checked": true })))
 }
 
-/// No check passes while a node cannot save its part.
+/// No check passes while a node reports that it cannot save its part.
 async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
     if let Some(error) = progress(cluster, None).await["errors"][0].as_str() {
         return Err(conflict(format!(

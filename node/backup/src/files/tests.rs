@@ -107,7 +107,9 @@ async fn a_deleted_file_can_be_restored_as_long_as_its_week() {
     assert_eq!(saved.save_on(2).await, 0);
     saved.save_on(36).await;
     assert_eq!(saved.restore_to(3, &none).await.count, 0);
-    assert_eq!(saved.restore_to(1, &none).await.count, 2);
+    assert_eq!(saved.restore_to(1, &none).await.count, 0, "it has a note");
+    let named = naming(file(1), file(1));
+    assert_eq!(saved.restore_to(1, &named).await.count, 2);
     saved.delete_photo().await;
     saved.save_on(38).await;
     assert_eq!(

@@ -131,7 +131,7 @@ impl PlaceForFiles {
     ) -> anyhow::Result<RestoredFiles> {
         let media = (&self.objects, self.scratch.as_path());
         let restored = files::restore(reader, media, owners, named, at_ms).await;
-        restored.with_context(|| format!("cannot bring the uploaded files to {}", self.name))
+        restored.with_context(|| format!("cannot bring the uploaded files to {}, which --media or the flags --s3-* can change", self.name))
     }
 }
 
