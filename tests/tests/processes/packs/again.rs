@@ -87,7 +87,11 @@ fn a_newer_export_takes_rights_away_and_an_older_one_gives_none() {
 #[test]
 fn a_direct_chat_gets_deleted_messages_back_only_on_request() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&folder.path().join("node"), &["--link-previews=off"], &[]);
+    let node = Node::start(
+        &folder.path().join("node"),
+        &["--link-previews=off", "--purge-every=1"],
+        &[],
+    );
     let pack = folder.path().join("chat.zip");
     runtime().block_on(async {
         let app = App::new(&node, "reader", ALL);
