@@ -205,6 +205,7 @@ record! {
     /// A message, or a new version of one. It follows the messages that it names.
     Message {
         id: String,
+        numbered: Option<Numbered>,
         time_ms: u64,
         kind: MessageKind,
         /// Empty: a bot or an application.
@@ -226,6 +227,24 @@ record! {
         forwarded: u32,
         app_kind: String,
         app_data: String,
+    }
+}
+
+record! {
+    /// Says that the id of a message depends on the order of the archive.
+    Numbered {
+        /// The id without its number.
+        stem: String,
+        /// An earlier archive can have another text.
+        edited: bool,
+    }
+}
+
+/// The id of the message with this number, from 1 on.
+pub(crate) fn numbered_id(stem: &str, number: u64) -> String {
+    match number {
+        1 => stem.to_owned(),
+        _ => format!("{stem} {number}"),
     }
 }
 

@@ -7,6 +7,7 @@ mod group;
 mod log;
 mod messages;
 mod people;
+mod twins;
 
 use std::fs::File;
 

@@ -1,10 +1,12 @@
 //! Reads rooms of Matrix as Element exports them in JSON: a file with the events of each room, and
 //! its attachments in folders beside it.
 
-use std::collections::BTreeMap;
+mod files;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::bail;
-use folkmoot_wire::limits::packs::PACK_RECORDS;
+use folkmoot_wire::limits::packs::{ARCHIVE_FILES, PACK_RECORDS};
 use serde_json::Value;
 
 use super::draft::{Draft, add_reaction};
@@ -178,8 +180,16 @@ impl Room {
 
 fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result<()> {
     let mut room = Room::default();
+    let folder = &path[..path.rfind('/').map_or(0, |slash| slash + 1)];
+    let mut wanted = BTreeSet::new();
     let about = archive.read(path, |file| {
-        json::each_item(file, |event| room.note(decrypted(&event)))
+        json::each_item(file, |event| {
+            if wanted.len() >= ARCHIVE_FILES {
+                bail!("the room has more than {ARCHIVE_FILES} files: export it in parts");
+            }
+            wanted.extend(wanted_file(folder, decrypted(&event)));
+            room.note(decrypted(&event))
+        })
     })?;
     room.people.remove("");
     room.find_creator(text(&about["room_creator"]));
@@ -222,7 +232,7 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
         ..Group::default()
     };
     let group = draft.add_group(group, room.members(direct))?;
-    let folder = &path[..path.rfind('/').map_or(0, |slash| slash + 1)];
+    let paths = files::find(archive, &wanted);
     archive.read(path, |file| {
         json::each_item(file, |event| {
             let event = decrypted(&event);
@@ -239,7 +249,7 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
                     draft.skipped.add("event that is no message", kind);
                 }
             } else if content["body"].is_string() {
-                let mut message = message(archive, folder, event);
+                let mut message = message(&paths, event);
                 message.responses = room.reactions.remove(&message.id).unwrap_or_default();
                 message.pinned = list(&room.pins)
                     .iter()
@@ -265,12 +275,7 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
     Ok(())
 }
 
-fn message(archive: &Archive, folder: &str, event: &Value) -> Message {
-    let relation = &event["content"]["m.relates_to"];
-    let related = |kind: &str| match relation["rel_type"] == kind {
-        true => text(&relation["event_id"]).to_owned(),
-        false => String::new(),
-    };
+fn latest_content(event: &Value) -> &Value {
     // An edit has the new content, and the server adds the latest one to the message itself.
     let latest = &event["unsigned"]["m.relations"]["m.replace"];
     let is_own = latest["sender"] == event["sender"];
@@ -282,10 +287,19 @@ fn message(archive: &Archive, folder: &str, event: &Value) -> Message {
             &Value::Null
         },
     ];
-    let content = contents
+    contents
         .into_iter()
         .find(|content| content.is_object())
-        .unwrap_or(&event["content"]);
+        .unwrap_or(&event["content"])
+}
+
+fn message(paths: &BTreeMap<String, String>, event: &Value) -> Message {
+    let relation = &event["content"]["m.relates_to"];
+    let related = |kind: &str| match relation["rel_type"] == kind {
+        true => text(&relation["event_id"]).to_owned(),
+        false => String::new(),
+    };
+    let content = latest_content(event);
     let kind = first_text(&[&content["msgtype"], &event["type"]]);
     let answered = text(&relation["m.in_reply_to"]["event_id"]);
     let mut body = text(&content["body"]);
@@ -294,7 +308,7 @@ fn message(archive: &Archive, folder: &str, event: &Value) -> Message {
         body = body.split_once("\n\n").map_or(body, |(_, answer)| answer);
     }
     let place = FOLDERS.iter().find(|(of, _)| *of == kind);
-    let file = place.map(|(_, name)| attachment(archive, &format!("{folder}{name}/"), content));
+    let file = place.map(|_| attachment(paths.get(address(event)), content));
     let is_caption = file.as_ref().is_none_or(|file| file.name != body);
     Message {
         id: text(&event["event_id"]).to_owned(),
@@ -323,23 +337,31 @@ fn message(archive: &Archive, folder: &str, event: &Value) -> Message {
     }
 }
 
-/// Element puts the time into the name of a file, in the language of its user. So the beginning of
-/// the name and the size have to find it.
-fn attachment(archive: &Archive, folder: &str, content: &Value) -> File {
-    let (body, info) = (text(&content["body"]), &content["info"]);
-    let name = first_text(&[&content["filename"], &content["body"]]);
-    let named = |name: &str| {
+fn address(event: &Value) -> &str {
+    let content = latest_content(event);
+    first_text(&[&content["url"], &content["file"]["url"], &event["event_id"]])
+}
+
+fn wanted_file(top: &str, event: &Value) -> Option<files::Wanted> {
+    let content = latest_content(event);
+    let kind = first_text(&[&content["msgtype"], &event["type"]]);
+    let (_, folder) = FOLDERS.iter().find(|(of, _)| *of == kind)?;
+    let names = [&content["body"], &content["filename"]].into_iter();
+    let prefixes = names.filter_map(Value::as_str).map(|name| {
         let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
-        archive.paths(&format!("{folder}{stem}-"))
-    };
-    let mut paths = [body, name].map(named).concat();
-    paths.dedup();
-    let path = match info["size"].as_u64() {
-        Some(size) => paths
-            .into_iter()
-            .find(|path| archive.size(path) == Some(size)),
-        None => paths.pop().filter(|_| paths.is_empty()),
-    };
+        format!("{top}{folder}/{stem}-")
+    });
+    Some(files::Wanted {
+        time_ms: event["origin_server_ts"].as_i64().unwrap_or(0),
+        address: address(event).to_owned(),
+        prefixes: prefixes.collect(),
+        size: content["info"]["size"].as_u64(),
+    })
+}
+
+fn attachment(path: Option<&String>, content: &Value) -> File {
+    let info = &content["info"];
+    let name = first_text(&[&content["filename"], &content["body"]]);
     let number = |field: &str| {
         info[field]
             .as_u64()
@@ -349,7 +371,7 @@ fn attachment(archive: &Archive, folder: &str, content: &Value) -> File {
     File {
         name: name.to_owned(),
         media_type: text(&info["mimetype"]).to_owned(),
-        path: path.unwrap_or_default(),
+        path: path.cloned().unwrap_or_default(),
         width: number("w"),
         height: number("h"),
         duration_ms: number("duration"),

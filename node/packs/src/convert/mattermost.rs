@@ -8,7 +8,9 @@ use serde_json::{Value, json};
 
 use super::draft::{Draft, add_reaction, close, emoji};
 use crate::archive::Archive;
-use crate::format::{File, Group, Member, Message, MessageKind, Person, Role, Rules, key_of};
+use crate::format::{
+    File, Group, Member, Message, MessageKind, Numbered, Person, Role, Rules, key_of, numbered_id,
+};
 use crate::json::{self, first_text, list, text};
 
 /// Who can enter the public channels of a team.
@@ -242,13 +244,14 @@ impl Reader<'_> {
     /// Returns the id of the post.
     fn read_post(&mut self, group: usize, post: &Value, thread: &str) -> anyhow::Result<String> {
         let (author, time_ms) = (text(&post["user"]), post["create_at"].as_u64().unwrap_or(0));
-        let mut id = format!("{time_ms} {author}");
+        let stem = format!("{time_ms} {author}");
+        let mut id = stem.clone();
         // Bots and earlier imports write several posts in one millisecond.
         for number in 2_u64.. {
             if self.posts.insert((group, key_of(&id))) {
                 break;
             }
-            id = format!("{time_ms} {author} {number}");
+            id = numbered_id(&stem, number);
         }
         let kind = text(&post["type"]);
         if kind.starts_with("system_") {
@@ -276,6 +279,10 @@ impl Reader<'_> {
         let is_of_webhook = props["from_webhook"] == "true";
         let message = Message {
             id: id.clone(),
+            numbered: Some(Numbered {
+                stem,
+                edited: post["edit_at"].as_u64() > Some(0),
+            }),
             time_ms,
             kind: if kind == "me" {
                 MessageKind::Action

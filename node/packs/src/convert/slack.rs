@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context;
 use chrono::NaiveDate;
+use icu_normalizer::ComposingNormalizerBorrowed;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, add_reaction, close, emoji};
@@ -63,11 +64,12 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
                 if !has_all {
                     close(&mut draft.groups[group].0);
                 }
-                conversations.extend(conversation(archive, top, group, &about));
+                conversations.push(conversation(archive, top, group, &about));
                 Ok(())
             })?;
         }
     }
+    find_respelled_folders(archive, &mut conversations);
     let mut conversations = conversations.iter();
     conversations.try_for_each(|conversation| read_days(archive, draft, conversation))
 }
@@ -166,7 +168,7 @@ fn millis(time: &Value) -> u64 {
     format!("{seconds}{fraction}").parse().unwrap_or(0)
 }
 
-/// A conversation with messages.
+/// A conversation. Without messages, its folder does not exist.
 struct Conversation {
     group: usize,
     folder: String,
@@ -236,18 +238,46 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
     draft.add_group(group, members)
 }
 
-fn conversation(archive: &Archive, top: &str, group: usize, about: &Value) -> Option<Conversation> {
+fn conversation(archive: &Archive, top: &str, group: usize, about: &Value) -> Conversation {
     let pins = list(&about["pins"]).iter();
     let pins = pins.map(|pin| text(&pin["id"]).to_owned()).collect();
     let folders = [&about["name"], &about["id"]].map(|name| format!("{top}{}/", text(name)));
-    let folder = folders
-        .into_iter()
-        .find(|folder| !archive.paths(folder).is_empty());
-    folder.map(|folder| Conversation {
+    let [by_name, by_id] = folders;
+    let is_by_id = archive.paths(&by_name).is_empty() && !archive.paths(&by_id).is_empty();
+    let folder = if is_by_id { by_id } else { by_name };
+    Conversation {
         group,
         folder,
         pins,
-    })
+    }
+}
+
+/// A folder can have other forms of the characters of its channel, such as half-width katakana.
+/// Only one channel may fit, or else the wrong people could read the messages.
+fn find_respelled_folders(archive: &Archive, conversations: &mut [Conversation]) {
+    let plain = |name: &str| {
+        ComposingNormalizerBorrowed::new_nfkc()
+            .normalize(name)
+            .into_owned()
+    };
+    let mut by_name: BTreeMap<String, Vec<&mut Conversation>> = BTreeMap::new();
+    for conversation in conversations {
+        by_name
+            .entry(plain(&conversation.folder))
+            .or_default()
+            .push(conversation);
+    }
+    let folders: BTreeSet<&str> = archive
+        .rest()
+        .filter_map(|path| folder_of_day(path))
+        .collect();
+    for folder in folders.into_iter().map(|folder| format!("{folder}/")) {
+        if let Some([only]) = by_name.get_mut(&plain(&folder)).map(Vec::as_mut_slice)
+            && archive.paths(&only.folder).is_empty()
+        {
+            only.folder = folder;
+        }
+    }
 }
 
 fn read_days(
@@ -325,8 +355,10 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
     let id = item["ts"]
         .as_str()
         .map_or_else(|| item["ts"].to_string(), str::to_owned);
-    let is_of_bot = item["subtype"] == "bot_message" || item["user"].is_null();
-    let author = if is_of_bot { "" } else { text(&item["user"]) };
+    let comment = &item["comment"];
+    let user = first_text(&[&item["user"], &comment["user"]]);
+    let is_of_bot = item["subtype"] == "bot_message" || user.is_empty();
+    let author = if is_of_bot { "" } else { user };
     let profile = &item["user_profile"];
     let names = [
         &item["username"],
@@ -335,7 +367,11 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
         &profile["name"],
         &item["bot_id"],
     ];
-    let (written, mentions) = with_names(draft, text(&item["text"]));
+    let written = match text(&item["text"]) {
+        "" => text(&comment["comment"]),
+        written => written,
+    };
+    let (written, mentions) = with_names(draft, written);
     let is_typed = !is_of_bot && item["bot_id"].is_null() && !written.is_empty();
     let mut responses = Vec::new();
     for reaction in list(&item["reactions"]) {

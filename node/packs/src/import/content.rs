@@ -18,7 +18,7 @@ use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
 use super::Import;
-use crate::format::{File, Message};
+use crate::format::{File, Message, key_of};
 use crate::services::wait;
 
 /// Begins the line that stands for a file which the import has left out.
@@ -29,6 +29,48 @@ const REDIRECTS: usize = 5;
 /// Whether the import has left a file out of the message with this body.
 pub(super) fn lacks_file(body: &Bytes) -> bool {
     Content::decode(body.clone()).is_ok_and(|content| content.text.contains(MISSING))
+}
+
+/// Hashes by which a message of an archive is compared with one in the log.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct Print {
+    pub(super) text: u32,
+    names: u16,
+    /// `None`: the content is unknown.
+    files: Option<u8>,
+}
+
+impl Print {
+    fn new(written: &str, names: &[&str]) -> Self {
+        // Without what the import adds or cuts off.
+        let written = written.split(MISSING).next().unwrap_or_default().trim();
+        let names = &names[..names.len().min(limits::ATTACHMENTS_MAX)];
+        Self {
+            text: key_of(text::cut(written, limits::BODY_MAX / 2)) as u32,
+            names: key_of(&names.join("/")) as u16,
+            files: Some(names.len() as u8),
+        }
+    }
+
+    pub(super) fn of(message: &Message) -> Self {
+        let names = Vec::from_iter(message.files.iter().map(|file| &*file.name));
+        Self::new(&message.text, &names)
+    }
+
+    pub(super) fn of_body(body: &Bytes) -> Self {
+        let content = Content::decode(body.clone()).unwrap_or_default();
+        let names = Vec::from_iter(content.attachments.iter().map(|file| &*file.name));
+        match content.text.as_str() {
+            "" => Self::default(),
+            _ if content.fallback => Self::new("", &names),
+            written => Self::new(written, &names),
+        }
+    }
+
+    pub(super) fn has_fewer_files_than(self, message: &Message) -> bool {
+        let wanted = message.files.len().min(limits::ATTACHMENTS_MAX);
+        self.files.is_some_and(|files| usize::from(files) < wanted)
+    }
 }
 
 /// Stores the files of one group.

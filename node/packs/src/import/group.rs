@@ -12,7 +12,7 @@ use super::content::Contents;
 use super::log::{Log, by_import, settings};
 use super::messages::Messages;
 use super::people::Resident;
-use super::{Import, kept_since_ms};
+use super::{Import, kept_since_ms, twins};
 use crate::format::{self, Group, Member, Message, Role, Rules};
 use crate::json;
 use crate::report::GroupReport;
@@ -82,10 +82,14 @@ pub(super) fn import<'a>(
         change_settings(import, &mut log, group)?;
     }
     let keep_ms = existing.map_or(group.keep_ms, |value| value.keep_ms);
-    let mut messages = Messages::new(import, &mut log, kept_since_ms(import.services, keep_ms));
     let path = format::messages_path(position);
+    let moved = twins::moved(import, &log, &path)?;
+    let mut messages = Messages::new(import, &mut log, kept_since_ms(import.services, keep_ms));
     import.pack.read(&path, |file| {
-        json::each_line(file, |message: Message| messages.add(&message))
+        json::each_line(file, |mut message: Message| {
+            twins::rename(&mut message, &moved);
+            messages.add(&message)
+        })
     })?;
     let summary = messages.finish()?;
     for key in summary.pins {

@@ -15,7 +15,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
 use prost::Message as _;
 
-use super::content;
+use super::content::Print;
 use crate::format::key_of;
 use crate::services::{Services, key_of_entry, patiently, wait};
 
@@ -40,6 +40,8 @@ struct Known {
     time_ms: u64,
     /// The end of the sender's id.
     sender: u64,
+    /// Only of entries of earlier imports.
+    print: Print,
 }
 
 fn short(sender: &[u8]) -> u64 {
@@ -60,8 +62,8 @@ pub(super) struct Log<'a> {
     pub(super) cut_ms: u64,
     by_key: BTreeMap<u64, Known>,
     recalled: BTreeSet<u64>,
-    /// Messages whose newest version lacks a file: their seq, and the key of that version.
-    incomplete: BTreeMap<u64, u64>,
+    /// Messages that were edited or recalled: their seq, and the key of the newest such entry.
+    changed: BTreeMap<u64, u64>,
     /// Users who left the group or were removed, and whose row may be gone.
     pub(super) departed: BTreeSet<UserId>,
     /// The seqs at which users have joined or were added. An import adds members without an entry.
@@ -102,7 +104,7 @@ impl<'a> Log<'a> {
             cut_ms: 0,
             by_key: BTreeMap::new(),
             recalled: BTreeSet::new(),
-            incomplete: BTreeMap::new(),
+            changed: BTreeMap::new(),
             departed: BTreeSet::new(),
             joined: BTreeMap::new(),
             is_opened_here: false,
@@ -129,9 +131,13 @@ impl<'a> Log<'a> {
             Kind::Edit | Kind::Recall => header.target,
             _ => seq,
         };
-        self.incomplete.remove(&message);
-        if header.said_ms > 0 && content::lacks_file(&entry.body) {
-            self.incomplete.insert(message, key);
+        if message != seq {
+            self.changed.insert(message, key);
+        }
+        if header.said_ms > 0
+            && let Some(known) = self.by_key.get_mut(&key)
+        {
+            known.print = Print::of_body(&entry.body);
         }
         if header.kind() == Kind::Recall {
             self.recalled.insert(message);
@@ -165,6 +171,7 @@ impl<'a> Log<'a> {
                 seq,
                 time_ms,
                 sender,
+                print: Print::default(),
             },
         );
         (self.last, self.latest_ms) = (seq, self.latest_ms.max(time_ms));
@@ -197,9 +204,14 @@ impl<'a> Log<'a> {
         })
     }
 
-    /// Whether `version` is the newest one of the message, and lacks a file.
-    pub(super) fn is_incomplete(&self, message: u64, version: u64) -> bool {
-        self.seq(message).and_then(|seq| self.incomplete.get(&seq)) == Some(&version)
+    /// Whether `version` is the newest one of the message.
+    pub(super) fn is_newest(&self, message: u64, version: u64) -> bool {
+        self.seq(message)
+            .is_some_and(|seq| *self.changed.get(&seq).unwrap_or(&message) == version)
+    }
+
+    pub(super) fn print(&self, key: u64) -> Option<Print> {
+        self.by_key.get(&key).map(|known| known.print)
     }
 
     /// For each of these times, the first entry behind all that were said until then.

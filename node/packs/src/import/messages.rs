@@ -10,7 +10,7 @@ use folkmoot_wire::{ObjectId, UserId, content, limits, text};
 use prost::Message as _;
 
 use super::Import;
-use super::content::{Contents, lacks_file};
+use super::content::{Contents, Print, lacks_file};
 use super::log::{Log, NewEntry};
 use super::people::nick;
 use crate::format::{Message, MessageKind, key_of};
@@ -162,7 +162,15 @@ impl<'a, 'l> Messages<'a, 'l> {
         key: u64,
     ) -> anyhow::Result<()> {
         let repair = key_of(&format!("files of {}", version.id));
-        if !self.log.is_incomplete(message, key) || version.files.is_empty() || self.has(repair) {
+        let stored = self.log.print(key).unwrap_or_default();
+        if !stored.has_fewer_files_than(version)
+            || !self.log.is_newest(message, key)
+            || self.has(repair)
+        {
+            return Ok(());
+        }
+        // With another text it can be another post. An edit brings its files itself.
+        if version.numbered.is_some() && stored.text != Print::of(version).text {
             return Ok(());
         }
         let content = self.contents.content(version)?;

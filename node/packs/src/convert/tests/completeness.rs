@@ -64,3 +64,53 @@ fn mattermost_names_unknown_records_and_a_second_export() {
         "1 × record of another type (scheme)"
     );
 }
+
+#[test]
+fn slack_keeps_a_comment_on_a_file() {
+    let day = json!([{ "ts": "1.0", "subtype": "file_comment", "comment": { "user": "U1", "comment": "nice" } }]);
+    let mut export = slack();
+    export[2].1 = day.to_string().into_bytes();
+    let pack = convert_bytes(Origin::Slack, &zipped(&export)).unwrap();
+    let message = &pack.groups[0].2[0];
+    assert_eq!((&*message.author, &*message.text), ("U1", "nice"));
+}
+
+#[test]
+fn slack_finds_a_folder_in_half_width_unless_it_is_of_another_channel() {
+    for channels in [
+        json!([{ "name": "ビューア" }]),
+        json!([{ "name": "ビューア" }, { "name": "ﾋﾞｭｰｱ" }]),
+    ] {
+        let day = json!([{ "ts": "1.0", "text": "hello" }]);
+        let draft = draft(
+            Origin::Slack,
+            &[("channels.json", channels), ("ﾋﾞｭｰｱ/2020-01-01.json", day)],
+        );
+        assert_eq!((draft.totals().messages, draft.unread.len()), (1, 0));
+    }
+}
+
+#[test]
+fn matrix_tells_files_of_one_name_and_size_apart_by_their_times() {
+    let events = [9, 20, 20, 920].into_iter().enumerate().map(|(id, second)| {
+        json!({ "event_id": format!("${id}"), "origin_server_ts": second * 1000, "room_id": "!r", "type": "m.room.message",
+            "content": { "msgtype": "m.file", "body": "a.txt", "url": format!("mxc://x/{id}"), "info": { "size": 1 } } })
+    });
+    let paths = [
+        "12-31-1969 at 7-00-20 PM",
+        "12-31-1969 at 7-00-20 PM (1)",
+        "31.12.1969 um 19-15-20",
+    ]
+    .map(|time| format!("files/a-{time}.txt"));
+    let mut export = vec![("export.json", json!({ "messages": Vec::from_iter(events) }))];
+    export.extend(paths.iter().map(|path| (path.as_str(), json!("x"))));
+    let pack = convert_bytes(Origin::Matrix, &zipped(&files(&export))).unwrap();
+    let found = Vec::from_iter(
+        pack.groups[0]
+            .2
+            .iter()
+            .map(|message| &*message.files[0].path),
+    );
+    assert_eq!(found[0], "");
+    assert_eq!(found[1..], paths.map(|path| format!("files/{path}")));
+}

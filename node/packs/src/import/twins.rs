@@ -1,0 +1,141 @@
+//! Recognizes twins: posts of one author in one millisecond, from a source without ids. They are
+//! numbered in the order of the archive, and the next archive can have another order.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::bail;
+use folkmoot_wire::limits::packs::GROUP_MESSAGES;
+
+use super::Import;
+use super::content::Print;
+use super::log::Log;
+use crate::format::{Message, key_of, numbered_id};
+use crate::json;
+
+struct Twin {
+    id: String,
+    print: Print,
+    is_edited: bool,
+}
+
+/// The ids in the log of those messages at `path` that have another one in the pack.
+pub(super) fn moved(
+    import: &Import,
+    log: &Log,
+    path: &str,
+) -> anyhow::Result<BTreeMap<String, String>> {
+    let mut moved = BTreeMap::new();
+    if log.imported_ms == 0 || import.pack.size(path).is_none() {
+        return Ok(moved);
+    }
+    let in_log = |id: &str| log.print(key_of(id));
+    let mut settle = |posts: BTreeMap<String, Vec<Twin>>| {
+        for (stem, twins) in posts {
+            for (id, twin) in place(&stem, &twins, in_log).into_iter().zip(twins) {
+                let stored = in_log(&id).filter(|print| *print != Print::default());
+                if !twin.is_edited && stored.is_some_and(|print| print.text != twin.print.text) {
+                    import.skip(
+                        "other text with the time and author of an imported post",
+                        &stem,
+                    );
+                }
+                if id != twin.id {
+                    moved.insert(twin.id, id);
+                }
+            }
+        }
+    };
+    let (mut posts, mut time_ms, mut count) = (BTreeMap::new(), 0, 0);
+    import.pack.read(path, |file| {
+        json::each_line(file, |message: Message| {
+            let Some(numbered) = message
+                .numbered
+                .as_ref()
+                .filter(|_| message.edits.is_empty())
+            else {
+                return Ok(());
+            };
+            count += 1;
+            if count > GROUP_MESSAGES {
+                bail!("the group has more than {GROUP_MESSAGES} messages");
+            }
+            if std::mem::replace(&mut time_ms, message.time_ms) != message.time_ms {
+                settle(std::mem::take(&mut posts));
+            }
+            let twins: &mut Vec<Twin> = posts.entry(numbered.stem.clone()).or_default();
+            twins.push(Twin {
+                print: Print::of(&message),
+                is_edited: numbered.edited,
+                id: message.id,
+            });
+            Ok(())
+        })
+    })?;
+    settle(posts);
+    Ok(moved)
+}
+
+/// The ids that the twins have in the log, or get there. `in_log` gives the print of an id.
+fn place(stem: &str, twins: &[Twin], in_log: impl Fn(&str) -> Option<Print>) -> Vec<String> {
+    let own: BTreeSet<&String> = twins.iter().map(|twin| &twin.id).collect();
+    let numbered = || (1..).map(|number| numbered_id(stem, number));
+    let known = |id: String| in_log(&id).map(|print| (id, print));
+    // Posts that were left out leave gaps in the numbers.
+    let near = numbered()
+        .take(twins.len())
+        .chain(own.iter().map(|id| (*id).clone()));
+    let mut free: BTreeMap<String, Print> = near.filter_map(known).collect();
+    free.extend(numbered().skip(twins.len()).map_while(known));
+    let mut ids: Vec<Option<String>> = vec![None; twins.len()];
+    let rules: [fn(&Twin, &Print) -> bool; 4] = [
+        |twin, print| twin.print == *print,
+        |twin, print| twin.print.text == print.text,
+        |twin, _| twin.is_edited,
+        // The post was recalled here, or another version has converted its text.
+        |_, _| true,
+    ];
+    for (fits, may_move) in rules
+        .into_iter()
+        .flat_map(|rule| [(rule, false), (rule, true)])
+    {
+        for (twin, id) in twins.iter().zip(&mut ids).filter(|(_, id)| id.is_none()) {
+            let found = match may_move {
+                true => free.iter().find(|(_, print)| fits(twin, print)),
+                false => free
+                    .get_key_value(&twin.id)
+                    .filter(|(_, print)| fits(twin, print)),
+            };
+            *id = found.map(|(id, _)| id.clone());
+            if let Some(id) = id {
+                free.remove(id);
+            }
+        }
+    }
+    let mut kept: BTreeSet<&String> = own.clone();
+    for (twin, id) in twins.iter().zip(&mut ids) {
+        if id.is_none() && in_log(&twin.id).is_none() {
+            *id = Some(twin.id.clone());
+        } else {
+            kept.remove(&twin.id);
+        }
+    }
+    let mut new = numbered().filter(|id| in_log(id).is_none() && !kept.contains(id));
+    ids.into_iter()
+        .filter_map(|id| id.or_else(|| new.next()))
+        .collect()
+}
+
+/// Gives a message its id in the log, and those of its thread and of what it edits.
+pub(super) fn rename(message: &mut Message, ids: &BTreeMap<String, String>) {
+    if let Some(target) = ids.get(&message.edits) {
+        message.id = message.id.replacen(&message.edits, target, 1);
+    }
+    for id in [&mut message.id, &mut message.thread, &mut message.edits] {
+        if let Some(new) = ids.get(id) {
+            id.clone_from(new);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
