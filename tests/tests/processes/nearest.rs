@@ -67,7 +67,10 @@ fn start(folder: &Path, site: Site, first: Option<&Node>) -> Node {
     let file = |name: &str| first.data.join(name).display().to_string();
     let (certificate, key) = (file("edge.crt"), file("edge.key"));
     flags.extend(["--certificate", &certificate, "--certificate-key", &key]);
-    let token = first.json(&["token", "create", "--region", region]);
+    // A command would not read the key of a node in another network.
+    let answer = first.at.http("POST /v1/tokens", r#"{"region": ""}"#);
+    let (_, body) = answer.expect("an answer");
+    let token: serde_json::Value = serde_json::from_str(&body).expect("JSON");
     let token = token["token"].as_str().expect("a token").to_owned();
     let once = ["--join", &first.at.listen, "--token", &token];
     Node::spawn_at(at, site.command(&command()), &data, &flags, &once)
