@@ -7,9 +7,6 @@ use serde_json::Value;
 
 use crate::json::text;
 
-/// Names in a note.
-const NAMES: usize = 5;
-
 /// How near to a room a person is, or must be to see a message.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Nearness {
@@ -144,12 +141,14 @@ impl History {
         let losers = self.readers.iter().filter(|(_, reader)| {
             reader.nearness == Nearness::Joined && reader.missed.count < reader.missed.last
         });
-        let losers = Vec::from_iter(losers.map(|(id, _)| id.as_str()));
-        if !losers.is_empty() {
+        let loss = |(id, reader): (&String, &Reader)| {
+            format!("{id} ({})", reader.missed.last - reader.missed.count)
+        };
+        let losses = Vec::from_iter(losers.map(loss));
+        if !losses.is_empty() {
             notes.push(format!(
-                "{} of its members ({}) see only what follows the last message that Matrix hid from them, although they could read earlier ones",
-                losers.len(),
-                losers[..losers.len().min(NAMES)].join(", ")
+                "some members see only what follows the last message that Matrix hid from them. They lose this many earlier messages that they could read there: {}",
+                losses.join(", ")
             ));
         }
         notes

@@ -2,13 +2,15 @@
 
 use super::*;
 
-/// A room with one event in each millisecond: `say`, a setting, or a membership of `@late`.
+/// A room with one event in each millisecond: `say`, a setting, or a membership of `@late` or, as
+/// in `join@bo`, of somebody else.
 fn room(steps: &[&str]) -> Draft {
     let events = (1..).zip(steps).map(|(time, step): (u64, &&str)| {
-        let mut event = match *step {
+        let (step, who) = step.split_once('@').unwrap_or((*step, "late"));
+        let mut event = match step {
             "say" => json!({ "type": "m.room.message", "content": { "body": "hi" } }),
             "join" | "leave" | "invite" => {
-                json!({ "type": "m.room.member", "state_key": "@late", "content": { "membership": step } })
+                json!({ "type": "m.room.member", "state_key": format!("@{who}"), "content": { "membership": step } })
             }
             setting => {
                 let (before, now) = setting.split_once('>').unzip();
@@ -50,6 +52,16 @@ fn matrix_hides_each_message_by_the_setting_of_its_time() {
             "{steps}"
         );
     }
+}
+
+#[test]
+fn the_report_names_each_member_who_loses_a_first_stay() {
+    let all = |step: &str| Vec::from_iter((1..=6).map(|n| format!("{step}@m{n}"))).join(" ");
+    let (join, leave) = (all("join"), all("leave"));
+    let steps = format!("joined {join} say join say {leave} say {join} say");
+    let notes = room(&Vec::from_iter(steps.split(' '))).notes;
+    let losses = ": @m1 (2), @m2 (2), @m3 (2), @m4 (2), @m5 (2), @m6 (2)";
+    assert!(notes.len() == 1 && notes[0].ends_with(losses), "{notes:?}");
 }
 
 #[test]
