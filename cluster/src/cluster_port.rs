@@ -2,6 +2,7 @@
 //! reads use the local copy or the home.
 
 pub mod absent;
+mod catch_up;
 mod disk_reserve;
 mod group_scan;
 mod messages;
@@ -34,6 +35,7 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, limits, versi
 use moka::sync::Cache;
 use tokio::time::Instant;
 
+use self::catch_up::RecentChanges;
 use crate::environment::{Random, Stamps};
 use crate::meetings::MeetingKeeper;
 use crate::peers::rpc_client::Class;
@@ -68,6 +70,7 @@ pub struct NodePort {
     stamps: Arc<Stamps>,
     random: Arc<dyn Random>,
     users: Cache<(String, String), UserId>,
+    recent_changes: RecentChanges,
 }
 
 /// The parts of a [`NodePort`].
@@ -105,6 +108,7 @@ impl NodePort {
             stamps: Arc::clone(&shared.stamps),
             random: Arc::clone(&shared.random),
             users: Cache::new(USERS),
+            recent_changes: RecentChanges::default(),
         }
     }
 }
@@ -470,6 +474,7 @@ impl NodePort {
         commands: &[Command],
     ) -> Result<Vec<Result<Outcome, Fault>>, Fault> {
         let (shard, outcomes) = self.router.propose_of(&group, commands).await?;
+        self.recent_changes.note(group, commands, &outcomes);
         let reached = outcomes
             .iter()
             .zip(commands)

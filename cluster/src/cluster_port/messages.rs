@@ -3,12 +3,13 @@
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Place;
 use folkmoot_wire::proto::{
-    ExpiryCheck, FetchMessages, FetchThreads, GetMessages, Messages, Threads, node_reply,
+    ExpiryCheck, FetchMessages, FetchThreads, GetMessages, Head, Messages, Threads, node_reply,
     node_request,
 };
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::NodePort;
+use crate::cluster_port::catch_up::{catch_up, last_named};
 use crate::cluster_port::reads::is_unreachable;
 
 impl NodePort {
@@ -33,25 +34,24 @@ impl NodePort {
                     visible_from,
                     expiry,
                 };
-                let last = wanted.seqs.iter().fold(0, |last, seq| last.max(*seq));
+                let last = last_named(wanted).max(self.recent_changes.newest(group));
                 self.catch_up_to(&shard, group, last).await?;
                 self.messages_of(&shard, &group, fetch).await
             })
             .await
     }
 
-    /// The answer to a commit can reach a client before the entry reaches the local copy. Only the
-    /// home can say that there is no such entry.
+    /// Waits for the entry `seq`, if the local copy will answer and lacks it.
     async fn catch_up_to(&self, shard: &Shard, group: GroupId, seq: u64) -> Result<(), Fault> {
-        let read_router = &self.read_router;
-        let here = read_router.local_head(shard, &group);
-        if here.is_ok_and(|head| head.is_some_and(|head| head.seq < seq))
-            && let Ok(Some(there)) = read_router.home_head(shard, group).await
-        {
-            let known = seq.min(there.seq);
-            read_router.wait_for_seq(shard, &group, known).await?;
+        let (read_router, id) = (&*self.read_router, &group);
+        if !read_router.is_up_to_date(shard, id)? {
+            return Ok(());
         }
-        Ok(())
+        let seq_of = |head: Option<Head>| head.map_or(0, |head| head.seq);
+        let here = move || read_router.local_head(shard, id).map(seq_of);
+        let at_home = async move { read_router.home_head(shard, group).await.map(seq_of) };
+        let wait = move |seq| read_router.wait_for_seq(shard, id, seq);
+        catch_up(seq, here, at_home, wait).await
     }
 
     async fn messages_of(
