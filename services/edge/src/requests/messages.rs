@@ -21,7 +21,10 @@ pub(super) async fn get_messages(
         .core
         .cluster_port
         .messages(group, request, visible_from);
-    Ok(server_frame::Body::Messages(found.await?))
+    let found = found.await?;
+    // The read may have waited for new entries, and one of them may remove the user.
+    session.member(group).await?;
+    Ok(server_frame::Body::Messages(found))
 }
 
 pub(super) async fn search(

@@ -1,6 +1,7 @@
 //! Reactions to messages, threads, and single messages.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
@@ -255,4 +256,25 @@ async fn a_new_member_gets_no_earlier_messages() {
     .await;
     assert!(single.entries.is_empty());
     assert!(responses(&mut eve, group, 1, 100).await.messages.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_user_who_is_banned_during_a_read_gets_no_later_message() {
+    let (world, mut ann, mut bob, group, seq) = chatting().await;
+    let user = bob.user();
+    // The read begins with the row of a member.
+    *world.row_latency.lock() = Duration::from_secs(2);
+    let request = Request::GetMessages(GetMessages {
+        group: group.to_bytes(),
+        seqs: vec![seq + 2],
+        ..GetMessages::default()
+    });
+    let meanwhile = async {
+        tokio::time::sleep(Duration::from_millis(100)).await;
+        *world.row_latency.lock() = Duration::ZERO;
+        ann.ban(group, user).await;
+        ann.say(group, "after the ban").await
+    };
+    let (answer, later) = tokio::join!(bob.call(request), meanwhile);
+    assert_eq!((error(answer).0, later), (Code::Banned, seq + 2));
 }
