@@ -4,24 +4,21 @@ use std::path::PathBuf;
 
 use folkmoot_wire::{Code, Fault, GroupId};
 
-/// Why a store could not do what was requested. The message says what the operator can do.
+/// Why a store could not do what was requested. The message says what the operator can do about
+/// the store. What follows, such as a restart of the node, is for its user to say.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
     /// The store was closed.
     #[error("the store is closed")]
     Closed,
     /// An earlier write or sync failed; the store neither reads nor writes any more.
-    #[error(
-        "the store stopped after a failure ({cause}): repair the disk or free space on it, then restart the node"
-    )]
+    #[error("the store stopped after a failure ({cause}): repair the disk or free space on it")]
     Failed {
         /// The first failure.
         cause: String,
     },
     /// The disk is full.
-    #[error(
-        "no space left on the disk of the store ({detail}): free some space, then restart the node"
-    )]
+    #[error("no space left on the disk of the store ({detail}): free some space")]
     NoSpace {
         /// The message of the system.
         detail: String,

@@ -128,6 +128,16 @@ fn a_check_and_a_restore_name_what_is_wrong_and_destroy_nothing() {
     fs::write(&backup.key, "AGE-SECRET-KEY-1").expect("a file");
     assert_fails(&backup.restore("wrong key", &[]), "has no recovery key");
     assert!(!backup.data("wrong key").exists());
+
+    for (place, warns) in [
+        (node.data.join("backup"), true),
+        (backup.data("far"), false),
+    ] {
+        let begun = node.ask(&["backup", &place.display().to_string()]);
+        let said = String::from_utf8_lossy(&begun.stderr);
+        assert!(begun.status.success(), "{said}");
+        assert_eq!(said.contains("inside the node's data folder"), warns);
+    }
 }
 
 #[test]
@@ -143,7 +153,8 @@ fn a_full_folder_delays_the_backup_and_no_message() {
     let ((lounge, _), runtime) = (make_group(&node, "lounge", "local"), runtime());
     let ann = runtime.block_on(connect(&node, "ann", Carrier::Quic));
     let url = folder.path().join("disk/backup").display().to_string();
-    let _backup = Backup::begin_at(&node, &url, &[], folder);
+    let mounted = folder.path().join("disk");
+    let backup = Backup::begin_at(&node, &url, &[], folder);
     let warns = || {
         node.at
             .http("GET /readyz", "")
@@ -176,6 +187,15 @@ fn a_full_folder_delays_the_backup_and_no_message() {
             .map(Vec::len),
         Some(1)
     );
+
+    // The configuration fits, and the store does not.
+    disk.fill(100_000);
+    let mut restore = disk.command();
+    restore.args(["restore", &url, "--key"]).arg(&backup.key);
+    let full = restore.arg("--data").arg(mounted.join("restored")).output();
+    let full = full.expect("the command runs");
+    assert_fails(&full, "free some space. The restore is unfinished");
+    assert!(!String::from_utf8_lossy(&full.stderr).contains("restart"));
 }
 
 #[test]
