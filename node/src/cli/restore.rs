@@ -201,6 +201,7 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     let wanted = Wanted {
         at_ms: args.get_one::<u64>("at").copied(),
         accepts_loss: args.get_flag("accept_loss"),
+        is_copy,
         compares_states: false,
     };
     let plan = Plan::make(&reader, wanted).await?;
@@ -208,7 +209,12 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     let (at, total) = (second(plan.at_ms), size(plan.bytes()));
     note!("Restoring the cluster as it was at {at}: {total} of messages, then the uploaded files");
     for (shard, until_ms) in &plan.short_shards {
-        note!("Shard {shard} loses everything after {}", second(*until_ms));
+        match *until_ms {
+            0 => note!(
+                "Shard {shard} may lose everything: its groups, its users, and who of them was disabled or banned"
+            ),
+            ms => note!("Shard {shard} loses everything after {}", second(ms)),
+        }
     }
     restored_folder::begin(folder)?;
     let (config, place) = configure(args, folder, &kit.configuration).await?;
@@ -260,13 +266,12 @@ async fn restore(args: &ArgMatches, folder: &Folder) -> anyhow::Result<Config> {
     Ok(config)
 }
 
-/// The store advises a restart, but there is no node yet.
+/// Says what follows from an error. A damaged object has [its own advice](with_advice).
 fn unfinished(error: anyhow::Error) -> anyhow::Error {
     if error.is::<Damaged>() {
         return error;
     }
-    let cause = format!("{error:#}").replace(", then restart the node", "");
-    anyhow!("{cause}. The restore is unfinished and must be run again")
+    anyhow!("{error:#}. The restore is unfinished and must be run again")
 }
 
 /// Of the keys of the configuration, a copy takes only its folder and its admin port.

@@ -31,6 +31,9 @@ pub struct Wanted {
     pub at_ms: Option<u64>,
     /// Shards whose backups end earlier get what there is.
     pub accepts_loss: bool,
+    /// The result only serves exports. With `accepts_loss`, a shard without a complete state is then
+    /// empty. A real cluster would forget whom it had disabled or banned.
+    pub is_copy: bool,
     /// Begins each shard with its last state but one, and compares the result with the last one.
     pub compares_states: bool,
 }
@@ -54,7 +57,7 @@ pub struct Plan {
     pub at_ms: u64,
     /// The cluster at that time.
     pub meta: MetaState,
-    /// The shards whose backups end earlier, with these times.
+    /// The shards whose backups end earlier, with these times; 0: none is known.
     pub short_shards: Vec<(ShardId, u64)>,
     pub(super) shards: BTreeMap<ShardId, ShardPlan>,
     /// The number of series in the backup.
@@ -241,10 +244,23 @@ impl Planner<'_> {
         let later_states = usable
             .into_iter()
             .map(|(dated, point)| (dated.index, point));
+        // If a child needs its slots, the shard may still have a state of its own ones.
+        let is_alone = shard.is_some_and(|shard| shard.own.1.0 == last_slot);
+        let may_be_empty = self.wanted.is_copy && self.wanted.accepts_loss && is_alone;
         let after = match (&earliest, shard.map(|shard| shard.parent)) {
             (Some((dated, _)), _) => dated.index,
             (None, Some(Some(_))) => objects.first_index().unwrap_or(0),
             (None, Some(None)) if objects.first_index().is_none_or(|first| first == 0) => 0,
+            (None, Some(None)) if may_be_empty => {
+                self.short_shards.push((id, 0));
+                return Ok(ShardPlan {
+                    state: None,
+                    after: 0,
+                    log: nothing.chain(0),
+                    later_states: Vec::new(),
+                    state_bytes: 0,
+                });
+            }
             (None, _) => bail!(Lacking(format!(
                 "the backup has no complete state of shard {id} from before {}",
                 second(self.at_ms)
@@ -309,3 +325,6 @@ fn too_short(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
         Some(_) => format!("the backup of shard {id} ends at {}", second(log.until_ms)),
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -5,6 +5,8 @@ use crate::calendar::second;
 use crate::catalog::Catalog;
 use crate::repository::Reader;
 
+const AS_COPY: &str = "`folkmoot restore --beside --accept-loss` runs the other shards as a copy, from which you can export their groups";
+
 /// The error for a restore that lacks `what`. It advises `--accept-loss` only if that would work.
 pub(super) async fn explain(
     reader: &Reader,
@@ -24,9 +26,17 @@ pub(super) async fn explain(
             _ => with_loss = with_loss.or(Some(other)),
         }
     }
+    let as_copy = Wanted {
+        accepts_loss: true,
+        is_copy: true,
+        ..wanted
+    };
+    let needs_copy =
+        with_loss.is_none() && Plan::make_from(reader, &catalog, as_copy).await.is_ok();
     let problems = catalog.drop_incomplete(&reader.repository.storage).await?;
     let last_ms = catalog.periods().last().map(|(_, until_ms)| *until_ms);
     let mut lines = vec![format!("{what}. {}", advice(wanted, last_ms, with_loss))];
+    lines.extend(needs_copy.then(|| AS_COPY.to_owned()));
     lines.extend(problems);
     Ok(lines.join("\n"))
 }
@@ -61,7 +71,7 @@ mod tests {
         let wanted = |at_ms, accepts_loss| Wanted {
             at_ms,
             accepts_loss,
-            compares_states: false,
+            ..Wanted::default()
         };
         let hopeless = advice(wanted(Some(5_000), true), None, None);
         assert!(hopeless.starts_with("No time can be restored"));
