@@ -3,6 +3,7 @@
 
 use serde_json::Value;
 
+use super::emoji::emoji;
 use super::marks::{self, Converter, link};
 
 /// The items of a list. Some tools send the list as a string with JSON.
@@ -168,7 +169,10 @@ impl Converter {
             "link" => link(&text, string(part, "url")),
             "emoji" => {
                 let name = string(part, "name");
-                super::emoji::emoji(name).unwrap_or_else(|| format!(":{name}:"))
+                let tone = part["skin_tone"].as_u64();
+                let toned = tone.and_then(|tone| emoji(&format!("{name}::skin-tone-{tone}")));
+                let found = toned.or_else(|| emoji(name));
+                found.unwrap_or_else(|| format!(":{name}:"))
             }
             "broadcast" => self.mention_all(string(part, "range")),
             "user" => format!("@{}", string(part, "user_id")),

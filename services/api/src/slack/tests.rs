@@ -178,6 +178,23 @@ fn blocks_become_lines_also_in_attachments() {
 }
 
 #[test]
+fn an_emoji_in_rich_text_keeps_its_skin_tone() {
+    for (name, tone, shown) in [
+        ("+1", 2, "👍🏻"),
+        ("v", 6, "\u{270c}\u{1f3ff}"),
+        ("+1::skin-tone-2", 2, "👍🏻"),
+        ("+1", 1, "👍"),
+        ("+1", 7, "👍"),
+        ("logo", 3, ":logo:"),
+    ] {
+        let emoji = json!({ "type": "emoji", "name": name, "skin_tone": tone });
+        let section = json!({ "type": "rich_text_section", "elements": [emoji] });
+        let body = json!({ "blocks": [{ "type": "rich_text", "elements": [section] }] });
+        assert_eq!(text(&body.to_string()).as_deref(), Ok(shown), "{name}");
+    }
+}
+
+#[test]
 fn the_payload_can_have_the_fields_of_an_attachment() {
     let fields = json!([{ "title": "Host", "value": "db1" }, { "title": "Down" }]);
     let body = json!({ "fallback": "Alert", "fields": fields }).to_string();
