@@ -48,6 +48,8 @@ before(async () => {
   node = await RealNode.start();
   proxy.on("upgrade", (asked, browser) => {
     const passed = ask(asked);
+    passed.on("error", () => browser.destroy());
+    browser.on("error", () => passed.destroy());
     passed.on("upgrade", (answer, socket) => {
       const lines = Object.entries(answer.headers).map(([name, value]) => `${name}: ${value}\r\n`);
       browser.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`);
