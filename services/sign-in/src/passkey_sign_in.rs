@@ -10,6 +10,7 @@ use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use serde_json::Value;
 
 use crate::passkeys::{self, Assertion, CHALLENGE_LIFE_MS, Created, Holder, PasskeyError, Site};
+use crate::password_policy::stands_alone;
 use crate::refusal::Refusal;
 use crate::sessions::Signed;
 use crate::state::SignIn;
@@ -59,6 +60,23 @@ impl SignIn {
         Ok(self.credentials(user).await?.unwrap_or_default().passkeys)
     }
 
+    /// A script in the page can sign in at a provider again without the person. So such a session
+    /// adds only passkeys that need an owner's link before they open anything.
+    fn check_may_add_passkey(&self, signed: &Signed) -> Result<(), Refusal> {
+        if signed.session.provider.is_empty() {
+            return Ok(());
+        }
+        if signed.has_password && self.check_admits_password(signed.user).is_ok() {
+            let detail = "sign in with your password before you add a passkey";
+            return Err(Refusal::OtherWay(detail));
+        }
+        if !self.has_role(signed.user) {
+            let detail = "you sign in at a provider, which decides whether you use a passkey";
+            return Err(Fault::new(Code::Forbidden, detail).into());
+        }
+        Ok(())
+    }
+
     /// What a browser needs to make a passkey. `title`: the name of the app.
     ///
     /// # Errors
@@ -69,18 +87,7 @@ impl SignIn {
         title: &str,
     ) -> Result<Value, Refusal> {
         let domain = self.required_domain()?;
-        if !signed.session.provider.is_empty() {
-            // A script in the page can sign in at a provider again without the person. So such a
-            // session adds only passkeys that need an owner's link before they open anything.
-            if signed.has_password && self.check_admits_password(signed.user).is_ok() {
-                let detail = "sign in with your password before you add a passkey";
-                return Err(Refusal::OtherWay(detail));
-            }
-            if !self.has_role(signed.user) {
-                let detail = "you sign in at a provider, which decides whether you use a passkey";
-                return Err(Fault::new(Code::Forbidden, detail).into());
-            }
-        }
+        self.check_may_add_passkey(signed)?;
         if signed.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
             return Err(Refusal::SignInAgain);
         }
@@ -116,6 +123,8 @@ impl SignIn {
         let domain = self.required_domain()?;
         let created = Created::parse(credential, Site { domain, origin })?;
         self.check_challenge(&for_new_passkey(signed), &created.challenge)?;
+        // Passwords may have been opened since the challenge.
+        self.check_may_add_passkey(signed)?;
         let passkey = Passkey {
             id: created.id.into(),
             public_key: created.public_key.into(),
@@ -148,13 +157,9 @@ impl SignIn {
         credential: &Value,
     ) -> Result<(UserId, Bytes), Refusal> {
         let (user, passkey) = self.use_passkey(origin, credential).await?;
-        if self
-            .newest_account(user)
-            .await?
-            .credentials
-            .password
-            .is_empty()
-        {
+        let credentials = self.newest_account(user).await?.credentials;
+        let placement = self.cluster_port.placement();
+        if !stands_alone(placement.state(), user, &credentials, &passkey.id) {
             let detail = "this passkey opens only the console: sign in at your provider";
             return Err(Refusal::OtherWay(detail));
         }

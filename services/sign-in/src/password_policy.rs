@@ -1,7 +1,7 @@
 //! Who may sign in without a provider.
 
 use folkmoot_ports::access::is_live;
-use folkmoot_wire::proto::AccountSession;
+use folkmoot_wire::proto::{AccountSession, CredentialsValue, MetaState};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 
 use crate::accounts::Proof;
@@ -11,6 +11,23 @@ use crate::state::{SignIn, Source};
 
 /// How old the word of a provider may be when a person opens the console without it, in milliseconds.
 const VOUCHED_MS: u64 = 12 * 3_600_000;
+
+/// Whether a passkey of an account signs in without a provider. One from a time of closed passwords
+/// may come from a provider's session, and so proves no knowledge of the password.
+pub(crate) fn stands_alone(
+    state: &MetaState,
+    user: UserId,
+    credentials: &CredentialsValue,
+    passkey_id: &[u8],
+) -> bool {
+    let had_password = |at_ms: u64| {
+        providers::passwords_closed_ms(state).is_none_or(|closed_ms| at_ms < closed_ms)
+            || providers::admits_password(state, user, at_ms)
+    };
+    let mut all = credentials.passkeys.iter();
+    !credentials.password.is_empty()
+        && all.any(|held| held.id[..] == *passkey_id && had_password(held.created_ms))
+}
 
 impl SignIn {
     /// Refuses new accounts with a password while only owners have one.
@@ -39,21 +56,27 @@ impl SignIn {
         providers::source_of_role(record).map(str::to_owned)
     }
 
-    /// Whether a provider decides about the user's access to the console, so that a passkey alone
-    /// must not open it.
+    /// Whether a provider decides about the user's access to the console, so that the passkey with
+    /// this id must not open it alone.
     ///
     /// # Errors
     /// When neither the home of the user nor a copy answers.
-    pub async fn depends_on_provider(&self, user: UserId) -> Result<bool, Fault> {
+    pub async fn depends_on_provider(
+        &self,
+        user: UserId,
+        passkey_id: &[u8],
+    ) -> Result<bool, Fault> {
         if self.source_of_role(user).is_some() || self.check_admits_password(user).is_err() {
             return Ok(true);
         }
-        Ok(self
-            .newest_account(user)
-            .await?
-            .credentials
-            .password
-            .is_empty())
+        let credentials = self.newest_account(user).await?.credentials;
+        let placement = self.cluster_port.placement();
+        Ok(!stands_alone(
+            placement.state(),
+            user,
+            &credentials,
+            passkey_id,
+        ))
     }
 
     /// What a session of the console begins with. Where a provider decides, a password or a passkey
@@ -67,7 +90,7 @@ impl SignIn {
             Proof::Password(_) => self
                 .check_admits_password(user)
                 .map(|()| source.is_some())?,
-            Proof::Passkey(_) => self.depends_on_provider(user).await?,
+            Proof::Passkey(id) => self.depends_on_provider(user, id).await?,
             Proof::Provider { .. } | Proof::Beside(_) => false,
         };
         if !needs_provider {
@@ -86,5 +109,56 @@ impl SignIn {
         let detail = "your access depends on a provider: first sign in there, in the app";
         let beside = newest.map(|session| Proof::Beside(Box::new(session)));
         beside.ok_or_else(|| Fault::new(Code::Forbidden, detail))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::{Passkey, RoleRecord, Setting};
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn a_passkey_from_a_time_of_closed_passwords_never_stands_alone() {
+        let user = UserId::new(RegionId(1), Slot(1), [1; 11]);
+        let is_alone = |state: &MetaState, password: &str, created_ms| {
+            let credentials = CredentialsValue {
+                password: password.into(),
+                passkeys: vec![Passkey {
+                    id: vec![7].into(),
+                    created_ms,
+                    ..Passkey::default()
+                }],
+                ..CredentialsValue::default()
+            };
+            stands_alone(state, user, &credentials, &[7])
+        };
+        let by_time =
+            |state: &MetaState| [50_000, 150_000, 250_000].map(|ms| is_alone(state, "hash", ms));
+        let mut state = MetaState::default();
+        assert_eq!(by_time(&state), [true; 3]);
+        assert!(!is_alone(&state, "", 50_000));
+
+        let reopened = [
+            (providers::PASSWORDS_CLOSED, "100000"),
+            (providers::PASSWORDS_SINCE, "200000"),
+        ];
+        state.settings = Vec::from(reopened.map(|(key, value)| Setting {
+            key: key.into(),
+            value: value.into(),
+        }));
+        assert_eq!(by_time(&state), [true, false, true]);
+
+        // Only who was an owner at that time has needed the password.
+        for (since_ms, expected) in [(120_000, true), (180_000, false)] {
+            state.roles = vec![RoleRecord {
+                user: user.to_bytes(),
+                role: "owner".into(),
+                since_ms,
+                ..RoleRecord::default()
+            }];
+            assert_eq!(by_time(&state), [true, expected, true]);
+        }
     }
 }

@@ -106,7 +106,12 @@ pub(super) async fn ticket(
             .await?;
     }
     check(running, user, &hash)?;
-    if !is_allowed(running, user, &hash) && running.sign_in.depends_on_provider(user).await? {
+    if !is_allowed(running, user, &hash)
+        && running
+            .sign_in
+            .depends_on_provider(user, &passkey.id)
+            .await?
+    {
         let detail = "you sign in at a provider, so this passkey needs an owner's link first: `folkmoot role passkey-link`";
         return Err(Fault::new(Code::Forbidden, detail));
     }
