@@ -317,6 +317,9 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
 
     await command(eu, ["provider", "detach", "company", "alan"]);
     await until("the end of the provider's session", async () => !(await isSignedIn(alan)));
+    await command(eu, ["user", "disable", "alan"]);
+    assert.equal((await signIn(alan)).error.name, "user_disabled", "a detached person gets no new account while the old one is disabled");
+    await command(eu, ["user", "enable", "alan"]);
     const second = await signIn(alan);
     assert.ok(second.status === 200 && second.user !== user, second.error?.message);
     await assert.rejects(command(eu, ["provider", "attach", "company", "alan", "alan"]), /--take/);

@@ -17,6 +17,8 @@ pub struct Holder {
     pub user: Option<UserId>,
     /// The subject of that user's entry; without a user, of the next entry.
     pub subject: String,
+    /// The users of the earlier entries, who have given the identity up.
+    pub former: Vec<UserId>,
 }
 
 /// The account with the identity `sub` in a [realm](providers::realm).
@@ -25,11 +27,12 @@ pub struct Holder {
 /// When the directory or the home of an account is unreachable, or too many accounts had it.
 pub async fn holder(port: &dyn ClusterPort, realm: &str, sub: &str) -> Result<Holder, Fault> {
     let directory = providers::directory_realm(realm);
-    for former in 0..limits::ACCOUNTS_PER_IDENTITY {
+    let mut former = Vec::new();
+    for index in 0..limits::ACCOUNTS_PER_IDENTITY {
         // No `sub` has this character.
-        let subject = match former {
+        let subject = match index {
             0 => sub.to_owned(),
-            _ => format!("{sub}\0{former}"),
+            _ => format!("{sub}\0{index}"),
         };
         let user = port.find_user(&directory, &subject).await?;
         let has_it = |held: CredentialsValue| {
@@ -40,8 +43,13 @@ pub async fn holder(port: &dyn ClusterPort, realm: &str, sub: &str) -> Result<Ho
             None => None,
         };
         if held.is_none_or(has_it) {
-            return Ok(Holder { user, subject });
+            return Ok(Holder {
+                user,
+                subject,
+                former,
+            });
         }
+        former.extend(user);
     }
     let most = limits::ACCOUNTS_PER_IDENTITY;
     let detail = format!(

@@ -125,6 +125,7 @@ impl SignIn {
     ) -> Result<(UserId, bool), Refusal> {
         let identity = identity_of(provider, person);
         self.adopt_by_sub(provider, person).await?;
+        self.check_former_accounts(provider, person).await?;
         let (user, account) = self.find_or_create(&identity.realm, &identity.sub).await?;
         judge(Credential::Standing, &account.person).map_err(Fault::from)?;
         let held = providers::identity(&account.credentials, &identity.realm);
@@ -142,6 +143,33 @@ impl SignIn {
             self.name_person(user, account.person, &nick).await?;
         }
         Ok((user, is_new))
+    }
+
+    /// A person gets no new account while one that they had is disabled.
+    async fn check_former_accounts(
+        &self,
+        provider: &Provider,
+        person: &Person,
+    ) -> Result<(), Fault> {
+        let port = &*self.cluster_port;
+        let entry = holder(port, providers::realm(provider), &person.subject).await?;
+        if entry.user.is_some() {
+            return Ok(());
+        }
+        let mut former = entry.former;
+        if !provider.subs_realm.is_empty() {
+            former.extend(
+                holder(port, &provider.subs_realm, &person.sub)
+                    .await?
+                    .former,
+            );
+        }
+        for user in former {
+            let held = self.account(user, Source::Home).await?.person;
+            let held = with_mark(port.placement().state(), user, held);
+            judge(Credential::Standing, &held)?;
+        }
+        Ok(())
     }
 
     /// After the choice of another claim, a person keeps the account that their `sub` had.
@@ -223,7 +251,7 @@ impl SignIn {
         self.change(user, former).await
     }
 
-    /// Checks that an account may lose its person at a provider, who would get a new account there.
+    /// Checks that an account may lose its person at a provider, who could then be given another one.
     ///
     /// # Errors
     /// `invalid` if the account is disabled, or when its home is unreachable.
