@@ -7,7 +7,7 @@ use std::time::Duration;
 use folkmoot_ports::{ClusterPort, provider_people, restored};
 use folkmoot_replication::meta::{role_record, supports};
 use folkmoot_replication::placement::Shard;
-use folkmoot_sign_in::oidc::{Oidc, OidcError, Outsider};
+use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError, Outsider};
 use folkmoot_sign_in::{Refusal, SignIn, round_ms};
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::{ClaimRole, Provider, ScanGroups, meta_command::Op};
@@ -36,11 +36,55 @@ pub struct Providers {
 }
 
 impl Providers {
+    /// Repeats `attempt` until an outage is over.
+    fn retry<F>(self: &Arc<Self>, what: String, attempt: impl Fn(Arc<Self>) -> F + Send + 'static)
+    where
+        F: Future<Output = Result<(), Fault>> + Send + 'static,
+    {
+        // The work belongs to `sign_in`, and must not keep it alive.
+        let this = Arc::downgrade(self);
+        self.sign_in.retries.add(what, move || {
+            let next = this.upgrade().map(&attempt);
+            async move {
+                match next {
+                    Some(next) => next.await,
+                    None => Ok(()),
+                }
+            }
+        });
+    }
+
     /// Stores those groups of a person that have a role. Before apply version 16, this does nothing.
     ///
     /// # Errors
-    /// When they have changed, and the meta shard has no leader or no room.
+    /// When they have changed, and the meta shard has no leader or no room. If the person has lost a
+    /// group, their role then ends as soon as it has a leader.
     pub async fn store_groups(
+        self: &Arc<Self>,
+        user: UserId,
+        provider: &str,
+        groups: Vec<String>,
+    ) -> Result<(), Fault> {
+        let stored = self.claim_role(user, provider, groups.clone()).await;
+        if stored.as_ref().is_err_and(|fault| fault.code.temporary())
+            && self.has_lost_a_group(user, provider, &groups)
+        {
+            let provider = provider.to_owned();
+            self.retry(format!("the role of {user} from {provider}"), move |this| {
+                let (provider, groups) = (provider.clone(), groups.clone());
+                async move {
+                    // These groups may be outdated by then, so they give no role.
+                    match this.has_lost_a_group(user, &provider, &groups) {
+                        true => this.claim_role(user, &provider, Vec::new()).await,
+                        false => Ok(()),
+                    }
+                }
+            });
+        }
+        stored
+    }
+
+    async fn claim_role(
         &self,
         user: UserId,
         provider: &str,
@@ -91,22 +135,33 @@ impl Providers {
     }
 
     /// Passes the result of a sign-in on. A person whom the settings keep out first loses what they
-    /// have from the provider.
+    /// have from the provider, or in an outage as soon as that is over.
     ///
     /// # Errors
     /// That of `result`.
-    pub async fn heed<T>(&self, result: Result<T, Refusal>) -> Result<T, Refusal> {
+    pub async fn heed<T>(self: &Arc<Self>, result: Result<T, Refusal>) -> Result<T, Refusal> {
         if let Err(Refusal::Provider(OidcError::Outside(outsider))) = &result
             && let Err(fault) = self.keep_out(outsider).await
         {
-            let provider = outsider.provider.as_str();
-            tracing::warn!(%fault, provider, "a person whose sign-in was refused may keep their role and sessions");
+            let outsider = Outsider::clone(outsider);
+            let (provider, subject) = (&outsider.provider, &outsider.person.subject);
+            let lost = if outsider.has_left() {
+                "role and sessions"
+            } else {
+                "role"
+            };
+            let what = format!("the {lost} of provider:{provider}:{subject}");
+            tracing::warn!(%fault, what, "a person whose sign-in was refused still has access");
+            self.retry(what, move |this| {
+                let outsider = outsider.clone();
+                async move { this.keep_out(&outsider).await }
+            });
         }
         result
     }
 
     /// A role needs a proof of its group. Sessions end only on the word of the provider.
-    async fn keep_out(&self, outsider: &Outsider) -> Result<(), Fault> {
+    async fn keep_out(self: &Arc<Self>, outsider: &Outsider) -> Result<(), Fault> {
         let port = &*self.node.cluster.cluster_port;
         let (name, person) = (outsider.provider.as_str(), &outsider.person);
         let Some(provider) = providers::named(port.placement().state(), name).cloned() else {
@@ -127,7 +182,11 @@ impl Providers {
             self.record_ended("provider.refuse", user, name, ended)
                 .await;
         }
-        stored
+        match stored {
+            // The role has a retry of its own, which ends no later sessions.
+            Err(fault) if fault.code.temporary() => Ok(()),
+            stored => stored,
+        }
     }
 
     async fn record_ended(&self, action: &str, user: UserId, provider: &str, sessions: usize) {
@@ -142,13 +201,33 @@ impl Providers {
     ///
     /// # Errors
     /// [`Refusal::Provider`], or when a shard that may have such a session is unreachable.
-    pub async fn log_out(&self, name: &str, logout_token: &str) -> Result<(), Refusal> {
+    pub async fn log_out(self: &Arc<Self>, name: &str, logout_token: &str) -> Result<(), Refusal> {
+        let (provider, logout) = self
+            .sign_in
+            .read_logout(&self.oidc, name, logout_token)
+            .await?;
+        let ended = self.end_for_logout(&provider, &logout).await;
+        // Few providers repeat a logout. One without a subject would scan all shards each time.
+        if let Some(subject) = &logout.subject
+            && ended.as_ref().is_err_and(|fault| fault.code.temporary())
+        {
+            let session = blake3::hash(logout.session.as_bytes()).to_hex();
+            let what = format!("the logout {} of provider:{name}:{subject}", &session[..8]);
+            let both = Arc::new((provider, logout));
+            self.retry(what, move |this| {
+                let both = Arc::clone(&both);
+                async move { this.end_for_logout(&both.0, &both.1).await }
+            });
+        }
+        Ok(ended?)
+    }
+
+    async fn end_for_logout(&self, provider: &Provider, logout: &Logout) -> Result<(), Fault> {
         let (port, sign_in) = (&self.node.cluster.cluster_port, &self.sign_in);
-        let (provider, logout) = sign_in.read_logout(&self.oidc, name, logout_token).await?;
         if let Some(subject) = &logout.subject {
-            let found = provider_people::find(&**port, providers::realm(&provider), subject);
+            let found = provider_people::find(&**port, providers::realm(provider), subject);
             if let Some(user) = found.await? {
-                return Ok(sign_in.end_for_logout(user, &provider, &logout).await?);
+                return sign_in.end_for_logout(user, provider, logout).await;
             }
         }
         // An account that has not signed in since the choice of another claim has only its session.
@@ -160,14 +239,17 @@ impl Providers {
         let (placement, mut result) = (port.placement(), Ok(()));
         for shard in placement.shards().filter(|shard| !shard.unborn) {
             let ended = async {
-                for user in self.signed_in(shard, name, &logout.session).await? {
-                    sign_in.end_for_logout(user, &provider, &logout).await?;
+                for user in self
+                    .signed_in(shard, &provider.name, &logout.session)
+                    .await?
+                {
+                    sign_in.end_for_logout(user, provider, logout).await?;
                 }
                 Ok::<(), Fault>(())
             };
             result = result.and(ended.await);
         }
-        Ok(result?)
+        result
     }
 
     /// The people of a shard with a session at a provider. `session`: its id there; empty: any.
@@ -252,7 +334,7 @@ impl Providers {
         users.extend(self.with_role(&shard, &name));
         users.sort_unstable();
         users.dedup();
-        let (this, name) = (&*self, name.as_str());
+        let (this, name) = (&self, name.as_str());
         let each = stream::iter(users).for_each_concurrent(AT_ONCE, |user| async move {
             if let Err(fault) = this.recheck_person(name, user).await {
                 tracing::warn!(%fault, %user, "cannot ask a provider about a person: trying again later");
@@ -276,7 +358,7 @@ impl Providers {
         users.filter(is_here).collect()
     }
 
-    async fn recheck_person(&self, name: &str, user: UserId) -> Result<(), Fault> {
+    async fn recheck_person(self: &Arc<Self>, name: &str, user: UserId) -> Result<(), Fault> {
         // The settings may change during a long round.
         let placement = self.node.cluster.view.placement();
         let provider = providers::named(placement.state(), name);

@@ -267,14 +267,29 @@ impl SignIn {
         });
         let names: Vec<String> = laptops.map(|key| key.name.clone()).collect();
         let end = Change::EndSessions(EndSessions { ids: ids.clone() });
-        let marked = mark_sessions_ended(&*self.cluster_port, user, &ids);
-        tokio::join!(self.change(user, end), marked).0?;
+        tokio::join!(self.change(user, end), self.mark_ended(user, ids)).0?;
         for name in names {
             // The key has ended with its session. This only tells those who cannot reach the home.
             let revoke = meta_command::Op::RevokeApiKey(RevokeApiKey { name });
             let _ = self.cluster_port.change_cluster(revoke).await;
         }
         Ok(())
+    }
+
+    /// A silent meta shard keeps nobody from signing out: it gets the mark later.
+    async fn mark_ended(&self, user: UserId, ids: Vec<u64>) {
+        if mark_sessions_ended(&*self.cluster_port, user, &ids)
+            .await
+            .is_ok()
+        {
+            return;
+        }
+        let what = format!("the ended sessions {ids:x?} of {user}");
+        let port = Arc::clone(&self.cluster_port);
+        self.retries.add(what, move || {
+            let (port, ids) = (Arc::clone(&port), ids.clone());
+            async move { mark_sessions_ended(&*port, user, &ids).await }
+        });
     }
 
     /// Changes the password of a person who knows the old one, and ends the other sessions.
@@ -299,8 +314,15 @@ impl SignIn {
         };
         let changed = self.change(signed.user, Change::SetPassword(set)).await;
         changed.map_err(Refusal::WrongPassword.instead_of(Code::TokenSignature))?;
-        // The password has changed, also if the meta shard does not learn of it.
-        let _ = mark_signed_out(&*self.cluster_port, signed.user).await;
+        // The password has changed, also if the meta shard learns of it only later.
+        let (port, user) = (Arc::clone(&self.cluster_port), signed.user);
+        if mark_signed_out(&*port, user).await.is_err() {
+            let what = format!("the sessions of {user} from before a new password");
+            self.retries.add(what, move || {
+                let port = Arc::clone(&port);
+                async move { mark_signed_out(&*port, user).await }
+            });
+        }
         Ok(())
     }
 

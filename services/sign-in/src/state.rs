@@ -17,6 +17,7 @@ use tokio::time::sleep;
 
 use crate::guesses::Guesses;
 use crate::passwords::{Hasher, SALT_LEN};
+use crate::retries::Retries;
 use crate::tally::Tally;
 use crate::url::PublicUrl;
 
@@ -43,6 +44,8 @@ pub struct SignIn {
     pub(crate) guesses: Guesses,
     /// Failed sign-ins and new accounts.
     pub tally: Tally,
+    /// Ends of access that wait for a shard.
+    pub retries: Retries,
     /// Lets people sign in while the directory is unreachable. A name never changes its user.
     pub(crate) known_names: Mutex<HashMap<String, UserId>>,
 }
@@ -78,6 +81,7 @@ impl SignIn {
             hasher: Hasher::new(),
             guesses: Guesses::default(),
             tally: Tally::default(),
+            retries: Retries::default(),
             known_names: Mutex::default(),
         }
     }

@@ -173,14 +173,23 @@ async fn complete_disabling(cluster_port: &dyn ClusterPort, user: UserId) -> Res
 }
 
 /// Tells all nodes that these sessions have ended, if their person has a role. This only serves an
-/// outage of the home, so a silent meta shard keeps nobody from signing out.
-pub async fn mark_sessions_ended(cluster_port: &dyn ClusterPort, user: UserId, ids: &[u64]) {
+/// outage of the home, so it waits only briefly for the meta shard.
+///
+/// # Errors
+/// When the meta shard has not confirmed the mark in that time.
+pub async fn mark_sessions_ended(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    ids: &[u64],
+) -> Result<(), Fault> {
     let user = user.to_bytes();
-    if !ids.is_empty() && role_record(cluster_port.placement().state(), &user).is_some() {
-        let ids = ids.iter().copied().take(limits::ACCOUNT_SESSIONS).collect();
-        let mark = meta_command::Op::MarkSessions(MarkSessions { user, ids });
-        let _ = timeout(MARK_WAIT, tell_meta(cluster_port, mark)).await;
+    if ids.is_empty() || role_record(cluster_port.placement().state(), &user).is_none() {
+        return Ok(());
     }
+    let ids = ids.iter().copied().take(limits::ACCOUNT_SESSIONS).collect();
+    let mark = meta_command::Op::MarkSessions(MarkSessions { user, ids });
+    let marked = timeout(MARK_WAIT, tell_meta(cluster_port, mark)).await;
+    marked.unwrap_or_else(|_| Err(Code::Unavailable.into()))
 }
 
 /// Tells all nodes that the sessions of a person have ended in another way, as by a password link.
