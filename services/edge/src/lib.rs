@@ -94,6 +94,7 @@ impl Edge {
                 while let Ok(subscription) = ended.try_recv() {
                     drop(subscription);
                 }
+                notifier.end_disabled();
                 notifier.notify_unread(Instant::now());
             }
         });

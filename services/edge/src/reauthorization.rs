@@ -132,6 +132,16 @@ impl Core {
         with_mark(self.cluster_port.placement().state(), user, person)
     }
 
+    /// Ends the sessions of people whose disabling waits for their home, which cannot announce it.
+    pub(crate) fn end_disabled(&self) {
+        let placement = self.cluster_port.placement();
+        for user in &placement.state().disabling {
+            if let Ok(user) = UserId::from_slice(user) {
+                self.fanout.end_sessions(user, Code::UserDisabled);
+            }
+        }
+    }
+
     /// The member row of a user.
     ///
     /// # Errors

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use folkmoot_wire::{Code, GroupId};
+use folkmoot_wire::{Code, GroupId, UserId};
 
 use super::group::GroupState;
 use super::subscriber::GroupInfo;
@@ -52,6 +52,14 @@ impl Fanout {
                     .or_insert((Arc::clone(recipient), version));
                 self.check_requested.notify_one();
             }
+        }
+    }
+
+    /// Ends all sessions of a user.
+    pub(crate) fn end_sessions(&self, user: UserId, code: Code) {
+        let sessions = self.users.lock().get(&user).cloned();
+        for recipient in sessions.unwrap_or_default().values() {
+            recipient.outbound.end(code);
         }
     }
 

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use folkmoot_ports::ClusterPort;
+use folkmoot_replication::placement::Placement;
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{SetAccess, command, row};
+use folkmoot_wire::proto::{MetaState, SetAccess, command, row};
 use folkmoot_wire::row::RowKey;
 
 use super::client::{Client, hello};
@@ -87,4 +88,16 @@ async fn tokens_from_before_the_end_of_the_sessions_are_refused() {
         let answer = Client::try_hello(&world, hello).await;
         assert_eq!(answer.is_ok(), accepted);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_disabling_that_the_home_has_missed_ends_open_sessions() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let state = MetaState {
+        disabling: vec![ann.user.unwrap().to_bytes()],
+        ..MetaState::clone(world.placement().state())
+    };
+    *world.placement.lock() = Arc::new(Placement::new(Arc::new(state)));
+    assert_eq!(end(&mut ann).await, Code::UserDisabled);
 }

@@ -41,7 +41,7 @@ pub(super) struct World {
     pub(super) start: Instant,
     /// How long the machine has slept. Timers do not count this time.
     pub(super) slept_ms: AtomicU64,
-    placement: Arc<Placement>,
+    pub(super) placement: Mutex<Arc<Placement>>,
     edge: OnceLock<Arc<Edge>>,
     /// The number of commands in each call of `propose_many`.
     pub(super) calls: Mutex<Vec<usize>>,
@@ -97,7 +97,7 @@ impl World {
             random: AtomicU64::new(1),
             start: Instant::now(),
             slept_ms: AtomicU64::new(0),
-            placement: Arc::new(placement()),
+            placement: Mutex::new(Arc::new(placement())),
             edge: OnceLock::new(),
             calls: Mutex::default(),
             fail: Mutex::default(),

@@ -62,11 +62,11 @@ impl ClusterPort for World {
     }
 
     fn home_of(&self, group: &GroupId) -> Option<Shard> {
-        self.placement.birth_shard(group).cloned()
+        self.placement.lock().birth_shard(group).cloned()
     }
 
     fn placement(&self) -> Arc<Placement> {
-        Arc::clone(&self.placement)
+        Arc::clone(&self.placement.lock())
     }
 
     async fn propose(&self, group: GroupId, op: command::Op) -> Result<Outcome, Fault> {
