@@ -111,8 +111,22 @@ pub async fn change(
         Err(fault) if awaits_home && marked.is_ok() && fault.code.temporary() => {
             Err(leave_to_meta(cluster_port, mark, fault).await)
         }
-        at_home => at_home.and(marked),
+        at_home => at_home
+            .and(marked)
+            .map_err(|fault| unfinished(change, fault)),
     }
+}
+
+/// Tells the caller of a sign-out that an outage has left it undone.
+pub(super) fn unfinished(change: Change, fault: Fault) -> Fault {
+    if change != Change::SignOut || !fault.code.temporary() {
+        return fault;
+    }
+    let detail = format!(
+        "this person may still be signed in, and the sign-out does not complete by itself; disabling them works during an outage of their home. Cause: {}",
+        fault.detail
+    );
+    Fault { detail, ..fault }
 }
 
 /// Lets the meta shard keep a disabling that the home has missed. Returns the error for the caller.

@@ -247,3 +247,12 @@ fn the_search_for_missed_marks_includes_former_owners_with_keys() {
     assert_eq!(changes::unmarked(&state), [user(1), user(2)].into());
     assert!(changes::unmarked(&with_role(true, 0)).is_empty());
 }
+
+#[test]
+fn a_sign_out_that_an_outage_has_stopped_says_that_nothing_completes_it() {
+    let detail = |change, code| changes::unfinished(change, Fault::new(code, "try again")).detail;
+    let said = detail(Change::SignOut, Code::Unavailable);
+    assert!(said.contains("does not complete by itself") && said.ends_with("try again"));
+    assert_eq!(detail(Change::SignOut, Code::Forbidden), "try again");
+    assert_eq!(detail(Change::Disable, Code::Unavailable), "try again");
+}
