@@ -468,6 +468,21 @@ fn ledger(config: &Config) -> anyhow::Result<Option<Arc<dyn Ledger>>> {
 }
 
 impl Running {
+    /// Deletes `ca.key`, with which this machine could admit nodes. Call it after the node's removal.
+    pub fn give_up_ca_key(&self) {
+        let cluster = &self.node.cluster;
+        let has_other_holder = cluster
+            .view
+            .placement()
+            .nodes()
+            .any(|(id, node)| node.has_ca && id != cluster.me() && cluster.view.alive(id));
+        match authority::give_up_key(&self.folder, has_other_holder) {
+            Ok(true) => tracing::info!("deleted ca.key, because this node was removed"),
+            Ok(false) => {}
+            Err(error) => tracing::warn!(%error, "cannot delete ca.key: wipe the data folder"),
+        }
+    }
+
     /// Fingerprint of the cluster's CA. Every join token contains it.
     ///
     /// # Errors

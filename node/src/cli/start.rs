@@ -203,7 +203,10 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
             tracing::error!(reason, "stopping: this node can no longer store what it acknowledges");
             anyhow::bail!("the node stopped: {reason}")
         }
-        removed = running.node.removed() => return Err(removed.into()),
+        removed = running.node.removed() => {
+            running.give_up_ca_key();
+            return Err(removed.into());
+        }
         () = signals.received() => {}
     }
     tracing::info!("stopping");

@@ -31,6 +31,21 @@ pub(super) fn joining(folder: &Folder, identity: &Identity) -> anyhow::Result<Jo
     })
 }
 
+/// Deletes the key of a node that was removed, unless it may be the last copy. Returns whether it did.
+pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::Result<bool> {
+    let path = folder.path().join("ca.key");
+    if !path.try_exists()? {
+        return Ok(false);
+    }
+    if !has_other_holder {
+        tracing::warn!(
+            "this removed node keeps ca.key, because it knows no other live node with that key: delete the file once `folkmoot node ls --json` shows one with `has_ca`"
+        );
+        return Ok(false);
+    }
+    std::fs::remove_file(path).map(|()| true)
+}
+
 struct FolderCa {
     folder: Folder,
     certificate: Bytes,
@@ -86,6 +101,16 @@ mod tests {
     use folkmoot_transport::ClusterId;
 
     use super::*;
+
+    #[test]
+    fn a_removed_node_deletes_the_key_unless_it_may_be_the_last() {
+        let directory = tempfile::tempdir().unwrap();
+        let folder = Folder::new(directory.path());
+        folder.write("ca.key", b"a key").unwrap();
+        assert!(!give_up_key(&folder, false).unwrap() && folder.read("ca.key").is_ok());
+        assert!(give_up_key(&folder, true).unwrap() && folder.read("ca.key").is_err());
+        assert!(!give_up_key(&folder, true).unwrap());
+    }
 
     #[test]
     fn a_node_keeps_only_the_key_of_its_own_ca() {
