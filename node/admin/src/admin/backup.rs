@@ -76,6 +76,21 @@ fn check_not_paused(cluster: &Cluster) -> Result<(), Fault> {
     }
 }
 
+/// The public key that a request leads to. `known`: that of the cluster's backup, if the place has it.
+fn chosen_key(
+    sent: Option<String>,
+    if_known: Option<IfKnown>,
+    known: Option<&str>,
+) -> Result<Option<String>, Fault> {
+    match if_known.zip(known) {
+        Some((IfKnown::Refuse, _)) => Err(conflict(
+            "this backup has its recovery key already, which stays valid: leave out --new-key to change the access key or to continue the backup",
+        )),
+        Some((IfKnown::KeepKey, known)) => Ok(Some(known.to_owned())),
+        None => Ok(sent),
+    }
+}
+
 /// Begins a backup, or changes its place or its access key, once all living nodes can use it.
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
@@ -89,14 +104,10 @@ pub(super) async fn set(
     }
     let id = &admin.running.identity.cluster;
     let known = known_at(cluster, &location, id).await;
-    let public_key = match (request.public_key, request.if_known.zip(known.as_ref())) {
-        (_, Some((IfKnown::Refuse, _))) => {
-            let detail = "this backup has its recovery key already, which stays valid: leave out --new-key to change the access key or to continue the backup";
-            return Err(conflict(detail).into());
-        }
-        (_, Some((IfKnown::KeepKey, former))) => former.public_key.clone(),
-        (Some(text), None) => text,
-        (None, None) => current(cluster)?.public_key,
+    let known_key = known.as_ref().map(|former| former.public_key.as_str());
+    let public_key = match chosen_key(request.public_key, request.if_known, known_key)? {
+        Some(text) => text,
+        None => current(cluster)?.public_key,
     };
     let key = PublicKey::parse(&public_key).map_err(refused)?;
     let created = create(&mut location, key, id).await;
@@ -322,4 +333,29 @@ pub(super) async fn go_live(State(admin): State<Arc<Admin>>) -> Result<Json<Valu
     settings::set(cluster, PAUSED, String::new()).await?;
     let url = settings.map(|settings| settings.location.url);
     Ok(Json(json!({ "live": true, "backup": url })))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_for_a_new_place_never_replaces_that_of_a_known_one() {
+        let chosen = |if_known: Option<&str>, known: Option<&str>| {
+            let if_known = serde_json::from_value(json!(if_known)).unwrap();
+            chosen_key(Some("new".into()), if_known, known).map_err(|fault| fault.code)
+        };
+        assert_eq!(
+            chosen(Some("keep_key"), Some("old")),
+            Ok(Some("old".into()))
+        );
+        assert_eq!(chosen(Some("refuse"), Some("old")), Err(Code::Conflict));
+        for (if_known, known) in [
+            (Some("keep_key"), None),
+            (Some("refuse"), None),
+            (None, Some("old")),
+        ] {
+            assert_eq!(chosen(if_known, known), Ok(Some("new".into())));
+        }
+    }
 }
