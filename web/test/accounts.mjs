@@ -325,6 +325,15 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     assert.equal(await consoleStatus(ada), 200);
     await signOut(ada);
     assert.equal(await consoleStatus(ada), 401);
+    // A page that stays open repeats an unfinished sign-out when the network is back.
+    const unfinished = `"folkmoot unfinished console sign-out"`;
+    await openConsole(ada);
+    await open(ada, url);
+    await ada.reads("Cannot sign in?", PAGE);
+    await ada.browser.value(`localStorage.setItem(${unfinished}, "true")`);
+    await ada.browser.value(`dispatchEvent(new Event("online"))`);
+    await ada.sees(`localStorage.getItem(${unfinished}) === null`, "the end of the sign-out");
+    assert.equal(await consoleStatus(ada), 401);
     await openConsole(bob);
     await open(bob, url);
     await openSettings(bob, "Sign out");

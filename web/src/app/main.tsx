@@ -7,7 +7,7 @@ import {
 } from "./account.ts";
 import type { SignedIn } from "./accounts/api.ts";
 import { leaveConsole } from "./accounts/console_cookie.ts";
-import { accountOfCookie, beginSession, endSession } from "./accounts/cookie.ts";
+import { accountOfCookie, beginSession, endSession, finishSignOut } from "./accounts/cookie.ts";
 import { hasAnswerToAttach, hasProviderAnswer, takeProviderAnswer } from "./accounts/providers.ts";
 import { StillSignedIn } from "./accounts/still_signed_in.ts";
 import { App } from "./app.tsx";
@@ -76,6 +76,11 @@ function Start() {
     setReady(true);
   };
   useEffect(() => void begin(), []);
+  useEffect(() => {
+    const connected = (): void => void finishSignOut();
+    addEventListener("online", connected);
+    return () => removeEventListener("online", connected);
+  }, []);
   // A link with another user in it, opened in this tab.
   useEffect(() => {
     const changed = ({ oldURL }: HashChangeEvent): void => {

@@ -1,7 +1,7 @@
 /** The session that the browser's cookie stands for: the page cannot read the cookie, only use it. */
 import { accountFrom, read, write, type Account } from "../account.ts";
 import { call, isRefusal, type SignedIn } from "./api.ts";
-import { leaveConsole } from "./console_cookie.ts";
+import { isConsoleLeft, leaveConsole } from "./console_cookie.ts";
 
 /** The user has signed out without a connection, so the cookie is still valid. */
 const UNFINISHED = "folkmoot unfinished sign-out";
@@ -24,6 +24,12 @@ export async function endSession(): Promise<string | undefined> {
   if (!isAnswered) return undefined;
   write(UNFINISHED, undefined);
   return next;
+}
+
+/** Repeats a sign-out that has not reached the node. Only its answer can remove the cookies. */
+export async function finishSignOut(): Promise<void> {
+  if (read(UNFINISHED) !== undefined) await endSession();
+  else if (isConsoleLeft()) await leaveConsole();
 }
 
 /** The account of the cookie, for browsers that have deleted everything else. */
