@@ -3,6 +3,7 @@
 //! have a task, so that a large state or file does not delay the logs.
 
 mod cleanup;
+mod last_round;
 pub mod settings;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,6 +86,8 @@ pub struct Figures {
 #[derive(Clone, Copy, Default)]
 struct Requests {
     all: u64,
+    /// Those of an operator, which compare all files with their copies.
+    comparing: u64,
     with_state: u64,
     accepting_loss: u64,
 }
@@ -139,6 +142,10 @@ impl Backups {
         let (cluster, weak) = (&backups.node.cluster, Arc::downgrade(&backups));
         questions::serve(cluster, PROGRESS, move |request: Option<Request>| {
             answer(Weak::clone(&weak), request)
+        });
+        let weak = Arc::downgrade(&backups);
+        questions::serve(cluster, last_round::SAVE_LOGS, move |(): ()| {
+            last_round::answer(Weak::clone(&weak))
         });
         let me = cluster.me();
         questions::serve(cluster, TRY_OUT, move |settings: Settings| {
@@ -401,8 +408,8 @@ impl Backups {
             let mut result = Ok(());
             if let (Some(repository), Some((media, _))) = (&round.repository, &self.node.media) {
                 waiting.extend(media.take_changed_folders());
-                if round.requests.all > answered || compared_ms + DAY_MS <= self.now_ms() {
-                    (compared_ms, answered) = (self.now_ms(), round.requests.all);
+                if round.requests.comparing > answered || compared_ms + DAY_MS <= self.now_ms() {
+                    (compared_ms, answered) = (self.now_ms(), round.requests.comparing);
                     waiting.extend(self.owners_of_files().iter().map(NodeId::to_string));
                 }
                 if accepts_loss {
@@ -577,6 +584,7 @@ async fn answer(backups: Weak<Backups>, request: Option<Request>) -> Result<Prog
         waited.map_err(|_| Code::Unavailable)?;
         backups.requests.send_modify(|requests| {
             requests.all += 1;
+            requests.comparing += 1;
             requests.with_state += u64::from(request.state);
             requests.accepting_loss += u64::from(request.accepts_loss);
         });

@@ -188,6 +188,9 @@ pub(super) async fn run_node(
     drop(file);
     servers.stop().await;
     admin_task.abort();
+    if outcome.is_ok() {
+        running.backups.save_before_stop().await;
+    }
     running.stop_checkpoints();
     let closed = running.node.shutdown(outcome.is_ok()).await;
     // Report the first error: after a disk failure, closing the store fails too.

@@ -299,7 +299,7 @@ fn no_time_is_lost_when_a_new_node_takes_the_lead() {
 
 #[test]
 fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster() {
-    let cluster = Cluster::start(&["eu"], &["--shards=1"]);
+    let mut cluster = Cluster::start(&["eu"], &["--shards=1"]);
     let (node, runtime) = (&cluster.nodes[0], runtime());
     let (lounge, id) = make_group(node, "lounge", "eu");
     let ann = runtime.block_on(connect(node, "ann", Carrier::Quic));
@@ -347,4 +347,11 @@ fn a_group_that_was_dissolved_by_mistake_returns_from_a_copy_beside_the_cluster(
         .expect("Ann is a member");
     let expected = ["before the backup", "the last word", "we are back"];
     assert_eq!(texts(&log_at(node, new_id)), expected);
+
+    // A clean stop saves what no round has saved yet.
+    assert!(cluster.nodes[0].stop().success());
+    let log = cluster.nodes[0].log();
+    assert!(log.contains("the backup has all that was written"), "{log}");
+    json(&backup.restore("moved", &[]));
+    assert_eq!(texts_in(&backup.data("moved"), new_id), expected);
 }
