@@ -25,7 +25,7 @@ use crate::calendar::DAY_MS;
 use crate::catalog::CLOCKS_DIFFER_MS;
 use crate::cleanup::KEPT_MS;
 use crate::named_files::NamedFiles;
-use crate::names::{FILES, label_of};
+use crate::names::{FILES, is_foreign, label_of};
 use crate::repository::{AT_ONCE, Damaged, Reader, Repository};
 
 const PART_BYTES: u64 = 4 * 1024 * 1024;
@@ -177,7 +177,9 @@ async fn erase(repository: &Repository, copy: &FileCopy) -> anyhow::Result<()> {
 
 async fn list(media: &Objects, folder: &str) -> anyhow::Result<Vec<Listed>> {
     let listed: Result<Vec<Listed>, _> = media.list(folder).try_collect().await;
-    listed.context("cannot list the uploaded files")
+    let mut listed = listed.context("cannot list the uploaded files")?;
+    listed.retain(|object| !is_foreign(&object.name));
+    Ok(listed)
 }
 
 /// The names of the files that no node has deleted, among the copies whose originals are `gone`.

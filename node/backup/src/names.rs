@@ -97,17 +97,44 @@ pub(crate) enum Kind {
     Mark(ShardId, u64, u64),
 }
 
-/// The name without its hash.
+/// Whether another program has left this beside our files: macOS its `._NAME`, a NAS its `@eaDir`,
+/// or a tool for syncing its `~NAME`, `NAME (1)` and `NAME.sync-conflict-…`.
+pub(crate) fn is_foreign(name: &str) -> bool {
+    let is_marked = |part: &str| part.starts_with(['.', '~', '@', '#']);
+    name.split('/').any(is_marked) || name.contains([' ', '(']) || name.contains(".sync-conflict")
+}
+
+fn is_hash(text: &str) -> bool {
+    text.len() == 32 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// The name without its hash. `None`: no cluster writes such a name, so everybody ignores the file.
 pub(crate) fn label_of(name: &str) -> Option<&str> {
     let (label, hash) = name.rsplit_once('.')?;
-    (hash.len() == 32).then_some(label)
+    let ends_in_number = |before: char| {
+        let end = label.rsplit_once(before);
+        end.is_some_and(|(_, number)| number.parse::<u64>().is_ok())
+    };
+    let has_form = match label.split_once('/')?.0 {
+        WEEKS => parse_label(label).is_some(),
+        KITS => ends_in_number('/'),
+        FILES => ends_in_number('_'),
+        _ => false,
+    };
+    (has_form && is_hash(hash) && !is_foreign(label)).then_some(label)
 }
 
 /// `None`: the cluster has not written this name into a week.
 pub(crate) fn parse(name: &str) -> Option<(Week, Kind)> {
-    let parts: Vec<&str> = label_of(name)?.split('/').collect();
+    parse_label(label_of(name)?)
+}
+
+fn parse_label(label: &str) -> Option<(Week, Kind)> {
+    let parts: Vec<&str> = label.split('/').collect();
     let (week, folder, shard, numbers) = match parts[..] {
-        [WEEKS, week, "state", _] => return Some((Week::parse(week)?, Kind::Page)),
+        [WEEKS, week, "state", page] if is_hash(page) => {
+            return Some((Week::parse(week)?, Kind::Page));
+        }
         [WEEKS, week, folder, shard, numbers] => (week, folder, shard, numbers),
         _ => return None,
     };
@@ -121,4 +148,44 @@ pub(crate) fn parse(name: &str) -> Option<(Week, Kind)> {
         _ => return None,
     };
     Some((Week::parse(week)?, kind))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_other_programs_leave_beside_an_object_is_no_object() {
+        let series = Series {
+            began_ms: 1_772_333_970_000,
+            first_new_shard: 1,
+        };
+        let (week, hash) = (Week::of(series, series.began_ms), "0f".repeat(16));
+        for label in [
+            format!("{}/{hash}", week.state_folder()),
+            week.point(ShardId(1), 2, 3),
+            week.log_piece(ShardId(1), 2, 3),
+            week.mark(ShardId(1), 2, 3),
+            format!("{KITS}/5"),
+            format!("{FILES}/1/7c/f07c.about_0_1"),
+            format!("{FILES}/1/7c/f07c_deleted_5"),
+        ] {
+            assert_eq!(label_of(&format!("{label}.{hash}")), Some(label.as_str()));
+            let (folder, last) = label.rsplit_once('/').unwrap();
+            for other in [
+                format!("{folder}/._{last}.{hash}"),
+                format!("{folder}/~{last}.{hash}"),
+                format!("{folder}/@eaDir/{last}.{hash}"),
+                format!("{folder} (1)/{last}.{hash}"),
+                format!("{label} (1).{hash}"),
+                format!("{label}-LAPTOP.{hash}"),
+                format!("{label}.sync-conflict-20260301-025930-ABCDEFG.{hash}"),
+                format!("{label}.{hash} (1)"),
+                format!("{label}.{hash}.partial"),
+                format!("{label}.{hash}~"),
+            ] {
+                assert_eq!(label_of(&other), None, "{other}");
+            }
+        }
+    }
 }
