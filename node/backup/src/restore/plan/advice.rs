@@ -2,7 +2,7 @@
 
 use super::{Lacking, Plan, Wanted};
 use crate::calendar::second;
-use crate::catalog::Catalog;
+use crate::catalog::{Catalog, Period};
 use crate::repository::Reader;
 
 const AS_COPY: &str = "`folkmoot restore --beside --accept-loss` runs the other shards as a copy, from which you can export their groups";
@@ -34,20 +34,27 @@ pub(super) async fn explain(
     let needs_copy =
         with_loss.is_none() && Plan::make_from(reader, &catalog, as_copy).await.is_ok();
     let problems = catalog.drop_incomplete(&reader.repository.storage).await?;
-    let last_ms = catalog.periods().last().map(|(_, until_ms)| *until_ms);
-    let mut lines = vec![format!("{what}. {}", advice(wanted, last_ms, with_loss))];
+    let periods = catalog.periods();
+    let mut lines = vec![format!("{what}. {}", advice(wanted, &periods, with_loss))];
     lines.extend(needs_copy.then(|| AS_COPY.to_owned()));
     lines.extend(problems);
     Ok(lines.join("\n"))
 }
 
-fn advice(wanted: Wanted, last_ms: Option<u64>, with_loss: Option<Wanted>) -> String {
-    let time = match last_ms.map(second) {
-        Some(last) if wanted.at_ms.map(second).as_ref() == Some(&last) => {
+fn advice(wanted: Wanted, periods: &[Period], with_loss: Option<Wanted>) -> String {
+    // Who names a time wants nothing of what happened after it, or else as little as possible.
+    let at_ms = wanted.at_ms.unwrap_or(u64::MAX);
+    let (which, offered_ms) = match periods.iter().rfind(|(from_ms, _)| *from_ms <= at_ms) {
+        Some(period) if Some(period) == periods.last() => ("last", Some(period.1)),
+        Some(period) => ("nearest earlier", Some(period.1)),
+        None => ("earliest", periods.first().map(|period| period.0)),
+    };
+    let time = match offered_ms.map(second) {
+        Some(offered) if wanted.at_ms.map(second).as_ref() == Some(&offered) => {
             "`folkmoot backup ls URL` shows the times that it has of all shards".to_owned()
         }
-        Some(last) => format!(
-            "The last time that it has of all shards: --at {last}. `folkmoot backup ls URL` shows the others"
+        Some(offered) => format!(
+            "The {which} time that it has of all shards: --at {offered}. `folkmoot backup ls URL` shows the others"
         ),
         None if with_loss.is_some() => "It has no time of all shards".to_owned(),
         // An empty shard would forget whom the cluster had disabled or banned.
@@ -73,15 +80,20 @@ mod tests {
             accepts_loss,
             ..Wanted::default()
         };
-        let hopeless = advice(wanted(Some(5_000), true), None, None);
+        let hopeless = advice(wanted(Some(5_000), true), &[], None);
         assert!(hopeless.starts_with("No time can be restored"));
-        let same = advice(wanted(Some(5_000), true), Some(5_400), None);
+        let same = advice(wanted(Some(5_000), true), &[(0, 5_400)], None);
         for text in [hopeless, same] {
             assert!(!text.contains("--a"), "{text}");
         }
-        let both = advice(wanted(None, false), Some(5_000), Some(wanted(None, true)));
+        let both = advice(wanted(None, false), &[(0, 5_000)], Some(wanted(None, true)));
         assert!(both.contains("--at 1970") && both.contains("With --accept-loss,"));
-        let early = advice(wanted(Some(1), true), None, Some(wanted(None, true)));
+        let early = advice(wanted(Some(1), true), &[], Some(wanted(None, true)));
         assert!(early.contains("Without --at") && !early.contains("--accept-loss"));
+        let periods = [(5_000, 9_000), (20_000, 30_000)];
+        for (at_ms, offered_ms) in [(1, 5_000), (15_000, 9_000), (40_000, 30_000)] {
+            let text = advice(wanted(Some(at_ms), false), &periods, None);
+            assert!(text.contains(&second(offered_ms)), "{text}");
+        }
     }
 }
