@@ -2,6 +2,7 @@
 //! of it, so a damaged one changes nothing.
 
 mod draft;
+mod fields;
 mod map;
 mod matrix;
 mod mattermost;
@@ -74,6 +75,9 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
             draft
                 .unread
                 .extend(origin.place_of_messages(path).map(str::to_owned));
+        }
+        if origin != Origin::Folkmoot {
+            draft.number_equal_names();
         }
         draft.complete(archive);
         anyhow::Ok(draft)

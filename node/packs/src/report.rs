@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// Examples that a report keeps for each reason.
 const EXAMPLES: usize = 5;
 /// Most reasons. Some come from the archive, and further ones count as one.
-const REASONS: usize = 50;
+const REASONS: usize = 200;
 /// Most characters of a reason or an example.
 const TEXT_MAX: usize = 200;
 /// Most notes of an import.

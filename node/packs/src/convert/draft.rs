@@ -64,6 +64,8 @@ pub struct Draft {
     pub source: String,
     /// What the archive has and the pack will not.
     pub skipped: Skipped,
+    /// The fields that no converter has used. Apart from `skipped`, so that they crowd out no reason.
+    pub(super) unused: Skipped,
     /// What the pack hides although the source did not.
     pub(super) notes: Vec<String>,
     /// The folders and files that seem to have messages, and were not read.
@@ -81,6 +83,8 @@ pub struct Draft {
     counts: Vec<u64>,
     /// What texts show for a channel, by its id.
     pub(super) channel_names: BTreeMap<String, String>,
+    /// The names of Slack's integrations, by their ids.
+    pub(super) bot_names: BTreeMap<String, String>,
     spool: BufWriter<std::fs::File>,
     spool_length: u64,
     lines: Vec<Line>,
@@ -120,6 +124,7 @@ impl Draft {
         Ok(Self {
             source: String::new(),
             skipped: Skipped::default(),
+            unused: Skipped::default(),
             notes: Vec::new(),
             unread: BTreeSet::new(),
             bring_back: false,
@@ -131,6 +136,7 @@ impl Draft {
             groups: Vec::new(),
             counts: Vec::new(),
             channel_names: BTreeMap::new(),
+            bot_names: BTreeMap::new(),
             spool: BufWriter::new(spool),
             spool_length: 0,
             lines: Vec::new(),
@@ -299,6 +305,23 @@ impl Draft {
         edit.map_or(Ok(()), |edit| self.add_message(archive, group, edit))
     }
 
+    /// Tells groups of one name apart, such as the `general` of two workspaces: `general (2)`.
+    pub(super) fn number_equal_names(&mut self) {
+        let mut numbers: BTreeMap<String, BTreeMap<String, usize>> = BTreeMap::new();
+        for (group, _) in &mut self.groups {
+            if group.direct || group.name.is_empty() {
+                continue;
+            }
+            let of_name = numbers.entry(group.name.to_lowercase()).or_default();
+            let next = of_name.len() + 1;
+            // A room that was exported in parts has its id several times.
+            let number = *of_name.entry(group.id.clone()).or_insert(next);
+            if number > 1 {
+                group.name = format!("{} ({number})", group.name);
+            }
+        }
+    }
+
     /// Ends the reading. No group may begin after its first message, which then would come late.
     pub(super) fn complete(&mut self, archive: Archive) {
         self.archive = archive;
@@ -347,6 +370,7 @@ impl Draft {
                     .add_many(reason, self.counts[*position], &group.id);
             }
         }
+        report.skipped.merge(&self.unused);
     }
 
     /// Reads the file that says who people are in the cluster. Returns its names that fit nobody.

@@ -13,6 +13,7 @@ use folkmoot_wire::limits::packs::{ARCHIVE_FILES, PACK_RECORDS};
 use serde_json::Value;
 
 use super::draft::{Draft, add_reaction};
+use super::fields;
 use crate::archive::Archive;
 use crate::format::{File, Group, Member, Message, MessageKind, Person, Response, Role, Rules};
 use crate::json::{self, first_text, list, text};
@@ -262,6 +263,11 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
                     .skipped
                     .add("message that Element could not decrypt", "");
             } else if room.is_message(event) {
+                let unused = &mut draft.unused;
+                fields::MATRIX_MESSAGE.count_others(event, "a message", unused);
+                if polls::step(event).is_none() {
+                    fields::MATRIX_CONTENT.count_others(latest_content(event), "a message", unused);
+                }
                 let mut message = message(&paths, event);
                 message.responses = room.reactions.remove(&message.id).unwrap_or_default();
                 message.pinned = list(&room.pins)

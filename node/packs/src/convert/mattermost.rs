@@ -7,6 +7,7 @@ use anyhow::{Context, bail};
 use serde_json::{Value, json};
 
 use super::draft::{Draft, add_reaction, close, emoji};
+use super::fields;
 use crate::archive::Archive;
 use crate::format::{
     File, Group, Member, Message, MessageKind, Numbered, Person, Role, Rules, key_of, numbered_id,
@@ -66,18 +67,30 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     open_teams.retain(|_, team| {
         !team.is_by_invitation && (team.is_open || reader.draft.is_everybody(&team.people))
     });
+    let name_in = |team: &str, group: &Group| (team.to_owned(), group.name.to_lowercase());
+    let mut namesakes: BTreeMap<(String, String), usize> = BTreeMap::new();
+    for (group, _) in &reader.draft.groups {
+        if let Some((team, _)) = group.id.split_once('/') {
+            *namesakes.entry(name_in(team, group)).or_default() += 1;
+        }
+    }
     for (id, position) in &reader.groups {
         let (group, members) = &mut reader.draft.groups[*position];
         members.extend(reader.members.remove(id).unwrap_or_default());
-        let Some((team, _)) = id.split_once('/') else {
+        let Some((team, channel)) = id.split_once('/') else {
             continue;
         };
         if !open_teams.contains_key(team) {
             close(group);
         }
-        if reader.teams.len() > 1 {
-            group.name = format!("{} ({team})", group.name);
-        }
+        let has_namesake = namesakes.get(&name_in(team, group)) > Some(&1);
+        let addition = match (reader.teams.len() > 1, has_namesake) {
+            (true, true) => id.as_str(),
+            (true, false) => team,
+            (false, true) => channel,
+            (false, false) => continue,
+        };
+        group.name = format!("{} ({addition})", group.name);
     }
     Ok(())
 }
@@ -90,6 +103,16 @@ impl Reader<'_> {
     fn read_structure(&mut self, line: &Value) -> anyhow::Result<()> {
         let kind = text(&line["type"]);
         let record = &line[kind];
+        let known = match kind {
+            "team" => Some((fields::MATTERMOST_TEAM, "a team")),
+            "channel" => Some((fields::MATTERMOST_CHANNEL, "a channel")),
+            "direct_channel" => Some((fields::MATTERMOST_DIRECT, "a direct chat")),
+            "user" | "bot" => Some((fields::MATTERMOST_USER, "a person")),
+            _ => None,
+        };
+        if let Some((known, owner)) = known {
+            known.count_others(record, owner, &mut self.draft.unused);
+        }
         match kind {
             "team" => {
                 let entrance = self.entrance(record);
@@ -114,8 +137,8 @@ impl Reader<'_> {
             id: id.clone(),
             name: first_text(&[&channel["display_name"], &channel["name"]]).to_owned(),
             open: channel["type"] == "O",
-            topic: text(&channel["header"]).to_owned(),
-            announcement: text(&channel["purpose"]).to_owned(),
+            topic: folkmoot_api::with_emoji(text(&channel["header"])),
+            announcement: folkmoot_api::with_emoji(text(&channel["purpose"])),
             rules: Rules {
                 admins_post: channel["deleted_at"].as_u64() > Some(0),
                 members_add: true,
@@ -261,6 +284,7 @@ impl Reader<'_> {
                 .add("note of Mattermost about a change", kind);
             return Ok(id);
         }
+        fields::MATTERMOST_POST.count_others(post, "a message", &mut self.draft.unused);
         let mut responses = Vec::new();
         for reaction in list(&post["reactions"]) {
             add_reaction(

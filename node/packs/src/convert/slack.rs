@@ -13,11 +13,12 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, add_reaction, close, emoji};
+use super::fields::{SLACK_CONVERSATION, SLACK_MESSAGE, SLACK_PERSON};
 use crate::archive::Archive;
 use crate::format::{File, Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
 use changes::Changes;
-use names::{with_all_names, with_names};
+use names::{note_bot, with_all_names, with_names};
 
 const ORGANIZATION: &str = "org_users.json";
 const CHANNELS: &str = "channels.json";
@@ -75,9 +76,39 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
             })?;
         }
     }
+    name_in_settings(draft);
     find_respelled_folders(archive, &mut conversations);
+    // Only one message, in any channel, may have the name of an integration.
+    for conversation in &conversations {
+        for path in days_in(archive, &conversation.folder) {
+            each_record(archive, &path, |item| {
+                note_bot(draft, &item);
+                Ok(())
+            })?;
+        }
+    }
     let mut conversations = conversations.iter();
     conversations.try_for_each(|conversation| read_days(archive, draft, conversation))
+}
+
+/// Turns topics and purposes into Markdown. They can name any channel, so all must be known.
+fn name_in_settings(draft: &mut Draft) {
+    for position in 0..draft.groups.len() {
+        let group = &draft.groups[position].0;
+        let [topic, purpose] = [&group.topic, &group.announcement].map(|written| {
+            folkmoot_api::slack_markdown(&json!({ "text": with_names(draft, written).0 }))
+        });
+        let group = &mut draft.groups[position].0;
+        (group.topic, group.announcement) = (topic, purpose);
+    }
+}
+
+fn days_in(archive: &Archive, folder: &str) -> Vec<String> {
+    let mut days = archive.paths(folder);
+    days.retain(|path| {
+        path.ends_with(".json") && path.matches('/').count() <= folder.matches('/').count()
+    });
+    days
 }
 
 fn team_folders(archive: &Archive) -> BTreeSet<String> {
@@ -119,6 +150,9 @@ fn read_people(
     let mut active = BTreeSet::new();
     each_record(archive, path, |user| {
         let mut person = person(&user);
+        if draft.person(&person.id).is_none() {
+            SLACK_PERSON.count_others(&user, "a person", &mut draft.unused);
+        }
         if !person.disabled {
             active.insert(person.id.clone());
         }
@@ -187,6 +221,7 @@ fn id_of(about: &Value) -> &str {
 
 /// Returns the position of the group.
 fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usize> {
+    SLACK_CONVERSATION.count_others(about, "a channel", &mut draft.unused);
     let mut members: Vec<Member> = Vec::new();
     for id in list(&about["members"]).iter().map(text) {
         draft.add_stranger(id, "")?;
@@ -219,7 +254,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
     };
     let is_channel = ![DIRECT, SEVERAL].contains(&kind);
     let setting = |field: &str| match is_channel {
-        true => folkmoot_api::slack_markdown(&json!({ "text": about[field]["value"] })),
+        true => text(&about[field]["value"]).to_owned(),
         false => String::new(),
     };
     let group = Group {
@@ -299,10 +334,7 @@ fn read_days(
         folder,
         pins,
     } = conversation;
-    let mut days = archive.paths(folder);
-    days.retain(|path| {
-        path.ends_with(".json") && path.matches('/').count() <= folder.matches('/').count()
-    });
+    let days = days_in(archive, folder);
     let (mut changes, mut changed) = (Changes::default(), BTreeSet::new());
     for path in &days {
         archive.read(path, |file| {
@@ -399,6 +431,8 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
     let id = item["ts"]
         .as_str()
         .map_or_else(|| item["ts"].to_string(), str::to_owned);
+    SLACK_MESSAGE.count_others(item, "a message", &mut draft.unused);
+    let bot = Value::from(draft.bot_names.get(text(&item["bot_id"])).cloned());
     let comment = &item["comment"];
     let user = first_text(&[&item["user"], &comment["user"]]);
     let is_of_bot = item["subtype"] == "bot_message" || user.is_empty();
@@ -409,6 +443,7 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
         &item["bot_profile"]["name"],
         &profile["real_name"],
         &profile["name"],
+        &bot,
         &item["bot_id"],
     ];
     let written = match text(&item["text"]) {
@@ -420,6 +455,9 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
     let mut responses = Vec::new();
     for reaction in list(&item["reactions"]) {
         let emoji = emoji(text(&reaction["name"]));
+        let (count, named) = (reaction["count"].as_u64(), list(&reaction["users"]).len());
+        let unnamed = count.unwrap_or(0).saturating_sub(named as u64);
+        (draft.skipped).add_many("reaction whose person the archive lacks", unnamed, "");
         for person in list(&reaction["users"]) {
             add_reaction(&mut responses, text(person), &emoji);
         }

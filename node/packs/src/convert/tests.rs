@@ -1,5 +1,7 @@
 mod completeness;
+mod fields;
 mod history;
+mod names;
 mod rights;
 
 use std::fs;

@@ -276,6 +276,10 @@ impl<'a> Contents<'a> {
                 "file with another size than the archive says, as is usual for Slack's pictures",
                 &file.name,
             ),
+            Verdict::OtherContent => self.import.report.lock().doubtful.add(
+                "file whose content does not fit its type: it may be encrypted or damaged",
+                &file.name,
+            ),
             Verdict::Damaged(reason) => bail!(reason),
         }
         Ok(size)

@@ -12,11 +12,35 @@ const BINARY: [&str; 14] = [
     "pptx",
 ];
 
+/// Files with these endings, or these ends of their media types, begin with one of [`SIGNATURES`].
+const SIGNED: [&str; 13] = [
+    "png", "jpg", "jpeg", "gif", "webp", "heic", "mp4", "mov", "pdf", "zip", "docx", "xlsx", "pptx",
+];
+/// Each with its offset. Any of them will do: people give a JPEG the ending of a PNG.
+const SIGNATURES: [(usize, &[u8]); 13] = [
+    (0, b"\x89PNG"),
+    (0, b"\xff\xd8\xff"),
+    (0, b"GIF8"),
+    (0, b"RIFF"),
+    (0, b"BM"),
+    (0, b"%PDF"),
+    (0, b"PK"),
+    // A document of Office with a password.
+    (0, b"\xd0\xcf\x11\xe0"),
+    (0, b"\x1a\x45\xdf\xa3"),
+    (4, b"ftyp"),
+    (4, b"moov"),
+    (4, b"mdat"),
+    (4, b"wide"),
+];
+
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
     Good,
     /// It can be whole, although it has another size than the archive says.
     OtherSize,
+    /// It does not begin as files of its type do. It can be encrypted, or merely misnamed.
+    OtherContent,
     /// With the reason for the report.
     Damaged(&'static str),
 }
@@ -27,22 +51,39 @@ fn is_page(start: &[u8]) -> bool {
     start.starts_with(b"<!doctype html") || start.starts_with(b"<html")
 }
 
+fn has_signature(start: &[u8]) -> bool {
+    let is_at = |(offset, signature): &(usize, &[u8])| {
+        (start.get(*offset..)).is_some_and(|rest| rest.starts_with(signature))
+    };
+    SIGNATURES.iter().any(is_at)
+}
+
 /// Compares what the archive says of a file with the size and the start of its content.
 pub(super) fn judge(file: &File, size: u64, start: &[u8]) -> Verdict {
     let is_media = MEDIA.iter().any(|kind| file.media_type.starts_with(kind));
     let ending = file.name.rsplit_once('.').unwrap_or_default().1;
     let is_binary = is_media || BINARY.contains(&ending.to_lowercase().as_str());
     let is_known = file.size > 0;
+    let subtype = file.media_type.rsplit('/').next().unwrap_or_default();
+    let is_signed = |kind: &str| SIGNED.contains(&kind.to_lowercase().as_str());
+    let is_odd = (is_signed(ending) || is_signed(subtype)) && !has_signature(start);
+    let unless_odd = |verdict| {
+        if is_odd {
+            Verdict::OtherContent
+        } else {
+            verdict
+        }
+    };
     if is_known && size == file.size {
-        Verdict::Good
+        unless_odd(Verdict::Good)
     } else if is_page(start) && (is_known || is_binary) {
         Verdict::Damaged("file in whose place is a web page, such as one for signing in")
     } else if !is_known {
-        Verdict::Good
+        unless_odd(Verdict::Good)
     } else if size == 0 || (size < file.size && !is_media) {
         Verdict::Damaged("file that is shorter than the archive says")
     } else {
-        Verdict::OtherSize
+        unless_odd(Verdict::OtherSize)
     }
 }
 
@@ -54,15 +95,20 @@ mod tests {
     fn pages_and_beginnings_are_damage_and_recompressed_pictures_are_not() {
         let page = "\n<!DOCTYPE html><html>Sign in</html>";
         let (good, other, damaged) = (Some(Verdict::Good), Some(Verdict::OtherSize), None);
+        let odd = Some(Verdict::OtherContent);
         for (name, media_type, size, content, expected) in [
             ("report.html", "text/html", 91_234, page, &damaged),
             ("dog", "image/png", 740, page, &damaged),
             ("dog.PNG", "", 0, page, &damaged),
             ("big.bin", "application/octet-stream", 5_000, "xx", &damaged),
             ("dog.jpg", "image/jpeg", 740, "", &damaged),
-            ("dog.jpg", "image/jpeg", 740, "smaller", &other),
+            ("dog.jpg", "image/jpeg", 740, "GIF89a", &other),
+            ("dog.jpg", "image/jpeg", 740, "{\"errcode\":1}", &odd),
+            ("shot", "image/png", 6, "random", &odd),
+            ("shot.PNG", "", 0, "random", &odd),
+            ("film.mp4", "video/mp4", 8, "1234ftyp", &good),
             ("a.txt", "text/plain", 2, "a\r\n", &other),
-            ("saved.pdf", "", page.len() as u64, page, &good),
+            ("saved.pdf", "", page.len() as u64, page, &odd),
             ("canvas", "application/vnd.slack-docs", 0, page, &good),
             ("empty.txt", "text/plain", 0, "", &good),
         ] {

@@ -1,9 +1,30 @@
 //! Slack's texts have the ids of people and channels. Readers need their names.
 
+use folkmoot_wire::limits::NAME_MAX;
+use folkmoot_wire::limits::packs::PACK_RECORDS;
+use folkmoot_wire::text::cut;
 use serde_json::Value;
 
 use crate::convert::draft::Draft;
 use crate::json::text;
+
+/// Remembers the name of an integration, if this record has it. Old exports have it only in the
+/// note "added an integration to this channel: <URL|NAME>".
+pub(super) fn note_bot(draft: &mut Draft, item: &Value) {
+    let name = match text(&item["subtype"]) {
+        "bot_add" | "bot_remove" | "bot_enable" | "bot_disable" => {
+            let link = text(&item["text"]).rsplit_once('|').unwrap_or_default().1;
+            link.split_once('>').unwrap_or_default().0
+        }
+        _ => text(&item["bot_profile"]["name"]),
+    };
+    let id = text(&item["bot_id"]);
+    let fits = (1..=NAME_MAX).contains(&id.len()) && draft.bot_names.len() < PACK_RECORDS;
+    if fits && !name.is_empty() {
+        let name = cut(name, NAME_MAX).replace("&amp;", "&");
+        draft.bot_names.insert(id.to_owned(), name);
+    }
+}
 
 /// Adds the name to each `<@ID>`, and to each `<#ID>` without one. Also returns the ids of the people.
 pub(super) fn with_names(draft: &Draft, text: &str) -> (String, Vec<String>) {
