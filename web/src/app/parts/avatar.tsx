@@ -11,14 +11,16 @@ export function colorOf(id: string): number {
   return ((sum ^ (sum >>> 15)) >>> 0) % COLORS;
 }
 
-/** At most two letters: those that begin the first and the last word. Chinese names show their last sign. */
+const SIGN = /[\p{L}\p{N}\p{Extended_Pictographic}]/u;
+
+/** At most two letters, never punctuation: those that begin the first and the last word. Chinese names show their last sign. */
 function initials(name: string): string {
-  const words = name.trim().split(/[\s_.-]+/u).filter((word) => /[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(word));
-  const first = [...(words[0] ?? "")];
+  const words = name.trim().split(/[\s_.-]+/u).map((word) => [...word].filter((sign) => SIGN.test(sign))).filter((signs) => signs.length > 0);
+  const first = words[0] ?? [];
   if (first.length === 0) return "?";
   if (/\p{Script=Han}|\p{Script=Hiragana}|\p{Script=Katakana}|\p{Script=Hangul}/u.test(first[0] ?? "")) return first.at(-1) ?? "";
-  const last = words.length > 1 ? [...(words.at(-1) ?? "")][0] ?? "" : "";
-  return ((first.find((sign) => /[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(sign)) ?? "") + last).toUpperCase();
+  const last = words.length > 1 ? words.at(-1)?.[0] ?? "" : "";
+  return ((first[0] ?? "") + last).toUpperCase();
 }
 
 /** Until the picture is here, the letters show. */
