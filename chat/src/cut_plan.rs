@@ -1,6 +1,7 @@
 //! Plans the next cut of a group, for the leader of its shard. Reads the store, but no clock.
 
-use folkmoot_storage::{Read, StoreError, log};
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_storage::{Direction, Read, StoreError, Table, keys, log};
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::retention::{
@@ -12,6 +13,12 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, safeguard};
 
 use crate::rules::cut::has_open_packet;
+use crate::state::dedup::may_have_record;
+
+/// The bytes of entries that apply may read for one proposal. New messages wait meanwhile.
+pub const CUT_BYTES: usize = 4 << 20;
+/// The entries that are read at once for their sizes.
+const SIZES: usize = 16;
 
 /// The entries, and their bytes, that are read at once to count imported messages.
 const PAGE: (usize, usize) = (1_000, 1 << 20);
@@ -159,6 +166,36 @@ impl<'a> Planner<'a> {
             (Plan::Rest, Some(next_ms)) => Plan::Wait(next_ms),
             (plan, _) => plan,
         })
+    }
+
+    /// Shortens a step so that apply reads at most [`CUT_BYTES`], and returns it with these bytes.
+    /// Apply reads each recent entry that it deletes, to erase its hash.
+    ///
+    /// # Errors
+    /// When the store fails.
+    pub fn shorten(&self, step: Step) -> Result<(Step, usize), StoreError> {
+        let Step::Floor(last) = step else {
+            return Ok((step, 0));
+        };
+        let now = Hlc::from_u64(self.head.hlc);
+        if !(self.header(last)?).is_some_and(|header| may_have_record(&header, now)) {
+            return Ok((step, 0));
+        }
+        let (mut seq, mut bytes) = (self.head.floor_seq(), 0);
+        while seq < last {
+            let (from, to) = keys::log::range(&self.group, seq + 1, last + 1);
+            let page = (self.read).scan(Table::Log, &from, &to, SIZES, Direction::Forward)?;
+            if page.is_empty() {
+                break;
+            }
+            for (_, entry) in page {
+                if bytes > 0 && bytes + entry.len() > CUT_BYTES {
+                    return Ok((Step::Floor(seq), bytes));
+                }
+                (seq, bytes) = (seq + 1, bytes + entry.len());
+            }
+        }
+        Ok((step, bytes))
     }
 
     /// When the oldest message expires that was imported behind newer entries.

@@ -3,7 +3,7 @@
 //! Commands for the whole shard get a [`State`]. Rules get a [`group::Group`], which hides it.
 
 pub(crate) mod authority;
-mod dedup;
+pub(crate) mod dedup;
 mod dedup_watermark;
 pub(crate) mod dues;
 pub(crate) mod group;

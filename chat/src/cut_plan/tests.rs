@@ -3,6 +3,7 @@
 use folkmoot_storage::{Batch, Store, log};
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::expiry::kind_with_timer;
+use folkmoot_wire::limits::DEDUP_WINDOW_MS;
 use folkmoot_wire::limits::retention::{CUT_ENTRIES, HOOK_WAIT_MS};
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{
@@ -12,7 +13,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, version};
 use prost::Message;
 
-use super::{Plan, Planner};
+use super::{CUT_BYTES, Plan, Planner};
 use crate::rules::profile::tests::document;
 use crate::rules::settings::tests::{managed, set};
 use crate::testing::{
@@ -230,6 +231,31 @@ fn a_group_keeps_a_number_of_messages_however_long_its_log_is() {
     cut(&mut home, NONE, None);
     let head = home.head(group(1));
     assert_eq!(head.count - head.floor.expect("a floor").count, 3);
+}
+
+#[test]
+fn a_step_ends_where_apply_would_read_too_much() {
+    let mut home = home();
+    for _ in 0..100 {
+        let append = Append {
+            body: vec![b'x'; 60_000].into(),
+            ..home.fresh(user(3), Kind::Message)
+        };
+        home.one(group(1), append);
+    }
+    let shorten = |home: &Home, last| {
+        let head = home.head(group(1));
+        let planner = Planner::new(&*home.store, group(1), &head, NONE, home.ms).expect("reads");
+        planner.shorten(Step::Floor(last)).expect("reads")
+    };
+    let (step, bytes) = shorten(&home, 100);
+    assert_eq!(step, Step::Floor(4 + 69));
+    assert!((69 * 60_000..=CUT_BYTES).contains(&bytes), "{bytes}");
+    assert_eq!(shorten(&home, 10).0, Step::Floor(10));
+
+    home.ms += 2 * DEDUP_WINDOW_MS;
+    home.say(group(1), user(3));
+    assert_eq!(shorten(&home, 100), (Step::Floor(100), 0), "none is recent");
 }
 
 #[test]

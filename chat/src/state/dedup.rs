@@ -25,6 +25,12 @@ const COLLECT_EVERY: u64 = 1_024;
 /// Length of the hash in a dedup record, in bytes.
 const HASH_LEN: usize = 16;
 
+/// Whether an entry is recent enough for a record. `now`: the last time of its group.
+pub(crate) fn may_have_record(header: &EntryHeader, now: Hlc) -> bool {
+    let oldest_ms = (now.millis()).saturating_sub(limits::DEDUP_WINDOW_MS + limits::HLC_DRIFT_MS);
+    Hlc::from_u64(header.hlc).millis() >= oldest_ms
+}
+
 impl Group<'_> {
     /// Returns the outcome of an earlier attempt, or repeats its refusal. Also refuses an id that
     /// is too old to decide. `None`: the request is new.
@@ -156,12 +162,9 @@ impl Group<'_> {
     /// so somebody could guess a short text from it.
     pub(super) fn erase_content_hashes(&mut self, first: u64, last: u64) -> Result<(), ApplyError> {
         let now = self.last_hlc()?;
-        let oldest_ms =
-            (now.millis()).saturating_sub(limits::DEDUP_WINDOW_MS + limits::HLC_DRIFT_MS);
         for seq in (first..=last).rev() {
             let header = self.header(seq)?;
-            let Some(header) = header.filter(|it| Hlc::from_u64(it.hlc).millis() >= oldest_ms)
-            else {
+            let Some(header) = header.filter(|it| may_have_record(it, now)) else {
                 break;
             };
             let (Ok(id), Ok(user)) = (

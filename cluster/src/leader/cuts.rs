@@ -20,7 +20,7 @@ use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, Store, StoreError, keys, log};
 use folkmoot_wire::limits::retention::{CUT_EVERY, DEADLINES, SCAN_EVERY_MS};
-use folkmoot_wire::proto::{CutLog, Head, HomePhase, MetaState, Retention, RetentionHold};
+use folkmoot_wire::proto::{Command, CutLog, Head, HomePhase, MetaState, Retention, RetentionHold};
 use folkmoot_wire::{GroupId, ShardId, expiry};
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -31,7 +31,7 @@ use crate::environment::Stamps;
 use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;
 use crate::write::router::Router;
-use proposals::Proposals;
+use proposals::Proposal;
 use schedule::Schedule;
 
 /// Groups whose commands can share a proposal.
@@ -245,23 +245,24 @@ impl Cuts {
         // The version of each group before its last step.
         let mut versions: BTreeMap<GroupId, u64> = groups.iter().map(|group| (*group, 0)).collect();
         for _ in 0..STEPS {
-            let mut proposals = Proposals::default();
+            let (mut proposal, mut has_failed) = (Proposal::default(), false);
             for (group, before) in std::mem::take(&mut versions) {
                 match self.plan(round, group) {
-                    Ok((Plan::Cut(step), head)) if head.version > before => {
+                    Ok((Plan::Cut(step), head, bytes)) if head.version > before => {
                         versions.insert(group, head.version);
                         let cut = CutLog {
                             meta_version: round.meta_version,
                             limits: round.retention.enforced,
                             step: Some(step),
                         };
-                        proposals.add(group, head.floor_seq(), cut);
+                        let full = proposal.add(group, head.floor_seq(), cut, bytes);
+                        has_failed = has_failed || !self.propose(round, full).await;
                     }
                     // Apply has refused the last step, or it was not committed.
-                    Ok((Plan::Cut(_), _)) => schedule.retry(group, round.now_ms),
-                    Ok((Plan::Blocked(since_ms), _)) => schedule.retry(group, since_ms),
-                    Ok((Plan::Wait(at_ms), _)) => schedule.look_at(group, at_ms, round.now_ms),
-                    Ok((Plan::Rest, _)) => {}
+                    Ok((Plan::Cut(_), ..)) => schedule.retry(group, round.now_ms),
+                    Ok((Plan::Blocked(since_ms), ..)) => schedule.retry(group, since_ms),
+                    Ok((Plan::Wait(at_ms), ..)) => schedule.look_at(group, at_ms, round.now_ms),
+                    Ok((Plan::Rest, ..)) => {}
                     Err(error) => {
                         tracing::warn!(%group, %error, "cannot find what has expired in a group: trying again");
                         schedule.retry(group, round.now_ms);
@@ -271,11 +272,8 @@ impl Cuts {
             if versions.is_empty() {
                 return false;
             }
-            for commands in proposals.into_commands() {
-                if let Err(fault) = self.router.propose(round.shard, commands).await {
-                    tracing::debug!(shard = round.shard.id.0, %fault, "cannot delete what has expired now: trying again");
-                    break;
-                }
+            if !has_failed {
+                self.propose(round, proposal.into_commands()).await;
             }
         }
         for group in versions.into_keys() {
@@ -284,8 +282,20 @@ impl Cuts {
         true
     }
 
-    /// The plan for a group, and the head that it is for.
-    fn plan(&self, round: &Round<'_>, group: GroupId) -> Result<(Plan, Head), StoreError> {
+    /// Returns whether the shard has committed the commands, if there are any.
+    async fn propose(&self, round: &Round<'_>, commands: Vec<Command>) -> bool {
+        if commands.is_empty() {
+            return true;
+        }
+        let result = self.router.propose(round.shard, commands).await;
+        if let Err(fault) = &result {
+            tracing::debug!(shard = round.shard.id.0, %fault, "cannot delete what has expired now: trying again");
+        }
+        result.is_ok()
+    }
+
+    /// The plan for a group, the head that it is for, and the bytes that apply reads for it.
+    fn plan(&self, round: &Round<'_>, group: GroupId) -> Result<(Plan, Head, usize), StoreError> {
         let home = match self.voter.extent.kept().moves {
             true => home_record(&*self.store, round.shard.id, &group)?,
             false => None,
@@ -293,13 +303,13 @@ impl Cuts {
         match home.as_ref().map_or(HomePhase::Here, |home| home.phase()) {
             HomePhase::Here => {}
             HomePhase::Leaving | HomePhase::Fenced | HomePhase::Arriving => {
-                return Ok((Plan::Wait(round.now_ms), Head::default()));
+                return Ok((Plan::Wait(round.now_ms), Head::default(), 0));
             }
-            _ => return Ok((Plan::Rest, Head::default())),
+            _ => return Ok((Plan::Rest, Head::default(), 0)),
         }
         let keyspace = Keyspace::new(&*self.store, round.shard.region);
         let Some(head) = log::read_head(&keyspace, &group)? else {
-            return Ok((Plan::Rest, Head::default()));
+            return Ok((Plan::Rest, Head::default(), 0));
         };
         let first_owed = || {
             let mut first = None;
@@ -311,7 +321,12 @@ impl Cuts {
         };
         let limits = round.retention.enforced.unwrap_or_default();
         let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
-        Ok((planner.plan(first_owed)?, head))
+        let plan = planner.plan(first_owed)?;
+        let Plan::Cut(step) = plan else {
+            return Ok((plan, head, 0));
+        };
+        let (step, bytes) = planner.shorten(step)?;
+        Ok((Plan::Cut(step), head, bytes))
     }
 
     /// Where a new leader would continue for each hook. Notifications about expired messages are

@@ -1,44 +1,50 @@
-//! Divides the cuts of several groups into proposals. New messages wait while a shard applies one,
-//! and apply reads each recent entry that it deletes, however large.
+//! Divides the cuts of several groups into proposals. New messages wait while a shard applies one.
 
+use folkmoot_chat::cut_plan::CUT_BYTES;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::limits::retention::CUT_ENTRIES;
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{Command, CutLog, command};
 
-/// Proposals that each concern at most [`CUT_ENTRIES`] entries or rows.
+/// The next proposal. It concerns at most [`CUT_ENTRIES`] entries or rows, and [`CUT_BYTES`].
 #[derive(Default)]
-pub(super) struct Proposals {
-    commands: Vec<Vec<Command>>,
-    /// The entries and rows of the last proposal.
-    size: u64,
+pub(super) struct Proposal {
+    commands: Vec<Command>,
+    entries: u64,
+    bytes: usize,
 }
 
-impl Proposals {
-    /// Adds the cut of a group whose log begins after `floor`.
-    pub(super) fn add(&mut self, group: GroupId, floor: u64, cut: CutLog) {
-        let size = match cut.step {
+impl Proposal {
+    /// Adds the cut of a group whose log begins after `floor`, for which apply reads `bytes`. If it
+    /// does not fit, it begins the next proposal, and the commands of this one are returned.
+    pub(super) fn add(
+        &mut self,
+        group: GroupId,
+        floor: u64,
+        cut: CutLog,
+        bytes: usize,
+    ) -> Vec<Command> {
+        let entries = match cut.step {
             Some(Step::Floor(seq)) => seq.saturating_sub(floor),
             Some(Step::Timers(limit) | Step::LateImports(limit) | Step::Rows(limit)) => {
                 limit.into()
             }
             Some(Step::Newest(_)) | None => 1,
         };
-        let command = Command {
+        let full = match self.entries + entries > CUT_ENTRIES || self.bytes + bytes > CUT_BYTES {
+            true => std::mem::take(self).commands,
+            false => Vec::new(),
+        };
+        self.entries += entries;
+        self.bytes += bytes;
+        self.commands.push(Command {
             group: group.to_bytes(),
             op: Some(command::Op::CutLog(cut)),
-        };
-        self.size += size;
-        match self.commands.last_mut() {
-            Some(last) if self.size <= CUT_ENTRIES => last.push(command),
-            _ => {
-                self.commands.push(vec![command]);
-                self.size = size;
-            }
-        }
+        });
+        full
     }
 
-    pub(super) fn into_commands(self) -> Vec<Vec<Command>> {
+    pub(super) fn into_commands(self) -> Vec<Command> {
         self.commands
     }
 }
@@ -49,23 +55,29 @@ mod tests {
 
     use super::*;
 
-    fn lengths(steps: &[(u64, Step)]) -> Vec<usize> {
-        let mut proposals = Proposals::default();
-        for (floor, step) in steps {
+    /// The numbers of commands in the proposals, for cuts with a floor, a step and bytes.
+    fn lengths(cuts: &[(u64, Step, usize)]) -> Vec<usize> {
+        let (mut proposal, mut lengths) = (Proposal::default(), Vec::new());
+        for (floor, step, bytes) in cuts {
             let cut = CutLog {
                 step: Some(*step),
                 ..CutLog::default()
             };
-            proposals.add(GroupId::new(RegionId(1), Slot(0), [1; 11]), *floor, cut);
+            let group = GroupId::new(RegionId(1), Slot(0), [1; 11]);
+            lengths.push(proposal.add(group, *floor, cut, *bytes).len());
         }
-        proposals.into_commands().iter().map(Vec::len).collect()
+        lengths.push(proposal.into_commands().len());
+        lengths.retain(|length| *length > 0);
+        lengths
     }
 
     #[test]
     fn small_cuts_share_a_proposal_and_large_ones_do_not() {
-        let (small, large) = ((5_000, Step::Floor(5_010)), (0, Step::Floor(CUT_ENTRIES)));
+        let small = (5_000, Step::Floor(5_010), 2_000);
+        let large = (0, Step::Floor(CUT_ENTRIES), 0);
         assert_eq!(lengths(&[small; 16]), [16]);
         assert_eq!(lengths(&[large, large, small, small, large]), [1, 1, 2, 1]);
-        assert_eq!(lengths(&[(0, Step::Rows(512)); 2]), [1, 1]);
+        assert_eq!(lengths(&[(0, Step::Rows(512), 0); 2]), [1, 1]);
+        assert_eq!(lengths(&[(0, Step::Floor(40), CUT_BYTES / 2); 3]), [2, 1]);
     }
 }
