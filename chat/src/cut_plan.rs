@@ -47,6 +47,41 @@ pub struct Expired {
     pub is_whole_group: bool,
 }
 
+/// Shortens a step so that apply reads at most [`CUT_BYTES`], and returns it with these bytes. Apply
+/// reads each recent entry that it deletes, to erase its hash. This reads them too.
+///
+/// # Errors
+/// When the store fails.
+pub fn shorten(
+    read: &dyn Read,
+    group: &GroupId,
+    head: &Head,
+    step: Step,
+) -> Result<(Step, usize), StoreError> {
+    let Step::Floor(last) = step else {
+        return Ok((step, 0));
+    };
+    let header = log::read_entry(read, group, last)?.and_then(|entry| entry.decode_header().ok());
+    if !header.is_some_and(|header| may_have_record(&header, Hlc::from_u64(head.hlc))) {
+        return Ok((step, 0));
+    }
+    let (mut seq, mut bytes) = (head.floor_seq(), 0);
+    while seq < last {
+        let (from, to) = keys::log::range(group, seq + 1, last + 1);
+        let page = read.scan(Table::Log, &from, &to, SIZES, Direction::Forward)?;
+        if page.is_empty() {
+            break;
+        }
+        for (_, entry) in page {
+            if bytes > 0 && bytes + entry.len() > CUT_BYTES {
+                return Ok((Step::Floor(seq), bytes));
+            }
+            (seq, bytes) = (seq + 1, bytes + entry.len());
+        }
+    }
+    Ok((step, bytes))
+}
+
 /// One group at one time.
 pub struct Planner<'a> {
     read: &'a dyn Read,
@@ -166,36 +201,6 @@ impl<'a> Planner<'a> {
             (Plan::Rest, Some(next_ms)) => Plan::Wait(next_ms),
             (plan, _) => plan,
         })
-    }
-
-    /// Shortens a step so that apply reads at most [`CUT_BYTES`], and returns it with these bytes.
-    /// Apply reads each recent entry that it deletes, to erase its hash.
-    ///
-    /// # Errors
-    /// When the store fails.
-    pub fn shorten(&self, step: Step) -> Result<(Step, usize), StoreError> {
-        let Step::Floor(last) = step else {
-            return Ok((step, 0));
-        };
-        let now = Hlc::from_u64(self.head.hlc);
-        if !(self.header(last)?).is_some_and(|header| may_have_record(&header, now)) {
-            return Ok((step, 0));
-        }
-        let (mut seq, mut bytes) = (self.head.floor_seq(), 0);
-        while seq < last {
-            let (from, to) = keys::log::range(&self.group, seq + 1, last + 1);
-            let page = (self.read).scan(Table::Log, &from, &to, SIZES, Direction::Forward)?;
-            if page.is_empty() {
-                break;
-            }
-            for (_, entry) in page {
-                if bytes > 0 && bytes + entry.len() > CUT_BYTES {
-                    return Ok((Step::Floor(seq), bytes));
-                }
-                (seq, bytes) = (seq + 1, bytes + entry.len());
-            }
-        }
-        Ok((step, bytes))
     }
 
     /// When the oldest message expires that was imported behind newer entries.

@@ -99,6 +99,18 @@ pub trait Blocking: Send + Sync + 'static {
     fn run(&self, work: Box<dyn FnOnce() + Send>);
 }
 
+impl dyn Blocking {
+    /// Runs `work` with a store, and waits for its result.
+    pub(crate) async fn on_store<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let (done, result) = tokio::sync::oneshot::channel();
+        self.run(Box::new(move || drop(done.send(work()))));
+        result.await.unwrap_or(Err(StoreError::Closed))
+    }
+}
+
 /// Runs each work in a thread of its own.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Threads;

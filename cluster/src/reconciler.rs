@@ -22,6 +22,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::deps::StartError;
+use crate::environment::Blocking;
 use crate::follow::follow_stream::FollowStreams;
 use crate::follow::follower::{self, FollowParts};
 use crate::health::peer_progress::PeerProgress;
@@ -42,6 +43,7 @@ pub struct Reconciler {
     pub(crate) follow_all: bool,
     pub(crate) catch_up: u64,
     pub(crate) cuts: Arc<CutProgress>,
+    pub(crate) blocking: Arc<dyn Blocking>,
     pub(crate) raft: RaftOptions,
     pub(crate) links: Arc<FollowStreams>,
     pub(crate) vote_eligibility: Arc<VoteEligibility>,

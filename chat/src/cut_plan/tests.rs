@@ -245,8 +245,7 @@ fn a_step_ends_where_apply_would_read_too_much() {
     }
     let shorten = |home: &Home, last| {
         let head = home.head(group(1));
-        let planner = Planner::new(&*home.store, group(1), &head, NONE, home.ms).expect("reads");
-        planner.shorten(Step::Floor(last)).expect("reads")
+        super::shorten(&*home.store, &group(1), &head, Step::Floor(last)).expect("reads")
     };
     let (step, bytes) = shorten(&home, 100);
     assert_eq!(step, Step::Floor(4 + 69));

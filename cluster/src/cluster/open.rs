@@ -195,6 +195,7 @@ fn open_reconciler(
         follow_all: parts.follow_all,
         catch_up: parts.catch_up,
         cuts: Arc::new(CutProgress::new(parts.purge_every)),
+        blocking: Arc::clone(&parts.blocking),
         raft: RaftOptions {
             heartbeats_from: Some(shared.view.started),
             ..parts.raft.clone()

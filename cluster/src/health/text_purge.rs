@@ -139,7 +139,8 @@ impl TextPurge {
             has_more = entries.len() == ENTRIES;
             purged += entries.len();
             let store = Arc::clone(&self.shared.store);
-            self.run_blocking(move || rewrite(&*store, &entries))
+            self.blocking
+                .on_store(move || rewrite(&*store, &entries))
                 .await?;
         }
         Ok(purged)
@@ -155,7 +156,8 @@ impl TextPurge {
             after = last.note.clone();
             purged += ranges.len();
             let store = Arc::clone(&self.shared.store);
-            self.run_blocking(move || rewrite_ranges(&*store, &ranges))
+            self.blocking
+                .on_store(move || rewrite_ranges(&*store, &ranges))
                 .await?;
         }
         Ok(purged)
@@ -198,17 +200,9 @@ impl TextPurge {
         self.journal_commit.submit(Batch::new(), done);
         written.await.unwrap_or(Err(StoreError::Closed))?;
         let journal = Arc::clone(&self.journal);
-        self.run_blocking(move || journal.rewrite(Table::Raft, &[whole_table()]))
+        self.blocking
+            .on_store(move || journal.rewrite(Table::Raft, &[whole_table()]))
             .await
-    }
-
-    async fn run_blocking(
-        &self,
-        work: impl FnOnce() -> Result<(), StoreError> + Send + 'static,
-    ) -> Result<(), StoreError> {
-        let (done, result) = oneshot::channel();
-        self.blocking.run(Box::new(move || drop(done.send(work()))));
-        result.await.unwrap_or(Err(StoreError::Closed))
     }
 
     /// Fetches what is missing in the copies that no client has open, for at most one interval.

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_chat::cut_plan::{Plan, Planner};
+use folkmoot_chat::cut_plan::{Plan, Planner, shorten};
 use folkmoot_chat::events::{Start, first_missing, kept_positions};
 use folkmoot_chat::{applied, home_record};
 use folkmoot_consensus::Sequencer;
@@ -27,7 +27,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
-use crate::environment::Stamps;
+use crate::environment::{Blocking, Stamps};
 use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;
 use crate::write::router::Router;
@@ -82,6 +82,7 @@ pub(crate) struct Cuts {
     pub(crate) stamps: Arc<Stamps>,
     pub(crate) consumers: Arc<Consumers>,
     pub(crate) progress: Arc<CutProgress>,
+    pub(crate) blocking: Arc<dyn Blocking>,
 }
 
 /// What holds for all groups of one round.
@@ -247,7 +248,7 @@ impl Cuts {
         for _ in 0..STEPS {
             let (mut proposal, mut has_failed) = (Proposal::default(), false);
             for (group, before) in std::mem::take(&mut versions) {
-                match self.plan(round, group) {
+                match self.plan_within_bytes(round, group).await {
                     Ok((Plan::Cut(step), head, bytes)) if head.version > before => {
                         versions.insert(group, head.version);
                         let cut = CutLog {
@@ -294,8 +295,27 @@ impl Cuts {
         result.is_ok()
     }
 
-    /// The plan for a group, the head that it is for, and the bytes that apply reads for it.
-    fn plan(&self, round: &Round<'_>, group: GroupId) -> Result<(Plan, Head, usize), StoreError> {
+    /// Like [`Self::plan`], with the bytes that apply reads. Another thread reads them first, so that
+    /// no message waits for the disk: apply then finds them in the cache.
+    async fn plan_within_bytes(
+        &self,
+        round: &Round<'_>,
+        group: GroupId,
+    ) -> Result<(Plan, Head, usize), StoreError> {
+        let (plan, head) = self.plan(round, group)?;
+        let Plan::Cut(step) = plan else {
+            return Ok((plan, head, 0));
+        };
+        let (store, region) = (Arc::clone(&self.store), round.shard.region);
+        let work = move || {
+            let (step, bytes) = shorten(&Keyspace::new(&*store, region), &group, &head, step)?;
+            Ok((Plan::Cut(step), head, bytes))
+        };
+        self.blocking.on_store(work).await
+    }
+
+    /// The plan for a group, and the head that it is for.
+    fn plan(&self, round: &Round<'_>, group: GroupId) -> Result<(Plan, Head), StoreError> {
         let home = match self.voter.extent.kept().moves {
             true => home_record(&*self.store, round.shard.id, &group)?,
             false => None,
@@ -303,13 +323,13 @@ impl Cuts {
         match home.as_ref().map_or(HomePhase::Here, |home| home.phase()) {
             HomePhase::Here => {}
             HomePhase::Leaving | HomePhase::Fenced | HomePhase::Arriving => {
-                return Ok((Plan::Wait(round.now_ms), Head::default(), 0));
+                return Ok((Plan::Wait(round.now_ms), Head::default()));
             }
-            _ => return Ok((Plan::Rest, Head::default(), 0)),
+            _ => return Ok((Plan::Rest, Head::default())),
         }
         let keyspace = Keyspace::new(&*self.store, round.shard.region);
         let Some(head) = log::read_head(&keyspace, &group)? else {
-            return Ok((Plan::Rest, Head::default(), 0));
+            return Ok((Plan::Rest, Head::default()));
         };
         let first_owed = || {
             let mut first = None;
@@ -321,12 +341,7 @@ impl Cuts {
         };
         let limits = round.retention.enforced.unwrap_or_default();
         let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
-        let plan = planner.plan(first_owed)?;
-        let Plan::Cut(step) = plan else {
-            return Ok((plan, head, 0));
-        };
-        let (step, bytes) = planner.shorten(step)?;
-        Ok((Plan::Cut(step), head, bytes))
+        Ok((planner.plan(first_owed)?, head))
     }
 
     /// Where a new leader would continue for each hook. Notifications about expired messages are

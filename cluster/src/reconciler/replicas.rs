@@ -275,6 +275,7 @@ impl Reconciler {
             stamps: Arc::clone(&self.shared.stamps),
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.cuts),
+            blocking: Arc::clone(&self.blocking),
         };
         let raiser = VersionRaiser {
             voter: voter.clone(),
