@@ -238,6 +238,7 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
             failure: running.backups.failure().map(|(why, _)| why),
             age_ms: backup.age_ms,
             checked_age_ms: backup.checked_age_ms,
+            is_replaced: running.backups.is_replaced(),
         },
         certificate: Some(Certificate {
             source: certificate.source.to_owned(),

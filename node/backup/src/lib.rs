@@ -12,6 +12,7 @@ mod contents;
 pub mod files;
 pub mod keys;
 pub mod kit;
+pub mod live;
 pub mod location;
 pub mod named_files;
 pub mod names;

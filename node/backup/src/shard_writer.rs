@@ -1,6 +1,6 @@
 //! Saves the log and the state of one shard, while this node leads it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use anyhow::Context;
@@ -18,10 +18,10 @@ use parking_lot::Mutex;
 use prost::Message;
 use tokio::task::spawn_blocking;
 
-use crate::catalog::Catalog;
+use crate::catalog::{CLOCKS_DIFFER_MS, Catalog, ShardObjects};
 use crate::contents::{Batches, CommittedBatch, Point, digest_of_groups};
 use crate::names::{Series, Week, label_of};
-use crate::repository::Repository;
+use crate::repository::{Damaged, Repository};
 
 /// A piece of the log ends after this many bytes.
 const PIECE_BYTES: usize = 4 * 1024 * 1024;
@@ -54,6 +54,41 @@ struct Progress {
     state: Option<(u64, Week)>,
     /// The last time that a restore reaches, or else when this writer began.
     safe_ms: u64,
+    /// A restore reaches every time from this one to `safe_ms`.
+    from_ms: u64,
+    /// Whether a list of the backup has shown `state` and the log after it.
+    is_verified: bool,
+    /// Whether saved objects have gone since the last [`ShardWriter::take_loss`].
+    has_lost: bool,
+}
+
+/// The names of the pages in each week. The shards share them, so a round lists them once.
+#[derive(Default)]
+pub struct ListedPages(BTreeMap<Week, BTreeSet<String>>);
+
+impl ListedPages {
+    /// Whether the backup has the point with this name, and all its pages.
+    async fn has_state(
+        &mut self,
+        repository: &Repository,
+        week: Week,
+        name: &str,
+    ) -> anyhow::Result<bool> {
+        let point: Point = match repository.find(name).await {
+            Ok(Some(json)) => serde_json::from_slice(&json)?,
+            Err(error) if !error.is::<Damaged>() => return Err(error),
+            _ => return Ok(false),
+        };
+        let has_all = |names: &BTreeSet<String>| point.pages.iter().all(|it| names.contains(it));
+        if self.0.get(&week).is_some_and(has_all) {
+            return Ok(true);
+        }
+        let listed = repository.storage.list(&week.state_folder()).await?;
+        let names: BTreeSet<String> = listed.into_iter().map(|object| object.name).collect();
+        let is_complete = has_all(&names);
+        self.0.insert(week, names);
+        Ok(is_complete)
+    }
 }
 
 /// Saves one shard. One task may save its log while another one saves its state.
@@ -75,6 +110,9 @@ impl ShardWriter {
             marked_ms: 0,
             state: None,
             safe_ms: now_ms,
+            from_ms: 0,
+            is_verified: false,
+            has_lost: false,
         });
         Self {
             shard,
@@ -88,6 +126,13 @@ impl ShardWriter {
     #[must_use]
     pub fn safe_ms(&self) -> u64 {
         self.progress.lock().safe_ms
+    }
+
+    /// A restore reaches every time from this one to [`Self::safe_ms`]. After a new state, it is the
+    /// later of the two until the log is saved again.
+    #[must_use]
+    pub fn restorable_from_ms(&self) -> u64 {
+        self.progress.lock().from_ms
     }
 
     /// Whether the backup has a state of the shard, and the log since then.
@@ -198,8 +243,8 @@ impl ShardWriter {
         Ok((after, last))
     }
 
-    /// Finds what earlier leaders have saved. Returns the last entry.
-    async fn resume(&self, repository: &Repository, week: Week) -> anyhow::Result<Option<u64>> {
+    /// The points, pieces and marks of this week and of the one before.
+    async fn list(&self, repository: &Repository, week: Week) -> anyhow::Result<ShardObjects> {
         let mut listed = Vec::new();
         for week in [week.previous(), week] {
             for folder in [week.points_folder(self.shard), week.log_folder(self.shard)] {
@@ -208,16 +253,78 @@ impl ShardWriter {
         }
         let shards = Catalog::of(listed).series.remove(&self.series);
         let objects = shards.and_then(|mut shards| shards.remove(&self.shard));
-        let objects = objects.unwrap_or_default();
+        Ok(objects.unwrap_or_default())
+    }
+
+    /// Finds what earlier leaders have saved. Returns the last entry.
+    async fn resume(&self, repository: &Repository, week: Week) -> anyhow::Result<Option<u64>> {
+        let objects = self.list(repository, week).await?;
         let last = objects.last_index();
         if let Some((point, last)) = objects.points.last().zip(last) {
             let chain = objects.chain(point.index);
             let mut progress = self.progress.lock();
             progress.safe_ms = chain.until_ms.max(point.ms);
+            progress.from_ms = point.ms + CLOCKS_DIFFER_MS;
             let week = Week::of(self.series, point.ms);
             progress.state = (chain.last >= last).then_some((point.index, week));
         }
         Ok(last)
+    }
+
+    /// Makes the next [`Self::verify`] look at the backup again.
+    pub fn verify_again(&self) {
+        self.progress.lock().is_verified = false;
+    }
+
+    /// Checks that the backup still has the last state and the log after it, unless this is known.
+    /// If it has not, the shard [needs a state](Self::needs_state). Call it from the task that saves
+    /// the states.
+    ///
+    /// # Errors
+    /// When the repository fails.
+    pub async fn verify(
+        &self,
+        repository: &Repository,
+        pages: &mut ListedPages,
+        now_ms: u64,
+    ) -> anyhow::Result<()> {
+        let unverified = {
+            let progress = self.progress.lock();
+            (progress.state.zip(progress.saved)).filter(|_| !progress.is_verified)
+        };
+        let Some(((index, week), saved)) = unverified else {
+            return Ok(());
+        };
+        let objects = self.list(repository, Week::of(self.series, now_ms)).await?;
+        let is_complete = match objects.points.iter().rfind(|point| point.index == index) {
+            Some(point) if objects.chain(index).last >= saved => {
+                pages.has_state(repository, week, &point.name).await?
+            }
+            _ => false,
+        };
+        match is_complete {
+            true => self.progress.lock().is_verified = true,
+            false => self.note_loss(saved),
+        }
+        Ok(())
+    }
+
+    /// Whether saved objects have gone since the last call. Other objects may be gone too.
+    #[must_use]
+    pub fn take_loss(&self) -> bool {
+        std::mem::take(&mut self.progress.lock().has_lost)
+    }
+
+    /// Nothing that was saved up to this entry counts any longer.
+    fn note_loss(&self, saved: u64) {
+        tracing::warn!(
+            shard = self.shard.0,
+            "saved objects are gone from the backup: saving the shard's state again. Was an older copy put back, or does something delete objects? `folkmoot backup ls` shows which times are left"
+        );
+        let mut progress = self.progress.lock();
+        progress.gapless_after = progress.gapless_after.max(saved);
+        progress.state = None;
+        progress.has_lost = true;
     }
 
     fn note_saved(&self, saved: u64) {
@@ -250,6 +357,13 @@ impl ShardWriter {
     ) -> anyhow::Result<()> {
         let label = week.mark(self.shard, index, now_ms);
         let name = repository.put(&label, Vec::new()).await?;
+        // An older copy of the backup lacks the mark before this one.
+        let last = self.progress.lock().mark.clone();
+        if let Some((_, last)) = last
+            && repository.storage.get(&last).await?.is_none()
+        {
+            self.note_loss(index);
+        }
         let former = {
             let mut progress = self.progress.lock();
             progress.marked_ms = now_ms;
@@ -300,7 +414,11 @@ impl ShardWriter {
         repository.put(&label, serde_json::to_vec(&point)?).await?;
         let mut progress = self.progress.lock();
         if index >= progress.gapless_after {
-            progress.state = Some((index, week));
+            if progress.state.replace((index, week)).is_none() {
+                progress.from_ms = taken_ms + CLOCKS_DIFFER_MS;
+            }
+            // Its first pages may have gone while the others travelled.
+            progress.is_verified = false;
             progress.safe_ms = progress.marked_ms.max(taken_ms);
         }
         Ok(())

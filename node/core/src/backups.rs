@@ -5,15 +5,15 @@
 mod cleanup;
 mod last_round;
 pub mod settings;
+mod states;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use anyhow::Context;
-use folkmoot_backup::calendar::{DAY_MS, monday_of};
+use folkmoot_backup::calendar::DAY_MS;
 use folkmoot_backup::files::{self, losses};
-use folkmoot_backup::kit::Kit;
+use folkmoot_backup::live::{self, Replaced};
 use folkmoot_backup::names::Series;
 use folkmoot_backup::repository::Repository;
 use folkmoot_backup::shard_writer::{Diverged, ShardWriter};
@@ -72,6 +72,9 @@ pub struct Progress {
     pub error: Option<String>,
     /// Up to which time the backup can restore the shards that the node leads.
     pub shards: BTreeMap<u32, u64>,
+    /// From which time on it can restore all of them.
+    #[serde(default)]
+    pub from_ms: u64,
 }
 
 /// The values of the metrics. The ages are 0 while backups are off.
@@ -86,7 +89,7 @@ pub struct Figures {
 #[derive(Clone, Copy, Default)]
 struct Requests {
     all: u64,
-    /// Those of an operator, which compare all files with their copies.
+    /// Those that look whether the backup still has everything: of an operator, or after a loss.
     comparing: u64,
     with_state: u64,
     accepting_loss: u64,
@@ -115,6 +118,8 @@ struct Outcome {
     requests: u64,
     /// Why the rounds fail, and since when.
     failure: Option<(String, u64)>,
+    /// Whether the failure is [`Replaced`].
+    is_replaced: bool,
 }
 
 pub struct Backups {
@@ -164,6 +169,14 @@ impl Backups {
         let settings = Settings::of(placement.state()).filter(|_| !is_paused(placement.state()))?;
         let series = settings.series?;
         Some((settings, series))
+    }
+
+    /// Opens the backup to write it.
+    async fn open(&self, settings: &Settings) -> anyhow::Result<Repository> {
+        let repository = settings.open().await?;
+        let since_ms = settings::live_since_ms(self.node.cluster.view.placement().state());
+        live::claim(&repository, since_ms).await?;
+        Ok(repository)
     }
 
     /// Writes backups whenever the cluster has a place for them. Runs until it is dropped.
@@ -237,7 +250,7 @@ impl Backups {
     /// A failure here is no failure of the backup: the next leader has the entries or saves a state.
     async fn save_rests(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
         let saved = async {
-            let (repository, journal) = (settings.open().await?, &self.node.cluster.journal);
+            let (repository, journal) = (self.open(settings).await?, &self.node.cluster.journal);
             for writer in ended {
                 writer
                     .save_rest(&repository, journal, self.now_ms())
@@ -265,7 +278,7 @@ impl Backups {
             };
             let began = Instant::now();
             if has_new || is_urgent || requests.all > answered || began >= due {
-                let (repository, result) = match settings.open().await {
+                let (repository, result) = match self.open(settings).await {
                     Ok(repository) => {
                         let result = self.save_each_log(settings, &repository).await;
                         (Some(repository), result)
@@ -322,77 +335,6 @@ impl Backups {
             }
         }
         result
-    }
-
-    async fn save_states(&self, mut rounds: watch::Receiver<Round>) {
-        let mut answered = self.requests.borrow().with_state;
-        let mut kit_week = None;
-        while rounds.changed().await.is_ok() {
-            let round = rounds.borrow_and_update().clone();
-            let is_asked = round.requests.with_state > answered;
-            answered = round.requests.with_state;
-            let mut result = Ok(());
-            if let Some(repository) = &round.repository {
-                let now_ms = self.now_ms();
-                if is_asked || kit_week != Some(monday_of(now_ms)) {
-                    let saved = self.save_kit(repository).await.context("the kit");
-                    kit_week = matches!(saved, Ok(true)).then_some(monday_of(now_ms));
-                    result = saved.map(drop);
-                }
-                result = result.and(self.save_each_state(repository, is_asked).await);
-            }
-            self.finish(Task::States, round.requests, result);
-        }
-    }
-
-    async fn save_each_state(&self, repository: &Repository, is_asked: bool) -> anyhow::Result<()> {
-        let (cluster, mut result) = (&self.node.cluster, Ok(()));
-        for writer in self.writers() {
-            if (is_asked && writer.is_restorable()) || writer.needs_state(self.now_ms()) {
-                let (placement, clock) = (cluster.view.placement(), || self.now_ms());
-                let saved = writer.save_state(repository, &cluster.store, &placement, clock);
-                let what = format!("the state of shard {}", writer.shard);
-                result = result.and(saved.await.context(what));
-            }
-        }
-        result
-    }
-
-    /// Returns false if this is the duty of another node, which reports its own failures.
-    async fn save_kit(&self, repository: &Repository) -> anyhow::Result<bool> {
-        let cluster = &self.node.cluster;
-        let (placement, me) = (cluster.view.placement(), cluster.me());
-        let holders = placement.ca_holders();
-        let mut others = holders.clone();
-        others.retain(|node| *node != me && cluster.view.alive(*node));
-        if self.folder.ca()?.is_none() {
-            anyhow::ensure!(
-                !others.is_empty() || Kit::exists(repository).await?,
-                "no restore is possible without the key of the CA, and no live node has it: start one that has ca.key"
-            );
-            return Ok(false);
-        }
-        let is_before = |node: &NodeId| *node < me;
-        // An outage must not change the region and the configuration that a restore gives.
-        if others.iter().any(is_before)
-            || (holders.iter().any(is_before) && Kit::exists(repository).await?)
-        {
-            return Ok(false);
-        }
-        let mut identity = self.folder.identity()?;
-        // Only the founder has it in its file.
-        if identity.jwt_secret.is_empty() {
-            identity.jwt_secret = setting(placement.state(), "jwt_secret").to_owned();
-        }
-        let kit = Kit {
-            identity: serde_json::to_string(&identity)?,
-            ca_certificate: self.folder.read("ca.crt")?,
-            ca_key: self.folder.read("ca.key")?,
-            node_key: self.folder.read("node.key")?,
-            configuration: self.configuration.clone(),
-        };
-        kit.save(repository, self.now_ms()).await?;
-        Ok(true)
     }
 
     /// Saves the folders of the media service that have changed; all of them once a day, and when
@@ -508,12 +450,14 @@ impl Backups {
         let outcome = outcomes.entry(task).or_default();
         outcome.requests = requests.all;
         let since_ms = outcome.failure.take().map(|(_, since_ms)| since_ms);
+        let is_replaced = matches!(&result, Err(error) if error.is::<Replaced>());
+        let was_replaced = std::mem::replace(&mut outcome.is_replaced, is_replaced);
         match result {
             Ok(()) if since_ms.is_some() => tracing::info!("the backup works again"),
             Ok(()) => {}
             Err(error) => {
                 let why = format!("{error:#}");
-                if since_ms.is_none() {
+                if since_ms.is_none() || is_replaced != was_replaced {
                     tracing::error!(why, "the backup fails: trying again");
                 }
                 outcome.failure = Some((why, since_ms.unwrap_or(self.now_ms())));
@@ -531,6 +475,12 @@ impl Backups {
         Some((reasons.join("; "), times.into_iter().min()?))
     }
 
+    /// Whether a restored cluster has taken over the backup.
+    pub fn is_replaced(&self) -> bool {
+        let outcomes = self.outcomes.lock();
+        outcomes.values().any(|outcome| outcome.is_replaced)
+    }
+
     fn progress(&self) -> Progress {
         let asked = self.requests.borrow().all;
         let is_behind = |task: &Task| {
@@ -542,14 +492,17 @@ impl Backups {
         let is_behind = [Task::Logs, Task::States, Task::Files]
             .iter()
             .any(is_behind);
-        let writers = self.writers().into_iter();
-        let restorable = writers.filter(|writer| writer.is_restorable());
+        let writers = self.writers();
+        let restorable = writers.iter().filter(|writer| writer.is_restorable());
         Progress {
             is_busy: is_behind && self.active_settings().is_some(),
             error: self.failure().map(|(why, _)| why),
             shards: restorable
                 .map(|writer| (writer.shard.0, writer.safe_ms()))
                 .collect(),
+            from_ms: (writers.iter().map(|writer| writer.restorable_from_ms()))
+                .max()
+                .unwrap_or(0),
         }
     }
 

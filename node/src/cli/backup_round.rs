@@ -15,20 +15,32 @@ use super::table;
 const POLL: Duration = Duration::from_millis(200);
 /// How often to ask for a round, while shards have no leader or the nodes report errors.
 const ATTEMPTS: (u32, u32) = (15, 2);
+/// How many further rounds may end with a time that the newest states do not serve yet.
+const ROUNDS_AFTER_STATE: u32 = 5;
 
 /// Returns the time up to which the backup can restore the cluster afterwards.
 pub(super) async fn save_now(api: &AdminClient, with_state: bool) -> anyhow::Result<u64> {
     save_once(api, with_state).await?;
-    // A new state serves only for times that are a little later.
-    sleep(Duration::from_millis(CLOCKS_DIFFER_MS)).await;
-    let progress = save_once(api, false).await?;
-    let silent = table::text(&progress["silent_nodes"]);
-    if !silent.is_empty() {
-        note!("The backup may lack the newest files of these nodes, which do not answer: {silent}");
+    for _ in 0..ROUNDS_AFTER_STATE {
+        // A new state serves only for times that are a little later.
+        sleep(Duration::from_millis(CLOCKS_DIFFER_MS)).await;
+        let progress = save_once(api, false).await?;
+        let saved_ms = progress["saved_ms"].as_u64();
+        let saved_ms = saved_ms.context("the response has no time")?;
+        if saved_ms < progress["from_ms"].as_u64().unwrap_or(0) {
+            continue;
+        }
+        let silent = table::text(&progress["silent_nodes"]);
+        if !silent.is_empty() {
+            note!(
+                "The backup may lack the newest files of these nodes, which do not answer: {silent}"
+            );
+        }
+        return Ok(saved_ms);
     }
-    progress["saved_ms"]
-        .as_u64()
-        .context("the response has no time")
+    bail!(
+        "the backup cannot restore the present time: it keeps losing objects, or the clocks of the nodes differ. See `folkmoot backup ls` and `folkmoot doctor`"
+    )
 }
 
 /// Asks all nodes for a round, until each shard has had one. Returns their progress.

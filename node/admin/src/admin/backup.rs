@@ -12,7 +12,7 @@ use folkmoot_backup::keys::PublicKey;
 use folkmoot_backup::location::Location;
 use folkmoot_backup::repository::Repository;
 use folkmoot_cluster::Cluster;
-use folkmoot_node_core::backups::settings::{self, CHECKED, Settings};
+use folkmoot_node_core::backups::settings::{self, CHECKED, LIVE_SINCE, Settings};
 use folkmoot_node_core::backups::{PROGRESS, Progress, Request, TRY_OUT};
 use folkmoot_node_core::boot::restored_folder::is_copy;
 use folkmoot_node_core::questions;
@@ -250,7 +250,7 @@ async fn start_round(
 async fn progress(cluster: &Cluster, request: Option<Request>) -> Value {
     let now_ms = cluster.wall_ms();
     let answers = questions::ask_all::<Progress>(cluster, PROGRESS, &request).await;
-    let (mut is_busy, mut saved) = (false, BTreeMap::new());
+    let (mut is_busy, mut saved, mut from_ms) = (false, BTreeMap::new(), 0);
     let (mut errors, mut silent_nodes) = (Vec::new(), Vec::new());
     for (node, answer) in answers {
         let Ok(progress) = answer else {
@@ -260,6 +260,7 @@ async fn progress(cluster: &Cluster, request: Option<Request>) -> Value {
         is_busy |= progress.is_busy;
         errors.extend(progress.error.map(|why| format!("node {node}: {why}")));
         saved.extend(progress.shards);
+        from_ms = progress.from_ms.max(from_ms);
     }
     let placement = cluster.view.placement();
     let shards = placement.all_shards().map(|shard| shard.id.0);
@@ -271,6 +272,7 @@ async fn progress(cluster: &Cluster, request: Option<Request>) -> Value {
         "paused": is_paused(placement.state()),
         "now_ms": now_ms,
         "saved_ms": saved.values().min().filter(|_| unsaved.is_empty()),
+        "from_ms": from_ms,
         "checked_ms": setting(placement.state(), CHECKED).parse::<u64>().ok(),
         "busy": is_busy,
         "unsaved_shards": unsaved,
@@ -330,6 +332,10 @@ pub(super) async fn go_live(State(admin): State<Arc<Admin>>) -> Result<Json<Valu
     if let Some(settings) = settings.clone() {
         settings.with_new_series(cluster).store(cluster).await?;
     }
+    // The first round writes this into the backup, where old nodes that return see it.
+    let former_ms = settings::live_since_ms(cluster.view.placement().state());
+    let since_ms = cluster.wall_ms().max(former_ms + 1);
+    settings::set(cluster, LIVE_SINCE, since_ms.to_string()).await?;
     settings::set(cluster, PAUSED, String::new()).await?;
     let url = settings.map(|settings| settings.location.url);
     Ok(Json(json!({ "live": true, "backup": url })))

@@ -104,6 +104,7 @@ fn a_backup_that_is_missing_fails_or_hangs_is_a_finding() {
                 failure: failure.map(str::to_owned),
                 age_ms: minutes * 60_000,
                 checked_age_ms: checked_days * 86_400_000,
+                is_replaced: false,
             },
             ..NodeReport::default()
         })

@@ -109,6 +109,8 @@ pub(crate) struct BackupPart {
     /// How much a restore would lose.
     pub age_ms: u64,
     pub checked_age_ms: u64,
+    /// A restored cluster has taken over the backup.
+    pub is_replaced: bool,
 }
 
 /// The certificate for clients.

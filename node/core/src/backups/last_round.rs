@@ -128,6 +128,7 @@ mod tests {
                 is_busy: false,
                 error: error.map(str::to_owned),
                 shards: BTreeMap::from([*time]),
+                from_ms: 0,
             });
             require_saved(0..2, answers, 60_000).map_err(|error| error.to_string())
         };

@@ -15,6 +15,8 @@ use serde::{Deserialize, Serialize};
 pub(crate) const BACKUP: &str = "backup";
 /// The setting with the time of the last successful check, in milliseconds since 1970.
 pub const CHECKED: &str = "backup_checked";
+/// The setting with the time of the last `restore --go-live`, in milliseconds since 1970.
+pub const LIVE_SINCE: &str = "backup_live_since";
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {
@@ -47,6 +49,11 @@ impl Settings {
         });
         Self { series, ..self }
     }
+}
+
+/// When the cluster went live after its last restore; 0: never.
+pub fn live_since_ms(state: &MetaState) -> u64 {
+    setting(state, LIVE_SINCE).parse().unwrap_or(0)
 }
 
 /// Changes a setting of the cluster, and waits until this node has it.

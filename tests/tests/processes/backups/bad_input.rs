@@ -121,6 +121,32 @@ fn a_check_and_a_restore_name_what_is_wrong_and_destroy_nothing() {
     json(&backup.restore("healed", &[]));
     assert_eq!(texts_in(&backup.data("healed"), &id), ["first", "second"]);
 
+    // The nodes save again what the backup loses: all since an older copy, or one kind of object.
+    let all = |part: &str| objects(Path::new(&backup.url), part);
+    let older = all("");
+    say("third");
+    node.json(&["backup", "now"]);
+    let newer = all("/log/").into_iter().filter(|it| !older.contains(it));
+    let mut lost = Vec::from_iter(newer);
+    for (name, next) in [
+        ("put back", "/state/"),
+        ("no pages", "/kits/"),
+        ("no kit", ""),
+    ] {
+        for path in lost {
+            // A round may have replaced a mark.
+            let _ = fs::remove_file(path);
+        }
+        let at = node.json(&["backup", "now"])["saved_ms"].as_u64();
+        let at = at.expect("a time");
+        let flag = format!("--at=@{}.{:03}", at / 1_000, at % 1_000);
+        json(&backup.restore(name, &[&flag]));
+        let restored = texts_in(&backup.data(name), &id);
+        assert_eq!(restored, ["first", "second", "third"], "{name}");
+        lost = all(next);
+    }
+    assert!(node.log().contains("saved objects are gone"));
+
     let other = Backup::begin(node);
     assert_fails(&node.ask(&["backup", &backup.url]), "another recovery key");
     fs::copy(&other.key, &backup.key).expect("copied");

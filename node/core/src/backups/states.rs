@@ -1,0 +1,104 @@
+//! Saves the states of the shards and the kit: once a week, and when the backup has lost them.
+
+use anyhow::Context;
+use folkmoot_backup::calendar::monday_of;
+use folkmoot_backup::kit::Kit;
+use folkmoot_backup::repository::Repository;
+use folkmoot_backup::shard_writer::ListedPages;
+use folkmoot_ports::restored::setting;
+use folkmoot_wire::NodeId;
+use tokio::sync::watch;
+
+use super::{Backups, Round, Task};
+
+/// Time between two lists of what a restore needs, in milliseconds. A list costs as much as a write.
+const VERIFY_EVERY_MS: u64 = 3_600_000;
+
+impl Backups {
+    pub(super) async fn save_states(&self, mut rounds: watch::Receiver<Round>) {
+        let mut answered = self.requests.borrow().with_state;
+        let (mut kit_week, mut compared, mut verified_ms) = (None, 0, 0);
+        while rounds.changed().await.is_ok() {
+            let round = rounds.borrow_and_update().clone();
+            let is_asked = round.requests.with_state > answered;
+            answered = round.requests.with_state;
+            let mut result = Ok(());
+            if let Some(repository) = &round.repository {
+                let now_ms = self.now_ms();
+                if round.requests.comparing > compared || verified_ms + VERIFY_EVERY_MS <= now_ms {
+                    (compared, verified_ms) = (round.requests.comparing, now_ms);
+                    for writer in self.writers() {
+                        writer.verify_again();
+                    }
+                    if !matches!(Kit::exists(repository).await, Ok(true)) {
+                        kit_week = None;
+                    }
+                }
+                if is_asked || kit_week != Some(monday_of(now_ms)) {
+                    let saved = self.save_kit(repository).await.context("the kit");
+                    kit_week = matches!(saved, Ok(true)).then_some(monday_of(now_ms));
+                    result = saved.map(drop);
+                }
+                result = result.and(self.save_each_state(repository, is_asked).await);
+            }
+            self.finish(Task::States, round.requests, result);
+        }
+    }
+
+    async fn save_each_state(&self, repository: &Repository, is_asked: bool) -> anyhow::Result<()> {
+        let (cluster, mut result) = (&self.node.cluster, Ok(()));
+        let mut pages = ListedPages::default();
+        for writer in self.writers() {
+            let what = format!("the state of shard {}", writer.shard);
+            let verified = writer.verify(repository, &mut pages, self.now_ms()).await;
+            result = result.and(verified.context(what.clone()));
+            if writer.take_loss() {
+                // The next round looks for the kit and the files.
+                self.requests.send_modify(|all| all.comparing += 1);
+            }
+            if (is_asked && writer.is_restorable()) || writer.needs_state(self.now_ms()) {
+                let (placement, clock) = (cluster.view.placement(), || self.now_ms());
+                let saved = writer.save_state(repository, &cluster.store, &placement, clock);
+                result = result.and(saved.await.context(what));
+            }
+        }
+        result
+    }
+
+    /// Returns false if this is the duty of another node, which reports its own failures.
+    async fn save_kit(&self, repository: &Repository) -> anyhow::Result<bool> {
+        let cluster = &self.node.cluster;
+        let (placement, me) = (cluster.view.placement(), cluster.me());
+        let holders = placement.ca_holders();
+        let mut others = holders.clone();
+        others.retain(|node| *node != me && cluster.view.alive(*node));
+        if self.folder.ca()?.is_none() {
+            anyhow::ensure!(
+                !others.is_empty() || Kit::exists(repository).await?,
+                "no restore is possible without the key of the CA, and no live node has it: start one that has ca.key"
+            );
+            return Ok(false);
+        }
+        let is_before = |node: &NodeId| *node < me;
+        // An outage must not change the region and the configuration that a restore gives.
+        if others.iter().any(is_before)
+            || (holders.iter().any(is_before) && Kit::exists(repository).await?)
+        {
+            return Ok(false);
+        }
+        let mut identity = self.folder.identity()?;
+        // Only the founder has it in its file.
+        if identity.jwt_secret.is_empty() {
+            identity.jwt_secret = setting(placement.state(), "jwt_secret").to_owned();
+        }
+        let kit = Kit {
+            identity: serde_json::to_string(&identity)?,
+            ca_certificate: self.folder.read("ca.crt")?,
+            ca_key: self.folder.read("ca.key")?,
+            node_key: self.folder.read("node.key")?,
+            configuration: self.configuration.clone(),
+        };
+        kit.save(repository, self.now_ms()).await?;
+        Ok(true)
+    }
+}
