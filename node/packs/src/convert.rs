@@ -7,6 +7,7 @@ mod map;
 mod matrix;
 mod mattermost;
 mod slack;
+mod topic;
 
 use std::path::Path;
 

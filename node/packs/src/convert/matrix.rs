@@ -39,11 +39,17 @@ pub(super) fn is_attachment(path: &str) -> bool {
 pub(super) fn read(archive: &Archive, draft: &mut Draft) -> anyhow::Result<()> {
     "matrix".clone_into(&mut draft.source);
     let paths = archive.paths("");
+    let mut has_empty_room = false;
     for path in paths
         .iter()
         .filter(|path| paths.len() == 1 || (path.ends_with(".json") && !is_attachment(path)))
     {
-        read_room(archive, draft, path)?;
+        has_empty_room |= read_room(archive, draft, path)?;
+    }
+    if draft.groups.is_empty() && has_empty_room {
+        bail!(
+            "this export has no messages: the room is empty, or Element has exported none of them"
+        );
     }
     if draft.groups.is_empty() {
         bail!(
@@ -188,7 +194,8 @@ impl Room {
     }
 }
 
-fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result<()> {
+/// Returns whether the file is the export of a room without any event.
+fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result<bool> {
     let mut room = Room::default();
     let folder = &path[..path.rfind('/').map_or(0, |slash| slash + 1)];
     let mut wanted = BTreeSet::new();
@@ -208,7 +215,7 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
         draft
             .skipped
             .add_many("record without the id of its room", room.events, path);
-        return Ok(());
+        return Ok(room.events == 0 && about.get("room_name").is_some());
     }
     for (id, presence) in &room.people {
         let full = id.trim_start_matches('@');
@@ -299,7 +306,7 @@ fn read_room(archive: &Archive, draft: &mut Draft, path: &str) -> anyhow::Result
             .skipped
             .add("reactions to a message that the archive lacks", message);
     }
-    Ok(())
+    Ok(false)
 }
 
 fn latest_content(event: &Value) -> &Value {

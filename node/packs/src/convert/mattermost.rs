@@ -137,7 +137,7 @@ impl Reader<'_> {
             id: id.clone(),
             name: first_text(&[&channel["display_name"], &channel["name"]]).to_owned(),
             open: channel["type"] == "O",
-            topic: folkmoot_api::with_emoji(text(&channel["header"])),
+            topic: super::topic::plain(&folkmoot_api::with_emoji(text(&channel["header"]))),
             announcement: folkmoot_api::with_emoji(text(&channel["purpose"])),
             rules: Rules {
                 admins_post: channel["deleted_at"].as_u64() > Some(0),

@@ -3,6 +3,7 @@
 
 mod changes;
 mod fallback;
+mod files;
 mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,10 +16,11 @@ use serde_json::{Value, json};
 use super::draft::{Draft, add_reaction, close, emoji};
 use super::fields::{SLACK_CONVERSATION, SLACK_MESSAGE, SLACK_PERSON};
 use crate::archive::Archive;
-use crate::format::{File, Group, Member, Message, MessageKind, Person, Role, Rules};
+use crate::format::{Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
 use changes::Changes;
-use names::{note_bot, with_all_names, with_names};
+use files::{Shown, attachment, preview};
+use names::{PRIVATE_CHANNEL, note_bot, with_all_names, with_names};
 
 const ORGANIZATION: &str = "org_users.json";
 const CHANNELS: &str = "channels.json";
@@ -91,7 +93,8 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     conversations.try_for_each(|conversation| read_days(archive, draft, conversation))
 }
 
-/// Turns topics and purposes into Markdown. They can name any channel, so all must be known.
+/// Turns topics into plain text and purposes into Markdown. They can name any channel, so all must
+/// be known.
 fn name_in_settings(draft: &mut Draft) {
     for position in 0..draft.groups.len() {
         let group = &draft.groups[position].0;
@@ -99,7 +102,7 @@ fn name_in_settings(draft: &mut Draft) {
             folkmoot_api::slack_markdown(&json!({ "text": with_names(draft, written).0 }))
         });
         let group = &mut draft.groups[position].0;
-        (group.topic, group.announcement) = (topic, purpose);
+        (group.topic, group.announcement) = (super::topic::plain(&topic), purpose);
     }
 }
 
@@ -277,7 +280,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
         ..Group::default()
     };
     // Slack too shows outsiders no name of a private channel.
-    let shown = if open { &group.name } else { "private-channel" };
+    let shown = if open { &group.name } else { PRIVATE_CHANNEL };
     (draft.channel_names).insert(group.id.clone(), shown.to_owned());
     draft.add_group(group, members)
 }
@@ -341,6 +344,7 @@ fn read_days(
             json::each_item(file, |item| changes.note(&item))
         })?;
     }
+    let mut shown = Shown::default();
     for path in days {
         let fields = archive.read(&path, |file| {
             json::each_item(file, |item| {
@@ -359,9 +363,10 @@ fn read_days(
                 if changes.has(text(&item["ts"])) {
                     changed.insert(text(&item["ts"]).to_owned());
                 }
-                let Some(item) = changes.apply(item)? else {
+                let Some(mut item) = changes.apply(item)? else {
                     return Ok(());
                 };
+                shown.note(&mut item);
                 let mut message = message(archive, draft, folder, &item);
                 message.pinned |= pins.contains(&message.id);
                 draft.add_edited(archive, *group, message, millis(&item["edited"]["ts"]))
@@ -479,7 +484,10 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
                     first_text(&[&file["external_url"], &file["url_private"]])
                 )
             }
-            false => attached.push(attachment(archive, folder, file)),
+            false => {
+                text += &preview(file);
+                attached.push(attachment(archive, folder, file));
+            }
         }
     }
     Message {
@@ -506,27 +514,5 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
         pinned: !list(&item["pinned_to"]).is_empty(),
         id,
         ..Message::default()
-    }
-}
-
-/// Slack's own export has links to files. Tools that add the files put them in one of two places.
-fn attachment(archive: &Archive, folder: &str, file: &Value) -> File {
-    let id = text(&file["id"]);
-    let places = [
-        format!("__uploads/{id}/"),
-        format!("{folder}attachments/{id}-"),
-    ];
-    let mut paths = places.iter().flat_map(|place| archive.paths(place));
-    File {
-        name: first_text(&[&file["name"], &file["title"], &file["id"]]).to_owned(),
-        media_type: text(&file["mimetype"]).to_owned(),
-        path: paths.next().unwrap_or_default(),
-        url: first_text(&[&file["url_private_download"], &file["url_private"]]).to_owned(),
-        // Slack makes the downloads of snippets, canvases, posts and e-mails anew.
-        size: match text(&file["mode"]) {
-            "" | "hosted" => file["size"].as_u64().unwrap_or(0),
-            _ => 0,
-        },
-        ..File::default()
     }
 }

@@ -220,6 +220,11 @@ fn an_archive_that_is_cut_off_or_of_another_kind_gets_an_error_that_says_so() {
             "line 2 is cut off",
         ),
         (Origin::Matrix, &whole[..], "no export of Element"),
+        (
+            Origin::Matrix,
+            &br#"{"room_name":"Tea","messages":[]}"#[..],
+            "has no messages",
+        ),
         (Origin::Folkmoot, &whole[..], "no pack.json"),
     ] {
         let error = error(origin, bytes);

@@ -8,6 +8,9 @@ use serde_json::Value;
 use crate::convert::draft::Draft;
 use crate::json::text;
 
+/// Stands for the name of a private channel.
+pub(super) const PRIVATE_CHANNEL: &str = "private-channel";
+
 /// Remembers the name of an integration, if this record has it. Old exports have it only in the
 /// note "added an integration to this channel: <URL|NAME>".
 pub(super) fn note_bot(draft: &mut Draft, item: &Value) {
@@ -26,7 +29,7 @@ pub(super) fn note_bot(draft: &mut Draft, item: &Value) {
     }
 }
 
-/// Adds the name to each `<@ID>`, and to each `<#ID>` without one. Also returns the ids of the people.
+/// Gives each `<@ID>` and `<#ID>` its current name. Also returns the ids of the people.
 pub(super) fn with_names(draft: &Draft, text: &str) -> (String, Vec<String>) {
     let mut parts = text.split('<');
     let (mut named, mut mentions) = (parts.next().unwrap_or_default().to_owned(), Vec::new());
@@ -39,7 +42,9 @@ pub(super) fn with_names(draft: &Draft, text: &str) -> (String, Vec<String>) {
                     mentions.push(person.id.clone());
                     &person.name
                 }
-                ("#", id) if label.is_empty() => draft.channel_names.get(id)?,
+                // Readers have seen the name that a message has for a private channel.
+                ("#", id) => (draft.channel_names.get(id))
+                    .filter(|name| label.is_empty() || *name != PRIVATE_CHANNEL)?,
                 _ => return None,
             };
             Some(format!("{target}|{}>{rest}", name.replace(['<', '>'], "")))

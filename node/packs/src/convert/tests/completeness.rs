@@ -76,6 +76,26 @@ fn slack_keeps_a_comment_on_a_file() {
 }
 
 #[test]
+fn slack_shows_a_post_once_and_says_why_a_canvas_is_missing() {
+    let post = json!({ "id": "F1", "name": "Plan", "mode": "space", "preview": "<p>a &amp; b</p>", "url_private": "https://x.example/1" });
+    let canvas = json!({ "id": "F9", "name": "Board", "mode": "quip", "url_private": "https://x.example/2" });
+    let day = json!([
+        { "ts": "1.0", "user": "U1", "subtype": "file_share", "file": post },
+        { "ts": "2.0", "user": "U1", "subtype": "file_comment", "text": "nice", "file": post },
+        { "ts": "3.0", "user": "U1", "files": [canvas] },
+    ]);
+    let mut export = slack();
+    export[2].1 = day.to_string().into_bytes();
+    let pack = convert_bytes(Origin::Slack, &zipped(&export)).unwrap();
+    let messages = &pack.groups[0].2;
+    assert_eq!(messages[0].text, "> a & b");
+    assert_eq!(messages[0].files[0].name, "Plan.json");
+    assert!(messages[1].files.is_empty());
+    let canvas = &messages[2].files[0];
+    assert!(canvas.url.is_empty() && canvas.missing.starts_with("canvas"));
+}
+
+#[test]
 fn slack_finds_a_folder_in_half_width_unless_it_is_of_another_channel() {
     for channels in [
         json!([{ "name": "ビューア" }]),
@@ -137,7 +157,7 @@ fn slack_shows_the_names_of_people_and_of_public_channels() {
     let texts = Vec::from_iter(pack.groups[0].2.iter().map(|message| &message.text));
     assert_eq!(
         texts,
-        ["#tea #tea #old #private-channel #C9", "for @ada\n@ada#tea"]
+        ["#tea #tea #tea #private-channel #C9", "for @ada\n@ada#tea"]
     );
 }
 

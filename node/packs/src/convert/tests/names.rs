@@ -22,7 +22,7 @@ fn channels_of_mattermost_with_one_display_name_differ() {
 
 #[test]
 fn slack_names_people_and_channels_in_topics_and_bots_from_any_channel() {
-    let topic = json!({ "value": "ask <@U1> in <#C2>" });
+    let topic = json!({ "value": "ask <@U1> in <#C2> <https://x.example|now>" });
     let added = "added an integration to this channel: <https://x.example/services/B1|github>";
     let contents = files(&[
         ("users.json", json!([{ "id": "U1", "name": "ada" }])),
@@ -45,7 +45,11 @@ fn slack_names_people_and_channels_in_topics_and_bots_from_any_channel() {
     ]);
     let pack = convert_bytes(Origin::Slack, &zipped(&contents)).unwrap();
     let (group, _, messages) = &pack.groups[0];
-    assert_eq!([&group.topic, &group.announcement], ["ask @ada in #b"; 2]);
+    assert_eq!(group.topic, "ask @ada in #b now (https://x.example)");
+    assert_eq!(
+        group.announcement,
+        "ask @ada in #b [now](https://x.example)"
+    );
     assert_eq!(messages[0].name, "github");
     let (second, third) = (&pack.groups[1].0, &pack.groups[2].0);
     assert_eq!([&second.name, &third.name], ["b", "b (2)"]);
