@@ -84,6 +84,13 @@ impl Shard {
         self.voters.len() / 2 + 1
     }
 
+    /// Whether its voters may have to create its Raft group. The first change of voters can begin
+    /// before they have started, and only a leader ends it.
+    #[must_use]
+    pub fn may_be_new(&self) -> bool {
+        self.change == 0 || (self.change == 1 && !self.next.is_empty())
+    }
+
     /// Whether the shard was split, or was created by a split.
     #[must_use]
     pub fn was_split(&self) -> bool {

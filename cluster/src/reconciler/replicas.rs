@@ -214,7 +214,7 @@ impl Reconciler {
         let work = machine.leader_work();
         let mut options = self.raft_options(shard.id);
         // Only the first voters create the Raft group.
-        options.bootstrap &= shard.change == 0;
+        options.bootstrap &= shard.may_be_new();
         // An empty replica must not replay entries from before a split.
         options.snapshot_first = shard.parent.is_some() || slots != shard.made;
         let raft = RaftShard::start(

@@ -8,6 +8,7 @@ use folkmoot_wire::proto::{
 
 use super::may_vote;
 use crate::meta::apply;
+use crate::placement::Shard;
 
 /// Nodes 1 to 4. Nodes 1 to 3 vote on the only shard, and node 1 on the meta
 /// shard.
@@ -73,6 +74,20 @@ fn a_change_is_recorded_before_and_after() {
     let shard = &state.shards[1];
     assert_eq!((&shard.voters[..], shard.change), (&[2, 3, 4][..], 2));
     assert!(shard.next.is_empty());
+}
+
+#[test]
+fn the_first_voters_create_a_shard_also_after_its_first_change_has_begun() {
+    let mut state = state();
+    assert!(Shard::from(&state.shards[1]).may_be_new());
+    for (op, may_be_new) in [
+        (to(0, &[2, 3, 4]), true),
+        (settled(1), false),
+        (to(2, &[1, 2, 3]), false),
+    ] {
+        assert_eq!(run(&mut state, op), None);
+        assert_eq!(Shard::from(&state.shards[1]).may_be_new(), may_be_new);
+    }
 }
 
 #[test]
