@@ -130,11 +130,12 @@ fn a_folder_from_before_a_change_of_voters_does_not_lead_alone() {
     let log = cluster.nodes[EU].log();
     assert!(log.contains("the data folder is older"), "{log}");
     runtime.block_on(async {
-        let mut ann = Person::new(&cluster.nodes[EU], "ann", id).await;
+        let ann = Person::new(&cluster.nodes[EU], "ann", id).await;
+        // The third voter is not needed for a commit, and must not stop before it has the message.
+        let cat = Person::new(&cluster.nodes[AP], "cat", id).await;
         ann.say("at home again").await;
-        bob.hears("at home again").await;
-        ann.hears("at home again").await;
-        for person in [ann, bob] {
+        for mut person in [ann, bob, cat] {
+            person.hears("at home again").await;
             person.client.close().await;
         }
     });
