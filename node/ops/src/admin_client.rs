@@ -38,12 +38,14 @@ impl AdminClient {
     /// # Errors
     /// When the HTTP client cannot be created.
     pub fn at(addr: SocketAddr, json: bool) -> anyhow::Result<Self> {
+        // Plain HTTP: loading the system's certificates would take longer than most commands.
+        let http = reqwest::Client::builder().no_proxy().tls_certs_only([]);
         Ok(Self {
             base: format!("http://{addr}"),
             addr: Some(addr),
             key: None,
             shares_files: false,
-            http: reqwest::Client::builder().no_proxy().build()?,
+            http: http.build()?,
             json,
         })
     }

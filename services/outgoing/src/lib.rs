@@ -10,6 +10,7 @@
 mod networks;
 mod proxy;
 mod signature;
+mod tls;
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -175,7 +176,7 @@ impl Caller {
     /// When TLS cannot be set up.
     pub fn new(reach: Reach, wait: Duration) -> Result<Self, reqwest::Error> {
         let builder = || {
-            let http = Client::builder().timeout(wait).user_agent(USER_AGENT);
+            let http = tls::builder().timeout(wait).user_agent(USER_AGENT);
             // Only the configured address gets the calls.
             http.redirect(Policy::none())
         };

@@ -1,0 +1,28 @@
+//! One configuration of TLS for all callers. A node has dozens of HTTP clients, and each would
+//! read and keep all certificates of the system.
+
+use std::sync::{Arc, OnceLock};
+
+use reqwest::{Client, ClientBuilder};
+use rustls::ClientConfig;
+use rustls::crypto::ring;
+use rustls_platform_verifier::BuilderVerifierExt;
+
+/// A builder of clients that trust what the system trusts.
+pub(crate) fn builder() -> ClientBuilder {
+    static SHARED: OnceLock<Option<ClientConfig>> = OnceLock::new();
+    match SHARED.get_or_init(|| configuration().ok()) {
+        Some(shared) => Client::builder().tls_backend_preconfigured(shared.clone()),
+        // It fails for the same reason, and reports it.
+        None => Client::builder(),
+    }
+}
+
+fn configuration() -> Result<ClientConfig, rustls::Error> {
+    let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        .with_safe_default_protocol_versions()?
+        .with_platform_verifier()?
+        .with_no_client_auth();
+    config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+    Ok(config)
+}
