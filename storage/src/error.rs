@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use folkmoot_wire::{Code, Fault, GroupId};
 
 /// Why a store could not do what was requested. The message says what the operator can do about
-/// the store. What follows, such as a restart of the node, is for its user to say.
+/// the store. The caller adds the next step, such as restarting the node.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
     /// The store was closed.

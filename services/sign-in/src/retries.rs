@@ -27,8 +27,8 @@ impl Drop for Task {
 }
 
 impl Retries {
-    /// Calls `attempt` until it succeeds or fails for good. `what` names the work in the log, and
-    /// replaces earlier work of this name.
+    /// Calls `attempt` until it succeeds or returns a permanent error. `what` names the task in the
+    /// log. A new task replaces an earlier one of the same name.
     pub fn add<F>(&self, what: String, attempt: impl Fn() -> F + Send + 'static)
     where
         F: Future<Output = Result<(), Fault>> + Send + 'static,

@@ -42,7 +42,7 @@ pub(super) async fn explain(
 }
 
 fn advice(wanted: Wanted, periods: &[Period], with_loss: Option<Wanted>) -> String {
-    // Who names a time wants nothing of what happened after it, or else as little as possible.
+    // The operator wants the state before a mistake, so suggest an earlier time if there is one.
     let at_ms = wanted.at_ms.unwrap_or(u64::MAX);
     let (which, offered_ms) = match periods.iter().rfind(|(from_ms, _)| *from_ms <= at_ms) {
         Some(period) if Some(period) == periods.last() => ("last", Some(period.1)),

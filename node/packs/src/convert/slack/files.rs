@@ -69,7 +69,7 @@ pub(super) fn attachment(archive: &Archive, folder: &str, file: &Value) -> File 
         media_type: text(&file["mimetype"]).to_owned(),
         path: paths.next().unwrap_or_default(),
         url: first_text(&[&file["url_private_download"], &file["url_private"]]).to_owned(),
-        // Slack makes the downloads of snippets, canvases, posts and e-mails anew.
+        // Slack generates snippets, canvases, posts and e-mails on download, so their size differs.
         size: match text(&file["mode"]) {
             "" | "hosted" => file["size"].as_u64().unwrap_or(0),
             _ => 0,
