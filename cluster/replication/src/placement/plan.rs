@@ -156,6 +156,8 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
                 next_of(view, &candidates, &loads, shard, !is_meta)
             }
             true => None,
+            // After a second change, its first voters would no longer create it.
+            false if shard.may_be_new() && !view.leaders.contains_key(&shard.id) => None,
             // The change continues unless a node that it waits for will not
             // return.
             false if shard.next.iter().all(|node| view.serves(*node)) => None,

@@ -327,6 +327,18 @@ fn a_change_that_waits_for_a_dead_node_is_replaced() {
     assert_eq!(placement.shard(ShardId(1)).unwrap().replicas.len(), 3);
 }
 
+#[test]
+fn the_first_change_of_a_shard_is_not_replaced_before_it_has_a_leader() {
+    let mut world = World::new([5, 0, 0], 1, 3, SurvivalGoal::Node);
+    world.leaders.clear();
+    world.start(1, 0, &[1, 2, 4].map(NodeId));
+    world.health.insert(NodeId(4), Health::Gone(REPLACE_AFTER));
+    assert_eq!(world.plan(), []);
+    world.leaders.insert(ShardId(1), NodeId(1));
+    assert_eq!(world.step(false), 1);
+    assert_eq!(world.record(1).next, [1, 2, 3]);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(128))]
 
