@@ -190,6 +190,9 @@ pub const PUSH_DEVICES: usize = 20;
 pub const ACCOUNT_SESSIONS: usize = 50;
 /// How long a session of an account lasts after its last use, in milliseconds.
 pub const ACCOUNT_SESSION_MS: u64 = 30 * 24 * 3600 * 1000;
+/// By how much a sign-in right after a role may seem older than the role, in milliseconds: their
+/// times come from two clocks. Beyond it, the sign-in counts as older.
+pub const ROLE_CLOCKS_DIFFER_MS: u64 = 5_000;
 /// Identities of an account at providers, and accounts that one identity can have had. Beyond them:
 /// `too_large`.
 pub const ACCOUNT_IDENTITIES: usize = 10;

@@ -1,6 +1,7 @@
 //! What the settings of OpenID Connect providers mean for accounts, sessions and roles.
 
 use crate::UserId;
+use crate::limits::ROLE_CLOCKS_DIFFER_MS;
 use crate::proto::{
     AccountSession, CredentialsValue, MetaState, Provider, ProviderIdentity, RoleRecord,
 };
@@ -14,9 +15,6 @@ pub const OWNERS: &str = "owners";
 pub const PASSWORDS_SINCE: &str = "passwords_since";
 /// The setting with the first time at which [`OWNERS`] was chosen, in milliseconds since 1970.
 pub const PASSWORDS_CLOSED: &str = "passwords_closed";
-/// By how much a session that begins right after a role may seem older, in milliseconds. Their times
-/// come from two clocks.
-const CLOCKS_DIFFER_MS: u64 = 5_000;
 
 /// The provider with this name.
 #[must_use]
@@ -126,7 +124,7 @@ pub fn admits_password(state: &MetaState, user: UserId, at_ms: u64) -> bool {
     let since_ms: u64 = setting(state, PASSWORDS_SINCE).parse().unwrap_or(0);
     let is_owner = |held: &RoleRecord| {
         (held.user[..] == user.as_bytes()[..] && given_role(held) == "owner")
-            && (held.since_ms <= at_ms.saturating_add(CLOCKS_DIFFER_MS)
+            && (held.since_ms <= at_ms.saturating_add(ROLE_CLOCKS_DIFFER_MS)
                 || passwords_closed_ms(state).is_none_or(|closed_ms| held.since_ms <= closed_ms))
     };
     (passwords_are_open(state) && since_ms <= at_ms) || state.roles.iter().any(is_owner)

@@ -11,6 +11,7 @@ mod sessions;
 mod tests;
 
 use folkmoot_replication::meta::{is_disabling, role_record};
+use folkmoot_wire::limits::ROLE_CLOCKS_DIFFER_MS;
 use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId};
@@ -141,10 +142,8 @@ pub fn judge_by_role(
 /// its end: they go when a role is removed.
 #[must_use]
 pub fn predates_role(state: &MetaState, user: UserId, made_ms: u64) -> bool {
-    /// The two times come from two clocks.
-    const CLOCKS_DIFFER_MS: u64 = 5_000;
     let record = role_record(state, &user.to_bytes());
-    record.is_some_and(|record| made_ms.saturating_add(CLOCKS_DIFFER_MS) < record.since_ms)
+    record.is_some_and(|record| made_ms.saturating_add(ROLE_CLOCKS_DIFFER_MS) < record.since_ms)
 }
 
 /// The person as far as this node knows. A copy of their row may be old or missing, and their home may
