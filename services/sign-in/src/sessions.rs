@@ -8,7 +8,8 @@ use folkmoot_edge::auth::accounts::{AccountGrant, issue_for_account};
 use folkmoot_ports::access::{SessionClaim, is_live, mark_sessions_ended, mark_signed_out};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
-    AccountSession, BeginSession, EndSessions, RevokeApiKey, SetPassword, meta_command,
+    AccountSession, BeginSession, ChangeSignIn, EndSessions, RevokeApiKey, SetPassword, command,
+    meta_command,
 };
 use folkmoot_wire::{Code, Fault, UserId, limits};
 
@@ -274,6 +275,26 @@ impl SignIn {
             let _ = self.cluster_port.change_cluster(revoke).await;
         }
         Ok(())
+    }
+
+    /// As [`SignIn::end_sessions`], for a browser that loses its cookie and so cannot ask again.
+    ///
+    /// # Errors
+    /// When the home of the user is unreachable. This node then ends the sessions once it is back.
+    pub async fn sign_out(&self, user: UserId, ids: Vec<u64>) -> Result<(), Fault> {
+        let ended = self.end_sessions(user, ids.clone()).await;
+        if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
+            let what = format!("the sign-out of the sessions {ids:x?} of {user}");
+            let port = Arc::clone(&self.cluster_port);
+            // The mark on a role has a retry of its own.
+            self.retries.add(what, move || {
+                let port = Arc::clone(&port);
+                let change = Some(Change::EndSessions(EndSessions { ids: ids.clone() }));
+                let op = command::Op::ChangeSignIn(ChangeSignIn { change });
+                async move { port.propose(user.self_group(), op).await.map(drop) }
+            });
+        }
+        ended
     }
 
     /// A silent meta shard keeps nobody from signing out: it gets the mark later.

@@ -78,7 +78,7 @@ impl Ticket {
     pub(super) async fn end(&self, running: &Running) -> Result<(), Fault> {
         let user = self.user.as_ref().and_then(|user| user.parse().ok());
         match user.zip(self.session) {
-            Some((user, id)) => running.sign_in.end_sessions(user, vec![id]).await,
+            Some((user, id)) => running.sign_in.sign_out(user, vec![id]).await,
             None => Ok(()),
         }
     }

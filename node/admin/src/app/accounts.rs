@@ -165,7 +165,7 @@ impl Leaving {
             let consoles = all.iter().filter(|held| held.device == CONSOLE_DEVICE);
             ids.extend(consoles.map(|held| held.id));
         }
-        Ok(self.sign_in.end_sessions(own.user, ids).await?)
+        Ok(self.sign_in.sign_out(own.user, ids).await?)
     }
 }
 

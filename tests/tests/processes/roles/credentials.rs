@@ -290,6 +290,13 @@ fn nothing_of_a_disabled_owner_works_while_his_home_is_down_or_after_he_is_enabl
     let (eves_app, eves_console) = (app(us, "eve").0, Visitor::console(eu, "eve"));
     let dans_ended = Visitor::console(eu, "dan");
     ok(dans_ended.post("/admin/v1/sign-out", &json!({})));
+    let dans_app = app(us, "dan").0;
+    let dans_sessions = || {
+        let (_, answer) = dans_app.get("/v1/sign-in/sessions");
+        answer["sessions"].as_array().map(Vec::len)
+    };
+    let staying = dans_sessions().expect("a list");
+    let dans_leaving = Visitor::console(eu, "dan");
 
     assert!(us.stop().success());
     until("a caller who cannot be checked", || {
@@ -321,6 +328,7 @@ fn nothing_of_a_disabled_owner_works_while_his_home_is_down_or_after_he_is_enabl
                 assert!(status == 503 && completes, "{answer}");
             });
         }
+        assert_eq!(dans_leaving.post("/admin/v1/sign-out", &json!({})).0, 503);
     });
     assert_eq!(eves_console.get("/admin/v1/session").0, 401);
 
@@ -334,4 +342,7 @@ fn nothing_of_a_disabled_owner_works_while_his_home_is_down_or_after_he_is_enabl
     patiently(|| ann.post(&eves_access, &json!({ "disabled": false })));
     assert_eq!(eves_app.post("/v1/sign-in/token", &json!({})).0, 401);
     ok(Visitor::console(eu, "bob").get("/admin/v1/keys"));
+    until("the end of the console that Dan has left", || {
+        (dans_sessions() == Some(staying)).then_some(())
+    });
 }
