@@ -404,6 +404,7 @@ async fn open(
     let providers = Arc::new(Providers {
         node: Arc::clone(&node),
         sign_in: Arc::clone(&sign_in),
+        searches: folkmoot_sign_in::Retries::default(),
         oidc: Arc::clone(&oidc),
         audit: Arc::clone(&audit),
     });

@@ -1,6 +1,6 @@
 //! Keeps sessions and roles in step with what OpenID Connect providers say about their people.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,11 +8,12 @@ use folkmoot_ports::{ClusterPort, provider_people, restored};
 use folkmoot_replication::meta::{role_record, supports};
 use folkmoot_replication::placement::Shard;
 use folkmoot_sign_in::oidc::{Logout, Oidc, OidcError, Outsider};
-use folkmoot_sign_in::{Refusal, SignIn, round_ms};
+use folkmoot_sign_in::{Refusal, Retries, SignIn, round_ms};
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::{ClaimRole, Provider, ScanGroups, meta_command::Op};
 use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits, providers, version};
 use futures_util::{StreamExt, stream};
+use parking_lot::Mutex;
 use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{sleep_until, timeout};
@@ -33,17 +34,44 @@ pub struct Providers {
     pub(crate) sign_in: Arc<SignIn>,
     pub(crate) oidc: Arc<Oidc>,
     pub(crate) audit: Arc<AuditLog>,
+    /// Logouts without a subject. Each waits while any shard is down, so they must not take the room
+    /// of other retries.
+    pub(crate) searches: Retries,
+}
+
+/// The shards in which a logout has ended its sessions. An account never changes its slot.
+#[derive(Default)]
+struct Searched(Mutex<BTreeSet<ShardId>>);
+
+impl Searched {
+    /// Runs `search`, unless it has succeeded for this shard before.
+    async fn once(
+        &self,
+        shard: ShardId,
+        search: impl Future<Output = Result<(), Fault>>,
+    ) -> Result<(), Fault> {
+        let is_done = self.0.lock().contains(&shard);
+        if !is_done {
+            search.await?;
+            self.0.lock().insert(shard);
+        }
+        Ok(())
+    }
 }
 
 impl Providers {
     /// Repeats `attempt` until an outage is over.
-    fn retry<F>(self: &Arc<Self>, what: String, attempt: impl Fn(Arc<Self>) -> F + Send + 'static)
-    where
+    fn retry<F>(
+        self: &Arc<Self>,
+        retries: &Retries,
+        what: String,
+        attempt: impl Fn(Arc<Self>) -> F + Send + 'static,
+    ) where
         F: Future<Output = Result<(), Fault>> + Send + 'static,
     {
-        // The work belongs to `sign_in`, and must not keep it alive.
+        // The work belongs to `retries`, and must not keep their owner alive.
         let this = Arc::downgrade(self);
-        self.sign_in.retries.add(what, move || {
+        retries.add(what, move || {
             let next = this.upgrade().map(&attempt);
             async move {
                 match next {
@@ -70,7 +98,8 @@ impl Providers {
             && self.has_lost_a_group(user, provider, &groups)
         {
             let provider = provider.to_owned();
-            self.retry(format!("the role of {user} from {provider}"), move |this| {
+            let what = format!("the role of {user} from {provider}");
+            self.retry(&self.sign_in.retries, what, move |this| {
                 let (provider, groups) = (provider.clone(), groups.clone());
                 async move {
                     // These groups may be outdated by then, so they give no role.
@@ -152,7 +181,7 @@ impl Providers {
             };
             let what = format!("the {lost} of provider:{provider}:{subject}");
             tracing::warn!(%fault, what, "a person whose sign-in was refused still has access");
-            self.retry(what, move |this| {
+            self.retry(&self.sign_in.retries, what, move |this| {
                 let outsider = outsider.clone();
                 async move { this.keep_out(&outsider).await }
             });
@@ -206,23 +235,31 @@ impl Providers {
             .sign_in
             .read_logout(&self.oidc, name, logout_token)
             .await?;
-        let ended = self.end_for_logout(&provider, &logout).await;
-        // Few providers repeat a logout. One without a subject would scan all shards each time.
-        if let Some(subject) = &logout.subject
-            && ended.as_ref().is_err_and(|fault| fault.code.temporary())
-        {
+        let searched = Searched::default();
+        let ended = self.end_for_logout(&provider, &logout, &searched).await;
+        // Few providers repeat a logout.
+        if ended.as_ref().is_err_and(|fault| fault.code.temporary()) {
             let session = blake3::hash(logout.session.as_bytes()).to_hex();
-            let what = format!("the logout {} of provider:{name}:{subject}", &session[..8]);
-            let both = Arc::new((provider, logout));
-            self.retry(what, move |this| {
-                let both = Arc::clone(&both);
-                async move { this.end_for_logout(&both.0, &both.1).await }
+            let what = format!("the logout {} of provider:{name}", &session[..8]);
+            let (retries, what) = match &logout.subject {
+                Some(subject) => (&self.sign_in.retries, format!("{what}:{subject}")),
+                None => (&self.searches, what),
+            };
+            let all = Arc::new((provider, logout, searched));
+            self.retry(retries, what, move |this| {
+                let all = Arc::clone(&all);
+                async move { this.end_for_logout(&all.0, &all.1, &all.2).await }
             });
         }
         Ok(ended?)
     }
 
-    async fn end_for_logout(&self, provider: &Provider, logout: &Logout) -> Result<(), Fault> {
+    async fn end_for_logout(
+        &self,
+        provider: &Provider,
+        logout: &Logout,
+        searched: &Searched,
+    ) -> Result<(), Fault> {
         let (port, sign_in) = (&self.node.cluster.cluster_port, &self.sign_in);
         if let Some(subject) = &logout.subject {
             let found = provider_people::find(&**port, providers::realm(provider), subject);
@@ -247,7 +284,7 @@ impl Providers {
                 }
                 Ok::<(), Fault>(())
             };
-            result = result.and(ended.await);
+            result = result.and(searched.once(shard.id, ended).await);
         }
         result
     }
@@ -371,6 +408,26 @@ impl Providers {
         match found.groups {
             Some(groups) => self.store_groups(user, name, groups).await,
             None => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::ready;
+
+    use folkmoot_wire::Code;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_repeated_logout_searches_only_the_shards_that_have_failed() {
+        let searched = Searched::default();
+        let down = || ready(Err::<(), Fault>(Code::Unavailable.into()));
+        assert!(searched.once(ShardId(1), ready(Ok(()))).await.is_ok());
+        for _ in 0..2 {
+            assert!(searched.once(ShardId(1), down()).await.is_ok());
+            assert!(searched.once(ShardId(2), down()).await.is_err());
         }
     }
 }
