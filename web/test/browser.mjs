@@ -85,6 +85,9 @@ export class Browser extends Driver {
     const address = await browser.launch(process.env.CHROMIUM ?? "chromium", [
       "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--ignore-certificate-errors",
       "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+      // Pages of the browser's own interface, and spare processes: two thirds of what a start costs.
+      "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PreloadTopChromeWebUI,SpareRendererForSitePerProcess",
+      "--disable-extensions", "--disable-component-extensions-with-background-pages", "--disable-software-rasterizer",
       "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost", "--remote-debugging-port=0",
       `--user-data-dir=${browser.profile}`, ...flags, "about:blank",
     ], /DevTools listening on (ws:\S+)/);

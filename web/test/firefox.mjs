@@ -25,6 +25,12 @@ const PREFERENCES = {
   "browser.region.update.enabled": false,
   "browser.shell.checkDefaultBrowser": false,
   "services.settings.server": "data:,",
+  // The page of a new tab, and spare processes: a third of what a start costs.
+  "browser.newtabpage.enabled": false,
+  "browser.newtab.preload": false,
+  "browser.urlbar.quicksuggest.enabled": false,
+  "places.history.enabled": false,
+  "dom.ipc.processPrelaunch.enabled": false,
   "privacy.reduceTimerPrecision": false, // for benchmarks
 };
 
