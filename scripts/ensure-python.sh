@@ -12,7 +12,8 @@ if [ "$(cat "$tools/installed" 2>/dev/null)" != "$*" ]; then
     echo "==> Installing $* into $tools" >&2
     "$(dirname "$0")/ensure-deps.sh" python >&2
     python3 -m venv "$tools/venv"
-    "$tools/venv/bin/pip" install --quiet --disable-pip-version-check "$@" >&2
+    # Python compiles the few modules that are used when it first loads them.
+    "$tools/venv/bin/pip" install --quiet --no-compile --disable-pip-version-check "$@" >&2
     echo "$*" >"$tools/installed"
 fi
 echo "$tools/venv/bin"
