@@ -303,7 +303,10 @@ fn a_broken_receiver_delays_only_its_own_events() {
         let error = state("/elsewhere", "error");
         error.as_str()?.contains("redirect").then_some(())
     });
-    assert_eq!(state("/elsewhere", "waiting"), sent.len());
+    // Each hook reads the log by itself.
+    until("all to wait", || {
+        (state("/elsewhere", "waiting") == sent.len()).then_some(())
+    });
     assert_eq!(calls("/fine"), sent.len(), "hooks follow no redirects");
     for path in ["/silent", "/elsewhere"] {
         receiver.repaired.lock().insert(path.to_owned());
