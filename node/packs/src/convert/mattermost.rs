@@ -190,7 +190,8 @@ impl Reader<'_> {
             email: text(&user["email"]).to_owned(),
             disabled: is_bot || user["delete_at"].as_u64() > Some(0),
             outsider: is_bot,
-            guest: has_role(["system_guest", "team_guest"]),
+            // Only people of another server, in a shared channel, have a colon in their name.
+            guest: has_role(["system_guest", "team_guest"]) || login.contains(':'),
             admin: has_role(["system_admin", "team_admin"]),
             ..Person::default()
         })

@@ -5,6 +5,7 @@ mod changes;
 mod fallback;
 mod files;
 mod names;
+mod teams;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,6 +22,7 @@ use crate::json::{self, first_text, list, text};
 use changes::Changes;
 use files::{Shown, attachment, preview};
 use names::{PRIVATE_CHANNEL, note_bot, with_all_names, with_names};
+use teams::Affiliation;
 
 const ORGANIZATION: &str = "org_users.json";
 const CHANNELS: &str = "channels.json";
@@ -48,13 +50,21 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     found.context("this is no export of Slack: it has no channels.json")?;
     let archive = &*archive;
     "slack".clone_into(&mut draft.source);
-    read_people(archive, draft, ORGANIZATION)?;
-    read_people(archive, draft, "users.json")?;
+    let mut lists = Vec::new();
+    for path in [ORGANIZATION, "users.json"] {
+        lists.push(read_people(archive, draft, path)?.1);
+    }
     let mut teams = Vec::new();
     for top in team_folders(archive) {
-        let people = read_people(archive, draft, &format!("{top}users.json"))?;
+        let (mut people, listed) = read_people(archive, draft, &format!("{top}users.json"))?;
+        for visitor in teams::visitors(&listed) {
+            people.remove(visitor);
+        }
         teams.push((top, people));
+        lists.push(listed);
     }
+    let is_grid = !teams.is_empty() || archive.size(ORGANIZATION).is_some();
+    teams::mark_guests(draft, &lists, is_grid)?;
     let teams = teams.into_iter();
     let mut tops: BTreeMap<String, bool> = teams
         .map(|(top, people)| (top, draft.is_everybody(&people)))
@@ -144,17 +154,21 @@ fn each_record(
     Ok(())
 }
 
-/// Returns the ids of the active people in a list.
+/// Returns the ids of the active people in a list, and where those belong who are neither bots nor
+/// known as strangers.
 fn read_people(
     archive: &Archive,
     draft: &mut Draft,
     path: &str,
-) -> anyhow::Result<BTreeSet<String>> {
-    let mut active = BTreeSet::new();
+) -> anyhow::Result<(BTreeSet<String>, Vec<Affiliation>)> {
+    let (mut active, mut listed) = (BTreeSet::new(), BTreeMap::new());
     each_record(archive, path, |user| {
         let mut person = person(&user);
         if draft.person(&person.id).is_none() {
             SLACK_PERSON.count_others(&user, "a person", &mut draft.unused);
+        }
+        if !person.outsider && user["is_stranger"] != true {
+            listed.insert(person.id.clone(), Affiliation::new(&user));
         }
         if !person.disabled {
             active.insert(person.id.clone());
@@ -169,7 +183,7 @@ fn read_people(
         }
         draft.add_person(person)
     })?;
-    Ok(active)
+    Ok((active, listed.into_values().collect()))
 }
 
 fn has_any(record: &Value, flags: &[&str]) -> bool {

@@ -89,3 +89,53 @@ fn matrix_knows_the_creator_the_muted_and_those_who_left() {
     assert_eq!(room.left, ["@b"]);
     assert!(room.unknown_open && !room.unknown_roles);
 }
+
+fn guests_among(path: &str, users: Value) -> Vec<String> {
+    let contents = files(&[(path, users), ("channels.json", json!([]))]);
+    let pack = convert_bytes(Origin::Slack, &zipped(&contents)).unwrap();
+    let guests = pack.people.into_iter().filter(|person| person.guest);
+    guests.map(|person| person.id).collect()
+}
+
+#[test]
+fn people_of_another_team_are_guests() {
+    let user = |id: &str, team: &str| json!({ "id": id, "team_id": team });
+    let owner = json!({ "id": "U1", "team_id": "T1", "is_primary_owner": true });
+    let (bot, partner) = (user("USLACKBOT", "T0"), user("X1", "T9"));
+    for (users, guests) in [
+        (
+            json!([user("U1", "T1"), user("U2", "T1"), partner, bot]),
+            vec!["X1"],
+        ),
+        (json!([owner, partner, user("X2", "T9")]), vec!["X1", "X2"]),
+        (json!([user("U1", "T1"), partner]), vec!["U1", "X1"]),
+        (json!([user("U1", "T1"), bot]), vec![]),
+    ] {
+        assert_eq!(guests_among("users.json", users), guests);
+    }
+    let remote = json!({ "type": "user", "user": { "username": "bo:partner" } });
+    assert_eq!(
+        draft(Origin::Mattermost, &[("a.jsonl", remote)])
+            .totals()
+            .guests,
+        1
+    );
+}
+
+#[test]
+fn people_of_a_sibling_workspace_are_guests_unless_the_organization_is_exported() {
+    let user = |id: &str, organization: &str, teams: &[&str]| json!({ "id": id, "team_id": teams[0], "enterprise_user": { "enterprise_id": organization, "teams": teams } });
+    let users = json!([
+        user("U1", "E1", &["T1"]),
+        user("U2", "E1", &["T1"]),
+        user("U3", "E1", &["T2", "T1"]),
+        user("U4", "E1", &["T2"]),
+        user("X1", "E9", &["T9"]),
+        { "id": "X2", "team_id": "T8" },
+    ]);
+    assert_eq!(
+        guests_among("users.json", users.clone()),
+        ["U4", "X1", "X2"]
+    );
+    assert_eq!(guests_among("org_users.json", users), ["X1", "X2"]);
+}
