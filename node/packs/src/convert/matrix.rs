@@ -30,6 +30,8 @@ const FOLDERS: [(&str, &str); 5] = [
 ];
 /// The power level from which a member of a room is a moderator.
 const MODERATOR: i64 = 50;
+/// The versions of rooms whose creators stand above all power levels.
+const WITH_CREATORS: [&str; 2] = ["12", "org.matrix.hydra.11"];
 
 pub(super) fn is_attachment(path: &str) -> bool {
     let mut folders = path.rsplit('/').skip(1);
@@ -64,6 +66,8 @@ pub(super) fn read(archive: &Archive, draft: &mut Draft) -> anyhow::Result<()> {
 struct Room {
     id: String,
     creator: String,
+    /// The creators who need no power level.
+    above_levels: BTreeSet<String>,
     is_direct: bool,
     is_public: Option<bool>,
     events: u64,
@@ -105,13 +109,19 @@ impl Room {
         }
         self.people.entry(sender.to_owned()).or_default();
         self.events += 1;
-        let is_of_moderator = self.power_levels["users"][sender].as_i64() >= Some(MODERATOR);
+        let is_of_moderator = self.is_moderator(sender);
         self.polls
             .note(event, latest_content(event), is_of_moderator)?;
         let is_message = self.is_message(event);
         self.history.note(event, is_message);
         match text(&event["type"]) {
-            "m.room.create" => sender.clone_into(&mut self.creator),
+            "m.room.create" => {
+                sender.clone_into(&mut self.creator);
+                if WITH_CREATORS.contains(&text(&content["room_version"])) {
+                    let others = list(&content["additional_creators"]).iter().map(text);
+                    self.above_levels = others.chain([sender]).map(str::to_owned).collect();
+                }
+            }
             "m.room.join_rules" => self.is_public = Some(content["join_rule"] == "public"),
             "m.room.power_levels" => self.power_levels = content.clone(),
             "m.room.pinned_events" => self.pins = content["pinned"].clone(),
@@ -134,6 +144,10 @@ impl Room {
             _ => {}
         }
         Ok(())
+    }
+
+    fn is_moderator(&self, id: &str) -> bool {
+        self.above_levels.contains(id) || self.power_levels["users"][id].as_i64() >= Some(MODERATOR)
     }
 
     /// Whether the event becomes a message, or a new version of one.
@@ -178,10 +192,10 @@ impl Room {
                 _ if is_direct => Role::Member,
                 "ban" => Role::Banned,
                 _ if presence.is_outside() => return None,
-                _ if *id == self.creator && (own >= Some(MODERATOR) || !lists_creator) => {
+                _ if *id == self.creator && (self.is_moderator(id) || !lists_creator) => {
                     Role::Owner
                 }
-                _ if own >= Some(MODERATOR) => Role::Admin,
+                _ if self.is_moderator(id) => Role::Admin,
                 _ if level.unwrap_or(0) < self.level_to_post() => Role::ReadOnly,
                 _ => Role::Member,
             };

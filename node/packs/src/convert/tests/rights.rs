@@ -139,3 +139,21 @@ fn people_of_a_sibling_workspace_are_guests_unless_the_organization_is_exported(
     );
     assert_eq!(guests_among("org_users.json", users), ["X1", "X2"]);
 }
+
+#[test]
+fn additional_creators_are_admins_only_where_the_version_has_them() {
+    for (version, role) in [("12", Role::Admin), ("11", Role::ReadOnly)] {
+        let content = json!({ "room_version": version, "additional_creators": ["@b", "@absent"] });
+        let events = json!([
+            { "type": "m.room.create", "room_id": "!r", "sender": "@a", "content": content },
+            { "type": "m.room.power_levels", "content": { "events_default": 50 } },
+            { "type": "m.room.member", "state_key": "@b", "content": { "membership": "join" } },
+        ]);
+        let export = json!({ "messages": events });
+        let (_, members) = &draft(Origin::Matrix, &[("export.json", export)]).groups[0];
+        assert_eq!(
+            members,
+            &[Member::new("@a", Role::Owner), Member::new("@b", role)]
+        );
+    }
+}
