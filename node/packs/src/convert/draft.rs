@@ -199,7 +199,14 @@ impl Draft {
 
     /// Adds somebody whom the list of people lacks: a deleted user, or a guest from elsewhere.
     pub(super) fn add_stranger(&mut self, id: &str, name: &str) -> anyhow::Result<()> {
-        if id.is_empty() || self.people.contains_key(id) {
+        if let Some(known) = self.people.get_mut(id) {
+            // A list of members or a reaction has only the id.
+            if known.outsider && known.name == id && !name.is_empty() {
+                name.clone_into(&mut known.name);
+            }
+            return Ok(());
+        }
+        if id.is_empty() {
             return Ok(());
         }
         self.add_person(Person {

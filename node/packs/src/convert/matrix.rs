@@ -132,7 +132,9 @@ impl Room {
                     .entry(text(&event["state_key"]).to_owned())
                     .or_default();
                 text(&content["membership"]).clone_into(&mut presence.membership);
-                if let Some(name) = content["displayname"].as_str() {
+                // Of somebody who joined before the export and has left, only this has the name.
+                let former = event["unsigned"]["prev_content"]["displayname"].as_str();
+                if let Some(name) = content["displayname"].as_str().or(former) {
                     name.clone_into(&mut presence.name);
                 }
             }

@@ -21,7 +21,7 @@ use crate::format::{Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
 use changes::Changes;
 use files::{Shown, attachment, preview};
-use names::{PRIVATE_CHANNEL, note_bot, with_all_names, with_names};
+use names::{PRIVATE_CHANNEL, note_author, note_bot, with_all_names, with_names};
 use teams::Affiliation;
 
 const ORGANIZATION: &str = "org_users.json";
@@ -72,6 +72,7 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     // The export does not say which workspaces share the channels at its top.
     tops.insert(String::new(), tops.values().all(|has_all| *has_all));
     let (mut groups, mut conversations) = (BTreeMap::new(), Vec::new());
+    let mut of_several = Vec::new();
     for (top, has_all) in &tops {
         for kind in LISTS {
             each_record(archive, &format!("{top}{kind}"), |about| {
@@ -80,6 +81,7 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
                     None => add_group(draft, kind, &about)?,
                 };
                 groups.insert(id_of(&about).to_owned(), group);
+                of_several.extend((kind == SEVERAL).then_some(group));
                 if !has_all {
                     close(&mut draft.groups[group].0);
                 }
@@ -88,16 +90,22 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
             })?;
         }
     }
-    name_in_settings(draft);
     find_respelled_folders(archive, &mut conversations);
-    // Only one message, in any channel, may have the name of an integration.
+    // Only one message, in any channel, may have the name of an integration or of a stranger.
     for conversation in &conversations {
         for path in days_in(archive, &conversation.folder) {
             each_record(archive, &path, |item| {
                 note_bot(draft, &item);
-                Ok(())
+                note_author(draft, &item)
             })?;
         }
+    }
+    name_in_settings(draft);
+    for position in of_several {
+        let members = draft.groups[position].1.iter();
+        let people = members.filter_map(|member| draft.person(&member.person));
+        let names: Vec<&str> = people.map(|person| person.name.as_str()).collect();
+        draft.groups[position].0.name = names.join(", ");
     }
     let mut conversations = conversations.iter();
     conversations.try_for_each(|conversation| read_days(archive, draft, conversation))
@@ -257,18 +265,6 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
         members.push(Member::new(&creator.id, Role::Owner));
     }
     let posters = list(&about["properties"]["posting_restricted_to"]["type"]);
-    let name = match kind {
-        SEVERAL => {
-            let people = members
-                .iter()
-                .filter_map(|member| draft.person(&member.person));
-            people
-                .map(|person| person.name.as_str())
-                .collect::<Vec<_>>()
-                .join(", ")
-        }
-        _ => text(&about["name"]).to_owned(),
-    };
     let is_channel = ![DIRECT, SEVERAL].contains(&kind);
     let setting = |field: &str| match is_channel {
         true => text(&about[field]["value"]).to_owned(),
@@ -277,7 +273,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
     let group = Group {
         id: id_of(about).to_owned(),
         direct: kind == DIRECT,
-        name,
+        name: text(&about["name"]).to_owned(),
         created_ms: millis(&about["created"]),
         open,
         partial_members,

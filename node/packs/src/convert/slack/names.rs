@@ -6,7 +6,8 @@ use folkmoot_wire::text::cut;
 use serde_json::Value;
 
 use crate::convert::draft::Draft;
-use crate::json::text;
+use crate::format::Person;
+use crate::json::{first_text, text};
 
 /// Stands for the name of a private channel.
 pub(super) const PRIVATE_CHANNEL: &str = "private-channel";
@@ -26,6 +27,27 @@ pub(super) fn note_bot(draft: &mut Draft, item: &Value) {
     if fits && !name.is_empty() {
         let name = cut(name, NAME_MAX).replace("&amp;", "&");
         draft.bot_names.insert(id.to_owned(), name);
+    }
+}
+
+/// Names an author whom the list of people lacks or does not name, if this record has a profile.
+pub(super) fn note_author(draft: &mut Draft, item: &Value) -> anyhow::Result<()> {
+    let (id, profile) = (text(&item["user"]), &item["user_profile"]);
+    let name = first_text(&[
+        &profile["real_name"],
+        &profile["display_name"],
+        &profile["name"],
+    ]);
+    match draft.person(id) {
+        _ if name.is_empty() => Ok(()),
+        Some(person) if person.name.is_empty() => {
+            let name = name.to_owned();
+            draft.add_person(Person {
+                name,
+                ..person.clone()
+            })
+        }
+        _ => draft.add_stranger(id, name),
     }
 }
 

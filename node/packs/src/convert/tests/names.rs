@@ -55,3 +55,33 @@ fn slack_names_people_and_channels_in_topics_and_bots_from_any_channel() {
     assert_eq!([&second.name, &third.name], ["b", "b (2)"]);
     assert_eq!(second.topic, "");
 }
+
+#[test]
+fn a_profile_in_any_message_names_a_stranger_everywhere() {
+    let contents = files(&[
+        ("users.json", json!([{ "id": "U1", "name": "ada" }])),
+        (
+            "channels.json",
+            json!([{ "id": "C1", "name": "a", "members": ["UX"], "topic": { "value": "<@UX>" } }]),
+        ),
+        (
+            "mpims.json",
+            json!([{ "id": "G1", "name": "mpdm", "members": ["U1", "UX"] }]),
+        ),
+        (
+            "a/2020-01-01.json",
+            json!([
+                { "ts": "1.0", "user": "U1", "text": "hi <@UX>" },
+                { "ts": "2.0", "user": "UX", "text": "hi", "user_profile": { "real_name": "Pat" } },
+            ]),
+        ),
+    ]);
+    let pack = convert_bytes(Origin::Slack, &zipped(&contents)).unwrap();
+    let (group, _, messages) = &pack.groups[0];
+    assert_eq!(
+        (&*pack.people[1].name, pack.people[1].disabled),
+        ("Pat", true)
+    );
+    assert_eq!([&group.topic, &messages[0].text], ["@Pat", "hi @Pat"]);
+    assert_eq!(pack.groups[1].0.name, "ada, Pat");
+}
