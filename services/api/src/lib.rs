@@ -46,8 +46,8 @@ pub use commands::Commands;
 pub use export::{PersonExports, zip_response};
 use rate_limit::RateLimits;
 pub use slack::{
-    card_markdown, emoji as slack_emoji, escape_markdown, finish_lines, markdown as slack_markdown,
-    with_emoji,
+    card_markdown, emoji as slack_emoji, enclosed_address, escape_markdown, finish_lines,
+    markdown as slack_markdown, with_address, with_emoji,
 };
 
 /// Size of the largest request with JSON, in bytes.

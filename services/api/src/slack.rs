@@ -1,5 +1,6 @@
 //! Reads messages in the form that Slack's webhooks take: JSON with a text, blocks or attachments.
 
+mod addresses;
 mod blocks;
 mod emoji;
 mod escape;
@@ -11,6 +12,7 @@ use folkmoot_wire::text::{clean_name, cut};
 use serde_json::Value;
 
 use crate::tool_error::ToolError;
+pub use addresses::{enclosed as enclosed_address, with_address};
 pub use emoji::emoji;
 pub use escape::{escape as escape_markdown, finish_lines};
 use marks::Converter;

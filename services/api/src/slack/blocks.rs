@@ -3,8 +3,9 @@
 
 use serde_json::Value;
 
+use super::addresses::{enclosed, is_plain, stands_apart};
 use super::emoji::emoji;
-use super::marks::{self, Converter, link};
+use super::marks::{self, Converter, is_address, link};
 
 /// The items of a list. Some tools send the list as a string with JSON.
 pub(super) fn items(list: &Value) -> Vec<Value> {
@@ -56,7 +57,8 @@ impl Converter {
         let actions = children(attachment, "actions").map(|action| self.block(action));
         let actions = join(actions, " · ");
         let mut linked = |label: &str, address: &str| {
-            link(&self.text(&attachment[label]), string(attachment, address))
+            let label = self.text(&attachment[label]);
+            self.link(&label, string(attachment, address))
         };
         let author = linked("author_name", "author_link");
         let title = linked("title", "title_link");
@@ -102,7 +104,10 @@ impl Converter {
             "raw_text" => self.literal(string(block, "text")),
             // Other buttons call an application of Slack's.
             "button" if !block["url"].is_string() => String::new(),
-            "button" => link(&self.text(&block["text"]), string(block, "url")),
+            "button" => {
+                let label = self.text(&block["text"]);
+                self.link(&label, string(block, "url"))
+            }
             "image" | "video" => {
                 let names = [
                     self.text(&block["title"]),
@@ -155,18 +160,33 @@ impl Converter {
     }
 
     fn rich_text(&mut self, section: &Value) -> String {
-        let parts = children(section, "elements");
-        parts.map(|part| self.rich_part(part)).collect()
+        let (mut shown, mut parts) = (String::new(), children(section, "elements").peekable());
+        while let Some(part) = parts.next() {
+            let after = match parts.peek() {
+                None => "",
+                Some(next) if next["type"] == "text" => string(next, "text"),
+                // A mention, an emoji or another link.
+                Some(_) => "@",
+            };
+            let is_apart =
+                part["style"].is_null() && stands_apart(shown.chars().next_back(), after);
+            shown += &self.rich_part(part, is_apart);
+        }
+        shown
     }
 
-    fn rich_part(&mut self, part: &Value) -> String {
+    /// `is_apart`: nothing touches the part, so an address can stay bare.
+    fn rich_part(&mut self, part: &Value, is_apart: bool) -> String {
         let has_style = |style: &str| part["style"][style] == true;
         let text = match has_style("code") {
             true => between("`", string(part, "text")),
             false => self.literal(string(part, "text")),
         };
+        let url = string(part, "url");
+        let is_bare = self.is_export && text.is_empty() && is_address(url);
         let mut shown = match string(part, "type") {
-            "link" => link(&text, string(part, "url")),
+            "link" if is_bare && !(is_apart && is_plain(url)) => enclosed(url),
+            "link" => self.link(&text, url),
             "emoji" => {
                 let name = string(part, "name");
                 let tone = part["skin_tone"].as_u64();

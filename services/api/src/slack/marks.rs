@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use chrono::DateTime;
 
+use super::addresses::{enclosed, is_plain, scheme, stands_apart, with_address};
 use super::emoji::emoji;
 use super::escape::{escape, escape_around};
 
@@ -135,7 +136,7 @@ impl Converter {
                     code(rest, previous).map(|(code, after)| (as_typed(&code), after))
                 }
                 '`' => code(rest, previous),
-                '<' => self.reference(rest),
+                '<' => self.reference(rest, previous),
                 ':' => emoji_at(rest, previous),
                 'h' => bare_address(rest),
                 _ => None,
@@ -168,11 +169,31 @@ impl Converter {
     }
 
     /// Reads `<target|label>` at the start of the text. Returns what to show, and the rest.
-    fn reference<'a>(&mut self, text: &'a str) -> Option<(String, &'a str)> {
+    fn reference<'a>(
+        &mut self,
+        text: &'a str,
+        previous: Option<char>,
+    ) -> Option<(String, &'a str)> {
         let text = text.strip_prefix('<')?;
         let (inside, after) = text.split_at(text.find(['<', '>'])?);
         let after = after.strip_prefix('>')?;
         let (target, label) = inside.split_once('|').unwrap_or((inside, ""));
+        if self.is_export && is_address(target) && label.is_empty() {
+            let address = unescape(target);
+            let shown = match stands_apart(previous, after) && is_plain(&address) {
+                true => address,
+                false => enclosed(&address),
+            };
+            // The caller reads the entities of the whole link.
+            return Some((shown.replace('&', "&amp;"), after));
+        }
+        if self.is_export && !is_address(target) && scheme(target).is_some() {
+            let shown = with_address(&self.convert(label), &unescape(target));
+            return Some(match self.escapes {
+                true => (shown.replace('&', "&amp;"), after),
+                false => (shown, after),
+            });
+        }
         if is_address(target) {
             let mut label = self.convert(label);
             if self.escapes {
@@ -203,6 +224,14 @@ impl Converter {
             _ => return None,
         };
         Some((shown, after))
+    }
+
+    /// Like [`link`], but an export keeps other addresses as text.
+    pub(super) fn link(&self, label: &str, address: &str) -> String {
+        match self.is_export && !is_address(address) {
+            true => with_address(label, address),
+            false => link(label, address),
+        }
     }
 
     /// Notes that the message notifies all members, and returns the mention.
@@ -292,7 +321,7 @@ pub(super) fn link(label: &str, address: &str) -> String {
     }
 }
 
-fn is_address(text: &str) -> bool {
+pub(super) fn is_address(text: &str) -> bool {
     ["https://", "http://", "mailto:"]
         .iter()
         .any(|begin| text.starts_with(begin))

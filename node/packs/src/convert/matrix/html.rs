@@ -1,7 +1,7 @@
 //! A message of Matrix has a plain text, and often HTML too. Clients show the HTML, and only it is
 //! sure to have the links, the spoilers, and which words are struck out.
 
-use folkmoot_api::{escape_markdown, finish_lines};
+use folkmoot_api::{enclosed_address, escape_markdown, finish_lines, with_address};
 use html5gum::{Token, Tokenizer};
 
 /// Elements that are nested more deeply give only their text.
@@ -184,21 +184,23 @@ fn fence(code: &str, least: usize) -> String {
     "`".repeat(least.max(longest.unwrap_or(0) + 1))
 }
 
-/// Of a mention, and of an address that leads to no web page or mailbox, only the label stays.
+/// Of a mention only the label stays. An address that leads to no web page or mailbox becomes text.
 fn link(label: &str, address: &str) -> String {
     let schemes = ["https://", "http://", "mailto:"];
-    if !schemes.iter().any(|scheme| address.starts_with(scheme))
-        || address.starts_with("https://matrix.to/")
-        || label == address
-    {
+    if address.starts_with("https://matrix.to/") || address.starts_with("matrix:") {
         return label.to_owned();
+    }
+    if !schemes.iter().any(|scheme| address.starts_with(scheme)) {
+        return with_address(label, address);
+    }
+    if label == address || label.trim().is_empty() {
+        return enclosed_address(address);
     }
     let address = address.replace(' ', "%20");
     let label = label.replace('[', "&#91;").replace(']', "&#93;");
-    match (label.trim(), address.contains(['(', ')'])) {
-        ("", _) => address,
-        (_, true) => format!("[{label}](<{address}>)"),
-        (_, false) => format!("[{label}]({address})"),
+    match address.contains(['(', ')']) {
+        true => format!("[{label}](<{address}>)"),
+        false => format!("[{label}]({address})"),
     }
 }
 
@@ -219,6 +221,11 @@ mod tests {
             ("<blockquote>\n<p>a</p>\n</blockquote>\nb", "> a\n\nb"),
             ("<ol start=3><li>a</li>\n<li>b</li></ol>", "3. a\n4. b"),
             ("<pre><code># a\n  b\n</code></pre>", "```\n# a\n  b\n```"),
+            ("<a href=ftp://a.example>plan</a>", "plan (ftp://a.example)"),
+            (
+                "<a href=http://a.example>http://a.example</a>を",
+                "<http://a.example>を",
+            ),
             ("a<br># of users", "a\n\\# of users"),
         ] {
             assert_eq!(markdown("other words", html), shown);
@@ -240,7 +247,7 @@ mod tests {
             <a href="javascript:alert(1)">this</a>"#;
         assert_eq!(
             markdown("", html),
-            "Bo: see [the **plan**](https://example.org/?a=1&b=2), https://example.org/same this"
+            "Bo: see [the **plan**](https://example.org/?a=1&b=2), <https://example.org/same> this"
         );
     }
 }

@@ -1,0 +1,104 @@
+//! Writes the addresses of an export so that they end where they did, and none gets lost.
+
+use super::escape::escape;
+
+/// A link without a label, whatever stands beside it.
+#[must_use]
+pub fn enclosed(address: &str) -> String {
+    let address = address.replace(' ', "%20").replace('<', "%3C");
+    format!("<{}>", address.replace('>', "%3E"))
+}
+
+/// Whether the app finds both ends of a bare address between these neighbours.
+pub(super) fn stands_apart(previous: Option<char>, after: &str) -> bool {
+    let next = after
+        .strip_prefix(['.', ','])
+        .unwrap_or(after)
+        .chars()
+        .next();
+    [previous, next]
+        .into_iter()
+        .flatten()
+        .all(char::is_whitespace)
+}
+
+/// Whether the app takes all signs of a bare address for a part of it.
+pub(super) fn is_plain(address: &str) -> bool {
+    let is_usual = |c: char| c.is_ascii_alphanumeric() || "-._:/?#@&=%+".contains(c);
+    address.chars().all(is_usual)
+        && address.ends_with(|c: char| c.is_ascii_alphanumeric() || c == '/')
+}
+
+/// The scheme of an address, and the rest.
+pub(super) fn scheme(address: &str) -> Option<(&str, &str)> {
+    let (scheme, rest) = address.split_once(':')?;
+    let is_scheme = scheme.starts_with(|c: char| c.is_ascii_alphabetic())
+        && (scheme.chars()).all(|c| c.is_ascii_alphanumeric() || "+-.".contains(c));
+    (is_scheme && rest.starts_with(|c: char| c != ':' && c != ' ')).then_some((scheme, rest))
+}
+
+/// A link that the app does not open, as text: the label, which is Markdown, and the address if it
+/// says more. A script or embedded data tells a reader nothing.
+#[must_use]
+pub fn with_address(label: &str, address: &str) -> String {
+    let Some((scheme, rest)) = scheme(address) else {
+        return label.to_owned();
+    };
+    let letters = |text: &str| text.replace(|c: char| !c.is_alphanumeric(), "");
+    let is_said = [rest, address].map(letters).contains(&letters(label));
+    match label.trim() {
+        "" => escape(address),
+        _ if is_said || matches!(scheme, "javascript" | "data") => label.to_owned(),
+        _ => format!("{label} ({})", escape(address)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use crate::slack::markdown;
+
+    #[test]
+    fn an_address_ends_where_slack_ended_it() {
+        for (before, url, after, shown) in [
+            (
+                "",
+                "https://a.example/b",
+                "を見て",
+                "<https://a.example/b>を見て",
+            ),
+            ("next", "https://a.example", "", "next<https://a.example>"),
+            ("", "https://a.example/b.", "", "<https://a.example/b.>"),
+            (
+                "a ",
+                "https://a.example/?b&c",
+                ", d",
+                "a https://a.example/?b&c, d",
+            ),
+            ("", "smb://files/a", "", "smb://files/a"),
+        ] {
+            let text = format!("{before}<{}>{after}", url.replace('&', "&amp;"));
+            assert_eq!(markdown(&json!({ "text": text })), shown);
+            let words = |text: &str| json!({ "type": "text", "text": text });
+            let parts = [
+                words(before),
+                json!({ "type": "link", "url": url }),
+                words(after),
+            ];
+            let section = json!({ "type": "rich_text_section", "elements": parts });
+            assert_eq!(markdown(&json!({ "blocks": [section] })), shown);
+        }
+    }
+
+    #[test]
+    fn another_scheme_gives_its_label_and_what_the_address_adds() {
+        for (text, shown) in [
+            ("<tel:5551234567|555-123-4567>", "555-123-4567"),
+            ("<zoommtg://a/?b&amp;c|Join>", "Join (zoommtg://a/?b&c)"),
+            ("<file:///Z:/a b|*plan*>", "**plan** (file:///Z:/a b)"),
+        ] {
+            assert_eq!(markdown(&json!({ "text": text })), shown);
+        }
+    }
+}
