@@ -295,6 +295,11 @@ impl Reader<'_> {
             );
         }
         let props = &post["props"];
+        for card in list(&props["attachments"]) {
+            if folkmoot_api::card_markdown(card).is_empty() {
+                self.draft.skipped.add("attachment without a text", &id);
+            }
+        }
         let cards = folkmoot_api::card_markdown(&json!({ "attachments": props["attachments"] }));
         let written = folkmoot_api::with_emoji(text(&post["message"])) + "\n" + &cards;
         let words = written.split(|c: char| !c.is_alphanumeric() && !"@._-".contains(c));

@@ -4,6 +4,7 @@
 mod changes;
 mod fallback;
 mod files;
+mod forwarded;
 mod names;
 mod teams;
 
@@ -422,13 +423,21 @@ fn markdown(draft: &mut Draft, item: &Value, written: &str, is_typed: bool) -> S
     let mut all = folkmoot_api::slack_markdown(&json!({ "text": shown, "blocks": blocks }));
     for attachment in list(&item["attachments"]) {
         let link = first_text(&[&attachment["from_url"], &attachment["original_url"]]);
+        let named = forwarded::with_blocks(with_all_names(draft, attachment));
         if is_shared(attachment) {
-            let quote = folkmoot_api::slack_markdown(&with_all_names(draft, attachment));
-            all += &format!("\n> {}\n", quote.replace('\n', "\n> "));
+            if forwarded::is_empty(&named) {
+                draft
+                    .skipped
+                    .add("attachment without a text", text(&item["ts"]));
+            }
+            let quote = folkmoot_api::slack_markdown(&named);
+            if !quote.is_empty() {
+                all += &format!("\n> {}\n", quote.replace('\n', "\n> "));
+            }
         } else if is_typed && !link.is_empty() {
             draft.skipped.add("preview of a link", "");
         } else {
-            match folkmoot_api::slack_markdown(&with_all_names(draft, attachment)).as_str() {
+            match folkmoot_api::slack_markdown(&named).as_str() {
                 "" => draft
                     .skipped
                     .add("attachment without a text", text(&item["ts"])),

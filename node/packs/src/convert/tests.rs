@@ -1,3 +1,4 @@
+mod attachments;
 mod completeness;
 mod fields;
 mod history;
