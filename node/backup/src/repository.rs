@@ -177,7 +177,13 @@ pub async fn open_storage(location: &Location) -> anyhow::Result<Storage> {
 
 async fn require_label(storage: &Storage) -> anyhow::Result<Label> {
     let label = read_label(storage).await?;
-    label.with_context(|| format!("{} has no backup: {LABEL} is missing", storage.url))
+    label.with_context(|| {
+        format!(
+            "{} has no backup: {LABEL} is missing. Check the URL, and that a folder is mounted. If \
+             the place was emptied, begin a new backup with `folkmoot backup URL`",
+            storage.url
+        )
+    })
 }
 
 async fn read_label(storage: &Storage) -> anyhow::Result<Option<Label>> {

@@ -143,7 +143,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
     }
     if let Some(at_ms) = result["restored_ms"].as_u64() {
         out!(
-            "A restore to {} gives {} groups with {} entries, and all their chains and digests hold",
+            "A restore to {} gives {} logs (of groups, direct chats, users and internal records) with {} entries, and all their chains and digests hold",
             second(at_ms),
             result["groups"],
             result["entries"]
