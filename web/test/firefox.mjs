@@ -29,7 +29,6 @@ const PREFERENCES = {
   "browser.newtabpage.enabled": false,
   "browser.newtab.preload": false,
   "browser.urlbar.quicksuggest.enabled": false,
-  "places.history.enabled": false,
   "dom.ipc.processPrelaunch.enabled": false,
   "privacy.reduceTimerPrecision": false, // for benchmarks
 };
