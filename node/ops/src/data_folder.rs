@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
@@ -236,10 +236,8 @@ impl Folder {
     /// Creates the folder with its store; only the owner may enter it, because it
     /// holds messages and keys.
     fn create(&self) -> anyhow::Result<()> {
-        fs::DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(self.store())
+        crate::private_folder::create(&self.path)
+            .and_then(|()| crate::private_folder::create(&self.store()))
             .map_err(|error| explained(error, &self.path))
             .context("cannot create the data folder")
     }

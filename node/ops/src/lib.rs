@@ -10,6 +10,7 @@ mod groups;
 pub mod inspect;
 mod offline_log;
 pub mod open_files;
+pub mod private_folder;
 pub mod repair;
 
 pub use admin_client::AdminClient;

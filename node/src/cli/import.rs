@@ -1,8 +1,8 @@
 //! `import` and `group import`: turn an archive into a pack, and give it to a node.
 
-use std::fs::File;
+use std::fs::{File, Permissions};
 use std::io::{BufWriter, Seek, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -321,6 +321,10 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
         .truncate(true)
         .mode(0o600)
         .open(path)?;
+    // A file that existed has kept its mode.
+    if file.metadata()?.is_file() {
+        let _ = file.set_permissions(Permissions::from_mode(0o600));
+    }
     writeln!(file, "name,email,account,link")?;
     for person in report.people.iter().filter(|person| person.needs_password) {
         let user = person.user.as_deref().unwrap_or_default();

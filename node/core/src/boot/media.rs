@@ -36,10 +36,11 @@ pub(super) fn objects(config: &Config, folder: &Folder) -> anyhow::Result<(Objec
         Some(path) => PathBuf::from(path),
         None => folder.path().join("media"),
     };
+    let unusable = || format!("cannot use {} for uploaded files", folder.display());
+    folkmoot_ops::private_folder::create(&folder).with_context(unusable)?;
     let objects = match bucket(config) {
         Some(bucket) => Objects::in_bucket(&bucket).context("`s3_endpoint`")?,
-        None => Objects::in_folder(&folder)
-            .with_context(|| format!("cannot use {} for uploaded files", folder.display()))?,
+        None => Objects::in_folder(&folder).with_context(unusable)?,
     };
     Ok((objects, folder))
 }

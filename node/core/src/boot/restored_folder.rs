@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -79,10 +78,7 @@ pub fn check_empty(folder: &Folder) -> anyhow::Result<()> {
 pub fn begin(folder: &Folder) -> anyhow::Result<()> {
     check_empty(folder)?;
     let path = folder.path();
-    let created = fs::DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(path);
+    let created = folkmoot_ops::private_folder::create(path);
     created.with_context(|| format!("cannot create {}", path.display()))?;
     for file in fs::read_dir(path)? {
         let file = file?;
@@ -120,7 +116,6 @@ impl PlaceForFiles {
         let (objects, scratch) = media::objects(config, folder)?;
         let unusable = |name: &str| format!("cannot use {name} for uploaded files");
         let mut name = scratch.display().to_string();
-        fs::create_dir_all(&scratch).with_context(|| unusable(&name))?;
         if let Some(bucket) = config.optional("s3_bucket") {
             name = format!("the bucket {bucket}");
         }

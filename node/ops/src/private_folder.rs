@@ -1,0 +1,65 @@
+//! Keeps the other users of a machine out of a folder. A umask would do that too, but also for a
+//! backup, which is encrypted and which another user may have to copy.
+
+use std::fs::{self, DirBuilder, Permissions};
+use std::io;
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+use std::path::Path;
+
+/// Creates a folder that only its owner may enter, or closes one that everybody can read.
+///
+/// # Errors
+/// When the folder cannot be created. One that cannot be changed, such as the root of a volume,
+/// stays as it is.
+pub fn create(path: &Path) -> io::Result<()> {
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    DirBuilder::new().recursive(true).mode(0o700).create(path)?;
+    if let Some(mode) = closed(fs::metadata(path)?.permissions().mode() & 0o7777) {
+        let _ = fs::set_permissions(path, Permissions::from_mode(mode));
+    }
+    Ok(())
+}
+
+/// The new mode of a folder. It keeps what an operator has shared on purpose: the right to write,
+/// and the rights of a group if others have none.
+fn closed(mode: u32) -> Option<u32> {
+    let is_chosen = mode & 0o007 == 0 || mode & 0o002 != 0;
+    let taken = if mode & 0o020 == 0 { 0o077 } else { 0o007 };
+    (!is_chosen).then_some(mode & !taken)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Folder;
+
+    fn mode(path: &Path) -> u32 {
+        fs::metadata(path).unwrap().permissions().mode() & 0o777
+    }
+
+    #[test]
+    fn a_folder_is_closed_unless_it_is_shared_on_purpose() {
+        let held = tempfile::tempdir().unwrap();
+        let path = held.path().join("new/media");
+        create(&path).unwrap();
+        assert_eq!(mode(&path), 0o700);
+        for (before, after) in [
+            (0o755, 0o700),
+            (0o775, 0o770),
+            (0o750, 0o750),
+            (0o777, 0o777),
+        ] {
+            fs::set_permissions(&path, Permissions::from_mode(before)).unwrap();
+            create(&path).unwrap();
+            assert_eq!(mode(&path), after, "{before:o}");
+        }
+    }
+
+    #[test]
+    fn a_data_folder_from_mkdir_is_closed() {
+        let held = tempfile::tempdir().unwrap();
+        fs::set_permissions(held.path(), Permissions::from_mode(0o755)).unwrap();
+        Folder::new(held.path()).try_out().unwrap();
+        assert_eq!(mode(held.path()), 0o700);
+    }
+}
