@@ -157,6 +157,19 @@ pub struct PersonReport {
     pub needs_password: bool,
 }
 
+impl Report {
+    /// One person for each account that needs a password link. `--map` can make one account of
+    /// several people, and a second link would end the first.
+    #[must_use]
+    pub fn without_password(&self) -> Vec<&PersonReport> {
+        let mut users = std::collections::BTreeSet::new();
+        let waiting = self.people.iter().filter(|person| person.needs_password);
+        waiting
+            .filter(|person| users.insert(person.user.clone()))
+            .collect()
+    }
+}
+
 /// What a group has received.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct GroupReport {

@@ -300,11 +300,7 @@ fn print(report: &Report, is_real: bool, has_links: bool) -> anyhow::Result<()> 
     for line in report.skipped.lines() {
         out!("left out: {}", printable(&line))?;
     }
-    let waiting = report
-        .people
-        .iter()
-        .filter(|person| person.needs_password)
-        .count();
+    let waiting = report.without_password().len();
     if is_real && waiting > 0 && !has_links {
         out!(
             "{waiting} people need a password link: run the command again with --links FILE, or use the console"
@@ -326,7 +322,7 @@ async fn write_links(api: &AdminClient, report: &Report, path: &Path) -> anyhow:
         let _ = file.set_permissions(Permissions::from_mode(0o600));
     }
     writeln!(file, "name,email,account,link")?;
-    for person in report.people.iter().filter(|person| person.needs_password) {
+    for person in report.without_password() {
         let user = person.user.as_deref().unwrap_or_default();
         let made = api
             .post(&format!("/v1/people/{user}/password-link"), &json!({}))

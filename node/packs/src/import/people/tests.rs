@@ -60,3 +60,25 @@ fn a_new_name_with_the_address_of_a_missing_person_waits_for_the_operator() {
     plans[0].person.target = "account:ada2".into();
     check_renamed(&plans, &accounts).unwrap();
 }
+
+#[test]
+fn an_account_of_several_people_gets_one_password_link() {
+    let people = [
+        ("U1", "bo", false),
+        ("U2", "bo", true),
+        ("U3", "ada", true),
+        ("U4", "bo", true),
+    ];
+    let mut report = crate::Report::default();
+    for (id, user, needs_password) in people {
+        report.people.push(PersonReport {
+            source: id.to_owned(),
+            user: Some(user.to_owned()),
+            needs_password,
+            ..PersonReport::default()
+        });
+    }
+    let waiting = report.without_password();
+    let ids: Vec<&str> = waiting.iter().map(|it| it.source.as_str()).collect();
+    assert_eq!(ids, ["U2", "U3"]);
+}
