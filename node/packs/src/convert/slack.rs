@@ -21,7 +21,7 @@ use crate::archive::Archive;
 use crate::format::{Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
 use changes::Changes;
-use files::{Shown, attachment, preview};
+use files::{Shown, attachment, external_link, missing_external, preview};
 use names::{PRIVATE_CHANNEL, note_author, note_bot, with_all_names, with_names};
 use teams::Affiliation;
 
@@ -495,18 +495,16 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
     let mut text = markdown(draft, item, &written, is_typed);
     let mut attached = Vec::new();
     for file in files {
-        match file["is_external"] == true {
-            _ if file["mode"] == "tombstone" => draft.skipped.add("file that was deleted", ""),
-            true => {
-                text += &format!(
-                    "\n{}",
-                    first_text(&[&file["external_url"], &file["url_private"]])
-                )
+        if file["mode"] == "tombstone" {
+            draft.skipped.add("file that was deleted", "");
+        } else if file["is_external"] == true || file["mode"] == "external" {
+            match external_link(file) {
+                Some(link) => text += &format!("\n{link}"),
+                None => attached.push(missing_external(file)),
             }
-            false => {
-                text += &preview(file);
-                attached.push(attachment(archive, folder, file));
-            }
+        } else {
+            text += &preview(file);
+            attached.push(attachment(archive, folder, file));
         }
     }
     Message {

@@ -56,6 +56,36 @@ pub(super) fn preview(file: &Value) -> String {
     words.lines().flat_map(|line| ["\n> ", line]).collect()
 }
 
+/// A file that another service keeps, such as Google Drive, as a link in Markdown. Tools that add
+/// files can replace its address with a path.
+pub(super) fn external_link(file: &Value) -> Option<String> {
+    let addresses = ["external_url", "url_private"].map(|field| text(&file[field]).trim());
+    let address = addresses.into_iter().find(|address| {
+        let is_of_web = address.starts_with("https://") || address.starts_with("http://");
+        is_of_web && !address.contains(char::is_control)
+    })?;
+    let title = first_text(&[&file["title"], &file["name"]]).replace(char::is_control, " ");
+    let enclosed = folkmoot_api::enclosed_address(address);
+    if title.is_empty() || title == address {
+        return Some(enclosed);
+    }
+    let label = folkmoot_api::escape_markdown(&title).replace('\\', "&#92;");
+    let label = label.replace('[', "&#91;").replace(']', "&#93;");
+    Some(match address.contains(['(', ')', '<', '>', ' ']) {
+        true => format!("[{label}]({enclosed})"),
+        false => format!("[{label}]({address})"),
+    })
+}
+
+/// Stands for an external file that has no link.
+pub(super) fn missing_external(file: &Value) -> File {
+    File {
+        name: first_text(&[&file["title"], &file["name"], &file["id"]]).to_owned(),
+        missing: "external file without a link".to_owned(),
+        ..File::default()
+    }
+}
+
 /// Slack's own export has links to files. Tools that add the files put them in one of two places.
 pub(super) fn attachment(archive: &Archive, folder: &str, file: &Value) -> File {
     let id = text(&file["id"]);

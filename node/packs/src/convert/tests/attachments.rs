@@ -44,3 +44,33 @@ fn a_card_of_mattermost_without_a_text_is_counted() {
         ["1 × attachment without a text (1 a)"]
     );
 }
+
+fn slack_message(item: Value) -> Message {
+    let mut export = slack();
+    export[2].1 = Value::Array(vec![item]).to_string().into_bytes();
+    let mut pack = convert_bytes(Origin::Slack, &zipped(&export)).unwrap();
+    pack.groups[0].2.remove(0)
+}
+
+#[test]
+fn an_external_file_is_a_link_with_its_title_or_is_missing() {
+    for (title, url, shown) in [
+        ("Plan", "https://a.example/b", "[Plan](https://a.example/b)"),
+        (
+            "a]\nb",
+            "https://a.example/(",
+            "[a&#93; b](<https://a.example/(>)",
+        ),
+        ("", "https://a.example/b", "<https://a.example/b>"),
+        ("Plan", "attachments/F1-plan", ""),
+    ] {
+        let file = json!({ "id": "F1", "mode": "external", "title": title, "url_private": url });
+        let message = slack_message(json!({ "ts": "1.0", "user": "U1", "files": [file] }));
+        assert_eq!(message.text, shown);
+        assert_eq!(message.files.len(), usize::from(shown.is_empty()));
+        for file in &message.files {
+            assert_eq!(file.name, title);
+            assert!(file.url.is_empty() && !file.missing.is_empty());
+        }
+    }
+}
