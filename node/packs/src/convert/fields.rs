@@ -112,11 +112,18 @@ const SLACK_FILE: Fields = Fields::flat(
 
 pub(super) const SLACK_MESSAGE: Fields = Fields {
     known: "type ts user text blocks attachments edited thread_ts pinned_to pinned_info reactions \
-        comment username bot_id bot_profile app_id user_profile client_msg_id team user_team \
+        username bot_id bot_profile app_id user_profile client_msg_id team user_team \
         source_team parent_user_id replies reply_count reply_users reply_users_count latest_reply \
         root upload display_as_bot is_intro mrkdwn subtype=bot_message subtype=me_message \
         subtype=file_share subtype=file_comment",
-    inner: &[("files", SLACK_FILE), ("file", SLACK_FILE)],
+    inner: &[
+        ("files", SLACK_FILE),
+        ("file", SLACK_FILE),
+        (
+            "comment",
+            Fields::flat("id created timestamp user is_intro comment reactions"),
+        ),
+    ],
 };
 
 pub(super) const MATTERMOST_TEAM: Fields = Fields::flat("name type allow_open_invite");

@@ -474,10 +474,15 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
         "" => text(&comment["comment"]),
         written => written,
     };
-    let (written, mentions) = with_names(draft, written);
+    let (written, mut mentions) = with_names(draft, written);
+    // Before 2018, Slack began these texts with their author: "<@U1> commented on …".
+    if text(&item["subtype"]).starts_with("file_") {
+        mentions.retain(|person| person != author);
+    }
     let is_typed = !is_of_bot && item["bot_id"].is_null() && !written.is_empty();
     let mut responses = Vec::new();
-    for reaction in list(&item["reactions"]) {
+    let reactions = list(&item["reactions"]).iter();
+    for reaction in reactions.chain(list(&comment["reactions"])) {
         let emoji = emoji(text(&reaction["name"]));
         let (count, named) = (reaction["count"].as_u64(), list(&reaction["users"]).len());
         let unnamed = count.unwrap_or(0).saturating_sub(named as u64);
