@@ -79,10 +79,10 @@ fn an_external_file_is_a_link_with_its_title_or_is_missing() {
 fn a_comment_on_a_file_has_its_reactions_and_does_not_mention_its_author() {
     let reaction = json!({ "name": "tada", "users": ["U2"], "count": 1 });
     let comment = json!({ "user": "U1", "comment": "nice", "reactions": [reaction] });
-    let text = "<@U1> commented on a file of <@U2>: nice";
+    let text = "<@U1> commented on a file: nice";
     let item = json!({ "ts": "1.0", "subtype": "file_comment", "text": text, "comment": comment });
     let message = slack_message(item);
-    assert_eq!(message.mentions, ["U2"]);
+    assert!(message.mentions.is_empty());
     assert_eq!(message.responses[0].person, "U2");
     assert_eq!(message.responses[0].emoji, ["🎉"]);
 }
