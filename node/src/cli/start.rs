@@ -135,6 +135,8 @@ pub(super) async fn run_node(
     let _exports = exports.map(|exports| AbortOnDropHandle::new(tokio::spawn(exports)));
     let app = App::of(&config, &running);
     let shared = Admin::of(&config, &running)?;
+    // Before any port says that the node is ready: commands need this file to use the admin key.
+    let file = running.file()?;
     let mut servers = http::serve(
         sockets.https,
         sockets.local,
@@ -148,7 +150,6 @@ pub(super) async fn run_node(
         servers.add_plain(listener, &running, routes)?;
     }
     let admin_task = admin::serve(sockets.admin, Arc::clone(&shared))?;
-    let file = running.file()?;
     tracing::info!(
         node = running.identity.node,
         region = running.identity.region,

@@ -18,7 +18,7 @@ const NAME: &str = "running.json";
 pub struct RunningFile(PathBuf);
 
 impl RunningFile {
-    /// Writes the file. Call this when the node accepts clients.
+    /// Writes the file. Call this when the ports are bound, and before they answer.
     ///
     /// # Errors
     /// If the folder is not writable.
