@@ -25,7 +25,7 @@ const PREFERENCES = {
   "browser.region.update.enabled": false,
   "browser.shell.checkDefaultBrowser": false,
   "services.settings.server": "data:,",
-  // The page of a new tab, and spare processes: a third of what a start costs.
+  // The page of a new tab, and spare processes, make each start slower.
   "browser.newtabpage.enabled": false,
   "browser.newtab.preload": false,
   "browser.urlbar.quicksuggest.enabled": false,
