@@ -2,7 +2,7 @@
 
 use super::escape::escape;
 
-/// A link without a label, whatever stands beside it.
+/// Puts an address in angle brackets, so that Markdown keeps adjacent text out of the link.
 #[must_use]
 pub fn enclosed(address: &str) -> String {
     let address = address.replace(' ', "%20").replace('<', "%3C");
