@@ -3,7 +3,7 @@ import { memo, useSyncExternalStore } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 
-const COLORS = 8;
+const COLORS = 12;
 
 export function colorOf(id: string): number {
   let sum = 7;
