@@ -1,21 +1,19 @@
 /** One group: its timeline, outgoing messages, read cursors and members. */
-import { create, toBinary } from "@bufbuild/protobuf";
+import { create } from "@bufbuild/protobuf";
 import { dataFromWire, dataToWire, type AppData } from "./app_data.ts";
-import { NO_EXTRAS, contentOf, type Extras } from "./attachments.ts";
+import { NO_EXTRAS, type Extras } from "./attachments.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
 import { Emitter } from "./emitter.ts";
 import { readEntry, type Entry } from "./entry.ts";
-import { Code, FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
+import { FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
 import {
-  GetCursorsSchema, GetGroupSchema, SendSchema,
+  GetCursorsSchema, GetGroupSchema,
   type Activated, type Bump, type Deliver, type Gap, type GroupInfo, type GroupProfile, type Presences, type Responses, type Resume, type RowsChanged,
   type Sent, type Tentative,
 } from "./gen/folkmoot/v1/client_pb.ts";
-import { ContentSchema, Kind, type Head } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { Head } from "./gen/folkmoot/v1/entry_pb.ts";
 import { clientMsgIdText, groupIdText, newClientMsgId, sameBytes, userIdBytes, userIdText } from "./ids.ts";
-import {
-  ATTACHMENTS_MAX, FIRST_PAGE, FORWARDED_OFTEN, FORWARDS, HIDE_AT_ONCE, POLL_OPTIONS_MAX, POLL_OPTIONS_MIN, RESPONSES_MAX, TENTATIVE_MAX,
-} from "./limits.ts";
+import { FIRST_PAGE, HIDE_AT_ONCE, REACTION_ECHO_MS, RESPONSES_MAX, TENTATIVE_MAX } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { findMembers, findReactors, findReaders, readMembers, readReceipts } from "./members.ts";
@@ -27,7 +25,7 @@ import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
 import { Outbox, type KeptMessage, type Outgoing } from "./outbox.ts";
 import type { NewPacket } from "./packets.ts";
-import { pollAgain } from "./polls.ts";
+import { checkPost, forwardedCopies, keptMessageOf, sendOf } from "./posts.ts";
 import { RequestQueue } from "./request_queue.ts";
 import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
@@ -140,13 +138,8 @@ export class Group extends Emitter<GroupEvents> {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
       },
-      keep: async (id, { text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }) => {
-        const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
-        await this.#store?.keepMessage({
-          id, group: this.id, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, clientMsgId, error: refused,
-          preview, keepFor, contentKind, data: dataToWire(data),
-        });
-      },
+      keep: async (id, item) => this.#store?.keepMessage(keptMessageOf(id, this.id, item)),
+      recall: (seq) => void this.moderation.recall(seq).catch((error: unknown) => this.emit("error", asError(error))),
       forget: (id) => void this.#store?.deleteMessage(id),
       random: options.random,
     });
@@ -265,31 +258,13 @@ export class Group extends Emitter<GroupEvents> {
    * names neither this group nor the author. A poll begins again there.
    */
   async forward(seq: number, ...to: readonly Group[]): Promise<readonly Outgoing[]> {
-    const message = await this.message(seq);
-    if (message === undefined || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
-    if (message.packet ?? message.disappears) throw new TypeError("a red packet or a disappearing message cannot be forwarded");
-    const most = message.forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
-    if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
-    const files = message.attachments.flatMap(({ object, thumbnail }) => (thumbnail === undefined ? [object] : [object, thumbnail]));
-    const copies = await Promise.all(to.map(async (group) => (files.length === 0 ? undefined : this.media.copyTo(group.id, files))));
-    return to.map((group, at) => {
-      const copied = (id: string): string => copies[at]?.get(id) ?? id;
-      const attachments = message.attachments.map((one) => (
-        { ...one, object: copied(one.object), thumbnail: one.thumbnail && copied(one.thumbnail) }
-      ));
-      const { text, forwarded, poll, preview, contentKind, data } = message;
-      return group.#post({ text }, { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), preview, contentKind, data });
-    });
+    const copies = await forwardedCopies(await this.message(seq), this.media, to);
+    return copies.map(({ group, text, extras }) => group.#post({ text }, extras));
   }
 
-  #post({ text = "", mentions = [], mentionsAll, keepFor, replyTo, thread }: Post, extras: Extras = NO_EXTRAS): Outgoing {
-    const { attachments, poll } = extras;
-    if (text === "" && attachments.length === 0 && poll === undefined) throw new TypeError("a message needs a text, an attachment or a poll");
-    if (poll !== undefined && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
-      throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
-    }
-    if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
-    return this.#outbox.add(text, false, mentions, replyTo, thread, { ...extras, mentionsAll, keepFor });
+  #post({ text = "", action = false, mentions = [], mentionsAll, keepFor, replyTo, thread }: Post, extras: Extras): Outgoing {
+    checkPost(text, extras);
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...extras, mentionsAll, keepFor });
   }
 
   /**
@@ -309,9 +284,12 @@ export class Group extends Emitter<GroupEvents> {
   retry(outgoing: Outgoing): void {
     this.#outbox.retry(outgoing);
   }
-  /** Removes a failed message. */
-  discard(outgoing: Outgoing): void {
-    this.#outbox.discard(outgoing);
+  /**
+   * Removes a message that waits or has failed. Returns false if a server has confirmed it. If an attempt was under way
+   * and reaches the log while this group is open, the client recalls it.
+   */
+  discard(outgoing: Outgoing): boolean {
+    return this.#outbox.discard(outgoing);
   }
 
   /**
@@ -364,10 +342,18 @@ export class Group extends Emitter<GroupEvents> {
 
   /**
    * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
-   * even if the client has to reconnect first. Rejects after 30 seconds without success.
+   * even if the client has to reconnect first. Rejects after 30 seconds without success. The view shows it at once, and
+   * takes it back if it fails.
    */
   async react(seq: number, emoji: string, on: boolean = true): Promise<void> {
-    await this.#requestQueue.react(seq, emoji, on);
+    const end = this.#view?.expectReaction(seq, emoji, on) ?? (() => {});
+    try {
+      await this.#requestQueue.react(seq, emoji, on);
+    } catch (error) {
+      end();
+      throw error;
+    }
+    (setTimeout(end, REACTION_ECHO_MS) as { unref?: () => void }).unref?.();
   }
 
   /**
@@ -482,7 +468,7 @@ export class Group extends Emitter<GroupEvents> {
     if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
   }
 
-  /** Loads older entries. Returns whether there may be more. Rejects with a FolkmootError. */
+  /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
   loadOlder(limit?: number): Promise<boolean> {
     return this.complete ? Promise.resolve(false) : this.#sync.loadOlder(limit);
   }
@@ -567,6 +553,7 @@ export class Group extends Emitter<GroupEvents> {
     try {
       const from = readEntry(first).seq;
       this.#appended(this.#timeline.start({ from, to: from + entries.length - 1, entries, proven: true }));
+      void this.#sync.fill();
     } catch {
       void this.#store.forget(this.id); // it is damaged, and the server has all of it
     }
@@ -697,19 +684,8 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   async #transmit(item: Outgoing): Promise<Sent> {
-    const value = create(SendSchema, {
-      group: this.#bytes,
-      clientMsgId: item.clientMsgId ?? new Uint8Array(),
-      kind: item.action ? Kind.ACTION : Kind.MESSAGE,
-      body: toBinary(ContentSchema, contentOf(item.text, item)),
-      mentions: item.mentions.map(userIdBytes),
-      mentionsAll: item.mentionsAll ?? false,
-      keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
-      replyTo: BigInt(item.replyTo ?? 0),
-      thread: BigInt(item.thread ?? 0),
-    });
     try {
-      const sent = await this.#need().request({ case: "send", value }, "sent");
+      const sent = await this.#need().request({ case: "send", value: sendOf(this.#bytes, item) }, "sent");
       // The reply can arrive before or after the entry itself.
       queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
       return sent;

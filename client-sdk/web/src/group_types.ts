@@ -54,6 +54,8 @@ export type GroupEvents = {
 /** A new message. It needs a text, an attachment or a poll. */
 export interface Post {
   readonly text?: string;
+  /** The text says what the sender does, as after `/me`. */
+  readonly action?: boolean;
   /** What the message is in your application, such as `shop.order`: at most 64 bytes. Apps that do not know it show the text. */
   readonly kind?: string | undefined;
   /** Your own data: at most 8 KiB as JSON. */

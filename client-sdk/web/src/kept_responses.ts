@@ -10,7 +10,7 @@ import type { View } from "./view.ts";
 const OLDEST = 0n;
 
 function bytesOf(view: View): Uint8Array {
-  const newest = view.messages.slice(-RESPONSES_MAX);
+  const newest = view.messages.slice(-RESPONSES_MAX).map((message) => ({ ...message, reactions: view.confirmedReactions(message) }));
   const answered = newest.filter(({ reactions, poll, packet, replies }) => (
     reactions.length > 0 || poll !== undefined || packet !== undefined || replies > 0
   ));

@@ -48,6 +48,12 @@ export const OUTBOX_MAX = 10_000;
 export const PAGE = 200;
 /** Entries with which a timeline begins: enough for a screen. */
 export const FIRST_PAGE = 50;
+/** The client loads older entries until it has this many messages outside of threads. */
+export const PAGE_MESSAGES = 50;
+/** Entries of the further pages that it loads for this. */
+export const LARGE_PAGE = 500;
+/** Most entries that it loads for this at a time. */
+export const SCANNED_ENTRIES = 5_000;
 /** Default number of entries in a timeline. A full timeline drops its oldest entries. */
 export const TIMELINE_ENTRIES = 5_000;
 /**
@@ -91,6 +97,8 @@ export const SQLITE_ROWS = 150;
 export const QUEUED_REQUEST_MS = 30_000;
 /** Time until a store keeps changed reactions. */
 export const KEEP_RESPONSES_MS = 500;
+/** An accepted reaction is shown for this time, in milliseconds, even if no push has confirmed it. */
+export const REACTION_ECHO_MS = 5_000;
 /** Messages for whose reactions and replies a request can ask. */
 export const RESPONSES_MAX = 1_000;
 /** Time between two questions who is in a meeting, and for how long a user waits for others there. */

@@ -7,7 +7,7 @@
 import { dataFromWire } from "./app_data.ts";
 import { NO_EXTRAS, type Extras } from "./attachments.ts";
 import { fullJitter } from "./backoff.ts";
-import { Code, FolkmootError, LocalCode, asError, canSucceedLater } from "./errors.ts";
+import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError } from "./errors.ts";
 import type { Sent } from "./gen/folkmoot/v1/client_pb.ts";
 import { clientMsgIdText, hex, randomBytes } from "./ids.ts";
 import { ACCEPTED_ASK_MS, OUTBOX_MAX } from "./limits.ts";
@@ -86,6 +86,8 @@ export interface OutboxHooks {
   keep(id: string, item: Outgoing): Promise<void>;
   /** Deletes the message from the local store. */
   forget(id: string): void;
+  /** A message that the user had taken back has reached the log. */
+  recall(seq: number): void;
   random(): number;
 }
 
@@ -99,6 +101,8 @@ export class Outbox {
   #restored = 0;
   /** Messages that failed because the outbox was full. `retry` adds them. */
   readonly #overflow = new WeakSet<Outgoing>();
+  /** The client message ids of attempts that the user has taken back. A server may have got them. */
+  readonly #withdrawn = new Set<string>();
   #next = 1;
   #running = false;
   #closed: FolkmootError | undefined;
@@ -137,11 +141,10 @@ export class Outbox {
   }
 
   /** Takes over a message from an earlier visit, in their order. */
-  restore({ id, text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data = "", clientMsgId, error }: KeptMessage): void {
+  restore({ group: _, data = "", error, replyTo, thread, clientMsgId, ...message }: KeptMessage): void {
     const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
     this.#items.splice(this.#restored++, 0, {
-      key: this.#next++, text, action, mentions, mentionsAll, replyTo, thread, attachments, forwarded, poll, id, clientMsgId,
-      preview, keepFor, contentKind, data: dataFromWire(data),
+      ...message, key: this.#next++, replyTo, thread, clientMsgId, data: dataFromWire(data),
       state: refused === undefined ? "sending" : "failed", seq: undefined, error: refused, became: undefined, ...outcome(),
     });
     this.#hooks.changed();
@@ -164,13 +167,17 @@ export class Outbox {
     this.kick();
   }
 
-  /** Removes a failed message. */
-  discard(outgoing: Outgoing): void {
-    const item = this.#items.find((i) => i.key === outgoing.key && i.state === "failed");
-    if (item === undefined) return;
+  /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
+  discard(outgoing: Outgoing): boolean {
+    const item = this.#items.find((i) => i.key === outgoing.key && (i.state === "sending" || i.state === "failed"));
+    if (item === undefined) return false;
+    if (item.clientMsgId !== undefined) this.#withdrawn.add(clientMsgIdText(item.clientMsgId));
+    for (const oldest of this.#withdrawn) if (this.#withdrawn.size > OUTBOX_MAX) this.#withdrawn.delete(oldest);
+    if (item.state === "sending") this.#fail(item, closedError("the message was discarded"), false);
     this.#items = this.#items.filter((i) => i !== item);
     this.#hooks.forget(item.id);
     this.#hooks.changed();
+    return true;
   }
 
   /** Sends the accepted messages again, before any new message, to learn their results. */
@@ -201,7 +208,7 @@ export class Outbox {
     const id = clientMsgIdText(clientMsgId);
     const at = this.#items.findIndex((i) => i.clientMsgId !== undefined && clientMsgIdText(i.clientMsgId) === id);
     const item = this.#items[at];
-    if (item === undefined) return;
+    if (item === undefined) return this.#recallWithdrawn(id, seq);
     this.#commit(item, seq);
     this.#items.splice(at, 1);
     this.#hooks.changed();
@@ -223,6 +230,10 @@ export class Outbox {
     // They stay in the local store: a later visit sends them.
     for (const item of open) this.#fail(item, why, false);
     if (open.length > 0) this.#hooks.changed();
+  }
+
+  #recallWithdrawn(id: string, seq: number): void {
+    if (this.#withdrawn.delete(id) && seq > 0) this.#hooks.recall(seq);
   }
 
   #accept(item: Item): void {
@@ -265,8 +276,10 @@ export class Outbox {
           await this.#hooks.keep(item.id, item);
           if (item.state !== "sending") continue;
         }
+        const id = item.clientMsgId;
         try {
           const sent = await this.#hooks.transmit(item);
+          if (!sent.accepted) this.#recallWithdrawn(clientMsgIdText(id), Number(sent.seq));
           if (item.state === "sending") {
             if (sent.accepted) this.#accept(item);
             else this.#commit(item, Number(sent.seq));
@@ -276,7 +289,7 @@ export class Outbox {
           attempt = 0;
           this.#hooks.changed();
         } catch (thrown) {
-          if (item.state !== "sending") continue; // its entry arrived in the meantime
+          if (item.state !== "sending") continue; // its entry arrived in the meantime, or the user discarded it
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return; // the next session calls `kick`
           if (canSucceedLater(error) && !REFUSED.has(error.code)) {

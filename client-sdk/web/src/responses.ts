@@ -70,7 +70,22 @@ class Latest<T extends { readonly change: bigint }> {
   }
 }
 
+/** A reaction of this user, or its removal, that no server has confirmed yet. */
+interface Expected {
+  readonly seq: number;
+  readonly emoji: string;
+  readonly on: boolean;
+}
+
+function withExpected(reactions: readonly Reaction[], { emoji, on }: Expected): readonly Reaction[] {
+  const known = reactions.find((one) => one.emoji === emoji);
+  if ((known?.own ?? false) === on) return reactions;
+  const changed = { emoji, count: (known?.count ?? 0) + (on ? 1 : -1), own: on };
+  return known === undefined ? [...reactions, changed] : reactions.map((one) => (one === known ? changed : one)).filter(({ count }) => count > 0);
+}
+
 export class Responses {
+  #expected: readonly Expected[] = [];
   readonly #reactions = new Latest<MessageReactions>();
   readonly #own = new Latest<OwnReactions>();
   readonly #counted = new Map<number, Counted>();
@@ -91,6 +106,7 @@ export class Responses {
       seqs.add(Number(seq));
       this.#reactions.put(Number(seq), reactions, this.#moment);
       this.#own.put(Number(seq), own, this.#moment);
+      if (own !== undefined) this.#confirm(Number(seq));
     }
     if (asked === undefined) return seqs;
     const having = (field: "reactions" | "own") =>
@@ -114,7 +130,24 @@ export class Responses {
     return seqs;
   }
 
+  /** Returns the function that ends the expectation. It replaces an earlier one for the same emoji. */
+  expect(seq: number, emoji: string, on: boolean): () => void {
+    const expected = { seq, emoji, on };
+    this.#expected = [...this.#expected.filter((one) => one.seq !== seq || one.emoji !== emoji), expected];
+    return () => void (this.#expected = this.#expected.filter((one) => one !== expected));
+  }
+
+  /** Ends the expectations that the server's state fulfils, so that a change on another device shows. */
+  #confirm(seq: number): void {
+    const own = this.#own.get(seq)?.emoji ?? [];
+    this.#expected = this.#expected.filter((one) => one.seq !== seq || own.includes(one.emoji) !== one.on);
+  }
+
   reactions(seq: number): readonly Reaction[] {
+    return this.#expected.filter((one) => one.seq === seq).reduce(withExpected, this.confirmed(seq));
+  }
+
+  confirmed(seq: number): readonly Reaction[] {
     const all = this.#reactions.get(seq);
     if (all === undefined) return NO_REACTIONS;
     const own = this.#own.get(seq)?.emoji ?? [];

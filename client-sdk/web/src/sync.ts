@@ -8,10 +8,11 @@ import {
   ActivateSchema, HistorySchema, ResumeSchema, type Activated, type Deliver, type LogSlice, type Resume,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
-import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, PAGE, PUSHES_AHEAD } from "./limits.ts";
+import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
 import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
 import { Timeline, verifyOlder, type Batch } from "./timeline.ts";
+import { fillsPage } from "./view.ts";
 
 export interface SyncHooks {
   /** The timeline has new entries at its end. */
@@ -55,6 +56,8 @@ export class Sync {
   #canExpire = false;
   #fetching = false;
   #older: Promise<boolean> | undefined;
+  /** The timeline has got its first messages, or the client has given up looking for them. */
+  #isFilled = false;
   #broken = 0;
   /** Pushed entries that wait for the page before them. */
   #ahead: Batch[] = [];
@@ -141,9 +144,47 @@ export class Sync {
     this.#want(Number(head?.seq ?? 0n));
   }
 
-  /** Fetches the page before the first entry. Returns whether there may be more. */
+  /** Fetches the page before the first entry, and further ones if it has few messages. Returns whether there may be more. */
   loadOlder(limit = PAGE): Promise<boolean> {
-    return (this.#older ??= this.#loadOlder(limit).finally(() => (this.#older = undefined)));
+    return this.#loadMessages(Math.min(limit, PAGE_MESSAGES), limit, SCANNED_ENTRIES);
+  }
+
+  /** Gives a new timeline its first messages, if its newest entries are mostly edits, recalls and replies. */
+  async fill(): Promise<void> {
+    for (let attempt = 0; ; attempt++) {
+      while (this.#older !== undefined) await this.#older.catch(() => {});
+      const { entries, started, capacity } = this.timeline;
+      if (this.#isFilled || !started) return;
+      const session = this.#session;
+      const wanted = PAGE_MESSAGES - entries.filter(fillsPage).length;
+      const most = Math.min(SCANNED_ENTRIES, capacity) - entries.length;
+      try {
+        const hasMore = wanted <= 0 || most <= 0 || (await this.#loadMessages(wanted, PAGE, most));
+        // Without a session, only the store was read. After a reset, the new first page begins again.
+        this.#isFilled = (hasMore || this.complete) && this.timeline.started;
+        return;
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (session?.alive !== true) return; // the next session continues
+        if (!error.temporary) return this.#hooks.error(error);
+        await this.#wait(attempt, error);
+      }
+    }
+  }
+
+  /** Loads pages, the first one of `limit` entries, until they have `wanted` messages or `most` entries. */
+  #loadMessages(wanted: number, limit: number, most: number): Promise<boolean> {
+    const load = async (): Promise<boolean> => {
+      const end = this.timeline.first;
+      for (let size = limit; ; size = LARGE_PAGE) {
+        const before = this.timeline.first;
+        if (!(await this.#loadOlder(Math.min(size, most - (end - before))))) return false;
+        const { entries, first, started } = this.timeline;
+        const found = entries.filter((entry) => entry.seq < end && fillsPage(entry)).length;
+        if (!started || first >= before || found >= wanted || end - first >= most) return true;
+      }
+    };
+    return (this.#older ??= load().finally(() => (this.#older = undefined)));
   }
 
   async #loadOlder(limit: number): Promise<boolean> {
@@ -217,7 +258,7 @@ export class Sync {
       for (;;) {
         const session = this.#session;
         if (session === undefined || tries >= FETCH_TRIES) return;
-        if (this.timeline.started && this.timeline.tip >= this.#target) return;
+        if (this.timeline.started && this.timeline.tip >= this.#target) return void this.fill();
         const before = this.timeline.started ? this.timeline.tip : -1;
         try {
           await this.#page(session);
@@ -309,6 +350,7 @@ export class Sync {
 
   #reset(): void {
     this.timeline.reset();
+    this.#isFilled = false;
     this.#hooks.reset();
   }
 

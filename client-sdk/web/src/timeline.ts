@@ -105,6 +105,10 @@ export class Timeline {
   get started(): boolean {
     return this.#started;
   }
+  /** Beyond this number of entries, a new one drops the oldest. */
+  get capacity(): number {
+    return this.#max;
+  }
   /** The first seq of the timeline. */
   get first(): number {
     return this.#base + 1;

@@ -116,6 +116,9 @@ const isReply = (message: Message): message is Message & { readonly thread: numb
 /** Entries of newer kinds, those for programs, and messages whose timer has ended. */
 const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || (entry.erased && entry.header.eraseAtMs > 0n);
 
+/** Whether an entry counts for the size of a page: edits, recalls and replies in threads do not. */
+export const fillsPage = (entry: Entry): boolean => !isHidden(entry) && !isChange(entry) && entry.header.thread === 0n;
+
 export class View extends Emitter<ViewEvents> {
   #messages: readonly Message[] = [];
   /** The edits and recalls, by the message that they change. Some of these messages may be on older pages. */
@@ -233,7 +236,26 @@ export class View extends Emitter<ViewEvents> {
 
   /** @internal Takes reactions and replies: a push, or the answer to a request. */
   respond(answer: Answer, asked?: Asked): void {
-    const changes = this.#refresh(this.#responses.take(answer, asked));
+    this.#report(this.#responses.take(answer, asked));
+  }
+
+  /** @internal Shows a reaction of this user, or its removal, until a server confirms it or the result is called. */
+  expectReaction(seq: number, emoji: string, on: boolean): () => void {
+    const end = this.#responses.expect(seq, emoji, on);
+    this.#report([seq]);
+    return () => {
+      end();
+      this.#report([seq]);
+    };
+  }
+
+  /** @internal The reactions to a message that a server has confirmed. */
+  confirmedReactions({ seq, recalled }: Message): readonly Reaction[] {
+    return recalled ? NO_REACTIONS : this.#responses.confirmed(seq);
+  }
+
+  #report(seqs: Iterable<number>): void {
+    const changes = this.#refresh(seqs);
     if (changes.length > 0) this.emit("change", changes);
   }
 

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { create } from "@bufbuild/protobuf";
+import { SentSchema, type Sent } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Code, FolkmootError, closedError } from "../src/errors.ts";
 import { OUTBOX_MAX } from "../src/limits.ts";
 import { Outbox } from "../src/outbox.ts";
@@ -19,6 +21,35 @@ test("a message is sent again with the same id if the answer is lost, and makes 
   assert.equal(new Set(w.edge.sends).size, 4, "four ids for all attempts");
   assert.equal(w.log.entries.length, 6);
   w.close();
+});
+
+test("a message that waits for a connection can be discarded, and one that a server has cannot", async () => {
+  const w = world();
+  const group = w.connect().group(GROUP);
+  const [wrong, right] = [group.send("wrong"), group.send("right")];
+  assert.equal(group.discard(wrong), true);
+  await assert.rejects(wrong.done, { name: "closed" });
+  await right.done;
+  assert.equal(group.discard(right), false);
+  await until(() => group.tip?.seq === 3, "the message");
+  assert.deepEqual([group.entries.at(-1)?.text, w.edge.sends.length], ["right", 1]);
+  w.close();
+});
+
+test("a discarded message whose attempt has reached the log is recalled once", async () => {
+  const recalled: number[] = [];
+  let answer: ((sent: Sent) => void) | undefined;
+  const outbox = new Outbox({
+    newId: () => new Uint8Array(16).fill(1), transmit: () => new Promise((resolve) => (answer = resolve)), recall: (seq) => recalled.push(seq),
+    changed() {}, async keep() {}, forget() {}, random: () => 0,
+  });
+  const wrong = outbox.add("wrong", false, []);
+  await until(() => answer !== undefined, "the attempt");
+  assert.equal(outbox.discard(wrong), true);
+  outbox.seen(new Uint8Array(16).fill(1), 7);
+  answer?.(create(SentSchema, { seq: 7n }));
+  await new Promise(setImmediate);
+  assert.deepEqual([recalled, outbox.items], [[7], []]);
 });
 
 test("if the server is busy, a message is sent again with the same id before the next message", async () => {
@@ -69,6 +100,7 @@ test("messages follow an accepted one, which is sent again first in the next ses
   const sends: string[] = [];
   const outbox = new Outbox({
     newId: () => new Uint8Array(16).fill(next++),
+    recall() {},
     transmit: async (item) => {
       sends.push(item.text);
       return { $typeName: "folkmoot.v1.Sent", seq: cut ? 0n : BigInt(sends.length), hlc: 1n, id: new Uint8Array(), duplicate: false, accepted: cut };
@@ -96,6 +128,7 @@ test("messages follow an accepted one, which is sent again first in the next ses
 test("the result of a message can arrive before the answer that it was accepted", async () => {
   const outbox = new Outbox({
     newId: () => new Uint8Array(16).fill(1),
+    recall() {},
     transmit: async (item) => {
       outbox.settled(item.clientMsgId!, 7);
       return { $typeName: "folkmoot.v1.Sent", seq: 0n, hlc: 1n, id: new Uint8Array(), duplicate: false, accepted: true };

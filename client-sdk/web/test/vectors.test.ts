@@ -4,12 +4,12 @@ import test, { type TestContext } from "node:test";
 import { notifies } from "../src/notify.ts";
 import { noMore, type Fields } from "./vectors/fields.ts";
 import { runDrafts, runUnread, runWords } from "./vectors/rules.ts";
-import { runConversations, runSession } from "./vectors/session.ts";
+import { runConversations, runPages, runSession } from "./vectors/session.ts";
 import { runView } from "./vectors/view.ts";
 
 const RUNNERS: Record<string, (fields: Fields, test: TestContext) => void | Promise<void>> = {
   messages: runView, reactions: runView, polls: runView, packets: runView, threads: runView, hidden: runView,
-  outbox: runSession, gaps: runSession, conversations: runConversations, unread: runUnread, drafts: runDrafts, words: runWords,
+  outbox: runSession, gaps: runSession, pages: runPages, conversations: runConversations, unread: runUnread, drafts: runDrafts, words: runWords,
 };
 
 function read(file: string): Fields {

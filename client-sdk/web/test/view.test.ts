@@ -59,6 +59,23 @@ test("the latest reactions win, whatever the order of answers and pushes", () =>
   assert.deepEqual(counts(), ["", "", "c1", "d1"], "a reaction can arrive before its message");
 });
 
+test("a reaction shows before a server has it, counts once when it has, and can be taken back", () => {
+  const view = new View();
+  view.append([entryOf({ kind: "message", text: "one" }, 1)], 1);
+  const push = (...messages: ReturnType<typeof told>[]): void => view.respond(create(ResponsesSchema, { messages }));
+  const shown = (): string | undefined => view.get(1)?.reactions.map((one) => `${one.emoji}${one.count}${one.own ? "*" : ""}`).join();
+  push(told(1, 1, { a: 1 }));
+  view.expectReaction(1, "a", true);
+  const fail = view.expectReaction(1, "b", true);
+  assert.equal(shown(), "a2*,b1*");
+  assert.deepEqual(view.confirmedReactions(view.get(1)!), [{ emoji: "a", count: 1, own: false }]);
+  fail();
+  push(told(1, 2, { a: 2 }, ["a"]));
+  assert.equal(shown(), "a2*");
+  push(told(1, 3, { a: 1 }, []));
+  assert.equal(shown(), "a1", "another device has removed it");
+});
+
 test("a group's view follows its timeline", async () => {
   const w = world(3);
   const group = w.connect().group(GROUP);

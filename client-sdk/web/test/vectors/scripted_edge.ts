@@ -29,7 +29,8 @@ export class ScriptedEdge {
   readonly sends: Send[] = [];
   /** The ids of the Send requests without an answer. */
   openSends: bigint[] = [];
-  fetches = 0;
+  /** The limits of the History requests that the runner has not looked at. */
+  readonly pages: number[] = [];
   refusePage: WireError | undefined;
   #heldPages: [bigint, Body][] | undefined;
   #history = 0;
@@ -88,9 +89,9 @@ export class ScriptedEdge {
     assert.equal(this.client.state === "online", connected);
   }
 
-  grow(length: number): void {
+  grow(length: number, fields: MessageInitShape<typeof EntryHeaderSchema> = {}): void {
     while (this.log.length < length) {
-      const header = toBinary(EntryHeaderSchema, create(EntryHeaderSchema, { seq: BigInt(this.log.length + 1), kind: Kind.MESSAGE }));
+      const header = toBinary(EntryHeaderSchema, create(EntryHeaderSchema, { seq: BigInt(this.log.length + 1), kind: Kind.MESSAGE, ...fields }));
       this.log.push(seal(this.#chain(this.log.length), header, new Uint8Array(16).fill(this.#history), new Uint8Array()));
     }
   }
@@ -139,7 +140,7 @@ export class ScriptedEdge {
         this.sends.push(request.value);
         return void this.openSends.push(id);
       case "history": {
-        this.fetches++;
+        this.pages.push(request.value.limit);
         const page: Body = this.refusePage === undefined ? this.#page(request.value) : { case: "error", value: this.refusePage };
         this.refusePage = undefined;
         return this.#heldPages === undefined ? this.reply(id, page) : void this.#heldPages.push([id, page]);

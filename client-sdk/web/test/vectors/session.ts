@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { fromBinary, fromJson } from "@bufbuild/protobuf";
 import { ErrorSchema, GroupSummarySchema, SentSchema, SettledSchema } from "../../src/gen/folkmoot/v1/client_pb.ts";
-import { ContentSchema, OwnValueSchema } from "../../src/gen/folkmoot/v1/entry_pb.ts";
+import { ContentSchema, EntryHeaderSchema, Kind, OwnValueSchema } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes, hex } from "../../src/ids.ts";
 import { LIST_PAUSE_MS } from "../../src/limits.ts";
 import { GROUP, groupOf, range } from "../support/harness.ts";
@@ -37,7 +37,7 @@ export async function runSession({ entries = 0, steps, ...rest }: Fields, test: 
   const learned = new Map<string, number | "failed">();
   for (const [at, step] of (steps as Fields[]).entries()) {
     const where = `step ${at + 1}`;
-    edge.fetches = 0;
+    edge.pages.length = 0;
     const { connected, send = [], settle: settled, reply, waitMs = 0, sent = [], results = {}, fetches = false, shown, ...unknown } = changeLog(edge, step);
     noMore(unknown);
     if (connected !== undefined) await edge.connect(connected);
@@ -61,13 +61,30 @@ export async function runSession({ entries = 0, steps, ...rest }: Fields, test: 
       return text;
     });
     assert.equal(new Set([...ids.values()].map(hex)).size, ids.size, `${where}: each message has its own id`);
-    assert.deepEqual({ sent: texts, results: Object.fromEntries(learned), fetches: edge.fetches > 0 }, { sent, results, fetches }, where);
+    assert.deepEqual({ sent: texts, results: Object.fromEntries(learned), fetches: edge.pages.length > 0 }, { sent, results, fetches }, where);
     learned.clear();
     if (shown === undefined) continue;
     const first = shown[0] ?? Math.max(2, view.messages[0]?.seq ?? 0);
     assert.ok(first <= shown[1], where);
     const have = view.messages.map(({ seq, entry }) => [seq, hex(entry.chain)]);
     assert.deepEqual(have, range(first, shown[1]).map((seq) => [seq, hex(edge.log[seq - 1]?.chain ?? new Uint8Array())]), where);
+  }
+}
+
+export async function runPages({ log, steps, ...rest }: Fields, test: TestContext): Promise<void> {
+  noMore(rest);
+  const edge = new ScriptedEdge(test);
+  for (const { count, kind = "message", ...header } of log as Fields[]) {
+    const { seq: _, $typeName: __, ...fields } = fromJson(EntryHeaderSchema, { ...header, kind: Kind[kind.toUpperCase() as keyof typeof Kind] });
+    edge.grow(edge.log.length + count, fields);
+  }
+  const group = edge.client.group(GROUP);
+  for (const [at, { older, pages, first, ...unknown }] of (steps as Fields[]).entries()) {
+    noMore(unknown);
+    if (older !== undefined) void group.loadOlder(older);
+    // The client pauses while it verifies a page.
+    for (let turn = 0; turn < 1_000; turn++) await edge.wait(0);
+    assert.deepEqual({ pages: edge.pages.splice(0), first: group.entries[0]?.seq }, { pages, first }, `step ${at + 1}`);
   }
 }
 

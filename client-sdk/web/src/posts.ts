@@ -1,0 +1,78 @@
+/** The forms of an outgoing message: checked, forwarded, stored and sent. */
+import { create, toBinary } from "@bufbuild/protobuf";
+import { dataToWire } from "./app_data.ts";
+import { contentOf, type Extras } from "./attachments.ts";
+import { Code, FolkmootError } from "./errors.ts";
+import { type Send, SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
+import { userIdBytes } from "./ids.ts";
+import { ATTACHMENTS_MAX, FORWARDED_OFTEN, FORWARDS, POLL_OPTIONS_MAX, POLL_OPTIONS_MIN } from "./limits.ts";
+import type { Media } from "./media.ts";
+import type { KeptMessage, Outgoing } from "./outbox.ts";
+import { pollAgain } from "./polls.ts";
+import type { Message } from "./view.ts";
+
+/** Throws a TypeError if no server would take this message. */
+export function checkPost(text: string, { attachments, poll }: Extras): void {
+  if (text === "" && attachments.length === 0 && poll === undefined) {
+    throw new TypeError("a message needs a text, an attachment or a poll");
+  }
+  if (poll !== undefined && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
+    throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
+  }
+  if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
+}
+
+/** Copies the files of a message into other groups. Returns what to post in each of them. */
+export async function forwardedCopies<Target extends { readonly id: string }>(
+  message: Message | undefined,
+  media: Media,
+  to: readonly Target[],
+): Promise<{ group: Target; text: string; extras: Extras }[]> {
+  if (message === undefined || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
+  if (message.packet ?? message.disappears) {
+    throw new TypeError("a red packet or a disappearing message cannot be forwarded");
+  }
+  const { text, forwarded, poll, preview, contentKind, data } = message;
+  const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
+  if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
+  const files = message.attachments.flatMap(({ object, thumbnail }) => (thumbnail ? [object, thumbnail] : [object]));
+  return Promise.all(
+    to.map(async (group) => {
+      const copies = files.length === 0 ? undefined : await media.copyTo(group.id, files);
+      const copied = (id: string): string => copies?.get(id) ?? id;
+      const attachments = message.attachments.map((one) => ({
+        ...one,
+        object: copied(one.object),
+        thumbnail: one.thumbnail && copied(one.thumbnail),
+      }));
+      const extras = { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), preview, contentKind, data };
+      return { group, text, extras };
+    }),
+  );
+}
+
+/** `id` identifies the message in the store. */
+export function keptMessageOf(id: string, group: string, item: Outgoing): KeptMessage {
+  const { text, action, mentions, mentionsAll, replyTo, thread, clientMsgId, error } = item;
+  const { attachments, forwarded, poll, preview, keepFor, contentKind } = item;
+  return {
+    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, clientMsgId },
+    ...{ attachments, forwarded, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
+    error: error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary },
+  };
+}
+
+export function sendOf(group: Uint8Array, item: Outgoing): Send {
+  return create(SendSchema, {
+    group,
+    clientMsgId: item.clientMsgId ?? new Uint8Array(),
+    kind: item.action ? Kind.ACTION : Kind.MESSAGE,
+    body: toBinary(ContentSchema, contentOf(item.text, item)),
+    mentions: item.mentions.map(userIdBytes),
+    mentionsAll: item.mentionsAll ?? false,
+    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
+    replyTo: BigInt(item.replyTo ?? 0),
+    thread: BigInt(item.thread ?? 0),
+  });
+}
