@@ -20,13 +20,15 @@ import type { ScheduledValue } from "./scheduled_pb.ts";
 import { file_folkmoot_v1_scheduled } from "./scheduled_pb.ts";
 import type { StickersValue } from "./stickers_pb.ts";
 import { file_folkmoot_v1_stickers } from "./stickers_pb.ts";
+import type { FollowedValue, FollowersValue } from "./threads_pb.ts";
+import { file_folkmoot_v1_threads } from "./threads_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file folkmoot/v1/entry.proto.
  */
 export const file_folkmoot_v1_entry: GenFile = /*@__PURE__*/
-  fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIqEECgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIYCg9obGNfaW5fZXZlbnRfaWQYmAIgASgIEg8KB3N1YmplY3QYFCABKAwSDQoFaG9sZHMYFiABKA0SEgoJc2NoZWR1bGVkGKABIAEoCBIQCghrZXlfbmFtZRgXIAEoCRIUCgx3ZWJob29rX25hbWUYGCABKAkiKQoITWVudGlvbnMSDQoFbmFtZWQYASADKAwSDgoGdG9fYWxsGAIgAygMIlsKC1NlYWxlZEVudHJ5Eg4KBmhlYWRlchgBIAEoDBIMCgRzYWx0GAIgASgMEgwKBGJvZHkYAyABKAwSEQoJYm9keV9oYXNoGAQgASgMEg0KBWNoYWluGAUgASgMIvgBCgdDb250ZW50EgwKBHRleHQYASABKAkSEAoIZmFsbGJhY2sYAiABKAgSLAoLYXR0YWNobWVudHMYAyADKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKCWZvcndhcmRlZBgEIAEoDRIfCgRwb2xsGAUgASgLMhEuZm9sa21vb3QudjEuUG9sbBIjCgZwYWNrZXQYBiABKAsyEy5mb2xrbW9vdC52MS5QYWNrZXQSDAoEa2luZBgHIAEoCRIMCgRkYXRhGAggASgJEioKB3ByZXZpZXcYlgEgASgLMhguZm9sa21vb3QudjEuTGlua1ByZXZpZXciTwoLTGlua1ByZXZpZXcSCwoDdXJsGAEgASgJEg0KBXRpdGxlGAIgASgJEhMKC2Rlc2NyaXB0aW9uGAMgASgJEg8KB3BpY3R1cmUYBCABKAwiSAoGUGFja2V0EhAKCGdyZWV0aW5nGAEgASgJEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCCJbCgtQYWNrZXRSdWxlcxIKCgJpZBgBIAEoDBINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgSEgoKZW5kc19hdF9tcxgFIAEoBCJjCgRQb2xsEhAKCHF1ZXN0aW9uGAEgASgJEg8KB29wdGlvbnMYAiADKAkSDwoHc2V2ZXJhbBgDIAEoCBIRCglhbm9ueW1vdXMYBCABKAgSFAoMY2xvc2VzX2F0X21zGAUgASgEIlYKCVBvbGxSdWxlcxIPCgdvcHRpb25zGAEgASgNEg8KB3NldmVyYWwYAiABKAgSEQoJYW5vbnltb3VzGAMgASgIEhQKDGNsb3Nlc19hdF9tcxgEIAEoBCKyAQoKQXR0YWNobWVudBIOCgZvYmplY3QYASABKAwSDAoEdHlwZRgCIAEoCRIMCgRuYW1lGAMgASgJEgwKBHNpemUYBCABKAQSDQoFd2lkdGgYBSABKA0SDgoGaGVpZ2h0GAYgASgNEhEKCXRodW1iaGFzaBgHIAEoDBITCgtkdXJhdGlvbl9tcxgIIAEoDRIQCgh3YXZlZm9ybRgJIAEoDBIRCgl0aHVtYm5haWwYCiABKAwiJgoISm9pbkJvZHkSDAoEbmljaxgBIAEoCRIMCgRyb2xlGAIgASgNIiYKClJlbmFtZUJvZHkSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCSKLAQoKQ3JlYXRlQm9keRIkCgRraW5kGAEgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEgwKBG5hbWUYAiABKAkSEgoKbWVtYmVyX2NhcBgDIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgEIAEoCBIMCgRuaWNrGAUgASgJEgwKBG9wZW4YBiABKAgiGAoIUm9sZUJvZHkSDAoEcm9sZRgBIAEoDSItCghNdXRlQm9keRIQCgh1bnRpbF9tcxgBIAEoBBIPCgZyZWFzb24YqgEgASgJIisKB0JhbkJvZHkSEAoIdW50aWxfbXMYASABKAQSDgoGcmVhc29uGAIgASgJIjAKCFNsb3dCb2R5EhMKC2ludGVydmFsX21zGAEgASgEEg8KBnJlYXNvbhiqASABKAkiUwoLUHJvZmlsZUJvZHkSDwoHY2hhbmdlcxgBIAMoDBItCghzZXR0aW5ncxgCIAEoCzIbLmZvbGttb290LnYxLlNldHRpbmdzQ2hhbmdlSgQIAxAEIisKDUdyb3VwRGF0YUJvZHkSEQoEZGF0YRgDIAEoCUgAiAEBQgcKBV9kYXRhIpYDCg5TZXR0aW5nc0NoYW5nZRIRCgRuYW1lGAEgASgJSACIAQESEgoFdG9waWMYAiABKAlIAYgBARIZCgxhbm5vdW5jZW1lbnQYAyABKAlIAogBARIcChRhbm5vdW5jZW1lbnRfdmVyc2lvbhgEIAEoDBILCgNwaW4YBSABKAQSDQoFdW5waW4YBiABKAQSKAoHcGljdHVyZRgKIAEoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoEb3BlbhgHIAEoCEgDiAEBEhcKCm1lbWJlcl9jYXAYCCABKA1IBIgBARImCgVydWxlcxgJIAEoCzIXLmZvbGttb290LnYxLkdyb3VwUnVsZXMSFAoHa2VlcF9tcxhuIAEoBEgFiAEBEhoKDWtlZXBfbWVzc2FnZXMYbyABKARIBogBAUIHCgVfbmFtZUIICgZfdG9waWNCDwoNX2Fubm91bmNlbWVudEIHCgVfb3BlbkINCgtfbWVtYmVyX2NhcEIKCghfa2VlcF9tc0IQCg5fa2VlcF9tZXNzYWdlcyJoCgpHcm91cFJ1bGVzEhMKC2FkbWluc19wb3N0GAEgASgIEhMKC21lbWJlcnNfYWRkGAIgASgIEhYKDmVkaXRfd2l0aGluX21zGAMgASgEEhgKEHJlY2FsbF93aXRoaW5fbXMYBCABKAQigwEKCkxpc3RlZEJvZHkSDQoFZ3JvdXAYASABKAwSDgoGbGlzdGVkGAIgASgIEhIKCnNvdXJjZV9zZXEYAyABKAQSDAoEbmFtZRgEIAEoCRIUCgxzb3VyY2VfcXVpZXQYBSABKAQSDAoEcGVlchgGIAEoDBIQCgdsZWZ0X21zGIwBIAEoBCIiCgZDb3ZlcnMSDAoEZnJvbRgBIAEoBBIKCgJ0bxgCIAEoBCJCCgVGbG9vchILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDQoFY2hhaW4YAyABKAwSDgoGYXRfYWxsGAQgASgEIoUCCgRIZWFkEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSDQoFY2hhaW4YAyABKAwSDQoFY291bnQYBCABKAQSDgoGYXRfYWxsGAUgASgEEiEKBWVwb2NoGAYgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSIQoFZmxvb3IYByABKAsyEi5mb2xrbW9vdC52MS5GbG9vchIPCgd2ZXJzaW9uGAggASgEEhMKC3Jvd3NfZGlnZXN0GAkgASgMEhIKCnJvd3NfY291bnQYCiABKAQSEgoKdG9tYnN0b25lcxgLIAEoBBIhCgVzdGFydBgMIAEoCzISLmZvbGttb290LnYxLkZsb29yIkoKC0N1cnNvclZhbHVlEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBIOCgZhdF9hbGwYAyABKAQSDwoGaGlkZGVuGJYBIAEoBCIdCg5EZWxpdmVyZWRWYWx1ZRILCgNzZXEYASABKAQikgIKD01lbWJlckF1dGhvcml0eRILCgNzZXEYASABKAQSKQoGc3RhdHVzGAIgASgOMhkuZm9sa21vb3QudjEuTWVtYmVyU3RhdHVzEh8KBHJvbGUYAyABKA4yES5mb2xrbW9vdC52MS5Sb2xlEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDHZpc2libGVfZnJvbRgFIAEoBBINCgVxdWlldBgGIAEoBBITCgtjdXJzb3JfYmFzZRgHIAEoBBIRCglwb3N0ZWRfbXMYCCABKAQSEwoLY2hhbmdlZF9zZXEYCSABKAQSEgoKb25seV9hZGRlZBgKIAEoCBIYCg9iYW5uZWRfdW50aWxfbXMYqgEgASgEIo4BCgpNZW1iZXJTZWxmEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5pY2sYAyABKAkSDQoFbXV0ZWQYBCABKAgSDgoGcGlubmVkGAUgASgIEg4KBmhpZGRlbhgGIAEoCBIoCgZub3RpZnkYByABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dCJlCgtNZW1iZXJWYWx1ZRIvCglhdXRob3JpdHkYASABKAsyHC5mb2xrbW9vdC52MS5NZW1iZXJBdXRob3JpdHkSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYilAMKCkdyb3VwVmFsdWUSCwoDc2VxGAEgASgEEiQKBGtpbmQYAiABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSEQoJZGlzc29sdmVkGAMgASgIEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIUCgxtZW1iZXJfY291bnQYByABKA0SDAoEbmFtZRgIIAEoCRINCgVvd25lchgJIAEoDBIRCghpbXBvcnRlZBiMASABKAgSGgoRaW1wb3J0ZWRfbWVzc2FnZXMYmAIgASgEEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB2tlZXBfbXMYbiABKAQSFQoNa2VlcF9tZXNzYWdlcxhvIAEoBBIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0SDAoEZGF0YRgPIAEoCSJECgxJbnZpdGVzVmFsdWUSDgoGY2hhbmdlGAEgASgEEiQKB2ludml0ZXMYAiADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUilgEKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgSEAoIYWNjb3VudHMYCCABKAgSEAoHbWFkZV9tcxjwASABKAQiWQoJQm90c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIuCgh3ZWJob29rcxgCIAMoCzIcLmZvbGttb290LnYxLkluY29taW5nV2ViaG9vaxIMCgRib3RzGAMgAygJIk0KD0luY29taW5nV2ViaG9vaxIMCgRoYXNoGAEgASgMEgwKBG5hbWUYAiABKAkSCgoCYnkYAyABKAwSEgoKY3JlYXRlZF9tcxgEIAEoBCJrCg5BcHBsaWNhbnRWYWx1ZRILCgNzZXEYASABKAQSDQoFcXVpZXQYAiABKAQSDQoFd2FpdHMYAyABKAgSDAoEbmFtZRgEIAEoCRIOCgZyZWFzb24YBSABKAkSEAoIYXNrZWRfbXMYBiABKAQiVQoLTGlzdGVkVmFsdWUSEgoKc291cmNlX3NlcRgBIAEoBBIOCgZsaXN0ZWQYAiABKAgSDAoEbmFtZRgDIAEoCRIUCgxzb3VyY2VfcXVpZXQYBCABKAQiLwoORGVwYXJ0dXJlVmFsdWUSDwoHbGVmdF9tcxgBIAEoBBIMCgRuYW1lGAIgASgJItQCCgtQZXJzb25WYWx1ZRILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuYW1lGAMgASgJEg4KBmNob3NlbhgEIAEoCBIQCgh1bmxpc3RlZBgFIAEoCBIUCgxmcmllbmRzX29ubHkYBiABKAgSEAoIZGlzYWJsZWQYByABKAgSFQoNc2lnbmVkX291dF9tcxgIIAEoBBILCgNzdWIYCSABKAkSDwoHcGljdHVyZRgKIAEoDBITCgtwaWN0dXJlX2hsYxgLIAEoBhIOCgZzdGF0dXMYDCABKAkSEgoKc3RhdHVzX2hsYxgNIAEoBhIXCg5oaWRlc19yZWNlaXB0cxiWASABKAgSFQoMcmVjZWlwdHNfaGxjGJcBIAEoBhIMCgRkYXRhGA4gASgJEhAKCGRhdGFfaGxjGA8gASgGEhQKC2Rpc2FibGVkX21zGPABIAEoBCKAAgoMQ29udGFjdFZhbHVlEg8KB2NoYW5nZWQYASABKAYSJgoEbWluZRgCIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEigKBnRoZWlycxgDIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEhAKCGFuc3dlcmVkGAQgASgGEg4KBnJlbWFyaxgFIAEoCRISCgpyZW1hcmtfaGxjGAYgASgGEg8KB2Jsb2NrZWQYByABKAgSEwoLYmxvY2tlZF9obGMYCCABKAYSMQoLaW52aXRhdGlvbnMYCSADKAsyHC5mb2xrbW9vdC52MS5JbnZpdGF0aW9uVmFsdWUiUAoPSW52aXRhdGlvblZhbHVlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSEAoIdW50aWxfbXMYAyABKAQSDgoGY2hhbmdlGAQgASgEIlQKC0NvbnRhY3RIYWxmEgsKA2hsYxgBIAEoBhINCgV3YW50cxgCIAEoCBIMCgR0ZXh0GAMgASgJEgwKBG5hbWUYBCABKAkSDQoFZW5kZWQYBSABKAYiDAoKVGltZXJWYWx1ZSIRCg9MYXRlSW1wb3J0VmFsdWUi5gEKCE93blZhbHVlEg8KB2NoYW5nZWQYASABKAYSDQoFZHJhZnQYAiABKAkSDwoHZHJhZnRlZBgDIAEoBhIoCgZoaWRkZW4YBCADKAsyGC5mb2xrbW9vdC52MS5IaWRkZW5SYW5nZRIrCgdub3RpY2VzGAUgAygLMhouZm9sa21vb3QudjEuUHJpdmF0ZU5vdGljZRIWCg5tdXRlZF91bnRpbF9tcxgGIAEoBBIRCgltdXRlZF9obGMYByABKAYSDwoGZm9sZGVyGKoBIAEoCRIWCg1tYXJrZWRfdW5yZWFkGKsBIAEoCCJKCgtIaWRkZW5SYW5nZRIMCgRmcm9tGAEgASgEEgwKBG1vcmUYAiABKAQSDgoGYmVmb3JlGAMgASgEEg8KB2NvdW50ZWQYBCABKAQidwoNUHJpdmF0ZU5vdGljZRIKCgJpZBgBIAEoDBIOCgZzZW5kZXIYAiABKAwSDAoEdGV4dBgDIAEoCRIOCgZiZWhpbmQYBCABKAQSDQoFYXRfbXMYBSABKAQSEAoIdW50aWxfbXMYBiABKAQSCwoDYm90GAcgASgJIqwBCg5SZWFjdGlvbnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIOCgZjbG9zZWQYAyABKAgSJAoEcG9sbBgEIAEoCzIWLmZvbGttb290LnYxLlBvbGxWYWx1ZRIoCgZwYWNrZXQYBSABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSKbAQoLUGFja2V0VmFsdWUSJwoFcnVsZXMYASABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRSdWxlcxInCgVzdGF0ZRgCIAEoDjIYLmZvbGttb290LnYxLlBhY2tldFN0YXRlEg0KBXRha2VuGAMgASgNEhMKC3Rha2VuX2NlbnRzGAQgASgEEhYKDnJldHVybmVkX2NlbnRzGAUgASgEImEKCVBvbGxWYWx1ZRIlCgVydWxlcxgBIAEoCzIWLmZvbGttb290LnYxLlBvbGxSdWxlcxINCgV2b3RlcxgCIAMoBBIOCgZ2b3RlcnMYAyABKAQSDgoGY2xvc2VkGAQgASgIIkAKBVRha2VuEg0KBWNlbnRzGAEgASgEEigKBnBhY2tldBgCIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIi0KDVJlYWN0aW9uQ291bnQSDQoFZW1vamkYASABKAkSDQoFY291bnQYAiABKAQilwEKDVJlYWN0aW9uVmFsdWUSDgoGY2hhbmdlGAEgASgEEigKCXJlYWN0aW9ucxgCIAMoCzIVLmZvbGttb290LnYxLlJlYWN0aW9uEg8KB2Nob2ljZXMYAyADKA0SEQoJdm90ZWRfaGxjGAQgASgGEhMKC3NoYXJlX2NlbnRzGAUgASgEEhMKC3NoYXJlX2F0X21zGAYgASgEIk8KDEFjY291bnRWYWx1ZRIOCgZjaGFuZ2UYASABKAQSDQoFY2VudHMYAiABKAQSIAoFaG9sZHMYAyADKAsyES5mb2xrbW9vdC52MS5Ib2xkIjkKBEhvbGQSDgoGcGFja2V0GAEgASgMEg0KBWNlbnRzGAIgASgEEhIKCmVuZHNfYXRfbXMYAyABKAQiLAoMUGF5bWVudFZhbHVlEg0KBWNlbnRzGAEgASgEEg0KBWF0X21zGAIgASgEIjcKCFJlYWN0aW9uEg0KBWVtb2ppGAEgASgJEgsKA2hsYxgCIAEoBhIPCgdyZW1vdmVkGAMgASgIIoMJCgNSb3cSCwoDa2V5GAEgASgMEigKBWdyb3VwGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZUgAEioKBm1lbWJlchgDIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlSAASKgoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWVIABIxCglkZWxpdmVyZWQYlgEgASgLMhsuZm9sa21vb3QudjEuRGVsaXZlcmVkVmFsdWVIABIRCgdwcm9maWxlGAUgASgMSAASKgoGbGlzdGVkGAYgASgLMhguZm9sa21vb3QudjEuTGlzdGVkVmFsdWVIABIxCglkZXBhcnR1cmUYjAEgASgLMhsuZm9sa21vb3QudjEuRGVwYXJ0dXJlVmFsdWVIABIqCgZwZXJzb24YByABKAsyGC5mb2xrbW9vdC52MS5QZXJzb25WYWx1ZUgAEiwKB2NvbnRhY3QYCCABKAsyGS5mb2xrbW9vdC52MS5Db250YWN0VmFsdWVIABIkCgNvd24YCSABKAsyFS5mb2xrbW9vdC52MS5Pd25WYWx1ZUgAEjAKCXJlYWN0aW9ucxgKIAEoCzIbLmZvbGttb290LnYxLlJlYWN0aW9uc1ZhbHVlSAASLgoIcmVhY3Rpb24YCyABKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvblZhbHVlSAASKAoFdGltZXIYbiABKAsyFy5mb2xrbW9vdC52MS5UaW1lclZhbHVlSAASNAoLbGF0ZV9pbXBvcnQYmAIgASgLMhwuZm9sa21vb3QudjEuTGF0ZUltcG9ydFZhbHVlSAASLAoHYWNjb3VudBgMIAEoCzIZLmZvbGttb290LnYxLkFjY291bnRWYWx1ZUgAEiwKB3BheW1lbnQYDSABKAsyGS5mb2xrbW9vdC52MS5QYXltZW50VmFsdWVIABIsCgdpbnZpdGVzGA4gASgLMhkuZm9sa21vb3QudjEuSW52aXRlc1ZhbHVlSAASMAoJYXBwbGljYW50GA8gASgLMhsuZm9sa21vb3QudjEuQXBwbGljYW50VmFsdWVIABImCgRwdXNoGBAgASgLMhYuZm9sa21vb3QudjEuUHVzaFZhbHVlSAASJgoEYm90cxgRIAEoCzIWLmZvbGttb290LnYxLkJvdHNWYWx1ZUgAEicKBG5vdGUYoAEgASgLMhYuZm9sa21vb3QudjEuTm90ZVZhbHVlSAASLwoIc3RpY2tlcnMYoQEgASgLMhouZm9sa21vb3QudjEuU3RpY2tlcnNWYWx1ZUgAEjEKCXNjaGVkdWxlZBiiASABKAsyGy5mb2xrbW9vdC52MS5TY2hlZHVsZWRWYWx1ZUgAEjQKC2NyZWRlbnRpYWxzGBIgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEi4KCHNlc3Npb25zGBMgASgLMhouZm9sa21vb3QudjEuU2Vzc2lvbnNWYWx1ZUgAQgcKBXZhbHVlIjQKCVRvbWJzdG9uZRILCgNrZXkYASABKAwSCwoDc2VxGAIgASgEEg0KBXF1aWV0GAMgASgEKsoCCgRLaW5kEhQKEEtJTkRfVU5TUEVDSUZJRUQQABIQCgxLSU5EX01FU1NBR0UQARIPCgtLSU5EX0FDVElPThACEg0KCUtJTkRfSk9JThADEg4KCktJTkRfTEVBVkUQBBIPCgtLSU5EX1JFTkFNRRAFEg8KC0tJTkRfTk9USUNFEAYSDwoLS0lORF9DUkVBVEUQBxINCglLSU5EX1JPTEUQCBINCglLSU5EX01VVEUQCRIMCghLSU5EX0JBThAKEg4KCktJTkRfVU5CQU4QCxIQCgxLSU5EX1BST0ZJTEUQDBINCglLSU5EX0VESVQQDRIPCgtLSU5EX1JFQ0FMTBAOEhEKDUtJTkRfRElTU09MVkUQDxIPCgtLSU5EX0xJU1RFRBAQEg0KCUtJTkRfU0xPVxARIgQIEhASIgQIExATIgQIGRAZIgQIGhAaKikKBkNpcGhlchIPCgtDSVBIRVJfTk9ORRAAEg4KCkNJUEhFUl9NTFMQASppCglHcm91cEtpbmQSGgoWR1JPVVBfS0lORF9VTlNQRUNJRklFRBAAEhQKEEdST1VQX0tJTkRfR1JPVVAQARIVChFHUk9VUF9LSU5EX0RJUkVDVBACEhMKD0dST1VQX0tJTkRfU0VMRhADKnIKDE1lbWJlclN0YXR1cxIWChJNRU1CRVJfU1RBVFVTX05PTkUQABIYChRNRU1CRVJfU1RBVFVTX01FTUJFUhABEhYKEk1FTUJFUl9TVEFUVVNfTEVGVBACEhgKFE1FTUJFUl9TVEFUVVNfQkFOTkVEEAMqWgoEUm9sZRINCglST0xFX05PTkUQABISCg5ST0xFX1JFQURfT05MWRABEg8KC1JPTEVfTUVNQkVSEAISDgoKUk9MRV9BRE1JThADEg4KClJPTEVfT1dORVIQBCpyCgtOb3RpZnlBYm91dBIYChROT1RJRllfQUJPVVRfREVGQVVMVBAAEhQKEE5PVElGWV9BQk9VVF9BTEwQARIZChVOT1RJRllfQUJPVVRfTUVOVElPTlMQAhIYChROT1RJRllfQUJPVVRfTk9USElORxADKm8KC1BhY2tldFN0YXRlEhgKFFBBQ0tFVF9TVEFURV9XQUlUSU5HEAASFQoRUEFDS0VUX1NUQVRFX09QRU4QARIWChJQQUNLRVRfU1RBVEVfRU5ERUQQAhIXChNQQUNLRVRfU1RBVEVfVU5QQUlEEANiBnByb3RvMw", [file_folkmoot_v1_accounts, file_folkmoot_v1_push, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers]);
+  fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIvcECgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIYCg9obGNfaW5fZXZlbnRfaWQYmAIgASgIEg8KB3N1YmplY3QYFCABKAwSDQoFaG9sZHMYFiABKA0SEgoJc2NoZWR1bGVkGKABIAEoCBIQCghrZXlfbmFtZRgXIAEoCRIUCgx3ZWJob29rX25hbWUYGCABKAkSEAoHYW5zd2VycxjwASABKAwSEgoJaW5fdGhyZWFkGPEBIAEoCBIWCg1hbHNvX2luX2dyb3VwGPIBIAEoCBIWCg1hZGRzX21lbnRpb25zGPMBIAEoCCIpCghNZW50aW9ucxINCgVuYW1lZBgBIAMoDBIOCgZ0b19hbGwYAiADKAwiWwoLU2VhbGVkRW50cnkSDgoGaGVhZGVyGAEgASgMEgwKBHNhbHQYAiABKAwSDAoEYm9keRgDIAEoDBIRCglib2R5X2hhc2gYBCABKAwSDQoFY2hhaW4YBSABKAwikQIKB0NvbnRlbnQSDAoEdGV4dBgBIAEoCRIQCghmYWxsYmFjaxgCIAEoCBIsCgthdHRhY2htZW50cxgDIAMoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoJZm9yd2FyZGVkGAQgASgNEh8KBHBvbGwYBSABKAsyES5mb2xrbW9vdC52MS5Qb2xsEiMKBnBhY2tldBgGIAEoCzITLmZvbGttb290LnYxLlBhY2tldBIMCgRraW5kGAcgASgJEgwKBGRhdGEYCCABKAkSKgoHcHJldmlldxiWASABKAsyGC5mb2xrbW9vdC52MS5MaW5rUHJldmlldxIXCg5mb3J3YXJkZWRfZnJvbRjwASABKAkiTwoLTGlua1ByZXZpZXcSCwoDdXJsGAEgASgJEg0KBXRpdGxlGAIgASgJEhMKC2Rlc2NyaXB0aW9uGAMgASgJEg8KB3BpY3R1cmUYBCABKAwiSAoGUGFja2V0EhAKCGdyZWV0aW5nGAEgASgJEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCCJbCgtQYWNrZXRSdWxlcxIKCgJpZBgBIAEoDBINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgSEgoKZW5kc19hdF9tcxgFIAEoBCJjCgRQb2xsEhAKCHF1ZXN0aW9uGAEgASgJEg8KB29wdGlvbnMYAiADKAkSDwoHc2V2ZXJhbBgDIAEoCBIRCglhbm9ueW1vdXMYBCABKAgSFAoMY2xvc2VzX2F0X21zGAUgASgEIlYKCVBvbGxSdWxlcxIPCgdvcHRpb25zGAEgASgNEg8KB3NldmVyYWwYAiABKAgSEQoJYW5vbnltb3VzGAMgASgIEhQKDGNsb3Nlc19hdF9tcxgEIAEoBCKyAQoKQXR0YWNobWVudBIOCgZvYmplY3QYASABKAwSDAoEdHlwZRgCIAEoCRIMCgRuYW1lGAMgASgJEgwKBHNpemUYBCABKAQSDQoFd2lkdGgYBSABKA0SDgoGaGVpZ2h0GAYgASgNEhEKCXRodW1iaGFzaBgHIAEoDBITCgtkdXJhdGlvbl9tcxgIIAEoDRIQCgh3YXZlZm9ybRgJIAEoDBIRCgl0aHVtYm5haWwYCiABKAwiJgoISm9pbkJvZHkSDAoEbmljaxgBIAEoCRIMCgRyb2xlGAIgASgNIiYKClJlbmFtZUJvZHkSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCSLPAQoKQ3JlYXRlQm9keRIkCgRraW5kGAEgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEgwKBG5hbWUYAiABKAkSEgoKbWVtYmVyX2NhcBgDIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgEIAEoCBIMCgRuaWNrGAUgASgJEgwKBG9wZW4YBiABKAgSFgoNdGhyZWFkc19hcGFydBjwASABKAgSFAoLbWVtYmVyc19waW4Y8QEgASgIEhQKC21lbWJlcnNfYWRkGPIBIAEoCCIYCghSb2xlQm9keRIMCgRyb2xlGAEgASgNIi0KCE11dGVCb2R5EhAKCHVudGlsX21zGAEgASgEEg8KBnJlYXNvbhiqASABKAkiKwoHQmFuQm9keRIQCgh1bnRpbF9tcxgBIAEoBBIOCgZyZWFzb24YAiABKAkiMAoIU2xvd0JvZHkSEwoLaW50ZXJ2YWxfbXMYASABKAQSDwoGcmVhc29uGKoBIAEoCSJTCgtQcm9maWxlQm9keRIPCgdjaGFuZ2VzGAEgAygMEi0KCHNldHRpbmdzGAIgASgLMhsuZm9sa21vb3QudjEuU2V0dGluZ3NDaGFuZ2VKBAgDEAQiKwoNR3JvdXBEYXRhQm9keRIRCgRkYXRhGAMgASgJSACIAQFCBwoFX2RhdGEi2QMKDlNldHRpbmdzQ2hhbmdlEhEKBG5hbWUYASABKAlIAIgBARISCgV0b3BpYxgCIAEoCUgBiAEBEhkKDGFubm91bmNlbWVudBgDIAEoCUgCiAEBEhwKFGFubm91bmNlbWVudF92ZXJzaW9uGAQgASgMEgsKA3BpbhgFIAEoBBINCgV1bnBpbhgGIAEoBBIoCgdwaWN0dXJlGAogASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCgRvcGVuGAcgASgISAOIAQESFwoKbWVtYmVyX2NhcBgIIAEoDUgEiAEBEiYKBXJ1bGVzGAkgASgLMhcuZm9sa21vb3QudjEuR3JvdXBSdWxlcxIUCgdrZWVwX21zGG4gASgESAWIAQESGgoNa2VlcF9tZXNzYWdlcxhvIAEoBEgGiAEBEhYKDXRocmVhZHNfYXBhcnQY8AEgASgIEhkKC21lbWJlcnNfcGluGPEBIAEoCEgHiAEBQgcKBV9uYW1lQggKBl90b3BpY0IPCg1fYW5ub3VuY2VtZW50QgcKBV9vcGVuQg0KC19tZW1iZXJfY2FwQgoKCF9rZWVwX21zQhAKDl9rZWVwX21lc3NhZ2VzQg4KDF9tZW1iZXJzX3BpbiJoCgpHcm91cFJ1bGVzEhMKC2FkbWluc19wb3N0GAEgASgIEhMKC21lbWJlcnNfYWRkGAIgASgIEhYKDmVkaXRfd2l0aGluX21zGAMgASgEEhgKEHJlY2FsbF93aXRoaW5fbXMYBCABKAQigwEKCkxpc3RlZEJvZHkSDQoFZ3JvdXAYASABKAwSDgoGbGlzdGVkGAIgASgIEhIKCnNvdXJjZV9zZXEYAyABKAQSDAoEbmFtZRgEIAEoCRIUCgxzb3VyY2VfcXVpZXQYBSABKAQSDAoEcGVlchgGIAEoDBIQCgdsZWZ0X21zGIwBIAEoBCIiCgZDb3ZlcnMSDAoEZnJvbRgBIAEoBBIKCgJ0bxgCIAEoBCJCCgVGbG9vchILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDQoFY2hhaW4YAyABKAwSDgoGYXRfYWxsGAQgASgEIoUCCgRIZWFkEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSDQoFY2hhaW4YAyABKAwSDQoFY291bnQYBCABKAQSDgoGYXRfYWxsGAUgASgEEiEKBWVwb2NoGAYgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSIQoFZmxvb3IYByABKAsyEi5mb2xrbW9vdC52MS5GbG9vchIPCgd2ZXJzaW9uGAggASgEEhMKC3Jvd3NfZGlnZXN0GAkgASgMEhIKCnJvd3NfY291bnQYCiABKAQSEgoKdG9tYnN0b25lcxgLIAEoBBIhCgVzdGFydBgMIAEoCzISLmZvbGttb290LnYxLkZsb29yIkoKC0N1cnNvclZhbHVlEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBIOCgZhdF9hbGwYAyABKAQSDwoGaGlkZGVuGJYBIAEoBCIdCg5EZWxpdmVyZWRWYWx1ZRILCgNzZXEYASABKAQikgIKD01lbWJlckF1dGhvcml0eRILCgNzZXEYASABKAQSKQoGc3RhdHVzGAIgASgOMhkuZm9sa21vb3QudjEuTWVtYmVyU3RhdHVzEh8KBHJvbGUYAyABKA4yES5mb2xrbW9vdC52MS5Sb2xlEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDHZpc2libGVfZnJvbRgFIAEoBBINCgVxdWlldBgGIAEoBBITCgtjdXJzb3JfYmFzZRgHIAEoBBIRCglwb3N0ZWRfbXMYCCABKAQSEwoLY2hhbmdlZF9zZXEYCSABKAQSEgoKb25seV9hZGRlZBgKIAEoCBIYCg9iYW5uZWRfdW50aWxfbXMYqgEgASgEIo4BCgpNZW1iZXJTZWxmEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5pY2sYAyABKAkSDQoFbXV0ZWQYBCABKAgSDgoGcGlubmVkGAUgASgIEg4KBmhpZGRlbhgGIAEoCBIoCgZub3RpZnkYByABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dCJlCgtNZW1iZXJWYWx1ZRIvCglhdXRob3JpdHkYASABKAsyHC5mb2xrbW9vdC52MS5NZW1iZXJBdXRob3JpdHkSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYi6wMKCkdyb3VwVmFsdWUSCwoDc2VxGAEgASgEEiQKBGtpbmQYAiABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSEQoJZGlzc29sdmVkGAMgASgIEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIUCgxtZW1iZXJfY291bnQYByABKA0SDAoEbmFtZRgIIAEoCRINCgVvd25lchgJIAEoDBIRCghpbXBvcnRlZBiMASABKAgSGgoRaW1wb3J0ZWRfbWVzc2FnZXMYmAIgASgEEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB2tlZXBfbXMYbiABKAQSFQoNa2VlcF9tZXNzYWdlcxhvIAEoBBIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0SDAoEZGF0YRgPIAEoCRIWCg10aHJlYWRzX2FwYXJ0GPABIAEoCBIUCgttZW1iZXJzX3BpbhjxASABKAgSJwoDb2ZmGIQCIAMoDjIZLmZvbGttb290LnYxLkdyb3VwRmVhdHVyZSJECgxJbnZpdGVzVmFsdWUSDgoGY2hhbmdlGAEgASgEEiQKB2ludml0ZXMYAiADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUiyAEKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgSEAoIYWNjb3VudHMYCCABKAgSEAoHbWFkZV9tcxjwASABKAQSFQoMYWNjb3VudF9raW5kGPEBIAEoCRIZChBhY2NvdW50X3VudGlsX21zGPIBIAEoBCJZCglCb3RzVmFsdWUSDgoGY2hhbmdlGAEgASgEEi4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rEgwKBGJvdHMYAyADKAkiTQoPSW5jb21pbmdXZWJob29rEgwKBGhhc2gYASABKAwSDAoEbmFtZRgCIAEoCRIKCgJieRgDIAEoDBISCgpjcmVhdGVkX21zGAQgASgEImsKDkFwcGxpY2FudFZhbHVlEgsKA3NlcRgBIAEoBBINCgVxdWlldBgCIAEoBBINCgV3YWl0cxgDIAEoCBIMCgRuYW1lGAQgASgJEg4KBnJlYXNvbhgFIAEoCRIQCghhc2tlZF9tcxgGIAEoBCJVCgtMaXN0ZWRWYWx1ZRISCgpzb3VyY2Vfc2VxGAEgASgEEg4KBmxpc3RlZBgCIAEoCBIMCgRuYW1lGAMgASgJEhQKDHNvdXJjZV9xdWlldBgEIAEoBCIvCg5EZXBhcnR1cmVWYWx1ZRIPCgdsZWZ0X21zGAEgASgEEgwKBG5hbWUYAiABKAkiygMKC1BlcnNvblZhbHVlEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5hbWUYAyABKAkSDgoGY2hvc2VuGAQgASgIEhAKCHVubGlzdGVkGAUgASgIEhQKDGZyaWVuZHNfb25seRgGIAEoCBIQCghkaXNhYmxlZBgHIAEoCBIVCg1zaWduZWRfb3V0X21zGAggASgEEgsKA3N1YhgJIAEoCRIPCgdwaWN0dXJlGAogASgMEhMKC3BpY3R1cmVfaGxjGAsgASgGEg4KBnN0YXR1cxgMIAEoCRISCgpzdGF0dXNfaGxjGA0gASgGEhcKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCBIVCgxyZWNlaXB0c19obGMYlwEgASgGEgwKBGRhdGEYDiABKAkSEAoIZGF0YV9obGMYDyABKAYSFAoLZGlzYWJsZWRfbXMY8AEgASgEEg0KBGtpbmQYhAIgASgJEhEKCHVudGlsX21zGIUCIAEoBBIRCghraW5kX2hsYxiGAiABKAYSKwoKcXVpZXRfdGltZRjxASABKAsyFi5mb2xrbW9vdC52MS5RdWlldFRpbWUSEgoJcXVpZXRfaGxjGPIBIAEoBiJvCglRdWlldFRpbWUSEwoLZnJvbV9taW51dGUYASABKA0SEQoJdG9fbWludXRlGAIgASgNEgwKBHpvbmUYAyABKAkSGgoSdXRjX29mZnNldF9taW51dGVzGAQgASgREhAKCHVudGlsX21zGAUgASgEIoACCgxDb250YWN0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhImCgRtaW5lGAIgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSKAoGdGhlaXJzGAMgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSEAoIYW5zd2VyZWQYBCABKAYSDgoGcmVtYXJrGAUgASgJEhIKCnJlbWFya19obGMYBiABKAYSDwoHYmxvY2tlZBgHIAEoCBITCgtibG9ja2VkX2hsYxgIIAEoBhIxCgtpbnZpdGF0aW9ucxgJIAMoCzIcLmZvbGttb290LnYxLkludml0YXRpb25WYWx1ZSJQCg9JbnZpdGF0aW9uVmFsdWUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBBIOCgZjaGFuZ2UYBCABKAQiVAoLQ29udGFjdEhhbGYSCwoDaGxjGAEgASgGEg0KBXdhbnRzGAIgASgIEgwKBHRleHQYAyABKAkSDAoEbmFtZRgEIAEoCRINCgVlbmRlZBgFIAEoBiIMCgpUaW1lclZhbHVlIhEKD0xhdGVJbXBvcnRWYWx1ZSL8AQoIT3duVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhINCgVkcmFmdBgCIAEoCRIPCgdkcmFmdGVkGAMgASgGEigKBmhpZGRlbhgEIAMoCzIYLmZvbGttb290LnYxLkhpZGRlblJhbmdlEisKB25vdGljZXMYBSADKAsyGi5mb2xrbW9vdC52MS5Qcml2YXRlTm90aWNlEhYKDm11dGVkX3VudGlsX21zGAYgASgEEhEKCW11dGVkX2hsYxgHIAEoBhIPCgZmb2xkZXIYqgEgASgJEhYKDW1hcmtlZF91bnJlYWQYqwEgASgIEhQKC3VucmVhZF9mcm9tGPABIAEoBCJKCgtIaWRkZW5SYW5nZRIMCgRmcm9tGAEgASgEEgwKBG1vcmUYAiABKAQSDgoGYmVmb3JlGAMgASgEEg8KB2NvdW50ZWQYBCABKAQidwoNUHJpdmF0ZU5vdGljZRIKCgJpZBgBIAEoDBIOCgZzZW5kZXIYAiABKAwSDAoEdGV4dBgDIAEoCRIOCgZiZWhpbmQYBCABKAQSDQoFYXRfbXMYBSABKAQSEAoIdW50aWxfbXMYBiABKAQSCwoDYm90GAcgASgJIqwBCg5SZWFjdGlvbnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIOCgZjbG9zZWQYAyABKAgSJAoEcG9sbBgEIAEoCzIWLmZvbGttb290LnYxLlBvbGxWYWx1ZRIoCgZwYWNrZXQYBSABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSKbAQoLUGFja2V0VmFsdWUSJwoFcnVsZXMYASABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRSdWxlcxInCgVzdGF0ZRgCIAEoDjIYLmZvbGttb290LnYxLlBhY2tldFN0YXRlEg0KBXRha2VuGAMgASgNEhMKC3Rha2VuX2NlbnRzGAQgASgEEhYKDnJldHVybmVkX2NlbnRzGAUgASgEImEKCVBvbGxWYWx1ZRIlCgVydWxlcxgBIAEoCzIWLmZvbGttb290LnYxLlBvbGxSdWxlcxINCgV2b3RlcxgCIAMoBBIOCgZ2b3RlcnMYAyABKAQSDgoGY2xvc2VkGAQgASgIIkAKBVRha2VuEg0KBWNlbnRzGAEgASgEEigKBnBhY2tldBgCIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIi0KDVJlYWN0aW9uQ291bnQSDQoFZW1vamkYASABKAkSDQoFY291bnQYAiABKAQilwEKDVJlYWN0aW9uVmFsdWUSDgoGY2hhbmdlGAEgASgEEigKCXJlYWN0aW9ucxgCIAMoCzIVLmZvbGttb290LnYxLlJlYWN0aW9uEg8KB2Nob2ljZXMYAyADKA0SEQoJdm90ZWRfaGxjGAQgASgGEhMKC3NoYXJlX2NlbnRzGAUgASgEEhMKC3NoYXJlX2F0X21zGAYgASgEIk8KDEFjY291bnRWYWx1ZRIOCgZjaGFuZ2UYASABKAQSDQoFY2VudHMYAiABKAQSIAoFaG9sZHMYAyADKAsyES5mb2xrbW9vdC52MS5Ib2xkIjkKBEhvbGQSDgoGcGFja2V0GAEgASgMEg0KBWNlbnRzGAIgASgEEhIKCmVuZHNfYXRfbXMYAyABKAQiLAoMUGF5bWVudFZhbHVlEg0KBWNlbnRzGAEgASgEEg0KBWF0X21zGAIgASgEIjcKCFJlYWN0aW9uEg0KBWVtb2ppGAEgASgJEgsKA2hsYxgCIAEoBhIPCgdyZW1vdmVkGAMgASgIIucJCgNSb3cSCwoDa2V5GAEgASgMEigKBWdyb3VwGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZUgAEioKBm1lbWJlchgDIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlSAASKgoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWVIABIxCglkZWxpdmVyZWQYlgEgASgLMhsuZm9sa21vb3QudjEuRGVsaXZlcmVkVmFsdWVIABIRCgdwcm9maWxlGAUgASgMSAASKgoGbGlzdGVkGAYgASgLMhguZm9sa21vb3QudjEuTGlzdGVkVmFsdWVIABIxCglkZXBhcnR1cmUYjAEgASgLMhsuZm9sa21vb3QudjEuRGVwYXJ0dXJlVmFsdWVIABIqCgZwZXJzb24YByABKAsyGC5mb2xrbW9vdC52MS5QZXJzb25WYWx1ZUgAEiwKB2NvbnRhY3QYCCABKAsyGS5mb2xrbW9vdC52MS5Db250YWN0VmFsdWVIABIkCgNvd24YCSABKAsyFS5mb2xrbW9vdC52MS5Pd25WYWx1ZUgAEjAKCXJlYWN0aW9ucxgKIAEoCzIbLmZvbGttb290LnYxLlJlYWN0aW9uc1ZhbHVlSAASLgoIcmVhY3Rpb24YCyABKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvblZhbHVlSAASKAoFdGltZXIYbiABKAsyFy5mb2xrbW9vdC52MS5UaW1lclZhbHVlSAASNAoLbGF0ZV9pbXBvcnQYmAIgASgLMhwuZm9sa21vb3QudjEuTGF0ZUltcG9ydFZhbHVlSAASLAoHYWNjb3VudBgMIAEoCzIZLmZvbGttb290LnYxLkFjY291bnRWYWx1ZUgAEiwKB3BheW1lbnQYDSABKAsyGS5mb2xrbW9vdC52MS5QYXltZW50VmFsdWVIABIsCgdpbnZpdGVzGA4gASgLMhkuZm9sa21vb3QudjEuSW52aXRlc1ZhbHVlSAASMAoJYXBwbGljYW50GA8gASgLMhsuZm9sa21vb3QudjEuQXBwbGljYW50VmFsdWVIABImCgRwdXNoGBAgASgLMhYuZm9sa21vb3QudjEuUHVzaFZhbHVlSAASJgoEYm90cxgRIAEoCzIWLmZvbGttb290LnYxLkJvdHNWYWx1ZUgAEicKBG5vdGUYoAEgASgLMhYuZm9sa21vb3QudjEuTm90ZVZhbHVlSAASLwoIc3RpY2tlcnMYoQEgASgLMhouZm9sa21vb3QudjEuU3RpY2tlcnNWYWx1ZUgAEjEKCXNjaGVkdWxlZBiiASABKAsyGy5mb2xrbW9vdC52MS5TY2hlZHVsZWRWYWx1ZUgAEjQKC2NyZWRlbnRpYWxzGBIgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEi4KCHNlc3Npb25zGBMgASgLMhouZm9sa21vb3QudjEuU2Vzc2lvbnNWYWx1ZUgAEi8KCGZvbGxvd2VkGPABIAEoCzIaLmZvbGttb290LnYxLkZvbGxvd2VkVmFsdWVIABIxCglmb2xsb3dlcnMY8QEgASgLMhsuZm9sa21vb3QudjEuRm9sbG93ZXJzVmFsdWVIAEIHCgV2YWx1ZSI0CglUb21ic3RvbmUSCwoDa2V5GAEgASgMEgsKA3NlcRgCIAEoBBINCgVxdWlldBgDIAEoBCrKAgoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASEAoMS0lORF9NRVNTQUdFEAESDwoLS0lORF9BQ1RJT04QAhINCglLSU5EX0pPSU4QAxIOCgpLSU5EX0xFQVZFEAQSDwoLS0lORF9SRU5BTUUQBRIPCgtLSU5EX05PVElDRRAGEg8KC0tJTkRfQ1JFQVRFEAcSDQoJS0lORF9ST0xFEAgSDQoJS0lORF9NVVRFEAkSDAoIS0lORF9CQU4QChIOCgpLSU5EX1VOQkFOEAsSEAoMS0lORF9QUk9GSUxFEAwSDQoJS0lORF9FRElUEA0SDwoLS0lORF9SRUNBTEwQDhIRCg1LSU5EX0RJU1NPTFZFEA8SDwoLS0lORF9MSVNURUQQEBINCglLSU5EX1NMT1cQESIECBIQEiIECBMQEyIECBkQGSIECBoQGiopCgZDaXBoZXISDwoLQ0lQSEVSX05PTkUQABIOCgpDSVBIRVJfTUxTEAEqaQoJR3JvdXBLaW5kEhoKFkdST1VQX0tJTkRfVU5TUEVDSUZJRUQQABIUChBHUk9VUF9LSU5EX0dST1VQEAESFQoRR1JPVVBfS0lORF9ESVJFQ1QQAhITCg9HUk9VUF9LSU5EX1NFTEYQAypyCgxNZW1iZXJTdGF0dXMSFgoSTUVNQkVSX1NUQVRVU19OT05FEAASGAoUTUVNQkVSX1NUQVRVU19NRU1CRVIQARIWChJNRU1CRVJfU1RBVFVTX0xFRlQQAhIYChRNRU1CRVJfU1RBVFVTX0JBTk5FRBADKloKBFJvbGUSDQoJUk9MRV9OT05FEAASEgoOUk9MRV9SRUFEX09OTFkQARIPCgtST0xFX01FTUJFUhACEg4KClJPTEVfQURNSU4QAxIOCgpST0xFX09XTkVSEAQqcgoLTm90aWZ5QWJvdXQSGAoUTk9USUZZX0FCT1VUX0RFRkFVTFQQABIUChBOT1RJRllfQUJPVVRfQUxMEAESGQoVTk9USUZZX0FCT1VUX01FTlRJT05TEAISGAoUTk9USUZZX0FCT1VUX05PVEhJTkcQAyqCAgoMR3JvdXBGZWF0dXJlEh0KGUdST1VQX0ZFQVRVUkVfVU5TUEVDSUZJRUQQABIXChNHUk9VUF9GRUFUVVJFX1BPTExTEAESGQoVR1JPVVBfRkVBVFVSRV9QQUNLRVRTEAISFwoTR1JPVVBfRkVBVFVSRV9OT1RFUxADEhoKFkdST1VQX0ZFQVRVUkVfU1RJQ0tFUlMQBBIYChRHUk9VUF9GRUFUVVJFX1RJTUVSUxAFEhkKFUdST1VQX0ZFQVRVUkVfVEhSRUFEUxAGEhwKGEdST1VQX0ZFQVRVUkVfU0NIRURVTElORxAHEhcKE0dST1VQX0ZFQVRVUkVfRklMRVMQCCpvCgtQYWNrZXRTdGF0ZRIYChRQQUNLRVRfU1RBVEVfV0FJVElORxAAEhUKEVBBQ0tFVF9TVEFURV9PUEVOEAESFgoSUEFDS0VUX1NUQVRFX0VOREVEEAISFwoTUEFDS0VUX1NUQVRFX1VOUEFJRBADYgZwcm90bzM", [file_folkmoot_v1_accounts, file_folkmoot_v1_push, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers, file_folkmoot_v1_threads]);
 
 /**
  * Identifies the leader that appended an entry: a placement generation of the shard, and a
@@ -236,6 +238,36 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
    * @generated from field: string webhook_name = 24;
    */
   webhookName: string;
+
+  /**
+   * The rest: from apply version 16 on.
+   * The user whom the message answers, which counts like a mention: the author of `reply_to`, or in a
+   * group without `threads_apart` that of `thread`. Empty: nobody.
+   *
+   * @generated from field: bytes answers = 240;
+   */
+  answers: Uint8Array;
+
+  /**
+   * a reply that is not `countable`: it counts for the followers of its thread
+   *
+   * @generated from field: bool in_thread = 241;
+   */
+  inThread: boolean;
+
+  /**
+   * a reply that also shows in the timeline
+   *
+   * @generated from field: bool also_in_group = 242;
+   */
+  alsoInGroup: boolean;
+
+  /**
+   * an edit whose `mentions` count as those of its target
+   *
+   * @generated from field: bool adds_mentions = 243;
+   */
+  addsMentions: boolean;
 };
 
 /**
@@ -388,6 +420,13 @@ export type Content = Message<"folkmoot.v1.Content"> & {
    * @generated from field: folkmoot.v1.LinkPreview preview = 150;
    */
   preview?: LinkPreview;
+
+  /**
+   * the name of the first author, as the sender claims it; at most 256 characters
+   *
+   * @generated from field: string forwarded_from = 240;
+   */
+  forwardedFrom: string;
 };
 
 /**
@@ -760,6 +799,27 @@ export type CreateBody = Message<"folkmoot.v1.CreateBody"> & {
    * @generated from field: bool open = 6;
    */
   open: boolean;
+
+  /**
+   * These three: from apply version 16 on.
+   *
+   * these two: as in GroupValue
+   *
+   * @generated from field: bool threads_apart = 240;
+   */
+  threadsApart: boolean;
+
+  /**
+   * @generated from field: bool members_pin = 241;
+   */
+  membersPin: boolean;
+
+  /**
+   * as in GroupRules
+   *
+   * @generated from field: bool members_add = 242;
+   */
+  membersAdd: boolean;
 };
 
 /**
@@ -992,6 +1052,20 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
    * @generated from field: optional uint64 keep_messages = 111;
    */
   keepMessages?: bigint;
+
+  /**
+   * Like those of GroupValue; from apply version 16 on. Only the owner changes them.
+   *
+   * true: turns it on for good. In a direct group, both members can
+   *
+   * @generated from field: bool threads_apart = 240;
+   */
+  threadsApart: boolean;
+
+  /**
+   * @generated from field: optional bool members_pin = 241;
+   */
+  membersPin?: boolean;
 };
 
 /**
@@ -1577,6 +1651,29 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
    * @generated from field: string data = 15;
    */
   data: string;
+
+  /**
+   * The rest: from apply version 16 on.
+   *
+   * replies count as unread only for the followers of their thread
+   *
+   * @generated from field: bool threads_apart = 240;
+   */
+  threadsApart: boolean;
+
+  /**
+   * members pin and unpin messages, and not only admins
+   *
+   * @generated from field: bool members_pin = 241;
+   */
+  membersPin: boolean;
+
+  /**
+   * what members cannot use, ascending; only applications set it
+   *
+   * @generated from field: repeated folkmoot.v1.GroupFeature off = 260;
+   */
+  off: GroupFeature[];
 };
 
 /**
@@ -1678,6 +1775,18 @@ export type Invite = Message<"folkmoot.v1.Invite"> & {
    * @generated from field: uint64 made_ms = 240;
    */
   madeMs: bigint;
+
+  /**
+   * These two: of the accounts that the link creates, as in PersonValue. From apply version 16 on.
+   *
+   * @generated from field: string account_kind = 241;
+   */
+  accountKind: string;
+
+  /**
+   * @generated from field: uint64 account_until_ms = 242;
+   */
+  accountUntilMs: bigint;
 };
 
 /**
@@ -1998,6 +2107,39 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
    * @generated from field: uint64 disabled_ms = 240;
    */
   disabledMs: bigint;
+
+  /**
+   * These three: only SetKind changes them.
+   *
+   * decides what the user may do; empty: the default kind
+   *
+   * @generated from field: string kind = 260;
+   */
+  kind: string;
+
+  /**
+   * nodes refuse the user from then on, in milliseconds since 1970; 0: never
+   *
+   * @generated from field: uint64 until_ms = 261;
+   */
+  untilMs: bigint;
+
+  /**
+   * @generated from field: fixed64 kind_hlc = 262;
+   */
+  kindHlc: bigint;
+
+  /**
+   * These two: only SetQuietTime changes them.
+   *
+   * @generated from field: folkmoot.v1.QuietTime quiet_time = 241;
+   */
+  quietTime?: QuietTime;
+
+  /**
+   * @generated from field: fixed64 quiet_hlc = 242;
+   */
+  quietHlc: bigint;
 };
 
 /**
@@ -2006,6 +2148,54 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
  */
 export const PersonValueSchema: GenMessage<PersonValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_entry, 39);
+
+/**
+ * When a user wants no notifications.
+ *
+ * @generated from message folkmoot.v1.QuietTime
+ */
+export type QuietTime = Message<"folkmoot.v1.QuietTime"> & {
+  /**
+   * Each day, in minutes since midnight: 0 to 1,439. `to` is exclusive, and lies on the next day if it
+   * is lower. Equal: no such time.
+   *
+   * @generated from field: uint32 from_minute = 1;
+   */
+  fromMinute: number;
+
+  /**
+   * @generated from field: uint32 to_minute = 2;
+   */
+  toMinute: number;
+
+  /**
+   * of the IANA database, such as "Europe/Berlin"
+   *
+   * @generated from field: string zone = 3;
+   */
+  zone: string;
+
+  /**
+   * counts if nodes do not know `zone`; positive in the east
+   *
+   * @generated from field: sint32 utc_offset_minutes = 4;
+   */
+  utcOffsetMinutes: number;
+
+  /**
+   * also until this time, in milliseconds since 1970
+   *
+   * @generated from field: uint64 until_ms = 5;
+   */
+  untilMs: bigint;
+};
+
+/**
+ * Describes the message folkmoot.v1.QuietTime.
+ * Use `create(QuietTimeSchema)` to create a new message.
+ */
+export const QuietTimeSchema: GenMessage<QuietTime> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_entry, 40);
 
 /**
  * In the private group of a user: another user. They are friends if both want it. In a direct
@@ -2075,7 +2265,7 @@ export type ContactValue = Message<"folkmoot.v1.ContactValue"> & {
  * Use `create(ContactValueSchema)` to create a new message.
  */
 export const ContactValueSchema: GenMessage<ContactValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 40);
+  messageDesc(file_folkmoot_v1_entry, 41);
 
 /**
  * An invitation into a group, for the invited user.
@@ -2115,7 +2305,7 @@ export type InvitationValue = Message<"folkmoot.v1.InvitationValue"> & {
  * Use `create(InvitationValueSchema)` to create a new message.
  */
 export const InvitationValueSchema: GenMessage<InvitationValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 41);
+  messageDesc(file_folkmoot_v1_entry, 42);
 
 /**
  * What one of two users wants.
@@ -2165,7 +2355,7 @@ export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
  * Use `create(ContactHalfSchema)` to create a new message.
  */
 export const ContactHalfSchema: GenMessage<ContactHalf> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 42);
+  messageDesc(file_folkmoot_v1_entry, 43);
 
 /**
  * A message with a timer. The key of the row has the time and the seq.
@@ -2180,7 +2370,7 @@ export type TimerValue = Message<"folkmoot.v1.TimerValue"> & {
  * Use `create(TimerValueSchema)` to create a new message.
  */
 export const TimerValueSchema: GenMessage<TimerValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 43);
+  messageDesc(file_folkmoot_v1_entry, 44);
 
 /**
  * An imported message behind newer entries. The key of the row has its time and its seq.
@@ -2195,7 +2385,7 @@ export type LateImportValue = Message<"folkmoot.v1.LateImportValue"> & {
  * Use `create(LateImportValueSchema)` to create a new message.
  */
 export const LateImportValueSchema: GenMessage<LateImportValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 44);
+  messageDesc(file_folkmoot_v1_entry, 45);
 
 /**
  * What a user keeps for themselves about a group. In the user's self group.
@@ -2265,6 +2455,13 @@ export type OwnValue = Message<"folkmoot.v1.OwnValue"> & {
    * @generated from field: bool marked_unread = 171;
    */
   markedUnread: boolean;
+
+  /**
+   * with `marked_unread`: the seq to come back to; 0: none
+   *
+   * @generated from field: uint64 unread_from = 240;
+   */
+  unreadFrom: bigint;
 };
 
 /**
@@ -2272,7 +2469,7 @@ export type OwnValue = Message<"folkmoot.v1.OwnValue"> & {
  * Use `create(OwnValueSchema)` to create a new message.
  */
 export const OwnValueSchema: GenMessage<OwnValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 45);
+  messageDesc(file_folkmoot_v1_entry, 46);
 
 /**
  * Entries that a user has deleted for themselves.
@@ -2314,7 +2511,7 @@ export type HiddenRange = Message<"folkmoot.v1.HiddenRange"> & {
  * Use `create(HiddenRangeSchema)` to create a new message.
  */
 export const HiddenRangeSchema: GenMessage<HiddenRange> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 46);
+  messageDesc(file_folkmoot_v1_entry, 47);
 
 /**
  * A line in a group that only one member sees.
@@ -2375,7 +2572,7 @@ export type PrivateNotice = Message<"folkmoot.v1.PrivateNotice"> & {
  * Use `create(PrivateNoticeSchema)` to create a new message.
  */
 export const PrivateNoticeSchema: GenMessage<PrivateNotice> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 47);
+  messageDesc(file_folkmoot_v1_entry, 48);
 
 /**
  * The reactions to a message: how many members reacted with each emoji. The value with the
@@ -2425,7 +2622,7 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
  * Use `create(ReactionsValueSchema)` to create a new message.
  */
 export const ReactionsValueSchema: GenMessage<ReactionsValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 48);
+  messageDesc(file_folkmoot_v1_entry, 49);
 
 /**
  * What the members have taken out of a red packet.
@@ -2468,7 +2665,7 @@ export type PacketValue = Message<"folkmoot.v1.PacketValue"> & {
  * Use `create(PacketValueSchema)` to create a new message.
  */
 export const PacketValueSchema: GenMessage<PacketValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 49);
+  messageDesc(file_folkmoot_v1_entry, 50);
 
 /**
  * The votes in a poll.
@@ -2506,7 +2703,7 @@ export type PollValue = Message<"folkmoot.v1.PollValue"> & {
  * Use `create(PollValueSchema)` to create a new message.
  */
 export const PollValueSchema: GenMessage<PollValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 50);
+  messageDesc(file_folkmoot_v1_entry, 51);
 
 /**
  * The share of a member in a red packet.
@@ -2532,7 +2729,7 @@ export type Taken = Message<"folkmoot.v1.Taken"> & {
  * Use `create(TakenSchema)` to create a new message.
  */
 export const TakenSchema: GenMessage<Taken> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 51);
+  messageDesc(file_folkmoot_v1_entry, 52);
 
 /**
  * @generated from message folkmoot.v1.ReactionCount
@@ -2554,7 +2751,7 @@ export type ReactionCount = Message<"folkmoot.v1.ReactionCount"> & {
  * Use `create(ReactionCountSchema)` to create a new message.
  */
 export const ReactionCountSchema: GenMessage<ReactionCount> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 52);
+  messageDesc(file_folkmoot_v1_entry, 53);
 
 /**
  * The reactions of one member to a message, and the member's vote or share of a red packet. The
@@ -2609,7 +2806,7 @@ export type ReactionValue = Message<"folkmoot.v1.ReactionValue"> & {
  * Use `create(ReactionValueSchema)` to create a new message.
  */
 export const ReactionValueSchema: GenMessage<ReactionValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 53);
+  messageDesc(file_folkmoot_v1_entry, 54);
 
 /**
  * The account of a user in the built-in ledger. In the user's self group. The value with the
@@ -2643,7 +2840,7 @@ export type AccountValue = Message<"folkmoot.v1.AccountValue"> & {
  * Use `create(AccountValueSchema)` to create a new message.
  */
 export const AccountValueSchema: GenMessage<AccountValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 54);
+  messageDesc(file_folkmoot_v1_entry, 55);
 
 /**
  * Money for a red packet that is not confirmed yet. It returns to the account by itself.
@@ -2676,7 +2873,7 @@ export type Hold = Message<"folkmoot.v1.Hold"> & {
  * Use `create(HoldSchema)` to create a new message.
  */
 export const HoldSchema: GenMessage<Hold> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 55);
+  messageDesc(file_folkmoot_v1_entry, 56);
 
 /**
  * A payment that the account contains already, so that it never counts twice.
@@ -2702,7 +2899,7 @@ export type PaymentValue = Message<"folkmoot.v1.PaymentValue"> & {
  * Use `create(PaymentValueSchema)` to create a new message.
  */
 export const PaymentValueSchema: GenMessage<PaymentValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 56);
+  messageDesc(file_folkmoot_v1_entry, 57);
 
 /**
  * @generated from message folkmoot.v1.Reaction
@@ -2731,7 +2928,7 @@ export type Reaction = Message<"folkmoot.v1.Reaction"> & {
  * Use `create(ReactionSchema)` to create a new message.
  */
 export const ReactionSchema: GenMessage<Reaction> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 57);
+  messageDesc(file_folkmoot_v1_entry, 58);
 
 /**
  * A row: a small CRDT value with a key in a group. Rows merge by the rules of their kind,
@@ -2902,6 +3099,18 @@ export type Row = Message<"folkmoot.v1.Row"> & {
      */
     value: SessionsValue;
     case: "sessions";
+  } | {
+    /**
+     * @generated from field: folkmoot.v1.FollowedValue followed = 240;
+     */
+    value: FollowedValue;
+    case: "followed";
+  } | {
+    /**
+     * @generated from field: folkmoot.v1.FollowersValue followers = 241;
+     */
+    value: FollowersValue;
+    case: "followers";
   } | { case: undefined; value?: undefined };
 };
 
@@ -2910,7 +3119,7 @@ export type Row = Message<"folkmoot.v1.Row"> & {
  * Use `create(RowSchema)` to create a new message.
  */
 export const RowSchema: GenMessage<Row> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 58);
+  messageDesc(file_folkmoot_v1_entry, 59);
 
 /**
  * A tombstone that was collected, after all voters had it: a member left, or a group was
@@ -2945,7 +3154,7 @@ export type Tombstone = Message<"folkmoot.v1.Tombstone"> & {
  * Use `create(TombstoneSchema)` to create a new message.
  */
 export const TombstoneSchema: GenMessage<Tombstone> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_entry, 59);
+  messageDesc(file_folkmoot_v1_entry, 60);
 
 /**
  * @generated from enum folkmoot.v1.Kind
@@ -3241,6 +3450,62 @@ export const NotifyAboutSchema: GenEnum<NotifyAbout> = /*@__PURE__*/
   enumDesc(file_folkmoot_v1_entry, 5);
 
 /**
+ * @generated from enum folkmoot.v1.GroupFeature
+ */
+export enum GroupFeature {
+  /**
+   * @generated from enum value: GROUP_FEATURE_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_POLLS = 1;
+   */
+  POLLS = 1,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_PACKETS = 2;
+   */
+  PACKETS = 2,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_NOTES = 3;
+   */
+  NOTES = 3,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_STICKERS = 4;
+   */
+  STICKERS = 4,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_TIMERS = 5;
+   */
+  TIMERS = 5,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_THREADS = 6;
+   */
+  THREADS = 6,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_SCHEDULING = 7;
+   */
+  SCHEDULING = 7,
+
+  /**
+   * @generated from enum value: GROUP_FEATURE_FILES = 8;
+   */
+  FILES = 8,
+}
+
+/**
+ * Describes the enum folkmoot.v1.GroupFeature.
+ */
+export const GroupFeatureSchema: GenEnum<GroupFeature> = /*@__PURE__*/
+  enumDesc(file_folkmoot_v1_entry, 6);
+
+/**
  * @generated from enum folkmoot.v1.PacketState
  */
 export enum PacketState {
@@ -3275,5 +3540,5 @@ export enum PacketState {
  * Describes the enum folkmoot.v1.PacketState.
  */
 export const PacketStateSchema: GenEnum<PacketState> = /*@__PURE__*/
-  enumDesc(file_folkmoot_v1_entry, 6);
+  enumDesc(file_folkmoot_v1_entry, 7);
 

@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/invites.proto.
  */
 export const file_folkmoot_v1_invites: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIn4KDEdyb3VwUHJldmlldxINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB3BpY3R1cmUYAyABKAwSDwoHbWVtYmVycxgEIAEoDRIQCghhcHByb3ZhbBgFIAEoCBIOCgZtZW1iZXIYBiABKAgSDQoFYXNrZWQYByABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIpEBCgxDaGFuZ2VJbnZpdGUSDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMEgwKBHVzZXIYAyABKAwSEAoIdmFsaWRfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIQCghhcHByb3ZhbBgGIAEoCBIQCgh3aXRoZHJhdxgHIAEoCBIQCghhY2NvdW50cxgIIAEoCCIpCgpHZXRJbnZpdGVzEg0KBWdyb3VwGAEgASgMEgwKBHBhZ2UYAiABKAwiaQoHSW52aXRlcxIkCgdpbnZpdGVzGAEgAygLMhMuZm9sa21vb3QudjEuSW52aXRlEioKCmFwcGxpY2FudHMYAiADKAsyFi5mb2xrbW9vdC52MS5BcHBsaWNhbnQSDAoEbmV4dBgDIAEoDCJJCglBcHBsaWNhbnQSDAoEdXNlchgBIAEoDBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRIQCghhc2tlZF9tcxgEIAEoBCI7Cg9BbnN3ZXJBcHBsaWNhbnQSDQoFZ3JvdXAYASABKAwSDAoEdXNlchgCIAEoDBILCgNhZGQYAyABKAhiBnByb3RvMw", [file_folkmoot_v1_entry]);
+  fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIn4KDEdyb3VwUHJldmlldxINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB3BpY3R1cmUYAyABKAwSDwoHbWVtYmVycxgEIAEoDRIQCghhcHByb3ZhbBgFIAEoCBIOCgZtZW1iZXIYBiABKAgSDQoFYXNrZWQYByABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIsMBCgxDaGFuZ2VJbnZpdGUSDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMEgwKBHVzZXIYAyABKAwSEAoIdmFsaWRfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIQCghhcHByb3ZhbBgGIAEoCBIQCgh3aXRoZHJhdxgHIAEoCBIQCghhY2NvdW50cxgIIAEoCBIVCgxhY2NvdW50X2tpbmQY8AEgASgJEhkKEGFjY291bnRfdW50aWxfbXMY8QEgASgEIikKCkdldEludml0ZXMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDCJpCgdJbnZpdGVzEiQKB2ludml0ZXMYASADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUSKgoKYXBwbGljYW50cxgCIAMoCzIWLmZvbGttb290LnYxLkFwcGxpY2FudBIMCgRuZXh0GAMgASgMIkkKCUFwcGxpY2FudBIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEhAKCGFza2VkX21zGAQgASgEIjsKD0Fuc3dlckFwcGxpY2FudBINCgVncm91cBgBIAEoDBIMCgR1c2VyGAIgASgMEgsKA2FkZBgDIAEoCGIGcHJvdG8z", [file_folkmoot_v1_entry]);
 
 /**
  * Asks what a group is, before the user joins. `not_found`: the group is not open, and the user has
@@ -230,6 +230,19 @@ export type ChangeInvite = Message<"folkmoot.v1.ChangeInvite"> & {
    * @generated from field: bool accounts = 8;
    */
   accounts: boolean;
+
+  /**
+   * With `accounts`: the kind of these accounts, such as "guest", and when they end, in milliseconds
+   * since 1970. Older nodes ignore them: the answer shows whether the link has them.
+   *
+   * @generated from field: string account_kind = 240;
+   */
+  accountKind: string;
+
+  /**
+   * @generated from field: uint64 account_until_ms = 241;
+   */
+  accountUntilMs: bigint;
 };
 
 /**

@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/own.proto.
  */
 export const file_folkmoot_v1_own: GenFile = /*@__PURE__*/
-  fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIuEBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQFCCAoGX2RyYWZ0Qg4KDF9tdXRlX2Zvcl9tc0IJCgdfZm9sZGVyQhAKDl9tYXJrZWRfdW5yZWFkIiUKBkdldE93bhINCgVzaW5jZRgBIAEoBhIMCgRwYWdlGAIgASgMIk8KCU93blN0YXRlcxIlCgZncm91cHMYASADKAsyFS5mb2xrbW9vdC52MS5Pd25TdGF0ZRINCgVzaW5jZRgCIAEoBhIMCgRuZXh0GAMgASgMIj8KCE93blN0YXRlEg0KBWdyb3VwGAEgASgMEiQKBXZhbHVlGAIgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWUiTgoKVGVsbE1lbWJlchINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEgwKBHVzZXIYAyABKAwSDAoEdGV4dBgEIAEoCWIGcHJvdG8z", [file_folkmoot_v1_entry]);
+  fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIvcBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQESFAoLdW5yZWFkX2Zyb20Y8AEgASgEQggKBl9kcmFmdEIOCgxfbXV0ZV9mb3JfbXNCCQoHX2ZvbGRlckIQCg5fbWFya2VkX3VucmVhZCIlCgZHZXRPd24SDQoFc2luY2UYASABKAYSDAoEcGFnZRgCIAEoDCJPCglPd25TdGF0ZXMSJQoGZ3JvdXBzGAEgAygLMhUuZm9sa21vb3QudjEuT3duU3RhdGUSDQoFc2luY2UYAiABKAYSDAoEbmV4dBgDIAEoDCI/CghPd25TdGF0ZRINCgVncm91cBgBIAEoDBIkCgV2YWx1ZRgCIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlIk4KClRlbGxNZW1iZXISDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgR1c2VyGAMgASgMEgwKBHRleHQYBCABKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
 
 /**
  * Changes what this user keeps for themselves about a group. Other members do not notice. Missing
@@ -76,6 +76,13 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
    * @generated from field: optional bool marked_unread = 171;
    */
   markedUnread?: boolean;
+
+  /**
+   * counts with `marked_unread`; from apply version 16 on
+   *
+   * @generated from field: uint64 unread_from = 240;
+   */
+  unreadFrom: bigint;
 };
 
 /**

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/scheduled.proto.
  */
 export const file_folkmoot_v1_scheduled: GenFile = /*@__PURE__*/
-  fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi2gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiRQoKUmVzY2hlZHVsZRINCgVncm91cBgBIAEoDBIKCgJpZBgCIAEoBhISCgVhdF9tcxgDIAEoBEgAiAEBQggKBl9hdF9tc2IGcHJvdG8z");
+  fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi8gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBBIWCg1hbHNvX2luX2dyb3VwGPEBIAEoCCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiRQoKUmVzY2hlZHVsZRINCgVncm91cBgBIAEoDBIKCgJpZBgCIAEoBhISCgVhdF9tcxgDIAEoBEgAiAEBQggKBl9hdF9tc2IGcHJvdG8z");
 
 /**
  * The row of a member, and the answer to GetScheduled. The value with the higher `change` wins.
@@ -124,6 +124,13 @@ export type ScheduledMessage = Message<"folkmoot.v1.ScheduledMessage"> & {
    * @generated from field: uint64 made_ms = 240;
    */
   madeMs: bigint;
+
+  /**
+   * as in Send; from apply version 16 on
+   *
+   * @generated from field: bool also_in_group = 241;
+   */
+  alsoInGroup: boolean;
 };
 
 /**
