@@ -11,6 +11,8 @@ export interface Act {
   /** Seq of the entry that this entry acts on. */
   target?: number;
   body?: Uint8Array;
+  /** User ids. */
+  mentions?: readonly string[] | undefined;
 }
 
 /** Returns the seq of the new entry; 0 if the command makes no entry. */
@@ -22,6 +24,7 @@ export async function act(session: Session, group: Uint8Array, kind: Kind, what:
     target: BigInt(what.target ?? 0),
     subject: what.user === undefined ? new Uint8Array() : userIdBytes(what.user),
     body: what.body ?? new Uint8Array(),
+    mentions: what.mentions?.map(userIdBytes) ?? [],
   });
   const sent = await session.request({ case: "send", value }, "sent");
   return Number(sent.seq);

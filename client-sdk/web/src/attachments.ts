@@ -33,6 +33,8 @@ export interface Extras {
   readonly attachments: readonly Attachment[];
   /** How many times the message was forwarded. */
   readonly forwarded: number;
+  /** The name of its first author, as the sender claims it. */
+  readonly forwardedFrom?: string | undefined;
   readonly poll: NewPoll | undefined;
   readonly preview?: LinkPreview | undefined;
   /** What the message is in your application, such as `shop.order`. */
@@ -40,11 +42,13 @@ export interface Extras {
   readonly data?: AppData | undefined;
   /** The message mentions all members. */
   readonly mentionsAll?: boolean | undefined;
+  /** A reply in a thread that shows in the group too. */
+  readonly alsoInGroup?: boolean | undefined;
   /** The timer of the message, in milliseconds. */
   readonly keepFor?: number | undefined;
 }
 
-export const NO_EXTRAS: Extras & { readonly data: undefined } = { attachments: [], forwarded: 0, poll: undefined, preview: undefined, contentKind: undefined, data: undefined };
+export const NO_EXTRAS: Extras & { readonly data: undefined } = { attachments: [], forwarded: 0, forwardedFrom: undefined, poll: undefined, preview: undefined, contentKind: undefined, data: undefined };
 
 const some = (bytes: Uint8Array): Uint8Array | undefined => (bytes.length === 0 ? undefined : bytes);
 
@@ -78,11 +82,11 @@ function inWords(attachments: readonly Attachment[]): string {
   return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
 }
 
-export function contentOf(text: string, { attachments, forwarded, poll, preview, contentKind = "", data }: Extras): Content {
+export function contentOf(text: string, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }: Extras): Content {
   const fallback = text === "" && (attachments.length > 0 || poll !== undefined);
   const words = poll === undefined ? inWords(attachments) : pollInWords(poll);
   return create(ContentSchema, {
-    text: fallback ? words : text, fallback, attachments: attachments.map(toWire), forwarded, kind: contentKind, data: dataToWire(data),
+    text: fallback ? words : text, fallback, attachments: attachments.map(toWire), forwarded, forwardedFrom, kind: contentKind, data: dataToWire(data),
     ...(poll && { poll: pollToWire(poll) }), ...(preview && { preview }),
   });
 }

@@ -18,6 +18,7 @@ import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
 import { groupIdBytes, groupIdText, newClientMsgId, newDevice, setRandomSource, userIdBytes, userIdText } from "./ids.ts";
+import type { InboxPage } from "./inbox.ts";
 import { canInflate } from "./inflate.ts";
 import {
   BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
@@ -37,6 +38,7 @@ import { search, type SearchOptions, type SearchPage } from "./search_pages.ts";
 import { Session, type PushBody, type Reply, type ReplyCase, type Request, type SocketConstructor } from "./session.ts";
 import type { Owner, Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
+import { ThreadMarks } from "./thread_marks.ts";
 
 /** Milliseconds that a session must last before the client reconnects without a longer wait. */
 const SETTLED_MS = 5_000;
@@ -60,6 +62,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #finder: EdgeFinder;
   readonly #groups = new Map<string, Group>();
   readonly #kept: Own;
+  readonly #threadMarks: ThreadMarks;
   /** Resolves when the groups have the unsent messages of earlier visits. */
   readonly #storeOpened: Promise<void>;
   #device: bigint;
@@ -99,6 +102,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
     });
+    this.#threadMarks = new ThreadMarks(options.store, this.#random, (group) => {
+      this.#conversations?.touch(group);
+      this.#groups.get(group)?.threads.refresh();
+    });
     this.#media = new MediaKeys({
       base: () => (this.#session === undefined || this.#url === undefined ? undefined : mediaBase(this.#url)),
       token: async (renew) => (renew ? undefined : this.#lastToken) ?? this.#token(),
@@ -108,7 +115,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       flush: async () => {
         await this.#storeOpened;
         const groups = [...this.#groups.values()].map((group) => group.flush());
-        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...groups]);
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), this.#threadMarks.flush(), ...groups]);
       },
       sleep: () => {
         this.#session?.goodbye();
@@ -180,7 +187,21 @@ export class Folkmoot extends Emitter<ClientEvents> {
 
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations(): Conversations {
-    return (this.#conversations ??= new Conversations(() => this.#session, this.#options.store, this.#kept));
+    if (this.#conversations === undefined) {
+      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept);
+      for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
+    }
+    return this.#conversations;
+  }
+
+  /**
+   * Reads the mentions of this user, the answers to their messages and the threads that they follow: all unread ones, and
+   * some others of the latest conversations. Call it again when the counts in `conversations` change.
+   */
+  async inbox(): Promise<InboxPage> {
+    const session = this.#need();
+    const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
+    return readInbox({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
   }
 
   /** Opens a group, whose timeline stays up to date until `closeGroup`. */
@@ -192,8 +213,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
       group = new Group(bytes, {
         maxEntries, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner?.user,
         changed: () => this.#conversations?.touch(id), read: (cursor) => this.#conversations?.read(id, cursor),
-        set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id),
+        set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
       });
+      const { threads } = group;
+      threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
+      group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
       this.#groups.set(id, group);
       if (this.#session !== undefined) void group.attach(this.#session);
       const stopped = this.#stopped();
@@ -206,6 +230,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   /** The server has another history of a group. If an operator has restored a backup, the user's lists are older too. */
   #replaced(group: string): void {
     this.#conversations?.replaced(group);
+    this.#threadMarks.discard(group);
     this.#kept.readAgain();
     this.people.contacts.readAgain();
   }
@@ -216,6 +241,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (group === undefined) return;
     this.#groups.delete(id);
     group.shut(closedError("this group was closed"));
+    this.#conversations?.outbox(id, []);
     if (this.#tabs?.uses(id) !== true) this.#session?.deactivate([groupIdBytes(id)]);
   }
 
@@ -234,10 +260,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
     return this.group(groupIdText(made.group));
   }
 
-  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. */
-  async openDirect(user: string): Promise<Group> {
+  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. The option is for a new group. */
+  async openDirect(user: string, { threadsApart = false }: Pick<NewGroup, "threadsApart"> = {}): Promise<Group> {
     const session = this.#need();
-    const value = create(OpenDirectSchema, { peer: userIdBytes(user), clientMsgId: newClientMsgId(session.stamp) });
+    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, clientMsgId: newClientMsgId(session.stamp) });
     const made = await session.request({ case: "openDirect", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
@@ -394,6 +420,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#set("closed");
     for (const group of this.#groups.values()) group.shut(closedError());
     this.#groups.clear();
+    this.#threadMarks.close(closedError());
     this.#session?.goodbye();
     this.#session = undefined;
     this.#tabs?.close();
@@ -427,7 +454,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       versionMin: VERSION_MIN,
       versionMax: VERSION_MAX,
       features: [
-        "rows", "bumps", "bump_lists", "tentative", "chat", ...(this.#edges.follows ? ["edges"] : []), ...(canInflate() ? ["deflate"] : []),
+        "rows", "bumps", "bump_lists", "tentative", "chat", "threads", ...(this.#edges.follows ? ["edges"] : []), ...(canInflate() ? ["deflate"] : []),
       ],
       token,
       device: this.#device,
@@ -582,7 +609,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       });
       if (this.#state === "closed") return this.#tabs.close(); // it would keep the lead
     }
-    await this.#adopt();
+    await Promise.all([this.#adopt(), this.#threadMarks.restore()]);
   }
 
   async #adopt(): Promise<void> {
@@ -620,6 +647,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#conversations?.refresh();
     this.people.contacts.attach(session);
     this.#kept.attach(session);
+    this.#threadMarks.attach(session);
     void this.#adopt(); // another tab may have been closed
   }
 
@@ -631,7 +659,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes = (body.value as { group?: Uint8Array }).group;
     if (bytes === undefined) return;
-    if (body.case === "accessLost") this.#conversations?.touch(groupIdText(bytes));
+    if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(groupIdText(bytes));
     for (const group of this.#groups.values()) {
       if (group.matches(bytes)) return group.push(body);
     }
@@ -652,6 +680,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const error = isFixed ? new FolkmootError(code, name, message + hint, temporary) : refusal;
     this.#fail(error);
     for (const group of this.#groups.values()) group.shut(error);
+    this.#threadMarks.close(error);
     this.#set("refused");
   }
 

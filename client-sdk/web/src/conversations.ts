@@ -6,12 +6,14 @@ import { asError, LocalCode } from "./errors.ts";
 import { ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, hlcMillis, hlcText, objectIdText, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
+import type { Outgoing } from "./outbox.ts";
 import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
 import type { Session } from "./session.ts";
 import { notifyAbout, type OwnSettings } from "./settings.ts";
 import type { Cursor } from "./roster.ts";
 import type { Store } from "./store/store.ts";
+import type { FollowedThread } from "./thread_marks.ts";
 
 export interface Conversation extends OwnSettings {
   /** Text of the group's id. */
@@ -26,10 +28,16 @@ export interface Conversation extends OwnSettings {
   readonly data?: AppData | undefined;
   /** Number of unread messages. `badge` formats it. */
   readonly unread: number;
-  /** Number of unread messages that mention this user by name. */
+  /** Number of unread messages that mention this user by name, or answer one of theirs. */
   readonly mentions: number;
   /** Number of unread messages that mention all members. */
   readonly mentionsAll?: number | undefined;
+  /** Number of followed threads with unread replies, if the group counts threads apart. `unread` leaves these replies out. */
+  readonly threads?: number | undefined;
+  /** In how many of them an unread reply mentions or answers this user. `mentions` leaves these out. */
+  readonly threadMentions?: number | undefined;
+  /** Whether a message of this client waits to be sent, or has failed. */
+  readonly unsent?: Unsent;
   /** Number of users who have asked to join, if this user is an admin. */
   readonly applicants: number;
   /** The newest message. */
@@ -42,7 +50,11 @@ export interface Conversation extends OwnSettings {
   readonly folder?: string | undefined;
   /** The user has marked it as unread. `unread` does not count this. */
   readonly markedUnread?: boolean | undefined;
+  /** With `markedUnread`: the seq of the message to which the user wants to come back. */
+  readonly unreadFrom?: number | undefined;
 }
+
+type Unsent = "waiting" | "failed" | undefined;
 
 export interface LastLine {
   readonly seq: number;
@@ -79,7 +91,7 @@ function knownOf(summary: GroupSummary): Known {
     shown: {
       group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
       mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
-      data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll),
+      data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll), threads: summary.threads, threadMentions: summary.threadMentions,
       last: last && {
         seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,
         recalled: last.recalled,
@@ -91,7 +103,7 @@ function knownOf(summary: GroupSummary): Known {
   };
 }
 
-function conversationOf({ shown, count }: Known, own: Own, read: number): Conversation {
+function conversationOf({ shown, count }: Known, own: Own, read: number, unsent: Unsent): Conversation {
   const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
   const kept = own.get(group);
   const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
@@ -100,6 +112,7 @@ function conversationOf({ shown, count }: Known, own: Own, read: number): Conver
     ...shown, peer, picture, data, applicants, notify, unread, mentions: Math.min(unread, shown.mentions), draft: own.draft(group) || undefined,
     last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
     mentionsAll: Math.min(unread, shown.mentionsAll ?? 0), folder: kept.folder || undefined, markedUnread: kept.markedUnread ?? false,
+    unreadFrom: kept.markedUnread ? kept.unreadFrom : undefined, threads: shown.threads ?? 0, threadMentions: shown.threadMentions ?? 0, unsent,
   };
 }
 
@@ -116,9 +129,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
   readonly #groups = new Map<string, Known>();
   /** How far the user has read in open groups. Answers of the server can be older. */
   readonly #read = new Map<string, Cursor>();
+  readonly #unsent = new Map<string, Unsent>();
   #list: readonly Conversation[] = [];
   /** The groups to ask for. */
   #stale = new Set<string>();
+  readonly #restored: Promise<void>;
   #allStale = true;
   #running = false;
   #loaded = false;
@@ -131,7 +146,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#session = session;
     this.#store = store;
     this.#own = own;
-    void this.#restore().then(() => this.#kick());
+    this.#restored = this.#restore().then(() => this.#kick());
   }
 
   /** The conversations: the pinned ones first, and then the one with the newest message. */
@@ -175,6 +190,33 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#read.set(group, cursor);
     if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
     if (this.#groups.has(group)) this.#show();
+  }
+
+  /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */
+  threads(group: string, followed: Iterable<FollowedThread>): void {
+    const known = this.#groups.get(group);
+    const unread = [...followed].filter((thread) => thread.unread > 0);
+    const counts = { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== undefined).length };
+    if (known === undefined || (known.shown.threads === counts.threads && known.shown.threadMentions === counts.threadMentions)) return;
+    this.#groups.set(group, { ...known, shown: { ...known.shown, ...counts } });
+    if (this.#loaded) this.#keep();
+    this.#show();
+  }
+
+  /** @internal The outbox of a group has these messages. */
+  outbox(group: string, outgoing: readonly Outgoing[]): void {
+    const has = (wanted: Outgoing["state"]): boolean => outgoing.some(({ state }) => state === wanted);
+    const unsent = has("failed") ? "failed" : has("sending") ? "waiting" : undefined;
+    if (this.#unsent.get(group) === unsent) return;
+    if (unsent === undefined) this.#unsent.delete(group);
+    else this.#unsent.set(group, unsent);
+    if (this.#groups.has(group)) this.#show();
+  }
+
+  /** @internal Resolves when the list is loaded. Rejects if the current attempt fails. */
+  async whenLoaded(): Promise<void> {
+    await this.#restored;
+    if (!this.#loaded) await this.#answered;
   }
 
   /** @internal The user has other settings in a group. */
@@ -279,7 +321,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   }
 
   #ask(session: Session, page: Uint8Array, groups: Uint8Array[]): Promise<Groups> {
-    const value = create(ListGroupsSchema, { page, groups, lastMessages: true });
+    const value = create(ListGroupsSchema, { page, groups, lastMessages: true, threads: true });
     return session.request({ case: "listGroups", value }, "groups");
   }
 
@@ -324,7 +366,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #show(): void {
     this.#expire();
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
-      return conversationOf(known, this.#own, this.#read.get(known.shown.group)?.count ?? 0);
+      return conversationOf(known, this.#own, this.#read.get(known.shown.group)?.count ?? 0, this.#unsent.get(known.shown.group));
     });
     this.emit("change", this.#list);
   }

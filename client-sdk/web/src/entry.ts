@@ -95,6 +95,7 @@ export interface Entry {
   readonly preview?: LinkPreview | undefined;
   /** How many times the message was forwarded. */
   readonly forwarded: number;
+  readonly forwardedFrom?: string | undefined;
   /** The view of the group has the votes. */
   readonly poll: NewPoll | undefined;
   /** The changed settings of the group, in an entry of the kind "profile". Old clients do not name them. */
@@ -112,6 +113,8 @@ export interface Entry {
   /** Ids of the mentioned users. */
   readonly mentions: readonly string[];
   readonly mentionsAll: boolean;
+  /** Id of the user whose message this one answers. That counts like a mention. */
+  readonly answers?: string | undefined;
   /** Number of entries up to this one that count as unread messages. */
   readonly count: number;
   /** Number of entries up to this one that mention all members. */
@@ -124,7 +127,7 @@ export interface Entry {
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
-type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode">;
+type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode">;
 const EMPTY: Body = { text: "", fallback: false, ...NO_EXTRAS, packet: undefined };
 
 function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
@@ -133,13 +136,13 @@ function readBody(kind: EntryKind, body: Uint8Array, holds: number): Body {
     case "action":
     case "notice":
     case "edit": {
-      const { text, fallback, kind: contentKind, data, attachments, preview, forwarded, poll, packet } = fromBinary(ContentSchema, body);
+      const { text, fallback, kind: contentKind, data, attachments, preview, forwarded, forwardedFrom, poll, packet } = fromBinary(ContentSchema, body);
       // A node that did not know polls took the message. Nobody can vote, so show the words.
       const uncounted = poll !== undefined && (holds & HOLDS_POLL) === 0;
       const unpaid = packet !== undefined && (holds & HOLDS_PACKET) === 0;
       return {
         text, fallback: fallback && !uncounted && !unpaid, attachments: attachments.map(attachmentOf), forwarded,
-        contentKind: contentKind || undefined, data: dataFromWire(data), preview: previewOf(preview),
+        forwardedFrom: forwardedFrom || undefined, contentKind: contentKind || undefined, data: dataFromWire(data), preview: previewOf(preview),
         poll: poll === undefined || uncounted ? undefined : pollFromWire(poll),
         packet: packet === undefined || unpaid ? undefined : packetFromWire(packet),
       };
@@ -193,6 +196,7 @@ export function readEntry(sealed: SealedEntry): Entry {
     erased,
     mentions: header.mentions.map(userText),
     mentionsAll: header.mentionsAll,
+    answers: userText(header.answers) || undefined,
     count: Number(header.count),
     atAll: Number(header.atAll),
     clientMsgId: header.clientMsgId,

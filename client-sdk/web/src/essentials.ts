@@ -20,8 +20,9 @@ export {
   userIdBytes, userIdText,
 } from "./ids.ts";
 export { Role } from "./gen/folkmoot/v1/entry_pb.ts";
-export { Rules, type GroupSettings, type SettingsChange } from "./group_settings.ts";
+export { Rules, type GroupFeature, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 export type { Applicant, GroupPreview, Invitation, Invites, NewLink } from "./invites.ts";
+export type { InboxItem, InboxPage } from "./inbox.ts";
 export type { LinkPreview } from "./link_preview.ts";
 export type { Media } from "./media.ts";
 export type {
@@ -42,6 +43,8 @@ export type { Reaction } from "./responses.ts";
 export type { Cursor, Member } from "./roster.ts";
 export type { SearchHit, SearchOptions, SearchPage } from "./search_pages.ts";
 export type { NotifyAbout, OwnSettings } from "./settings.ts";
+export type { FollowedThread } from "./thread_marks.ts";
+export type { Threads, ThreadsEvents } from "./threads.ts";
 export { Upload, type UploadEvents, type UploadOptions, type UploadState } from "./upload.ts";
 export type { Change, Message, View, ViewEvents } from "./view.ts";
 export { BrowserStore, type StoreOptions } from "./store/browser.ts";

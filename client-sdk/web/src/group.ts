@@ -18,7 +18,7 @@ import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { findMembers, findReactors, findReaders, readMembers, readReceipts } from "./members.ts";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.ts";
-import { readMessages, readThread, type ThreadPage, type ThreadQuery } from "./messages.ts";
+import { readMessages, readSeqAt, readThread, type ThreadPage, type ThreadQuery } from "./messages.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 import type { GroupEvents, GroupHead, GroupOptions, Post } from "./group_types.ts";
 import { Invites } from "./invites.ts";
@@ -37,6 +37,7 @@ import type { Session } from "./session.ts";
 import { Settings, type OwnSettings } from "./settings.ts";
 import type { Store } from "./store/store.ts";
 import { Sync } from "./sync.ts";
+import { Threads } from "./threads.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
 
@@ -55,6 +56,8 @@ export class Group extends Emitter<GroupEvents> {
   readonly bots: Bots;
   /** Uploads files and reads those of messages. */
   readonly media: Media;
+  /** The threads that this user follows, in a group that counts them apart. */
+  readonly threads: Threads;
   readonly #bytes: Uint8Array;
   readonly #timeline: Timeline;
   readonly #sync: Sync;
@@ -102,6 +105,7 @@ export class Group extends Emitter<GroupEvents> {
     this.invites = new Invites(bytes, () => this.#need(), options.changed);
     this.bots = new Bots(bytes, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
     this.#timeline = new Timeline(options.maxEntries);
+    this.threads = new Threads(this.id, options.threadMarks, () => this.#timeline.tip);
     this.#sync = new Sync(bytes, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {
@@ -122,7 +126,7 @@ export class Group extends Emitter<GroupEvents> {
       error: (error) => this.emit("error", error),
       expiring: {
         id: this.id, store: this.#store, now: () => this.#own.now(), entries: () => this.entries,
-        drop: (seqs) => (this.#timeline.drop(seqs), this.#view?.drop(seqs)),
+        drop: (seqs) => (this.#timeline.drop(seqs), this.#view?.drop(seqs), this.threads.refresh()),
       },
       random: options.random,
     });
@@ -236,11 +240,9 @@ export class Group extends Emitter<GroupEvents> {
    * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
    * or too many messages wait, the result has the state `failed`.
    */
-  send(
-    text: string, options: { action?: boolean; mentions?: readonly string[]; mentionsAll?: boolean; replyTo?: number; thread?: number; keepFor?: number | undefined } = {},
-  ): Outgoing {
-    const { action = false, mentions = [], mentionsAll, replyTo, thread, keepFor } = options;
-    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll, keepFor });
+  send(text: string, options: Pick<Post, "action" | "mentions" | "mentionsAll" | "replyTo" | "thread" | "alsoInGroup" | "keepFor"> = {}): Outgoing {
+    const { action = false, mentions = [], mentionsAll, replyTo, thread, alsoInGroup, keepFor } = options;
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll, alsoInGroup, keepFor });
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands(): Promise<readonly SlashCommand[]> {
@@ -255,16 +257,17 @@ export class Group extends Emitter<GroupEvents> {
 
   /**
    * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
-   * names neither this group nor the author. A poll begins again there.
+   * does not name this group, and the author only if you pass `{ seq, author }` with a name. A poll begins again there.
    */
-  async forward(seq: number, ...to: readonly Group[]): Promise<readonly Outgoing[]> {
-    const copies = await forwardedCopies(await this.message(seq), this.media, to);
+  async forward(message: number | { readonly seq: number; readonly author: string }, ...to: readonly Group[]): Promise<readonly Outgoing[]> {
+    const { seq, author } = typeof message === "number" ? { seq: message, author: undefined } : message;
+    const copies = await forwardedCopies(await this.message(seq), this.media, to, author);
     return copies.map(({ group, text, extras }) => group.#post({ text }, extras));
   }
 
-  #post({ text = "", action = false, mentions = [], mentionsAll, keepFor, replyTo, thread }: Post, extras: Extras): Outgoing {
+  #post({ text = "", action = false, mentions = [], mentionsAll, keepFor, replyTo, thread, alsoInGroup }: Post, extras: Extras): Outgoing {
     checkPost(text, extras);
-    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...extras, mentionsAll, keepFor });
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...extras, mentionsAll, alsoInGroup, keepFor });
   }
 
   /**
@@ -416,6 +419,11 @@ export class Group extends Emitter<GroupEvents> {
     return (await readMessages(this.#need(), this.#bytes, seqs)).filter((message) => !isHidden(own, message.seq));
   }
 
+  /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
+  async seqAt(time: number): Promise<number | undefined> {
+    return readSeqAt(this.#need(), this.#bytes, time);
+  }
+
   /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
   async settings(): Promise<GroupSettings> {
     return this.#live.read(this.#need());
@@ -456,12 +464,12 @@ export class Group extends Emitter<GroupEvents> {
   /**
    * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
-   * `folder` has at most 32 characters; an empty one takes the group out of its folder.
+   * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
   async setOwn(
-    { mutedFor, folder, markedUnread, ...wanted }: Partial<OwnSettings & { mutedFor: number; folder: string; markedUnread: boolean }>,
+    { mutedFor, folder, markedUnread, unreadFrom = 0, ...wanted }: Partial<OwnSettings & { mutedFor: number; folder: string; markedUnread: boolean; unreadFrom: number }>,
   ): Promise<void> {
-    if ((folder ?? markedUnread) !== undefined) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread }));
+    if ((folder ?? markedUnread) !== undefined) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread, unreadFrom: BigInt(unreadFrom) }));
     const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
     const time = mutedFor ?? (wanted.muted !== undefined && isMuted ? 0 : undefined);
     if (time !== undefined) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
@@ -607,6 +615,7 @@ export class Group extends Emitter<GroupEvents> {
     this.presence.attach(session);
     this.#askResponses();
     this.#responses.attach(session);
+    this.threads.attach(session);
     if (this.#live.known !== undefined) void this.#live.read(session).catch(() => {});
     const me = this.me;
     if (me !== undefined) this.#roster.cursor(me, answer.cursor);
@@ -624,6 +633,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#reading.detach();
     this.#requestQueue.detach();
     this.#responses.detach();
+    this.threads.attach(undefined);
     this.presence.detach();
     this.#sync.detach();
   }
@@ -656,6 +666,8 @@ export class Group extends Emitter<GroupEvents> {
       }
       case "responsesChanged":
         return this.#view?.respond(body.value as Responses);
+      case "threadsChanged":
+        return this.threads.refresh();
       case "profileChanged":
         return this.#live.profile(body.value as GroupProfile);
       case "presenceChanged":
@@ -752,6 +764,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#view?.append(entries, this.#timeline.first);
     this.#sync.expire(entries);
     if (begins) this.#askResponses();
+    this.threads.appended(entries);
     this.#changed();
     this.emit("entries", entries);
     if (told) this.emit("tentative", this.tentative);

@@ -33,6 +33,10 @@ export const Rules: { readonly none: Rules; readonly chat: Rules; readonly chann
   channel: { adminsPost: true, membersAdd: false, editWithin: 2 * DAY, recallWithin: 0 },
 };
 
+/** In the order of their numbers in the protocol, from 1. */
+const FEATURES = ["polls", "packets", "notes", "stickers", "timers", "threads", "scheduling", "files"] as const;
+export type GroupFeature = (typeof FEATURES)[number];
+
 export interface GroupSettings {
   readonly name: string;
   readonly topic: string;
@@ -61,6 +65,12 @@ export interface GroupSettings {
   readonly dissolved: boolean;
   /** The group is a direct chat: both members pin messages. */
   readonly direct: boolean;
+  /** Replies are unread only for those who follow their thread: see `group.threads`. */
+  readonly threadsApart?: boolean | undefined;
+  /** Members pin messages, and not only admins. */
+  readonly membersPin?: boolean | undefined;
+  /** What the application has turned off for members. */
+  readonly off?: readonly GroupFeature[] | undefined;
   /** Names this state of name, topic, announcement and pins. */
   readonly version: Uint8Array;
 }
@@ -91,6 +101,9 @@ export interface SettingsChange {
   readonly keepFor?: number | undefined;
   /** Keeps only this many of the newest messages; 0: any number. */
   readonly keepMessages?: number | undefined;
+  /** Counts threads apart from now on. Nobody can undo it. In a direct group, both members set it. */
+  readonly threadsApart?: true | undefined;
+  readonly membersPin?: boolean | undefined;
 }
 
 const rulesOf = (rules: GroupRules | undefined): Rules => ({
@@ -120,12 +133,14 @@ export function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepM
 }
 
 /** The change in an entry. */
-export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages }: WireChange): SettingsChange {
+export function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin }: WireChange): SettingsChange {
   return {
     name, topic, announcement, open, memberCap,
     pin: Number(pin) || undefined,
     unpin: Number(unpin) || undefined,
     rules: rules && rulesOf(rules),
+    ...(threadsApart && { threadsApart }),
+    ...(membersPin !== undefined && { membersPin }),
     ...(keepMs !== undefined && { keepFor: Number(keepMs) }),
     ...(keepMessages !== undefined && { keepMessages: Number(keepMessages) }),
     picture: picture && (picture.object.length === 0 ? null : attachmentOf(picture)),
@@ -171,6 +186,9 @@ export class LiveSettings {
       data: dataFromWire(value.data),
       dissolved: value.dissolved,
       direct: value.kind === GroupKind.DIRECT,
+      threadsApart: value.threadsApart,
+      membersPin: value.membersPin,
+      off: value.off.flatMap((feature) => FEATURES[feature - 1] ?? []),
       version: profile.version,
     };
   }

@@ -14,6 +14,7 @@ import type { Presence } from "./presence.ts";
 import type { Cursor, Member } from "./roster.ts";
 import type { OwnSettings } from "./settings.ts";
 import type { Store } from "./store/store.ts";
+import type { ThreadMarks } from "./thread_marks.ts";
 
 /** The newest known entry of a group's log. */
 export interface GroupHead {
@@ -75,6 +76,8 @@ export interface Post {
   readonly replyTo?: number;
   /** Seq of the first message of its thread. */
   readonly thread?: number;
+  /** With `thread`: the reply shows in the group too, and is unread for all members. */
+  readonly alsoInGroup?: boolean | undefined;
 }
 
 export interface GroupOptions {
@@ -83,6 +86,7 @@ export interface GroupOptions {
   random: () => number;
   store?: Store | undefined;
   own: Own;
+  threadMarks: ThreadMarks;
   media: MediaKeys;
   /** Id of the user, if the store knows it. */
   user: () => string | undefined;

@@ -1,6 +1,7 @@
 /** Keeps the reactions, the votes, the red packets and the numbers of replies of a group's newest messages for visits without a connection. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { ResponsesSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { userIdBytes } from "./ids.ts";
 import { KEEP_RESPONSES_MS, RESPONSES_MAX } from "./limits.ts";
 import { packetToWire } from "./packets.ts";
 import type { Store } from "./store/store.ts";
@@ -16,8 +17,8 @@ function bytesOf(view: View): Uint8Array {
   ));
   return toBinary(ResponsesSchema, create(ResponsesSchema, {
     countedTo: BigInt(newest.at(-1)?.seq ?? 0),
-    messages: answered.map(({ seq, reactions, poll, packet, replies, lastReply = 0 }) => ({
-      seq: BigInt(seq), replies: BigInt(replies), lastReply: BigInt(lastReply),
+    messages: answered.map(({ seq, reactions, poll, packet, replies, lastReply = 0, repliers }) => ({
+      seq: BigInt(seq), replies: BigInt(replies), lastReply: BigInt(lastReply), repliers: repliers.map(userIdBytes),
       reactions: {
         change: OLDEST, counts: reactions.map(({ emoji, count }) => ({ emoji, count: BigInt(count) })),
         ...(poll && { poll: { votes: poll.options.map(({ votes }) => BigInt(votes)), voters: BigInt(poll.voters), closed: poll.closed } }),

@@ -154,6 +154,18 @@ export const HIDE_AT_ONCE = 100;
 export const OWN_WAIT_MS = 1_000;
 /** Groups that a request can name. */
 export const NAMED_GROUPS = 50;
+/** Threads whose marks the client remembers. Beyond that, it gives up the oldest mark. */
+export const THREAD_MARKS_MAX = 1_000;
+/** Groups in one request for the inbox. */
+export const INBOX_GROUPS = 50;
+/** Most groups with unread items that the inbox shows: the others follow when these are read. */
+export const INBOX_GROUPS_MAX = 200;
+/** Items of one group that stay in the inbox after the user has read them. */
+export const INBOX_READ_ITEMS = 10;
+/** Messages that one request can name. */
+export const MESSAGES_AT_ONCE = 100;
+/** Users who are shown as having replied in a thread. */
+export const REPLIERS = 3;
 /** Most pages in a list of groups. A server that sends more is faulty. */
 export const LIST_PAGES = 500;
 /** Time between two requests for conversations with news. */

@@ -35,6 +35,12 @@ export async function readThread(
   return { messages: messagesOf(answer), more: answer.more };
 }
 
+/** The first entry at or after a time, or else the newest one. */
+export async function readSeqAt(session: Session, group: Uint8Array, time: number): Promise<number | undefined> {
+  const value = create(GetMessagesSchema, { group, atMs: BigInt(Math.max(1, Math.floor(time))) });
+  return Number((await session.request({ case: "getMessages", value }, "messages")).seqAtTime) || undefined;
+}
+
 /** At most 100 messages, oldest first. Those that the user cannot see are missing. */
 export async function readMessages(session: Session, group: Uint8Array, seqs: readonly number[]): Promise<readonly Message[]> {
   const value = create(GetMessagesSchema, { group, seqs: seqs.map(BigInt) });

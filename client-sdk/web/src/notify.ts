@@ -17,12 +17,16 @@ export interface NotifyFacts {
   readonly muted: boolean;
   /** `user`: the reader. */
   readonly sender: "member" | "user" | "blocked";
+  /** An answer counts as a mention. */
   readonly mentions: "user" | "all" | "nobody";
+  /** For a reply that counts only in its thread: whether the reader follows that. */
+  readonly thread?: "none" | "followed" | "other" | undefined;
 }
 
-export function notifies({ members, notify, muted, sender, mentions }: NotifyFacts): boolean {
+export function notifies({ members, notify, muted, sender, mentions, thread = "none" }: NotifyFacts): boolean {
   if (sender !== "member" || notify === "nothing") return false;
   if (mentions === "user") return true;
+  if (thread !== "none") return thread === "followed";
   if (muted) return false;
   return mentions === "all" || (notify !== "mentions" && members <= (notify === "all" ? NOTIFY_ALL_MAX : NOTIFY_ALL_DEFAULT_MAX));
 }

@@ -38,6 +38,7 @@ export interface Kept {
   readonly mutedUntil: number;
   readonly folder?: string | undefined;
   readonly markedUnread?: boolean | undefined;
+  readonly unreadFrom?: number | undefined;
 }
 
 const NOTHING: Kept = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
@@ -51,9 +52,10 @@ export function keptOf({ group, value }: OwnState): [string, Kept] {
   const notices = (value?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
     id: hex(id), text, sender: sender.length === 0 ? "" : userIdText(sender), behind: Number(behind), time: Number(atMs), until: Number(untilMs), ...(bot === "" ? {} : { bot }),
   }));
-  const { changed = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread } = value ?? {};
+  const { changed = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom } = value ?? {};
   return [groupIdText(group), {
     changed: hlcText(changed), drafted: hlcText(drafted), draft, hidden, notices, mutedUntil: Number(mutedUntilMs), folder, markedUnread,
+    unreadFrom: Number(unreadFrom) || undefined,
   }];
 }
 

@@ -12,6 +12,9 @@ import type { KeptMessage, Outgoing } from "./outbox.ts";
 import { pollAgain } from "./polls.ts";
 import type { Message } from "./view.ts";
 
+/** Characters of the name of a forwarded message's author. */
+const FORWARDED_FROM_MAX = 256;
+
 /** Throws a TypeError if no server would take this message. */
 export function checkPost(text: string, { attachments, poll }: Extras): void {
   if (text === "" && attachments.length === 0 && poll === undefined) {
@@ -28,6 +31,7 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   message: Message | undefined,
   media: Media,
   to: readonly Target[],
+  author: string | undefined,
 ): Promise<{ group: Target; text: string; extras: Extras }[]> {
   if (message === undefined || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
   if (message.packet ?? message.disappears) {
@@ -36,6 +40,9 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   const { text, forwarded, poll, preview, contentKind, data } = message;
   const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
   if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
+  // The first author stays. Who forwards a copy without a name is not its author.
+  const name = forwarded > 0 ? message.forwardedFrom : author;
+  const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
   const files = message.attachments.flatMap(({ object, thumbnail }) => (thumbnail ? [object, thumbnail] : [object]));
   return Promise.all(
     to.map(async (group) => {
@@ -47,7 +54,7 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
         thumbnail: one.thumbnail && copied(one.thumbnail),
       }));
       const extras = { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), preview, contentKind, data };
-      return { group, text, extras };
+      return { group, text, extras: { ...extras, forwardedFrom } };
     }),
   );
 }
@@ -55,10 +62,10 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
 /** `id` identifies the message in the store. */
 export function keptMessageOf(id: string, group: string, item: Outgoing): KeptMessage {
   const { text, action, mentions, mentionsAll, replyTo, thread, clientMsgId, error } = item;
-  const { attachments, forwarded, poll, preview, keepFor, contentKind } = item;
+  const { attachments, forwarded, poll, preview, keepFor, contentKind, forwardedFrom, alsoInGroup } = item;
   return {
-    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, clientMsgId },
-    ...{ attachments, forwarded, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
+    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, alsoInGroup, clientMsgId },
+    ...{ attachments, forwarded, forwardedFrom, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
     error: error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary },
   };
 }
@@ -74,5 +81,6 @@ export function sendOf(group: Uint8Array, item: Outgoing): Send {
     keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
     replyTo: BigInt(item.replyTo ?? 0),
     thread: BigInt(item.thread ?? 0),
+    alsoInGroup: item.thread !== undefined && item.alsoInGroup === true,
   });
 }

@@ -1,5 +1,7 @@
 /** What members answered to the messages of a view: reactions, votes, and replies in threads. This module does no I/O. */
 import type { MessageReactions, OwnReactions, Responses as Answer } from "./gen/folkmoot/v1/client_pb.ts";
+import { userIdText } from "./ids.ts";
+import { REPLIERS } from "./limits.ts";
 import { sharedOut, type Packet } from "./packets.ts";
 import { counted, type Poll } from "./polls.ts";
 
@@ -16,6 +18,8 @@ export interface Replies {
   readonly replies: number;
   /** Seq of the latest one. */
   readonly lastReply: number | undefined;
+  /** Who has replied last, the latest first. */
+  readonly repliers: readonly string[];
 }
 
 /** The messages that a request asked for. */
@@ -32,10 +36,11 @@ interface Counted {
   /** Later replies are not counted. */
   readonly to: number;
   readonly last: number;
+  readonly repliers: readonly string[];
 }
 
-const NOT_COUNTED: Counted = { replies: 0, to: 0, last: 0 };
-const NO_REPLIES: Replies = { replies: 0, lastReply: undefined };
+const NOT_COUNTED: Counted = { replies: 0, to: 0, last: 0, repliers: [] };
+export const NO_REPLIES: Replies = { replies: 0, lastReply: undefined, repliers: [] };
 export const NO_REACTIONS: readonly Reaction[] = [];
 
 export function sameReactions(some: readonly Reaction[], others: readonly Reaction[]): boolean {
@@ -89,8 +94,8 @@ export class Responses {
   readonly #reactions = new Latest<MessageReactions>();
   readonly #own = new Latest<OwnReactions>();
   readonly #counted = new Map<number, Counted>();
-  /** The replies of the view, by the first message of their thread. */
-  readonly #threads = new Map<number, Set<number>>();
+  /** The replies of the view with their senders, by the first message of their thread. */
+  readonly #threads = new Map<number, Map<number, string>>();
   #moment = 0;
 
   /** Number of answers and pushes until now. */
@@ -124,8 +129,10 @@ export class Responses {
       this.#counted.set(seq, { ...NOT_COUNTED, to: Number(countedTo) });
       seqs.add(seq);
     }
-    for (const { seq, replies, lastReply } of messages) {
-      if (replies > 0n) this.#counted.set(Number(seq), { replies: Number(replies), to: Number(countedTo), last: Number(lastReply) });
+    for (const { seq, replies, lastReply, repliers } of messages) {
+      if (replies === 0n) continue;
+      const users = repliers.filter((user) => user.length > 0).map(userIdText);
+      this.#counted.set(Number(seq), { replies: Number(replies), to: Number(countedTo), last: Number(lastReply), repliers: users });
     }
     return seqs;
   }
@@ -167,11 +174,11 @@ export class Responses {
   }
 
   /** Adds a reply of the view. */
-  reply(thread: number, seq: number): void {
+  reply(thread: number, seq: number, sender: string): void {
     if (thread >= seq) return; // a thread begins before its replies
     const replies = this.#threads.get(thread);
-    if (replies === undefined) this.#threads.set(thread, new Set([seq]));
-    else replies.add(seq);
+    if (replies === undefined) this.#threads.set(thread, new Map([[seq, sender]]));
+    else replies.set(seq, sender);
   }
 
   /**
@@ -183,13 +190,18 @@ export class Responses {
     if (counted === NOT_COUNTED && known === undefined) return NO_REPLIES;
     let { replies, last } = counted;
     if (recallOf(last) !== undefined) last = 0;
-    for (const seq of known ?? []) {
+    const senders: [number, string][] = [];
+    for (const [seq, sender] of known ?? []) {
       const recall = recallOf(seq);
+      if (recall === undefined && sender !== "") senders.push([seq, sender]);
       if (recall === undefined) last = Math.max(last, seq);
       if (recall === undefined && seq > counted.to) replies++;
       if (recall !== undefined && seq <= counted.to && recall > counted.to) replies--;
     }
-    return replies <= 0 ? NO_REPLIES : { replies, lastReply: last === 0 ? undefined : last };
+    if (replies <= 0) return NO_REPLIES;
+    const latest = senders.sort(([a], [b]) => b - a).map(([, sender]) => sender);
+    const repliers = [...new Set(latest.length >= replies ? latest : [...latest, ...counted.repliers])].slice(0, REPLIERS);
+    return { replies, lastReply: last === 0 ? undefined : last, repliers };
   }
 
   /** Forgets the messages before `first`. */
@@ -198,7 +210,7 @@ export class Responses {
     this.#own.forget(first);
     for (const seq of this.#counted.keys()) if (seq < first) this.#counted.delete(seq);
     for (const [thread, replies] of this.#threads) {
-      for (const seq of replies) if (seq < first) replies.delete(seq);
+      for (const seq of replies.keys()) if (seq < first) replies.delete(seq);
       if (replies.size === 0) this.#threads.delete(thread);
     }
   }

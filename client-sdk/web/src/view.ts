@@ -8,7 +8,7 @@ import type { LinkPreview } from "./link_preview.ts";
 import type { Outgoing } from "./outbox.ts";
 import { samePacket, type Packet } from "./packets.ts";
 import { pollOf, samePoll, type Poll } from "./polls.ts";
-import { NO_REACTIONS, Responses, sameReactions, type Asked, type Reaction } from "./responses.ts";
+import { NO_REACTIONS, NO_REPLIES, Responses, sameReactions, type Asked, type Reaction } from "./responses.ts";
 
 /** A message, or another entry that users see, such as a join. A changed message is a new object. */
 export interface Message {
@@ -33,6 +33,10 @@ export interface Message {
   readonly preview?: LinkPreview | undefined;
   /** How many times the message was forwarded. */
   readonly forwarded: number;
+  /** The name of its first author. The sender can claim any name. */
+  readonly forwardedFrom?: string | undefined;
+  /** Ids of the users that the message or one of its edits mentions. */
+  readonly mentions: readonly string[];
   readonly poll: Poll | undefined;
   /** `group.take` takes a share. */
   readonly packet: Packet | undefined;
@@ -45,12 +49,16 @@ export interface Message {
   readonly replyTo: number | undefined;
   /** Seq of the first message of the thread. */
   readonly thread: number | undefined;
+  /** It is a reply in a thread that belongs among the other messages of the group too. */
+  readonly alsoInGroup: boolean;
   /** The reactions, in the order of their first use. A recalled message has none. */
   readonly reactions: readonly Reaction[];
   /** Number of replies in the thread that begins with this message. */
   readonly replies: number;
   /** Seq of the latest of these replies. */
   readonly lastReply: number | undefined;
+  /** Ids of up to three users who have replied last, the latest first. */
+  readonly repliers: readonly string[];
   /** The entry in the log, with the first version of the text. A recalled message has none. */
   readonly entry: Entry;
 }
@@ -94,7 +102,8 @@ function messageOf(entry: Entry): Message {
     attachments: entry.attachments, forwarded: entry.forwarded, poll: entry.poll && pollOf(entry.poll), packet: entry.packet,
     contentKind: entry.contentKind, data: entry.data, preview: entry.preview, edited: undefined, recalled: entry.erased,
     replyTo: set(entry.header.replyTo), thread: set(entry.header.thread), disappears: set(entry.header.eraseAtMs),
-    reactions: NO_REACTIONS, replies: 0, lastReply: undefined, entry,
+    reactions: NO_REACTIONS, replies: 0, lastReply: undefined, repliers: NO_REPLIES.repliers, entry,
+    forwardedFrom: entry.forwardedFrom, mentions: entry.mentions, alsoInGroup: entry.header.alsoInGroup,
   };
 }
 
@@ -107,7 +116,8 @@ function changed(message: Message, by: Entry): Message {
   if (by.kind === "recall") return withdrawn(message);
   if (by.erased) return message; // the user may no longer read the message, so its new text is unknown
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
-  return { ...message, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
+  const mentions = by.mentions.length === 0 ? message.mentions : [...new Set([...message.mentions, ...by.mentions])];
+  return { ...message, mentions, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
 }
 
 const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";
@@ -117,7 +127,7 @@ const isReply = (message: Message): message is Message & { readonly thread: numb
 const isHidden = (entry: Entry): boolean => entry.kind === "unknown" || entry.kind === "listed" || (entry.erased && entry.header.eraseAtMs > 0n);
 
 /** Whether an entry counts for the size of a page: edits, recalls and replies in threads do not. */
-export const fillsPage = (entry: Entry): boolean => !isHidden(entry) && !isChange(entry) && entry.header.thread === 0n;
+export const fillsPage = (entry: Entry): boolean => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
 
 export class View extends Emitter<ViewEvents> {
   #messages: readonly Message[] = [];
@@ -190,7 +200,7 @@ export class View extends Emitter<ViewEvents> {
         changes.push({ kind: "added", seq: entry.seq });
         answered.add(entry.seq); // reactions can arrive before their message
         if (!isReply(message)) continue;
-        this.#responses.reply(message.thread, entry.seq);
+        this.#responses.reply(message.thread, entry.seq, entry.sender);
         answered.add(message.thread);
         continue;
       }
@@ -223,7 +233,7 @@ export class View extends Emitter<ViewEvents> {
     for (const [target, changes] of older.#changes) {
       this.#changes.set(target, [...changes, ...(this.#changes.get(target) ?? [])]);
     }
-    for (const { thread, seq } of messages.filter(isReply)) this.#responses.reply(thread, seq);
+    for (const { thread, seq, sender } of messages.filter(isReply)) this.#responses.reply(thread, seq, sender);
     this.#messages = [...messages, ...this.#messages];
     this.#refresh(messages.map((message) => message.seq));
     this.emit("change", [{ kind: "older" }]);
@@ -277,13 +287,13 @@ export class View extends Emitter<ViewEvents> {
       const message = at === undefined ? undefined : before[at];
       if (at === undefined || message === undefined) continue;
       const reactions = message.recalled ? NO_REACTIONS : this.#responses.reactions(seq);
-      const { replies, lastReply } = this.#responses.replies(seq, (reply) => this.#recallOf(reply));
+      const { replies, lastReply, repliers } = this.#responses.replies(seq, (reply) => this.#recallOf(reply));
       const poll = this.#responses.poll(seq, message.poll);
       const packet = this.#responses.packet(seq, message.packet);
-      const isSame = replies === message.replies && lastReply === message.lastReply
+      const isSame = replies === message.replies && lastReply === message.lastReply && repliers.join() === message.repliers.join()
         && samePoll(poll, message.poll) && samePacket(packet, message.packet);
       if (isSame && sameReactions(reactions, message.reactions)) continue;
-      after.set(at, { ...message, reactions, poll, packet, replies, lastReply });
+      after.set(at, { ...message, reactions, poll, packet, replies, lastReply, repliers });
       changes.push({ kind: "responses", seq });
     }
     if (changes.length > 0) this.#messages = before.map((message, at) => after.get(at) ?? message);

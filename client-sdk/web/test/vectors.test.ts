@@ -36,8 +36,8 @@ test("the SDK notifies about the same messages as the push service", () => {
   noMore(rest);
   assert.ok(cases.length > 0);
   for (const { name, notifies: expected, ...facts } of cases) {
-    const { members, notify, muted, sender, mentions, ...unknown } = { ...usual, ...facts } as Fields;
+    const { members, notify, muted, sender, mentions, thread, ...unknown } = { ...usual, ...facts } as Fields;
     noMore(unknown);
-    assert.equal(notifies({ members, notify, muted, sender, mentions }), expected, name);
+    assert.equal(notifies({ members, notify, muted, sender, mentions, thread }), expected, name);
   }
 });

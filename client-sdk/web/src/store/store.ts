@@ -35,6 +35,8 @@ const DRAFT = "draft ";
 const RESPONSES = "responses ";
 /** The same for notes. */
 const NOTE = "note ";
+/** The same for marks of threads. */
+const THREAD_MARK = "thread mark ";
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
 
@@ -264,6 +266,15 @@ export abstract class Store {
     }, new Map<string, string>());
   }
 
+  /** @internal Keeps the mark of a thread that the server does not have. Undefined: it has it now. */
+  keepThreadMark(key: string, mark: string | undefined): Promise<void> {
+    return this.#keepText(THREAD_MARK + key, mark);
+  }
+  /** @internal */
+  threadMarks(): Promise<readonly string[]> {
+    return this.#database.read(async (db) => Promise.all((await db.values(THREAD_MARK)).map(([key, bytes]) => this.#heldText(key, bytes))), []);
+  }
+
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
   keepNote(key: string, text: string | undefined): Promise<void> {
     return this.#keepText(NOTE + key, text);
@@ -445,7 +456,7 @@ export abstract class Store {
     const run = async (db: Tables): Promise<void> => {
       await db.setValue(key, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: key.startsWith(DRAFT) || key.startsWith(`${NOTE}unsent`), deletes: text === undefined, run };
+    return { name: key, isOnlyCopy: key.startsWith(DRAFT) || key.startsWith(THREAD_MARK) || key.startsWith(`${NOTE}unsent`), deletes: text === undefined, run };
   }
 
   #keepText(key: string, text: string | undefined): Promise<void> {

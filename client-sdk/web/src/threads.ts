@@ -1,0 +1,138 @@
+/** The threads of one group that the user follows. Only the server counts their unread replies. */
+import { create } from "@bufbuild/protobuf";
+import { Emitter } from "./emitter.ts";
+import type { Entry } from "./entry.ts";
+import { asError } from "./errors.ts";
+import { GetInboxSchema, type ThreadState, ThreadStateSchema } from "./gen/folkmoot/v1/threads_pb.ts";
+import { groupIdBytes } from "./ids.ts";
+import { LIST_PAUSE_MS, LIST_RETRY_MS } from "./limits.ts";
+import type { Session } from "./session.ts";
+import { ALL_THREADS, type FollowedThread, type ThreadMarks } from "./thread_marks.ts";
+
+export type ThreadsEvents = {
+  /** `followed` is a new map. */
+  change: ReadonlyMap<number, FollowedThread>;
+};
+
+export class Threads extends Emitter<ThreadsEvents> {
+  readonly #group: string;
+  readonly #marks: ThreadMarks;
+  /** Returns the newest seq that the timeline has. */
+  readonly #tip: () => number;
+  #states = new Map<number, ThreadState>();
+  #followed: ReadonlyMap<number, FollowedThread> = new Map();
+  #session: Session | undefined;
+  /** Programs that never look at threads cause no requests. */
+  #isUsed = false;
+  #isLoaded = false;
+  #isStale = false;
+  #isAsking = false;
+
+  /** `Group` makes it. */
+  constructor(group: string, marks: ThreadMarks, tip: () => number) {
+    super();
+    this.#group = group;
+    this.#marks = marks;
+    this.#tip = tip;
+  }
+
+  /** By the seq of their first message: at most 100. From the first use on, they stay up to date. */
+  get followed(): ReadonlyMap<number, FollowedThread> {
+    if (!this.#isUsed) {
+      this.#isUsed = true;
+      this.refresh();
+    }
+    return this.#followed;
+  }
+
+  /** Whether a server has named the threads. Until then, `followed` is empty. */
+  get loaded(): boolean {
+    return this.#isLoaded;
+  }
+
+  /**
+   * Marks a thread as read up to `seq`, by default the newest entry of the group. It does not follow the thread. Resolves
+   * when a server has accepted this, even if the client has to reconnect first.
+   */
+  markRead(root: number, seq: number = this.#tip()): Promise<void> {
+    return this.#mark(root, seq, undefined);
+  }
+
+  /** As `markRead`, for all followed threads. */
+  markAllRead(): Promise<void> {
+    const lastReplies = [...this.#followed.values()].map(({ lastReply = 0 }) => lastReply);
+    return this.#mark(ALL_THREADS, Math.max(this.#tip(), ...lastReplies), undefined);
+  }
+
+  /** Follows a thread from now on, or stops until the user writes or is mentioned there. Resolves like `markRead`. */
+  async follow(root: number, on = true): Promise<void> {
+    await this.#mark(root, on && !this.#followed.get(root)?.isFollowed ? this.#tip() : 0, on);
+  }
+
+  async #mark(root: number, read: number, follow: boolean | undefined): Promise<void> {
+    if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read) || read < 0) {
+      throw new TypeError("a thread and a position in it are seqs of the group");
+    }
+    const accepted = this.#marks.add({ group: this.#group, root, read, follow });
+    this.#show();
+    try {
+      await accepted;
+      if (follow !== undefined) this.#states.set(root, { ...this.#stateOf(root), off: !follow });
+    } finally {
+      this.#show();
+    }
+  }
+
+  /** @internal Uses a session in which the group is active, or none. */
+  attach(session: Session | undefined): void {
+    this.#session = session;
+    this.refresh();
+  }
+
+  /** @internal Asks again if these new entries can change a count. */
+  appended(entries: readonly Entry[]): void {
+    const changesCount = ({ kind, header }: Entry): boolean =>
+      header.thread > 0n || header.addsMentions || (kind === "recall" && this.#states.size > 0);
+    if (this.#isUsed && entries.some(changesCount)) this.refresh();
+  }
+
+  /** @internal The server may have other threads or counts. */
+  refresh(): void {
+    this.#isStale = true;
+    if (this.#isUsed && !this.#isAsking) void this.#ask();
+  }
+
+  async #ask(): Promise<void> {
+    this.#isAsking = true;
+    while (this.#isStale && this.#session?.alive) {
+      this.#isStale = false;
+      let pause = LIST_PAUSE_MS;
+      try {
+        const value = create(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
+        const { groups, unknown } = await this.#session.request({ case: "getInbox", value }, "inbox");
+        if (unknown.length > 0) [this.#isStale, pause] = [true, LIST_RETRY_MS];
+        else {
+          this.#states = new Map(groups[0]?.threads.map((state) => [Number(state.root), state]));
+          this.#isLoaded = true;
+          this.#show();
+        }
+      } catch (thrown) {
+        // An older server has no followed threads.
+        if (asError(thrown).temporary) this.#isStale = true;
+        if (this.#session?.alive) pause = LIST_RETRY_MS;
+      }
+      await new Promise((resolve) => setTimeout(resolve, pause));
+    }
+    this.#isAsking = false;
+  }
+
+  #stateOf(root: number): ThreadState {
+    return this.#states.get(root) ?? create(ThreadStateSchema, { root: BigInt(root) });
+  }
+
+  #show(): void {
+    const roots = [...this.#states.keys(), ...this.#marks.newlyFollowed(this.#group)];
+    this.#followed = new Map(roots.map((root) => [root, this.#marks.apply(this.#group, this.#stateOf(root))]));
+    this.emit("change", this.#followed);
+  }
+}
