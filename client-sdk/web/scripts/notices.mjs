@@ -10,8 +10,8 @@ export function notices(folder, metafile) {
   for (const input of Object.keys(metafile.inputs)) {
     const [path, name] = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(input) ?? [];
     if (path === undefined) continue;
-    const license = join(folder, path, "LICENSE");
-    if (existsSync(license)) {
+    const license = ["LICENSE", "license"].map((file) => join(folder, path, file)).find((file) => existsSync(file));
+    if (license !== undefined) {
       found.add(`${name}\n\n${readFileSync(license, "utf8").trim()}`);
       continue;
     }
