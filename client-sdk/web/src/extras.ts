@@ -4,5 +4,6 @@ export type { Note, NoteEvents, NoteStatus } from "./notes/note.ts";
 export { Notebook, type NotebookEvents } from "./notes/notebook.ts";
 export { moved, spliceBetween, type Splice } from "./notes/splice.ts";
 export type { NoteSummary, NoteWriter } from "./notes/summary.ts";
+export type { NoteVersion } from "./notes/versions.ts";
 export { Scheduled, type ScheduledMessage } from "./scheduled.ts";
 export { Stickers, stickerPost, type Sticker } from "./stickers.ts";

@@ -9,6 +9,7 @@ import { groupIdBytes, sameBytes } from "../ids.ts";
 import { idNumber, type NoteDraft } from "./draft.ts";
 import { spliceBetween, type Splice } from "./splice.ts";
 import { writerOf, type NoteWriter } from "./summary.ts";
+import type { NoteVersion } from "./versions.ts";
 
 /** Time between two writes. The keys of this time become one change. */
 const WRITE_EVERY_MS = 600;
@@ -127,6 +128,14 @@ export class Note extends Emitter<NoteEvents> {
     this.edit(spliceBetween(this.text, text));
   }
 
+  /**
+   * Up to 100 earlier texts, the newest first: those of the current generation, and of earlier ones that this device has
+   * seen. It replays their changes, so call it only when the user asks. `setText` restores one.
+   */
+  versions(): readonly NoteVersion[] {
+    return this.#draft.versions();
+  }
+
   /** Delays the edits of others, which would end the composition of an input method. */
   hold(isHeld: boolean): void {
     this.#isHeld = isHeld;
@@ -184,6 +193,8 @@ export class Note extends Emitter<NoteEvents> {
     const value = create(GetNoteSchema, { group: groupIdBytes(this.group), id: idNumber(this.id), ...this.#draft.nextRead() });
     const { notes: [note], nowMs } = await this.#host.client.request({ case: "getNote", value }, "notes");
     if (note?.value === undefined || note.value.deleted) throw FolkmootError.of(Code.TargetNotFound);
+    // The message that tells of a new note can arrive before the note.
+    if (this.#error?.code === Code.TargetNotFound && !this.#isLoaded) this.#error = undefined;
     if (this.#isHeld) return void (this.#wantsRead = true);
     this.#writers = note.value.writers.map((writer) => ({ ...writerOf(writer, nowMs), caret: writer.caret }));
     const before = this.text;
