@@ -28,7 +28,7 @@ const options = {
 process.chdir(root);
 mkdirSync(out, { recursive: true });
 // The page opens no notes.
-const { metafile } = await build({ ...options, entryPoints: { demo: "src/demo/main.tsx" }, outdir: out, external: [...options.external, "*/automerge.ts"] });
+const { metafile } = await build({ ...options, entryPoints: { demo: "src/demo/main.tsx" }, outdir: out, external: [...options.external, "*/automerge.ts", "*/notes/page.tsx"] });
 await build({ ...options, entryPoints: { demo: "src/demo/demo.css" }, outdir: out });
 appendFileSync(join(out, "demo.js"), notices(root, metafile));
 copyFileSync("src/demo/index.html", join(out, "index.html"));

@@ -30,8 +30,8 @@ async function serveShop(t) {
   });
   const server = createServer(({ url }, response) => {
     const file = join(folder, url);
-    if (!/^\/[\w-]+\.js(on)?$/.test(url) || !existsSync(file)) return response.writeHead(200, { "content-type": "text/html" }).end(PAGE);
-    response.writeHead(200, { "content-type": url.endsWith(".js") ? "text/javascript" : "application/json" }).end(readFileSync(file));
+    if (!/^\/[\w-]+\.(js|json|wasm)$/.test(url) || !existsSync(file)) return response.writeHead(200, { "content-type": "text/html" }).end(PAGE);
+    response.writeHead(200, { "content-type": url.endsWith(".js") ? "text/javascript" : `application/${url.split(".")[1]}` }).end(readFileSync(file));
   });
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close().closeAllConnections());
@@ -88,6 +88,18 @@ test("a conversation works inside another page, and leaves that page alone", { t
     await say("In blue");
     await reads("wide", ".panel", "In blue");
     assert.equal(await browser.value(inside("narrow", ".panel")), null);
+  });
+
+  await step("a note has its editor, with undo", async () => {
+    await act("wide", ".conversation-head [aria-label=Notes]", "click()");
+    await act("wide", ".pages > .button", "click()");
+    await ann.sees(inside("wide", ".cm-content:focus"), "the focus in the note");
+    await say("Wishes");
+    await reads("wide", ".page-message", "Wishes");
+    await act("wide", ".page-bar [aria-label=Checklist]", "click()");
+    await ann.sees(inside("wide", ".cm-content input"), "a box");
+    await browser.press("z", "Control");
+    await ann.sees(`!${inside("wide", ".cm-content input")}`, "the end of the box");
   });
 
   await step("a narrow one has emoji and members, and opens a direct chat", async () => {

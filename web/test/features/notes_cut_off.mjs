@@ -7,7 +7,7 @@ import test from "node:test";
 import { AppServer } from "../app_server.mjs";
 import { Browser } from "../browser.mjs";
 import { Firefox } from "../firefox.mjs";
-import { FIELD, newNote, typeInNote } from "../note_editor.mjs";
+import { NOTE_TEXT, newNote, showsNote, typeInNote } from "../note_editor.mjs";
 import { Demo } from "../program.mjs";
 import { User } from "../user.mjs";
 
@@ -30,24 +30,24 @@ test("two people write a note in regions that are cut off, and both get one text
   const [ann, bob] = await Promise.all([enter(home, Browser, 1280), enter(away, Firefox, 390)]);
   const set = async (state) => assert.ok((await fetch(new URL(`regions/${away}/${state}`, demo.address), { method: "POST" })).ok);
 
-  await newNote(ann, "Agenda\nbudget\nparty\n");
-  await bob.press("Notes", ".conversation-head");
+  await newNote(ann, "Agenda\nbudget\nparty");
+  await bob.browser.value(`void (location.hash += "/notes")`);
   await bob.choose(".page-card", "Agenda");
-  await bob.holds("Agenda\nbudget\nparty\n", FIELD);
+  await showsNote(bob, "Agenda\nbudget\nparty");
 
   await set("cut");
   await typeInNote(bob, "budget", " for 2027");
-  await typeInNote(ann, "budget\n", "new office\n");
+  await typeInNote(ann, "Agenda", "\nnew office");
   await bob.reads("Saved on this device", ".page-bar");
   await ann.sees(`document.querySelector(".page-status").innerText === "Saved"`, "that the home has the line");
-  await typeInNote(bob, "party\n", "茶歇");
+  await typeInNote(bob, "party", "\n茶歇");
   await typeInNote(ann, "Agenda", " for Monday");
-  await ann.holds("Agenda for Monday\nbudget\nnew office\nparty\n", FIELD);
-  await bob.holds("Agenda\nbudget for 2027\nparty\n茶歇", FIELD);
+  await showsNote(ann, "Agenda for Monday\nnew office\nbudget\nparty");
+  await showsNote(bob, "Agenda\nbudget for 2027\nparty\n茶歇");
   await bob.shot("note-cut-off");
 
   await set("heal");
-  const all = JSON.stringify("Agenda for Monday\nbudget for 2027\nnew office\nparty\n茶歇");
-  for (const user of [ann, bob]) await user.browser.until(`document.querySelector("${FIELD}").value === ${all}`, "one text with all edits", 120);
+  const all = JSON.stringify("Agenda for Monday\nnew office\nbudget for 2027\nparty\n茶歇");
+  for (const user of [ann, bob]) await user.browser.until(`${NOTE_TEXT} === ${all}`, "one text with all edits", 120);
   assert.deepEqual([...ann.faults, ...bob.faults], []);
 });

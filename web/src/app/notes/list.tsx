@@ -12,6 +12,7 @@ import { tell } from "../parts/popover.tsx";
 import { short, t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import type { NoteSummary } from "../sdk_extras.ts";
+import { plainLine } from "./lines.ts";
 import { notebookOf } from "./notebook.ts";
 import { words } from "./texts.ts";
 import { useWriting } from "./writers.ts";
@@ -61,8 +62,8 @@ function Card({ group, note, onOpen }: { group: Group; note: NoteSummary; onOpen
   return (
     <li>
       <button className="page-card" onClick={onOpen}>
-        <span className="page-title"><strong dir="auto">{note.title.replace(/^#+\s+/, "") || words().untitled}</strong></span>
-        {note.preview !== "" && <span className="page-preview" dir="auto">{note.preview.replaceAll("\n", " · ")}</span>}
+        <span className="page-title"><strong dir="auto">{plainLine(note.title) || words().untitled}</strong></span>
+        {note.preview !== "" && <span className="page-preview" dir="auto">{note.preview.split("\n").map(plainLine).join(" · ")}</span>}
         {writing.length > 0 ? <small className="is-writing">{words().writes(writing)}</small> : <small>{state}</small>}
       </button>
     </li>

@@ -1,21 +1,29 @@
 /** One note of a group, with its state. */
+import { redo, undo } from "@codemirror/commands";
+import type { StateCommand } from "@codemirror/state";
 import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useRole } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { Markdown } from "../markdown.tsx";
 import { isolated, useMe, useNamesIn } from "../names.ts";
+import { colorOf } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
-import { Icon } from "../parts/icon.tsx";
-import { Confirm, copy, tell } from "../parts/popover.tsx";
+import { Icon, type IconName } from "../parts/icon.tsx";
+import { anchorOf, Confirm, copy, Menu, tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { Code, Role, type Group } from "../sdk.ts";
 import type { Note } from "../sdk_extras.ts";
-import { Editor } from "./editor.tsx";
+import { replacement } from "./binding.ts";
+import { toggleChecklist, toggleTask } from "./commands.ts";
+import { useEditor } from "./editor.ts";
+import type { TaskLine } from "./lines.ts";
+import { unannounced, useAnnouncing } from "./new_notes.ts";
 import { notebookOf } from "./notebook.ts";
+import { Reader } from "./reader.tsx";
 import { words } from "./texts.ts";
+import { Versions } from "./versions.tsx";
 import { useWriting } from "./writers.ts";
 
 const TEXT_MOST = 16 * 1024;
@@ -27,12 +35,14 @@ export function NotePage({ group, id }: { group: Group; id: string }) {
   const [note, setNote] = useState<Note>();
   const [failure, setFailure] = useState<unknown>();
   useEvents(client, "state");
+  useEvents(note, "change", "text");
   useEffect(() => {
     const notebook = notebookOf(client);
     const opening = id === "new" ? notebook.create(group.id) : notebook.open(group.id, id);
     let isCurrent = true;
     opening.then((opened) => {
       if (!isCurrent) return;
+      if (id === "new") unannounced.add(opened);
       setNote(opened);
       setFailure(undefined);
       // With its id in the address, a reload finds the note again.
@@ -48,6 +58,7 @@ export function NotePage({ group, id }: { group: Group; id: string }) {
   if (note === undefined || (id !== "new" && note.id !== id)) {
     return <p className="panel-help">{failure === undefined ? t.loading : client.state === "online" ? t.somethingFailed(reason(failure)) : words().notHere}</p>;
   }
+  if (note.status === "loading") return <p className="panel-help">{client.state === "online" ? t.loading : words().notHere}</p>;
   return <OpenNote key={note.id} group={group} note={note} />;
 }
 
@@ -57,21 +68,47 @@ function OpenNote({ group, note }: { group: Group; note: Note }) {
   const notebook = notebookOf(client);
   useEvents(note, "change", "text");
   useEvents(notebook, "list");
+  useAnnouncing(group, note);
   const [me, nameOf, mayWrite] = [useMe(), useNamesIn(group), useMayWrite(group)];
-  const [isNew] = useState(note.status === "saved" && note.text === "");
-  const [isReading, setReading] = useState(false);
-  const [asks, setAsks] = useState(false);
+  const [wantsReading, setReading] = useState(false);
+  const [menu, setMenu] = useState<Anchor>();
+  const [dialog, setDialog] = useState<"versions" | "delete">();
   const writing = useWriting(note.writers);
   const creator = notebook.list(group.id).find(({ id }) => id === note.id)?.creator;
-  const mayDelete = (useRole(group) >= Role.ADMIN || creator === me) && mayWrite;
   const { status, error } = note;
   const isDeleted = error?.code === Code.TargetNotFound;
+  const mayDelete = (useRole(group) >= Role.ADMIN || creator === me) && mayWrite && !isDeleted;
+  const isTooLong = error?.code === Code.TooLarge && new TextEncoder().encode(note.text).length > TEXT_MOST;
+  const isReadOnly = isDeleted || (note.isSaved && (error !== undefined || !mayWrite));
+  const isReading = wantsReading || (!mayWrite && note.isSaved);
+  const carets = writing.flatMap(({ user, position }) => (position === undefined ? [] : [{ position, name: nameOf(user), color: colorOf(user) }]));
+  const { parent, view, canUndo, canRedo } = useEditor(note, carets, isReadOnly);
+  useEffect(() => {
+    if (unannounced.has(note)) view?.focus();
+  }, [note, view]);
+
   const leave = (work: Promise<void>): void => {
+    unannounced.delete(note);
     work.then(() => back({ group: group.id, panel: "notes" }), (failure: unknown) => tell(t.somethingFailed(reason(failure))));
   };
-  if (status === "loading") return <p className="panel-help">{client.state === "online" ? t.loading : words().notHere}</p>;
-  const isTooLong = error?.code === Code.TooLarge && new TextEncoder().encode(note.text).length > TEXT_MOST;
-  const carets = writing.flatMap(({ user, position }) => (position === undefined ? [] : [{ user, position, name: nameOf(user) }]));
+  // All edits go through the editor, also while it is hidden, so that undo knows them.
+  const toggle = ({ number, text }: TaskLine): void => {
+    const isSameLine = view !== undefined && number <= view.state.doc.lines && view.state.doc.line(number).text === text;
+    if (isSameLine) toggleTask(number)(view);
+  };
+  const restore = (text: string): void => {
+    view?.dispatch(replacement(view.state, text));
+    setDialog(undefined);
+    tell(words().restored);
+  };
+  const addBoxes: StateCommand = (target) => {
+    view?.focus();
+    return toggleChecklist(target);
+  };
+  /** It leaves the focus in the text, so that the keyboard of a phone stays. */
+  const tool = (icon: IconName, label: string, command: StateCommand, isEnabled: boolean) => (
+    <IconButton icon={icon} label={label} aria-disabled={!isEnabled} onMouseDown={(event) => event.preventDefault()} onClick={() => view && command(view)} />
+  );
   return (
     <>
       {error !== undefined && (
@@ -81,17 +118,32 @@ function OpenNote({ group, note }: { group: Group; note: Note }) {
           {!note.isSaved && <button className="link-button" onClick={() => leave(note.discard())}>{words().discard}</button>}
         </div>
       )}
-      {isReading || (!mayWrite && note.isSaved)
-        ? <div className="page-scroll" tabIndex={0}><div className="page-read text"><Markdown text={note.text} names="" own="" group={group} /></div></div>
-        : <Editor note={note} carets={carets} readOnly={isDeleted || (error !== undefined && note.isSaved)} takesFocus={isNew} />}
+      <div ref={parent} className="page-scroll page-editor" hidden={isReading} />
+      {isReading && <Reader group={group} text={note.text} onToggle={isReadOnly ? undefined : toggle} />}
       <footer className="page-bar">
-        {status === "waiting" ? <span className="page-status is-waiting" role="status" title={words().waitingHelp}><Icon name="clock" size={16} />{words().waiting}</span>
+        {status === "waiting" ? <span className="page-status is-waiting" role="status" title={words().waitingHelp}><Icon name="waiting" size={16} />{words().waiting}</span>
           : writing.length > 0 ? <span className="page-status is-writing" role="status">{words().writes(writing.map(({ user }) => isolated(nameOf(user))))}</span>
           : <span className="page-status">{!mayWrite ? words().readOnly : status === "saving" ? words().saving : status === "saved" && note.text !== "" && words().saved}</span>}
+        {!isReadOnly && !isReading && tool("checkBox", words().checklist, addBoxes, true)}
+        {!isReadOnly && tool("undo", words().undo, undo, canUndo)}
+        {!isReadOnly && tool("redo", words().redo, redo, canRedo)}
         {mayWrite && <IconButton icon={isReading ? "edit" : "eye"} label={isReading ? words().write : words().read} onClick={() => setReading(!isReading)} />}
-        {mayDelete && !isDeleted && <IconButton icon="trash" label={words().remove} onClick={() => setAsks(true)} />}
+        <IconButton icon="more" label={t.more} aria-haspopup="menu" onClick={(event) => setMenu(anchorOf(event.currentTarget))} />
       </footer>
-      {asks && <Confirm title={words().removeSure} action={words().remove} onClose={() => setAsks(false)} onConfirm={() => leave(notebook.delete(group.id, note.id))} />}
+      {menu !== undefined && (
+        <Menu
+          anchor={menu} label={words().note} onClose={() => setMenu(undefined)}
+          items={[
+            { icon: "history", text: words().versions, run: () => setDialog("versions") },
+            note.text !== "" && { icon: "copy", text: t.copy, run: () => void copy(note.text) },
+            mayDelete && { icon: "trash", text: words().remove, danger: true, run: () => setDialog("delete") },
+          ]}
+        />
+      )}
+      {dialog === "versions" && <Versions note={note} onRestore={isReadOnly ? undefined : restore} onClose={() => setDialog(undefined)} />}
+      {dialog === "delete" && (
+        <Confirm title={words().removeSure} action={words().remove} onClose={() => setDialog(undefined)} onConfirm={() => leave(notebook.delete(group.id, note.id))} />
+      )}
     </>
   );
 }

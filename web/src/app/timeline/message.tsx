@@ -11,6 +11,7 @@ import { ChosenFiles } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
 import type { Waiting } from "../media/uploads.ts";
 import { useMe, useNames, useNamesIn, useSenderNames, withBotLabel } from "../names.ts";
+import { NoteOrText } from "../notes/message_text.tsx";
 import { PacketCard } from "../packets/packet.tsx";
 import { Avatar, colorOf } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
@@ -110,7 +111,7 @@ function ShownMessage(props: MessageProps) {
         {recalled ? <p className="is-recalled">{t.recalled}</p> : !isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
           <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
             {entry.kind === "action" && <span className="actor">{nick} </span>}
-            <Text group={group} text={text} mentions={entry.mentions} mentionsAll={entry.mentionsAll} />
+            <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={entry.mentions} mentionsAll={entry.mentionsAll} /></NoteOrText>
             {edited !== undefined && <span className="edited">{t.edited}</span>}
           </div>
         )}

@@ -1,0 +1,37 @@
+/** Translates between the edits of a note and the transactions of its editor. This module needs no browser. */
+import { isolateHistory } from "@codemirror/commands";
+import { ChangeSet, type EditorState, Transaction, type TransactionSpec } from "@codemirror/state";
+import { type Splice, spliceBetween } from "../sdk_extras.ts";
+
+/** The editor would drop a carriage return before a line feed, which would shift all later positions. */
+export const editorText = (text: string): string => text.replaceAll("\r", " ");
+
+const changeOf = ({ at, deleted, inserted }: Splice) => ({ from: at, to: at + deleted, insert: editorText(inserted) });
+
+/** The user's edits in a transaction, for `Note.edit`. */
+export function ownSplices(transaction: Transaction): Splice[] {
+  const splices: Splice[] = [];
+  if (transaction.annotation(Transaction.remote)) return splices;
+  transaction.changes.iterChanges((from, to, at, _end, inserted) => {
+    splices.push({ at, deleted: to - from, inserted: inserted.toString() });
+  });
+  return splices;
+}
+
+/** The edits of others, which lead to `text`. Undo leaves them alone, and moves the user's own edits around them. */
+export function remoteEdit(state: EditorState, splices: readonly Splice[], text: string): TransactionSpec {
+  let changes = ChangeSet.empty(state.doc.length);
+  const add = (splice: Splice): void => {
+    changes = changes.compose(ChangeSet.of(changeOf(splice), changes.newLength));
+  };
+  for (const splice of splices) if (splice.at + splice.deleted <= changes.newLength) add(splice);
+  // Other programs can put things into a text that no splice reports.
+  add(spliceBetween(changes.apply(state.doc).toString(), editorText(text)));
+  return { changes, annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)] };
+}
+
+/** The user's edit that leads to `text`, as one step of undo. */
+export const replacement = (state: EditorState, text: string): TransactionSpec => ({
+  changes: changeOf(spliceBetween(state.doc.toString(), editorText(text))),
+  annotations: isolateHistory.of("full"),
+});

@@ -1,0 +1,74 @@
+/** The earlier versions of a note: their list, and one of them to look at and restore. */
+import { useState } from "react";
+import { Dialog } from "../parts/popover.tsx";
+import { dayAndTime, t } from "../preferences.ts";
+import type { Note, NoteVersion } from "../sdk_extras.ts";
+import { plainLine } from "./lines.ts";
+import { words } from "./texts.ts";
+
+interface VersionsProps {
+  readonly note: Note;
+  /** Undefined: the user may only look. */
+  readonly onRestore: ((text: string) => void) | undefined;
+  readonly onClose: () => void;
+}
+
+const timeOf = ({ time }: NoteVersion): string => (time === undefined ? words().earlier : dayAndTime(time));
+
+export function Versions({ note, onRestore, onClose }: VersionsProps) {
+  const [versions] = useState(() => note.versions());
+  const [chosen, setChosen] = useState<NoteVersion>();
+  const currentLines = new Set(note.text.split("\n"));
+  const isMissing = (line: string): boolean => line.trim() !== "" && !currentLines.has(line);
+  /** What tells a version from the others: the lines that the note has lost, or else its end. */
+  const summaryOf = ({ text }: NoteVersion): string => {
+    const lines = text.trimEnd().split("\n");
+    const missing = lines.filter(isMissing);
+    return (missing.length > 0 ? missing.slice(0, 5) : lines.slice(-1)).map(plainLine).join(" · ").slice(0, 300);
+  };
+  return (
+    <>
+      <Dialog title={words().versions} onClose={onClose}>
+        <p className="quiet">{versions.length === 0 ? words().noVersions : words().versionsHelp}</p>
+        {versions.length > 0 && (
+          <ul className="page-versions">
+            {versions.map((version) => (
+              <li key={version.text}>
+                <button type="button" className="page-card" onClick={() => setChosen(version)}>
+                  <strong>{timeOf(version)}</strong>
+                  <span className="page-preview" dir="auto">
+                    {summaryOf(version)}
+                  </span>
+                </button>
+              </li>
+            ))}
+          </ul>
+        )}
+      </Dialog>
+      {chosen !== undefined && (
+        <Dialog title={timeOf(chosen)} onClose={() => setChosen(undefined)} wide>
+          {chosen.text.split("\n").some(isMissing) && <p className="quiet">{words().markedLines}</p>}
+          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+          <div className="page-version" tabIndex={0}>
+            {chosen.text.split("\n").map((line, number) => (
+              // biome-ignore lint/suspicious/noArrayIndexKey: a version never changes
+              <p key={number} dir="auto">
+                {isMissing(line) ? <mark>{plainLine(line)}</mark> : plainLine(line)}
+              </p>
+            ))}
+          </div>
+          <div className="dialog-buttons">
+            <button type="button" className="button is-quiet" onClick={() => setChosen(undefined)}>
+              {t.back}
+            </button>
+            {onRestore !== undefined && (
+              <button type="button" className="button" onClick={() => onRestore(chosen.text)}>
+                {words().restore}
+              </button>
+            )}
+          </div>
+        </Dialog>
+      )}
+    </>
+  );
+}
