@@ -128,6 +128,7 @@ for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and 
     const first = await ann.browser.value(`${sun}.textContent.trim()`);
     await ann.browser.value(`${sun}.click()`);
     await ann.sees(`document.querySelector(${JSON.stringify(WRITE)}).value.endsWith(${JSON.stringify(first)})`, "the emoji in the text");
+    await ann.browser.press("Escape");
     await ann.press("Send", ".conversation .composer");
     await bob.reads(`@bob look 🌿 ${first}`, ".message.is-for-me");
     await shot(bob, "phone");

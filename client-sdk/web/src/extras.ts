@@ -6,4 +6,4 @@ export { moved, spliceBetween, type Splice } from "./notes/splice.ts";
 export type { NoteSummary, NoteWriter } from "./notes/summary.ts";
 export type { NoteVersion } from "./notes/versions.ts";
 export { Scheduled, type ScheduledMessage } from "./scheduled.ts";
-export { Stickers, stickerPost, type Sticker } from "./stickers.ts";
+export { Stickers, copySticker, stickerPost, type Sticker } from "./stickers.ts";

@@ -1,12 +1,17 @@
 /** Messages that the home of a group posts for this user at a later time. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { dataFromWire } from "./app_data.ts";
 import { attachmentOf, contentOf, type Attachment } from "./attachments.ts";
 import type { Folkmoot } from "./client.ts";
-import { FolkmootError } from "./errors.ts";
+import { Code, FolkmootError } from "./errors.ts";
 import { ContentSchema } from "./gen/folkmoot/v1/entry_pb.ts";
 import { GetScheduledSchema, RescheduleSchema, ScheduleSchema } from "./gen/folkmoot/v1/scheduled_pb.ts";
 import type { Post } from "./group_types.ts";
-import { groupIdBytes, newDevice, userIdBytes } from "./ids.ts";
+import { groupIdBytes, newDevice, userIdBytes, userIdText } from "./ids.ts";
+import { previewOf, type LinkPreview } from "./link_preview.ts";
+
+/** What a scheduled message can have. Its preview loses the picture, which would take the room of many messages. */
+export type ScheduledPost = Omit<Post, "poll" | "keepFor" | "action">;
 
 export interface ScheduledMessage {
   readonly id: bigint;
@@ -15,6 +20,11 @@ export interface ScheduledMessage {
   readonly text: string;
   readonly attachments: readonly Attachment[];
   readonly thread: number | undefined;
+  /** User ids. */
+  readonly mentions: readonly string[];
+  readonly preview: LinkPreview | undefined;
+  /** All of the message, to change it for `replace`. */
+  readonly post: ScheduledPost;
   /** Why the group refused it at its time. It stays until the user cancels it or gives it another time. */
   readonly error: FolkmootError | undefined;
 }
@@ -31,10 +41,16 @@ export class Scheduled {
   /** The messages of this user in the group, the earliest first. */
   async list(): Promise<readonly ScheduledMessage[]> {
     const { messages } = await this.#client.request({ case: "getScheduled", value: create(GetScheduledSchema, { group: this.#group }) }, "scheduled");
-    return messages.map(({ id, atMs, body, thread, refused }) => {
-      const { text, fallback, attachments } = fromBinary(ContentSchema, body);
+    return messages.map(({ id, atMs, body, thread, replyTo, mentions: users, mentionsAll, alsoInGroup, refused }) => {
+      const content = fromBinary(ContentSchema, body);
+      const shown = { text: content.fallback ? "" : content.text, mentions: users.map(userIdText), preview: previewOf(content.preview) };
+      const attachments = content.attachments.map(attachmentOf);
+      const post: ScheduledPost = {
+        ...shown, attach: attachments, mentionsAll, kind: content.kind || undefined, data: dataFromWire(content.data),
+        ...(thread > 0n && { thread: Number(thread), alsoInGroup }), ...(replyTo > 0n && { replyTo: Number(replyTo) }),
+      };
       return {
-        id, time: Number(atMs), text: fallback ? "" : text, attachments: attachments.map(attachmentOf), thread: Number(thread) || undefined,
+        id, time: Number(atMs), ...shown, attachments, thread: post.thread, post,
         error: refused === 0 ? undefined : FolkmootError.of(refused),
       };
     });
@@ -44,11 +60,33 @@ export class Scheduled {
    * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
    * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
    */
-  async add(post: Omit<Post, "poll" | "preview" | "keepFor">, time: number, id: bigint = newDevice()): Promise<bigint> {
-    const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0 } = post;
-    const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: undefined, contentKind: kind, data }));
-    const message = { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread) };
+  async add(post: ScheduledPost, time: number, id: bigint = newDevice()): Promise<bigint> {
+    const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0, alsoInGroup = false } = post;
+    const preview = post.preview && { ...post.preview, picture: new Uint8Array() };
+    const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: undefined, preview, contentKind: kind, data }));
+    const message = { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread), alsoInGroup };
     await this.#client.request({ case: "schedule", value: create(ScheduleSchema, { group: this.#group, message }) }, "ok");
+    return id;
+  }
+
+  /**
+   * Puts another message in the place of the one with the id `old`. The old one stays until the server has the new one, so
+   * both need room for a moment. Rejects like `move`. After an unclear failure, repeat the call with the same random `id`.
+   */
+  async replace(old: bigint, post: ScheduledPost, time: number, id: bigint = newDevice()): Promise<bigint> {
+    const waiting = (await this.list()).map((message) => message.id);
+    if (!waiting.includes(old)) {
+      if (waiting.includes(id)) return id;
+      throw FolkmootError.of(Code.TargetNotFound);
+    }
+    await this.add(post, time, id);
+    try {
+      await this.cancel(old);
+    } catch (error) {
+      // The old one has left in the meantime.
+      if (error instanceof FolkmootError && error.code === Code.TargetNotFound) await this.cancel(id);
+      throw error;
+    }
     return id;
   }
 

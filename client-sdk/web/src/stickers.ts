@@ -4,6 +4,7 @@ import { attachmentOf, toWire, type Attachment } from "./attachments.ts";
 import type { Folkmoot } from "./client.ts";
 import { AttachmentSchema } from "./gen/folkmoot/v1/entry_pb.ts";
 import { AddStickerSchema, GetStickersSchema, RemoveStickerSchema } from "./gen/folkmoot/v1/stickers_pb.ts";
+import type { Group } from "./group.ts";
 import type { Post } from "./group_types.ts";
 import { groupIdBytes, userIdText } from "./ids.ts";
 import { STICKER_KIND } from "./limits.ts";
@@ -19,7 +20,13 @@ export interface Sticker {
 }
 
 /** The message with a sticker, for `group.post`. */
-export const stickerPost = ({ name, file }: Sticker): Post => ({ text: `:${name}:`, kind: STICKER_KIND, attach: [file] });
+export const stickerPost = ({ name, file }: Pick<Sticker, "name" | "file">): Post => ({ text: `:${name}:`, kind: STICKER_KIND, attach: [file] });
+
+/** A sticker of one group, with a copy of its file in another one: to post it there, or to add it. The user must be a member of both. */
+export async function copySticker({ name, isEmoji, file }: Omit<Sticker, "by">, from: Group, to: Group): Promise<Omit<Sticker, "by">> {
+  const copies = await from.media.copyTo(to.id, [file.object]);
+  return { name, isEmoji, file: { ...file, object: copies.get(file.object) ?? "", thumbnail: undefined } };
+}
 
 export class Stickers {
   readonly #client: Folkmoot;

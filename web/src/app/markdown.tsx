@@ -2,12 +2,21 @@
  * Shows the Markdown of messages. Its tokens become elements and never HTML, so nothing in a message can run. Links lead
  * only to web pages and mail addresses. Pictures are links: loading them would tell others who reads a message.
  */
-import { createElement, Fragment, memo, type ReactNode } from "react";
+import { createElement, Fragment, memo, Suspense, type ReactNode } from "react";
+import { useHost } from "./host.ts";
 import { mayHaveMarkup, useParser } from "./markup.ts";
 import type { Token } from "./markup_parser.ts";
+import { lazyPart } from "./parts/lazy.ts";
 import type { Group } from "./sdk.ts";
 import { withOwnEmoji } from "./stickers/emoji.tsx";
 
+/** A part that cannot load shows its children, as it does while it loads. */
+const Plain = ({ children }: { children: ReactNode }): ReactNode => children;
+const CodeBlock = lazyPart(() => import("./markup_code.tsx").catch(() => ({ CodeBlock: Plain }) as never), "CodeBlock");
+const MessageLink = lazyPart(() => import("./links/message_link.tsx").catch(() => ({ MessageLink: Plain }) as never), "MessageLink");
+
+/** Links to messages that one text shows as quotes: each may open a group. */
+const QUOTES_MOST = 3;
 const TAGS = new Set([
   "p", "strong", "em", "s", "ul", "ol", "blockquote", "table", "thead", "tbody", "tr", "th", "td", "pre", "code",
 ]);
@@ -38,7 +47,7 @@ function withMentions(text: string, names: readonly string[], own: readonly stri
   )));
 }
 
-function elements(tokens: readonly Token[], text: (content: string) => ReactNode): ReactNode[] {
+function elements(tokens: readonly Token[], text: (content: string) => ReactNode, bareLink: (href: string, link: ReactNode) => ReactNode): ReactNode[] {
   /** The open elements: the children of each, and how to finish it. */
   const stack: { children: ReactNode[]; finish: (children: ReactNode[]) => ReactNode }[] = [];
   const root: ReactNode[] = [];
@@ -54,7 +63,11 @@ function elements(tokens: readonly Token[], text: (content: string) => ReactNode
     if (token.nesting === 1) {
       if (token.type === "link_open") {
         const href = safeAddress(String(token.attrGet("href") ?? ""));
-        open((children) => (href === undefined ? children : <a href={href} target={isInApp(href) ? undefined : "_blank"} rel="noopener noreferrer nofollow">{children}</a>));
+        open((children) => {
+          if (href === undefined) return children;
+          const link = <a href={href} target={isInApp(href) ? undefined : "_blank"} rel="noopener noreferrer nofollow">{children}</a>;
+          return token.markup === "" ? link : bareLink(href, link);
+        });
       } else if (token.type === "heading_open") open((children) => <p className="heading"><strong>{children}</strong></p>);
       else if (token.type === "list_item_open") open((children) => <li dir="auto" value={token.info || undefined}>{children}</li>);
       else if (token.hidden || !TAGS.has(token.tag)) open((children) => children);
@@ -67,11 +80,16 @@ function elements(tokens: readonly Token[], text: (content: string) => ReactNode
       continue;
     }
     switch (token.type) {
-      case "inline": add(elements(token.children ?? [], text)); break;
+      case "inline": add(elements(token.children ?? [], text, bareLink)); break;
       case "text": add(text(token.content)); break;
       case "code_inline": add(<code>{token.content}</code>); break;
       case "fence":
-      case "code_block": add(<pre dir="ltr" tabIndex={0}><code>{token.content.replace(/\n$/, "")}</code></pre>); break;
+      case "code_block": {
+        const code = token.content.replace(/\n$/, "");
+        const block = <pre dir="ltr"><code>{code}</code></pre>;
+        add(<div className="code-block"><Suspense fallback={block}><CodeBlock code={code} language={token.info.trim().toLowerCase()}>{block}</CodeBlock></Suspense></div>);
+        break;
+      }
       case "softbreak":
       case "hardbreak": add(<br />); break;
       case "image": {
@@ -103,9 +121,16 @@ export const Markdown = memo(function Markdown({ group, text, names, own }: {
   own: string;
 }) {
   const parser = useParser();
+  const { messageAddress } = useHost();
+  let quotes = 0;
+  const bareLink = (href: string, link: ReactNode): ReactNode => {
+    const [, id = "", seq] = /#\/([^/]+)\/message\/([1-9]\d{0,14})$/.exec(href) ?? [];
+    if (seq === undefined || messageAddress?.(id, Number(seq)) !== href || quotes++ >= QUOTES_MOST) return link;
+    return <Suspense fallback={link}><MessageLink href={href} group={id} seq={Number(seq)} inside={group.id}>{link}</MessageLink></Suspense>;
+  };
   const shown = (content: string): ReactNode => withOwnEmoji(group, content, (part) => withMentions(part, lines(names), lines(own.toLowerCase())));
   if (ONLY_EMOJI.test(text.trim())) return <p className="only-emoji">{text.trim()}</p>;
   if (!mayHaveMarkup(text)) return <p dir="auto">{shown(text)}</p>;
   if (parser === undefined) return <p dir="auto" className="as-written">{shown(text)}</p>;
-  return <>{elements(parser.parse(text), shown)}</>;
+  return <>{elements(parser.parse(text), shown, bareLink)}</>;
 });

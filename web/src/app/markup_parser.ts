@@ -167,6 +167,27 @@ export function parse(text: string): Token[] {
   return tokens;
 }
 
+/** Each pair of stars costs one reading of the text, so both have a limit. */
+const STARS = { pairs: 30, characters: 10_000 };
+
+/**
+ * People who know other chats type `*bold*`, which Markdown slants. This doubles the stars that would slant, unless `before`
+ * has them too. Only the composer does so: messages that exist, and those of programs, keep their meaning.
+ */
+export function starsToBold(typed: string, before: string): string {
+  if (typed.length > STARS.characters) return typed;
+  const inline = (text: string): Token[] => parse(text).flatMap((token) => token.children ?? [token]).filter(({ type, content }) => type !== "text" || content !== "");
+  const bolds = (tokens: readonly Token[]): number => tokens.filter(({ type }) => type === "strong_open").length;
+  const words = (tokens: readonly Token[]): string => tokens.map(({ content, attrs }) => content + String(attrs)).join("\n");
+  const tokens = inline(typed);
+  const pairs = [...typed.matchAll(/(?<![*\\])\*(?=([^\s*](?:[^*\n]*[^\s*])?)\*(?!\*))/g)].slice(0, STARS.pairs);
+  return pairs.reduceRight((text, { index, 1: inside = "" }) => {
+    const doubled = (from: string): string => `${from.slice(0, index)}**${inside}**${from.slice(index + inside.length + 2)}`;
+    const changed = inline(doubled(typed));
+    return !before.includes(`*${inside}*`) && bolds(changed) === bolds(tokens) + 1 && words(changed) === words(tokens) ? doubled(text) : text;
+  }, typed);
+}
+
 /** Characters of a text that `plain` reads. */
 const LINE_MOST = 500;
 

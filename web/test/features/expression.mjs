@@ -54,6 +54,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await chooseSticker(actor, ICON);
     await actor.press("Emoji", "dialog");
     await actor.write("Good Job", "dialog .field");
+    await actor.click("dialog .check input");
     await actor.sees(`${shows(".sticker-sample img")} === 128`, "the shrunk emoji");
     await actor.press("Add", "dialog");
     await actor.sees(shows(".sticker-grid.is-emoji img"), "the emoji");
@@ -110,8 +111,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
   await inBothBrowsers("Later", async (actor, other) => {
     const sendLater = async (text) => {
       await actor.write(text);
-      await actor.click(".composer-row .icon-button");
-      await actor.press("Send later", ".popover");
+      await actor.press("Send later", ".composer");
     };
     await other.say("Please pay the rent");
     await actor.menu(".message", "pay the rent");
@@ -126,6 +126,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await actor.choose(".scheduled-line", "1 scheduled message");
     await actor.shot(`scheduled-${actor.sub}`);
     await actor.press("Delete", "dialog");
+    await actor.click("dialog .button.is-danger");
     await actor.lacks(".scheduled-line");
 
     await sendLater("Good morning");

@@ -3,7 +3,7 @@ import { useCallback, useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
 import type { Group, Message } from "../sdk.ts";
-import { draftKey } from "./drafts.ts";
+import { draftKey, NO_EDIT } from "./drafts.ts";
 
 /** What the user writes about: an answer to a message, or the new text of one. */
 export type About = { readonly kind: "reply" | "edit"; readonly message: Message; readonly isRestored?: boolean };
@@ -22,13 +22,13 @@ export function useAbout(group: Group, thread?: number): [About | undefined, (ab
       await group.restored;
       const message = group.view.get(kept.seq) ?? (await group.message(kept.seq));
       if (drafts.get(key)?.about?.seq !== kept.seq) return;
-      if (message === undefined || message.recalled) drafts.update(key, { about: undefined, edited: undefined });
+      if (message === undefined || message.recalled) drafts.update(key, { ...NO_EDIT, about: undefined });
       else show((now) => now ?? { kind: kept.kind, message, isRestored: true });
     };
     restore().catch(() => {}); // the next connection repeats it
   }, [drafts, group, key, isOnline]);
   const setAbout = useCallback((changed: About | undefined) => {
-    drafts.update(key, { about: changed && { kind: changed.kind, seq: changed.message.seq }, edited: undefined });
+    drafts.update(key, { ...NO_EDIT, about: changed && { kind: changed.kind, seq: changed.message.seq } });
     show(changed);
   }, [drafts, key]);
   return [about, setAbout];

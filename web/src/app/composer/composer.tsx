@@ -1,41 +1,50 @@
 /** Where the user writes: with Markdown, emoji, mentions, and a draft that survives a reload. */
-import { Suspense, useEffect, useImperativeHandle, useLayoutEffect, useRef, useState, type KeyboardEvent, type Ref } from "react";
+import { Suspense, useEffect, useImperativeHandle, useRef, useState, type KeyboardEvent, type Ref } from "react";
 import { useChat } from "../chat.ts";
 import { useMayMentionAll, useSettings } from "../group/live.ts";
-import { useMute } from "../group/muted.ts";
+import { useMayWrite } from "../group/may_write.ts";
+import { isDirect, useMute } from "../group/muted.ts";
 import { lengthInWords, useSlowMode } from "../group/slow.ts";
 import { hasScreenKeyboard, TOUCH, useEvents, useMedia } from "../hooks.ts";
-import { hasFocus, isComposing } from "../keys.ts";
+import { isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
-import { ChosenFiles, useAddFiles, useDrop } from "../media/chosen.tsx";
+import { useAddFiles, useDrop } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
-import { canRecord, Recorder } from "../media/recorder.tsx";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { anchorOf, Menu, tell, type Anchor } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
-import type { Group, LinkPreview, Message, Post, UploadOptions } from "../sdk.ts";
+import { anchorOf, tell, type Anchor } from "../parts/popover.tsx";
+import { dayAndTime, reason, t } from "../preferences.ts";
+import type { Group, LinkPreview, Message, Outgoing, Post, UploadOptions } from "../sdk.ts";
+import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
-import { draftKey } from "./drafts.ts";
-import { EmojiPopover } from "./emoji.tsx";
-import { afterEdit, mentionedIn, mentionsEverybody } from "./mentions.ts";
+import { useAllowed } from "./allowed.ts";
+import { isInCodeBlock } from "./code_block.ts";
+import { compose, pickedAgain, type Composed } from "./compose.ts";
+import { draftKey, NO_EDIT } from "./drafts.ts";
+import { useField } from "./field.ts";
+import type { Mark } from "./marks.ts";
+import { acceptReturned } from "./returned.ts";
+import { markOf } from "./shortcuts.ts";
 import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
-const ExpiryDialog = lazyPart(() => import("../group/expiry.tsx"), "ExpiryDialog");
+const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
+const ChosenFiles = optionalPart(() => import("../media/progress.tsx"), "ChosenFiles");
+const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
+const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
 const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
-const NewPacketDialog = lazyPart(() => import("../packets/new_packet.tsx"), "NewPacketDialog");
+const Recorder = lazyPart(() => import("../media/recorder.tsx"), "Recorder");
 const SendLater = lazyPart(() => import("../later/send_later.tsx"), "SendLater");
 const WaitingMessages = optionalPart(() => import("../later/waiting.tsx"), "WaitingMessages");
-const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
 
 /** Others see "typing" for six seconds. */
 const TYPING_MS = 4_000;
-/** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
-const TEXT_MOST = 60_000;
-const MENTIONS_MOST = 64;
+
+const canRecord = (): boolean => "MediaRecorder" in globalThis && navigator.mediaDevices !== undefined;
+const loadMarks = () => import("./marks.ts");
+const firstLink = (text: string): string | undefined => /https?:\/\/\S+/i.exec(text)?.[0];
 
 export interface ComposerHandle {
   focus(): void;
@@ -56,185 +65,188 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const me = useMe();
   const senderName = useSenderNames(group);
   const chat = useChat();
-  const { client, drafts, hasFiles, names, uploads } = chat;
+  const { client, drafts, hasFiles, uploads } = chat;
+  const allowed = useAllowed(group);
   const mute = useMute(group);
   const slow = useSlowMode(group);
   const period = useSettings(group)?.keepFor ?? 0;
+  const mayMentionAll = useMayMentionAll(group);
+  const hasTouch = useMedia(TOUCH);
+  useEvents(uploads, "change", "progress");
+  const key = draftKey(group, thread);
+
+  /** The scheduled message that the user edits. It stays scheduled as it is until the user saves. */
+  const [scheduled, setScheduled] = useState<ScheduledMessage>();
+  if (scheduled !== undefined && about !== undefined) setScheduled(undefined);
+  const edited = about?.kind === "edit" ? about.message : undefined;
+  const original = edited === undefined ? scheduled && { ...scheduled, id: `scheduled ${scheduled.id}` } : { ...edited, id: `sent ${edited.seq}` };
+  const isEdit = original !== undefined;
+  const field = useField(group, thread, original);
+  const { area, text, caret } = field;
+  const files = isEdit ? [] : uploads.chosen(group, thread);
+  const addFiles = useAddFiles(group, thread, allowed.files);
+  const isOver = useDrop(area, addFiles);
+  const isEmpty = text.trim() === "" && files.length === 0 && !scheduled?.attachments.length;
+
   /** Of the next message, in milliseconds; 0: it has none. */
   const [timer, setTimer] = useState(0);
-  const [isTiming, setTiming] = useState(false);
-  const mayMentionAll = useMayMentionAll(group);
-  useEvents(uploads, "change", "progress");
-  const hasTouch = useMedia(TOUCH);
-  const area = useRef<HTMLTextAreaElement>(null);
-  const key = draftKey(group, thread);
-  // The SDK keeps the text for a group, and gives it to the user's other devices.
-  const hasDraft = thread === undefined;
-  const [written, setWritten] = useState(hasDraft ? group.draft : drafts.get(key)?.text ?? "");
-  const [edited, setEdited] = useState("");
-  const [caret, setCaret] = useState(0);
+  const mayTellGroup = useMayWrite(group) && thread !== undefined && !isEdit;
+  const [alsoInGroup, setAlsoInGroup] = useState(false);
   const [chosen, setChosen] = useState(0);
-  const [isDismissed, setDismissed] = useState(false);
+  /** The text for which the user has closed the suggestions. */
+  const [dismissed, setDismissed] = useState<string>();
+  if (dismissed !== undefined && dismissed !== text) setDismissed(undefined);
   const [emoji, setEmoji] = useState<Anchor>();
-  const [isSaving, setSaving] = useState(false);
-  const typed = useRef(0);
-  /** Where the caret belongs after the next change of the text. */
-  const place = useRef<number>(undefined);
-  const isEdit = about?.kind === "edit";
-  const text = isEdit ? edited : written;
-  const files = isEdit ? [] : uploads.chosen(group, thread);
-  const addFiles = useAddFiles(group, thread);
+  /** Where the next emoji goes: the field has no focus while their picker is open. */
+  const emojiPlace = useRef<readonly [number, number]>([0, 0]);
+  const [adding, setAdding] = useState<{ anchor?: Anchor }>();
+  const [hasFormats, setFormats] = useState(false);
+  const [isRecording, setRecording] = useState(false);
+  const [isScheduling, setScheduling] = useState(false);
+  const isBusy = useRef(false);
+  const typedAt = useRef(0);
+  const chooser = useRef<HTMLInputElement>(null);
+
   const [preview, setPreview] = useState<LinkPreview>();
   const [isPreviewRemoved, setPreviewRemoved] = useState(false);
-  const hasLink = /https?:\/\//i.test(written);
-  const wantsPreview = hasLink && !isPreviewRemoved && !isEdit && files.length === 0;
+  const link = firstLink(text);
+  const isSameLink = isEdit && link === firstLink(original.text);
+  // A link whose preview the user has removed gets none by an edit.
+  const wantsPreview = link !== undefined && !isPreviewRemoved && files.length === 0 && !original?.attachments.length
+    && !text.startsWith("/me ") && !(isSameLink && original.preview === undefined);
+  const knownPreview = isSameLink ? original.preview : preview;
   useEffect(() => {
     setPreview(undefined);
     setPreviewRemoved(false);
-  }, [hasLink]);
-  const isOver = useDrop(area, addFiles);
-  const [isRecording, setRecording] = useState(false);
-  const picker = useRef<HTMLInputElement>(null);
-  const [adding, setAdding] = useState<Anchor>();
-  const [isAsking, setAsking] = useState(false);
-  const [isGiving, setGiving] = useState(false);
-  const [isScheduling, setScheduling] = useState(false);
+  }, [link === undefined, original?.id]);
 
   useImperativeHandle(ref, () => ({ focus: () => area.current?.focus() }), []);
   useEffect(() => {
-    if (!hasDraft) return;
-    let isCurrent = true;
-    void group.restored.then(() => isCurrent && setWritten((now) => now || group.draft));
-    return () => void (isCurrent = false);
-  }, [group, hasDraft]);
-  // What the user writes on another device appears here too.
-  useEffect(() => (hasDraft ? group.on("draft", setWritten) : undefined), [group, hasDraft]);
-  useEffect(() => {
-    if (isEdit) setEdited(drafts.get(key)?.edited ?? about.message.text);
     // An answer that the user began at an earlier visit must not open the keyboard of a phone.
     if (about !== undefined && !(about.isRestored && hasScreenKeyboard())) area.current?.focus();
-  }, [about, isEdit]);
-  // Browsers put the caret before the text with which a field begins.
-  useLayoutEffect(() => {
-    if (written !== "") area.current?.setSelectionRange(written.length, written.length);
-  }, []);
-  useLayoutEffect(() => {
-    const element = area.current;
-    if (element === null) return;
-    element.style.height = "0";
-    element.style.height = `${element.scrollHeight}px`;
-  }, [text]);
+  }, [about]);
+  useEffect(() => (isEdit ? undefined : acceptReturned(group, thread, (post) => {
+    const both = [text, `${post.action ? "/me " : ""}${post.text ?? ""}`].filter((part) => part !== "").join("\n");
+    field.write(both, both.length);
+    field.addPicked(pickedAgain(chat, group, post.mentions ?? []));
+    if (post.keepFor) setTimer(post.keepFor);
+    setAlsoInGroup(post.alsoInGroup === true);
+    const message = post.replyTo === undefined ? undefined : group.view.get(post.replyTo);
+    if (message !== undefined) onAbout({ kind: "reply", message });
+    if (both !== "") area.current?.focus();
+  })));
 
-  // Before the next key arrives: a fast writer continues behind what was inserted.
-  useLayoutEffect(() => {
-    const at = place.current;
-    if (at === undefined) return;
-    place.current = undefined;
-    area.current?.focus();
-    area.current?.setSelectionRange(at, at);
-  }, [text]);
-
-  /** `end`: the position behind what has changed. */
-  const write = (changed: string, end: number): void => {
-    setCaret(end);
-    setDismissed(false);
-    if (isEdit) {
-      setEdited(changed);
-      return drafts.update(key, { edited: changed });
-    }
-    setWritten(changed);
-    if (hasDraft) group.setDraft(changed);
-    const picked = drafts.get(key)?.picked;
-    drafts.update(key, { text: hasDraft || changed === "" ? undefined : changed, picked: picked && afterEdit(picked, text, changed, end) });
-  };
-  const replace = (from: number, to: number, addition: string): void => {
-    area.current?.focus();
-    area.current?.setSelectionRange(from, to);
-    // Only this way of changing a text can be undone with Ctrl+Z.
-    if (area.current !== null && hasFocus(area.current) && document.execCommand("insertText", false, addition)) return;
-    place.current = from + addition.length;
-    write(text.slice(0, from) + addition + text.slice(to), place.current);
-  };
-  const insert = (addition: string): void => {
-    const { selectionStart: from = text.length, selectionEnd: to = from } = area.current ?? {};
-    replace(from, to, addition);
-  };
   const reportTyping = (): void => {
-    if (Date.now() - typed.current < TYPING_MS || client.state !== "online") return;
-    typed.current = Date.now();
+    if (Date.now() - typedAt.current < TYPING_MS || client.state !== "online") return;
+    typedAt.current = Date.now();
     group.presence.typing().catch(() => {}); // large groups do not show it
   };
   const reportStopped = (): void => {
     // Also after a message, which can reach others before the "typing" from before it.
-    if (typed.current > 0) group.presence.stopped().catch(() => {});
-    typed.current = 0;
+    if (typedAt.current > 0) group.presence.stopped().catch(() => {});
+    typedAt.current = 0;
   };
 
-  const suggested = useSuggestions(group, text, caret, me).filter(() => !isDismissed);
-  const pick = ({ member, insert: addition, start }: Suggestion): void => {
-    replace(start, caret, addition);
+  const suggested = useSuggestions(group, text, caret, me, mayMentionAll && edited === undefined).filter(() => dismissed === undefined);
+  const pick = ({ member, insert, start }: Suggestion): void => {
+    field.change({ from: start, to: caret, insert, selected: [start + insert.length, start + insert.length] });
     setChosen(0);
-    if (member === undefined || isEdit) return;
-    const picked = [...(drafts.get(key)?.picked ?? []), { user: member.user, nick: member.nick, at: start }];
-    drafts.update(key, { picked: picked.slice(-MENTIONS_MOST) });
+    if (member !== undefined) field.addPicked([{ user: member.user, nick: member.nick, at: start }]);
+  };
+  const selection = (): [number, number] => [area.current?.selectionStart ?? text.length, area.current?.selectionEnd ?? text.length];
+  const setMark = (mark: Mark): void => {
+    loadMarks().then(({ toggleMark }) => field.change(toggleMark(area.current?.value ?? text, ...selection(), mark)), (error: unknown) => tell(t.somethingFailed(reason(error))));
+  };
+  const insertEmoji = (one: string): void => {
+    const [from, to] = emojiPlace.current;
+    const addition = one.startsWith(":") && /\w/.test(text.charAt(from - 1)) ? ` ${one}` : one;
+    emojiPlace.current = [from + addition.length, from + addition.length];
+    field.write(text.slice(0, from) + addition + text.slice(to), from + addition.length);
+  };
+  const closeEmoji = (): void => {
+    setEmoji(undefined);
+    if (!hasScreenKeyboard()) field.change({ from: 0, to: 0, insert: "", selected: emojiPlace.current });
+  };
+  const chooseFiles = (accept: string, fromCamera = false): void => {
+    const input = chooser.current;
+    if (input === null) return;
+    input.accept = accept;
+    if (fromCamera) input.setAttribute("capture", "environment");
+    else input.removeAttribute("capture");
+    input.click();
+  };
+
+  const endAbout = (): void => {
+    setScheduled(undefined);
+    onAbout(undefined);
+  };
+  const editScheduled = (message: ScheduledMessage, isRestored: boolean): void => {
+    if (!isRestored) {
+      onAbout(undefined);
+      drafts.update(key, { ...NO_EDIT, scheduled: String(message.id) });
+      requestAnimationFrame(() => area.current?.focus()); // after their list has closed
+    }
+    setScheduled(message);
+  };
+
+  const placed: Post = { keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread, alsoInGroup: alsoInGroup && mayTellGroup }) };
+  /** A message that leaves now does not wait for its preview: an edit adds it. */
+  const composed = (waitsForPreview: boolean): Promise<Composed> => compose(chat, group, {
+    text, picked: field.picked(), mayMentionAll, before: original?.text, preview: wantsPreview && (knownPreview ?? waitsForPreview),
+  });
+  const cleared = (): void => {
+    reportStopped();
+    setAlsoInGroup(false);
+    field.clear();
   };
   const sent = (): void => {
     setTimer(0);
+    setAlsoInGroup(false);
     onAbout(undefined);
     onSent();
     chat.onSent();
   };
-
-  const placed = { keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread }) };
-  /** Whom the text mentions, and what it answers. */
-  const addressed = () => {
-    const members = [...group.members.values()].flatMap(({ user, nick }) => [{ user, nick }, { user, nick: names.known(user) ?? "" }]);
-    const picked = drafts.get(key)?.picked ?? [];
-    return { mentions: mentionedIn(text, members, picked).slice(0, MENTIONS_MOST), mentionsAll: mayMentionAll && mentionsEverybody(text, members, picked), ...placed };
-  };
-  const clear = (): void => {
-    drafts.update(key, { picked: undefined });
-    reportStopped();
-    write("", 0);
-  };
-
   const send = async (): Promise<void> => {
-    const wanted = text.trim();
-    if ((wanted === "" && files.length === 0) || isSaving) return;
-    if (files.some((one) => one.error !== undefined)) return tell(t.removeFailed);
-    if (new TextEncoder().encode(wanted).length > TEXT_MOST) return tell(t.tooLong);
-    if (isEdit) {
-      setSaving(true);
-      try {
-        const { seq, preview: kept } = about.message;
-        if (wanted !== about.message.text) await group.moderation.edit(seq, wanted, { preview: kept && wanted.includes(kept.url) ? kept : undefined });
-        onAbout(undefined);
-      } catch (error) {
-        tell(t.somethingFailed(reason(error)));
-      } finally {
-        setSaving(false);
-      }
-      return;
-    }
     if (slow?.mustWait === true) return tell(slow.words);
-    const isAction = wanted.startsWith("/me ");
-    const more = addressed();
-    try {
-      if (files.length > 0) uploads.send(group, { text: wanted, ...more });
-      else if (wantsPreview && !isAction) {
-        const outgoing = group.post({ text: wanted, preview, ...more });
-        if (preview === undefined) import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
-      } else group.send(isAction ? wanted.slice(4) : wanted, { action: isAction, ...more });
-    } catch (error) {
-      return tell(t.somethingFailed(reason(error)));
-    }
-    clear();
-    if (wanted !== "" || !hasScreenKeyboard()) area.current?.focus();
+    const post = await composed(false);
+    const addPreview = (outgoing: Outgoing): void => {
+      import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
+    };
+    uploads.send(group, { ...post, ...placed }, files, wantsPreview && post.preview === undefined ? addPreview : undefined);
+    cleared();
+    if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
+  const saveEdit = async ({ seq, text: before, preview: previewBefore, contentKind: kind, data }: Message): Promise<void> => {
+    const post = await composed(true);
+    const { preview, mentions } = post;
+    if (post.text !== before || preview?.url !== previewBefore?.url) await group.moderation.edit(seq, post.text, { kind, data, preview, mentions });
+    onAbout(undefined);
+  };
+  const saveScheduled = async (message: ScheduledMessage): Promise<void> => {
+    const { replaceScheduled, hasTimeLeft } = await import("../later/send_later.tsx");
+    if (!hasTimeLeft(message)) return setScheduling(true);
+    await replaceScheduled(client, group, message, await composed(true), message.time);
+    endAbout();
+  };
+  const maySubmit = (): boolean => {
+    const hasRefused = files.some((one) => one.error !== undefined);
+    if (hasRefused) tell(t.removeFailed);
+    return !isEmpty && !hasRefused && !isBusy.current;
+  };
+  const submit = (): void => {
+    if (!maySubmit()) return;
+    isBusy.current = true;
+    (edited !== undefined ? saveEdit(edited) : scheduled !== undefined ? saveScheduled(scheduled) : send())
+      .catch((error: unknown) => tell(error instanceof RangeError ? error.message : t.somethingFailed(reason(error))))
+      .finally(() => (isBusy.current = false));
+  };
+  // The server schedules neither actions nor messages with a timer.
+  const maySchedule = allowed.scheduling && !isEmpty && edited === undefined && (isEdit || (timer === 0 && !text.startsWith("/me ")));
+  const schedule = (): void => setScheduling(maySubmit());
 
-  const postAlone = (post: Post): void => {
-    group.post({ ...post, ...placed });
+  const sendAlone = (post: Post, withFiles = false): void => {
+    uploads.send(group, { ...post, ...placed }, withFiles ? uploads.chosen(group, thread) : []);
     sent();
   };
   const endRecording = (): void => {
@@ -244,8 +256,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const sendVoice = (file: File, options: UploadOptions): void => {
     endRecording();
     uploads.add(group, thread, [file], options);
-    uploads.send(group, placed);
-    sent();
+    sendAlone({}, true);
   };
 
   const keys = (event: KeyboardEvent): void => {
@@ -258,20 +269,25 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       const suggestion = suggested[Math.min(chosen, suggested.length - 1)];
       if (step !== undefined) setChosen((chosen + step + suggested.length) % suggested.length);
       else if ((event.key === "Enter" || event.key === "Tab") && suggestion !== undefined) pick(suggestion);
-      else if (event.key === "Escape") setDismissed(true);
+      else if (event.key === "Escape") setDismissed(text);
       if (step !== undefined || ["Enter", "Tab", "Escape"].includes(event.key)) {
         event.preventDefault();
         event.stopPropagation();
         return;
       }
     }
-    if (event.key === "Enter" && !event.shiftKey && !hasTouch) {
+    const mark = markOf(event);
+    if (mark !== undefined) {
       event.preventDefault();
-      void send();
-    } else if (event.key === "Escape" && about !== undefined) {
+      setMark(mark);
+    } else if (event.key === "Enter") {
+      if (!event.ctrlKey && !event.metaKey && (event.shiftKey || hasTouch || isInCodeBlock(text, selection()[0]))) return;
+      event.preventDefault();
+      submit();
+    } else if (event.key === "Escape" && (about ?? scheduled) !== undefined) {
       event.stopPropagation();
-      onAbout(undefined);
-    } else if (event.key === "ArrowUp" && text === "" && about === undefined) {
+      endAbout();
+    } else if (event.key === "ArrowUp" && text === "" && (about ?? scheduled) === undefined) {
       const message = lastOwn();
       if (message === undefined || message.poll !== undefined || message.packet !== undefined) return;
       event.preventDefault();
@@ -279,46 +295,48 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     }
   };
 
+  const isRecordable = text === "" && isEmpty && !isEdit && allowed.files && canRecord();
+  const subject = about?.message ?? (scheduled && { ...scheduled, poll: undefined, packet: undefined });
   return (
-    <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); void send(); }}>
-      {thread === undefined && <Suspense><WaitingMessages group={group} /></Suspense>}
-      {mute !== undefined && <p className="composer-muted" role="status"><Icon name="clock" size={16} />{mute}</p>}
-      {mute === undefined && slow !== undefined && <p className="composer-muted"><Icon name="clock" size={16} />{slow.words}</p>}
+    <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); submit(); }}>
+      <Suspense><WaitingMessages group={group} thread={thread} onEdit={editScheduled} /></Suspense>
+      {mute !== undefined && <p className="composer-muted" role="status"><Icon name="silence" size={16} />{mute}</p>}
+      {mute === undefined && slow !== undefined && <p className="composer-muted"><Icon name="slow" size={16} />{slow.words}</p>}
       {timer + period > 0 && (
-        <p className="composer-muted is-expiry" role="status"><Icon name="clock" size={16} />{timer > 0 ? t.nextDisappears(lengthInWords(timer)) : t.allDisappear(lengthInWords(period))}</p>
+        <p className="composer-muted is-expiry" role="status"><Icon name="disappearing" size={16} />{timer > 0 ? t.nextDisappears(lengthInWords(timer)) : t.allDisappear(lengthInWords(period))}</p>
       )}
-      {about !== undefined && (
+      {subject !== undefined && (
         <div className="about">
           <Icon name={isEdit ? "edit" : "reply"} size={18} />
           <div className="about-text">
-            <strong>{isEdit ? t.editing : t.replyTo(senderName(about.message))}</strong>
-            <span dir="auto">{plain(inWords(about.message))}</span>
+            <strong>{scheduled !== undefined ? t.editingScheduled(dayAndTime(scheduled.time)) : about?.kind === "reply" ? t.replyTo(senderName(about.message)) : t.editing}</strong>
+            <span dir="auto">{plain(inWords(subject))}</span>
           </div>
-          <IconButton icon="close" label={t.cancel} onClick={() => onAbout(undefined)} />
+          <IconButton icon="close" label={t.cancel} onClick={endAbout} />
         </div>
       )}
-      {wantsPreview && <Suspense><LinkDraft text={text} preview={preview} onFound={setPreview} onRemove={() => { setPreviewRemoved(true); area.current?.focus(); }} /></Suspense>}
+      {wantsPreview && <Suspense><LinkDraft text={text} preview={knownPreview} onFound={setPreview} onRemove={() => { setPreviewRemoved(true); area.current?.focus(); }} /></Suspense>}
       {suggested.length > 0 && <Suggestions list={suggested} chosen={Math.min(chosen, suggested.length - 1)} onPick={pick} />}
       {isOver && <p className="drop-here">{t.dropHere}</p>}
-      {files.length > 0 && <ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} />}
-      {isRecording && <Recorder onDone={sendVoice} onCancel={endRecording} />}
+      {files.length > 0 && <Suspense><ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} /></Suspense>}
+      {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} /></Suspense>}
+      {isRecording && <Suspense fallback={<div className="recorder" />}><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
       <div className="composer-row" hidden={isRecording}>
-        {!isEdit && <IconButton icon="clip" label={t.addToMessage} onClick={(event) => setAdding(anchorOf(event.currentTarget))} />}
+        {!isEdit && <IconButton icon="clip" label={t.addToMessage} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
         <input
-          ref={picker} type="file" multiple hidden
+          ref={chooser} type="file" multiple hidden
           onChange={({ target }) => {
             addFiles([...(target.files ?? [])]);
             target.value = ""; // the same file can be chosen again
             if (!hasScreenKeyboard()) area.current?.focus();
           }}
         />
-        {hasFiles && <IconButton icon="smile" label={t.emoji} onClick={(event) => setEmoji(anchorOf(event.currentTarget))} />}
         <textarea
           ref={area} rows={1} value={text} placeholder={placeholder} aria-label={placeholder} dir="auto" enterKeyHint={hasTouch ? "enter" : "send"}
           aria-autocomplete="list" aria-controls={suggested.length > 0 ? "suggestions" : undefined}
           aria-activedescendant={suggested.length > 0 ? `suggestion-${Math.min(chosen, suggested.length - 1)}` : undefined}
           onChange={(event) => {
-            write(event.target.value, event.target.selectionEnd);
+            field.write(event.target.value, event.target.selectionEnd);
             setChosen(0);
             if (event.target.value === "") reportStopped();
             else if (!isEdit) reportTyping();
@@ -326,44 +344,68 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           onPaste={(event) => {
             const { files: pasted, types } = event.clipboardData;
             // Texts from office programs come with a picture of them.
-            if (isEdit || !hasFiles || pasted.length === 0 || types.includes("text/plain")) return;
+            if (isEdit || pasted.length === 0 || types.includes("text/plain")) return;
             event.preventDefault();
             addFiles([...pasted]);
           }}
-          onSelect={(event) => setCaret(event.currentTarget.selectionStart)} onKeyDown={keys}
+          onSelect={(event) => field.setCaret(event.currentTarget.selectionStart)} onKeyDown={keys}
+          onFocus={() => void loadMarks().catch(() => {})} // so that they are there before the first Ctrl+B
         />
-        {text === "" && files.length === 0 && !isEdit && hasFiles && canRecord() && (
-          <IconButton icon="mic" label={t.record} onClick={() => setRecording(true)} />
+        <IconButton icon="format" className={hasFormats ? "" : "no-phone"} label={t.formatting} aria-pressed={hasFormats} onClick={() => setFormats(!hasFormats)} />
+        {hasFiles && (
+          <IconButton
+            icon="smile" label={t.emoji}
+            onClick={({ currentTarget }) => {
+              const { left, right, bottom } = anchorOf(currentTarget);
+              emojiPlace.current = selection();
+              setEmoji({ left, right, bottom, top: anchorOf(currentTarget.form ?? currentTarget).top });
+            }}
+          />
         )}
-        <button className="send" disabled={(text.trim() === "" && files.length === 0) || isSaving} aria-label={isEdit ? t.save : t.send} title={isEdit ? t.save : t.send}>
-          <Icon name={isEdit ? "check" : "send"} />
-        </button>
+        {isRecordable && <IconButton icon="mic" label={t.record} onClick={() => setRecording(true)} />}
+        <div className={isRecordable ? "send-buttons no-phone" : "send-buttons"}>
+          <button
+            className="send" disabled={isEmpty} aria-label={isEdit ? t.save : t.send} title={isEdit ? t.save : t.send}
+            onContextMenu={(event) => {
+              if (!maySchedule) return;
+              event.preventDefault();
+              schedule();
+            }}
+          >
+            <Icon name={isEdit ? "check" : "send"} />
+          </button>
+          {maySchedule && <button type="button" className="send-later" aria-label={t.sendLater} title={t.sendLater} onClick={schedule}><Icon name="sendLater" size={18} /></button>}
+        </div>
       </div>
-      {adding !== undefined && (
-        <Menu
-          anchor={adding} label={t.addToMessage} onClose={() => setAdding(undefined)}
-          items={[
-            hasFiles && { icon: "clip", text: t.attach, run: () => picker.current?.click() },
-            { icon: "poll", text: t.newPoll, run: () => setAsking(true) },
-            { icon: "clock", text: t.disappearing, run: () => setTiming(true) },
-            thread === undefined && { icon: "packet", text: t.newPacket, run: () => setGiving(true) },
-            timer === 0 && { icon: "clock", text: t.sendLater, run: () => setScheduling(true) },
-          ]}
-        />
+      {mayTellGroup && (
+        <label className="check also-in-group">
+          <input type="checkbox" checked={alsoInGroup} onChange={({ target }) => setAlsoInGroup(target.checked)} />{isDirect(group) ? t.alsoInChat : t.alsoInGroup}
+        </label>
       )}
-      {isGiving && <Suspense><NewPacketDialog group={group} onSent={onSent} onClose={() => setGiving(false)} /></Suspense>}
-      {isTiming && <Suspense><ExpiryDialog group={group} timer={timer} onTimer={setTimer} onClose={() => setTiming(false)} /></Suspense>}
-      {isAsking && <Suspense><NewPollDialog place={key} onPost={(poll) => postAlone({ poll })} onClose={() => setAsking(false)} /></Suspense>}
+      {!hasTouch && isInCodeBlock(text, caret) && <p className="composer-hint" role="status">{t.inCodeBlock}</p>}
+      {adding !== undefined && (
+        <Suspense>
+          <AddMenu
+            group={group} thread={thread} allowed={allowed} anchor={adding.anchor} timer={timer} onTimer={setTimer} onFiles={chooseFiles}
+            onFormat={() => setFormats(!hasFormats)} onPost={sendAlone} onSent={onSent} onClose={() => setAdding({})}
+          />
+        </Suspense>
+      )}
       {isScheduling && (
         <Suspense>
-          <SendLater group={group} post={{ text: text.trim(), ...addressed() }} onDone={() => { clear(); onAbout(undefined); }} onClose={() => setScheduling(false)} />
+          <SendLater
+            group={group} files={files} placed={placed} replaces={scheduled} compose={() => composed(true)}
+            onDone={() => { if (!isEdit) cleared(); endAbout(); }} onClose={() => setScheduling(false)}
+          />
         </Suspense>
       )}
       {emoji !== undefined && (
-        <EmojiPopover
-          group={group} anchor={emoji} onPick={(one) => { setEmoji(undefined); insert(one); }} onClose={() => setEmoji(undefined)}
-          onSticker={isEdit ? undefined : (post) => { setEmoji(undefined); postAlone(post); }}
-        />
+        <Suspense>
+          <EmojiPopover
+            group={group} anchor={emoji} onPick={insertEmoji} onClose={closeEmoji} isForText
+            onSticker={isEdit ? undefined : (post) => { closeEmoji(); sendAlone(post); }}
+          />
+        </Suspense>
       )}
     </form>
   );

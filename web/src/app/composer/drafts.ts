@@ -11,6 +11,12 @@ export interface Draft {
   readonly about?: { readonly kind: "reply" | "edit"; readonly seq: number } | undefined;
   /** The new text of the message that the user edits. */
   readonly edited?: string | undefined;
+  readonly editedPicked?: readonly Picked[] | undefined;
+  /** The id of the scheduled message that the user edits. */
+  readonly scheduled?: string | undefined;
 }
+
+/** The change of a draft with which an edit ends. */
+export const NO_EDIT: Draft = { edited: undefined, editedPicked: undefined, scheduled: undefined };
 
 export const draftKey = (group: Group, thread: number | undefined): string => `${group.id} ${thread ?? 0}`;

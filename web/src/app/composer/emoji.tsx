@@ -5,12 +5,16 @@ import { lazyPart } from "../parts/lazy.ts";
 import { Popover, type Anchor } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Post } from "../sdk.ts";
+import { useAllowed } from "./allowed.ts";
 
 const StickerPicker = lazyPart(() => import("../stickers/picker.tsx"), "StickerPicker");
 
-export function EmojiPopover({ group, anchor, onPick, onSticker, onClose }: {
+export function EmojiPopover({ group, anchor, onPick, onSticker, onClose, isForText = false }: {
   group: Group; anchor: Anchor; onPick: (emoji: string) => void; onSticker?: ((post: Post) => void) | undefined; onClose: () => void;
+  /** Otherwise the emoji is a reaction. */
+  isForText?: boolean;
 }) {
+  const allowed = useAllowed(group);
   const [showsOwn, setShowsOwn] = useState(false);
   const place = useRef<HTMLDivElement>(null);
   const pick = useRef(onPick);
@@ -28,12 +32,14 @@ export function EmojiPopover({ group, anchor, onPick, onSticker, onClose }: {
   }, []);
   return (
     <Popover anchor={anchor} onClose={onClose} className="emoji" label={t.emoji}>
-      <div className="choices emoji-tabs" role="radiogroup" aria-label={t.emoji}>
-        <button type="button" role="radio" aria-checked={!showsOwn} onClick={() => setShowsOwn(false)}>{t.emoji}</button>
-        <button type="button" role="radio" aria-checked={showsOwn} onClick={() => setShowsOwn(true)}>{t.ofGroup}</button>
-      </div>
+      {allowed.stickers && (
+        <div className="choices emoji-tabs" role="radiogroup" aria-label={t.emoji}>
+          <button type="button" role="radio" aria-checked={!showsOwn} onClick={() => setShowsOwn(false)}>{t.emoji}</button>
+          <button type="button" role="radio" aria-checked={showsOwn} onClick={() => setShowsOwn(true)}>{t.ofGroup}</button>
+        </div>
+      )}
       <div ref={place} className="emoji-place" hidden={showsOwn}>{t.loading}</div>
-      {showsOwn && <Suspense fallback={<div className="emoji-place" />}><StickerPicker group={group} onEmoji={onPick} onSticker={onSticker} /></Suspense>}
+      {showsOwn && <Suspense fallback={<div className="emoji-place" />}><StickerPicker group={group} isForText={isForText} onEmoji={onPick} onSticker={onSticker} /></Suspense>}
     </Popover>
   );
 }

@@ -18,10 +18,21 @@ export function makePicker(language: string, isDark: boolean, picked: (emoji: st
 
 const databases = new Map<string, Database>();
 
-/** The emoji with a name like this, the best ones first. */
+function databaseOf(language: string): Database {
+  const database = databases.get(language) ?? new Database(sourceOf(language));
+  databases.set(language, database);
+  return database;
+}
+
+/** The emoji for a code such as `thumbsup`. */
+export async function emojiNamed(language: string, code: string): Promise<string | undefined> {
+  const found = await databaseOf(language).getEmojiByShortcode(code);
+  return found !== null && "unicode" in found ? found.unicode : undefined;
+}
+
+/** The emoji with a name like this. The one that has exactly this code comes first. */
 export async function findEmoji(language: string, word: string): Promise<readonly { unicode: string; name: string }[]> {
-  let database = databases.get(language);
-  if (database === undefined) databases.set(language, (database = new Database(sourceOf(language))));
-  const found = await database.getEmojiBySearchQuery(word.replaceAll("_", " "));
-  return found.flatMap((one) => ("unicode" in one ? [{ unicode: one.unicode, name: one.annotation }] : []));
+  const found = await databaseOf(language).getEmojiBySearchQuery(word.replaceAll("_", " "));
+  const isExact = (one: { shortcodes?: string[] }): number => Number(one.shortcodes?.includes(word.toLowerCase()) === true);
+  return found.sort((a, b) => isExact(b) - isExact(a)).flatMap((one) => ("unicode" in one ? [{ unicode: one.unicode, name: one.annotation }] : []));
 }

@@ -1,7 +1,6 @@
 /** Completes what the user is writing: names after an @, emoji after a colon, and commands after a slash. */
 import { useEffect, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
-import { useMayMentionAll } from "../group/live.ts";
 import { useLoaded } from "../hooks.ts";
 import { rankOf } from "../matching.ts";
 import { useAllNames, useNames } from "../names.ts";
@@ -10,6 +9,7 @@ import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Member, SlashCommand } from "../sdk.ts";
 import { withOwnEmoji } from "../stickers/emoji.tsx";
+import { emojiWordAt } from "./emoji_codes.ts";
 import { ALL_NAMES, mentionAt } from "./mentions.ts";
 
 export interface Suggestion {
@@ -54,12 +54,6 @@ function useMembers(group: Group, prefix: string | undefined, me: string | undef
   return found.sort((a, b) => a.rank - b.rank || a.nick.localeCompare(b.nick)).slice(0, MEMBERS_SHOWN);
 }
 
-/** The word after a colon that the caret follows. */
-function emojiWord(text: string, caret: number): { start: number; word: string } | undefined {
-  const found = /(?:^|\s):([\p{L}\p{N}_+-]{2,24})$/u.exec(text.slice(0, caret));
-  return found === null ? undefined : { start: caret - (found[1] ?? "").length - 1, word: found[1] ?? "" };
-}
-
 function useEmoji(word: string | undefined): readonly { unicode: string; name: string }[] {
   const [found, setFound] = useState<{ word: string; emoji: readonly { unicode: string; name: string }[] }>();
   useEffect(() => {
@@ -71,10 +65,10 @@ function useEmoji(word: string | undefined): readonly { unicode: string; name: s
   return word !== undefined && found !== undefined ? found.emoji.slice(0, EMOJI_SHOWN) : [];
 }
 
-/** The names of the group's own emoji that contain the word. */
-function useOwnEmoji(group: Group, word: string | undefined): readonly string[] {
-  const { client } = useChat();
-  const find = async () => (word === undefined ? [] : (await import("../stickers/known.ts")).findOwnEmoji(client, group, word));
+/** The emoji of the group and of the user that contain the word, each with the group that has its picture. */
+function useOwnEmoji(group: Group, word: string | undefined): readonly { name: string; group: Group }[] {
+  const chat = useChat();
+  const find = async () => (word === undefined ? [] : (await import("../stickers/share.ts")).findOwnEmoji(chat, group, word));
   return useLoaded(find, word).value?.slice(0, EMOJI_SHOWN) ?? [];
 }
 
@@ -92,14 +86,14 @@ function useCommands(group: Group, text: string, caret: number): readonly SlashC
   return word === undefined ? [] : commands.filter(({ name }) => name.startsWith(word)).slice(0, COMMANDS_SHOWN);
 }
 
-export function useSuggestions(group: Group, text: string, caret: number, me: string | undefined): readonly Suggestion[] {
+export function useSuggestions(group: Group, text: string, caret: number, me: string | undefined, mayMentionAll: boolean): readonly Suggestion[] {
   const mention = mentionAt(text, caret);
   const members = useMembers(group, mention?.prefix, me);
-  const emoji = emojiWord(text, caret);
+  const emoji = emojiWordAt(text, caret);
   const found = useEmoji(emoji?.word);
   const ownEmoji = useOwnEmoji(group, emoji?.word);
   const commands = useCommands(group, text, caret);
-  const offersAll = useMayMentionAll(group) && mention !== undefined && ALL_NAMES.some((name) => name.startsWith(mention.prefix.toLowerCase()));
+  const offersAll = mayMentionAll && mention !== undefined && ALL_NAMES.some((name) => name.startsWith(mention.prefix.toLowerCase()));
   if (commands.length > 0) {
     return commands.map(({ name, hint, bot }) => (
       { key: `${bot}/${name}`, picture: <Avatar id={bot} name={bot} size={28} />, text: `/${name}`, hint, insert: `/${name} `, start: 0 }
@@ -115,8 +109,8 @@ export function useSuggestions(group: Group, text: string, caret: number, me: st
     })).concat(all);
   }
   if (emoji === undefined) return [];
-  return [...ownEmoji.map((name) => ({ unicode: `:${name}:`, name })), ...found].map(({ unicode, name }) => (
-    { key: unicode, picture: <span className="emoji-picture">{withOwnEmoji(group, unicode)}</span>, text: name, insert: `${unicode} `, start: emoji.start }
+  return [...ownEmoji.map((one) => ({ ...one, unicode: `:${one.name}:` })), ...found.map((one) => ({ ...one, group }))].map(({ unicode, name, group: from }) => (
+    { key: unicode, picture: <span className="emoji-picture">{withOwnEmoji(from, unicode)}</span>, text: name, insert: `${unicode} `, start: emoji.start }
   ));
 }
 

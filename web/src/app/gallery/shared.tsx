@@ -118,7 +118,7 @@ function Photos({ group, messages, onView }: { group: Group; messages: readonly 
     <div className="shared-photos">
       {messages.flatMap((message) => filesOf(message, "photos").map((file) => (
         <button
-          key={`${message.seq} ${file.object}`} className="picture" aria-label={isPicture(file) ? t.openPhoto(file.name) : `${t.video}: ${file.name}`}
+          key={`${message.seq} ${file.object}`} className="picture" data-object={file.object} aria-label={isPicture(file) ? t.openPhoto(file.name) : `${t.video}: ${file.name}`}
           onClick={() => (isPicture(file) ? onView({ message, object: file.object }) : show(message.seq))}
         >
           <WhenNear><Preview group={group} file={file} /></WhenNear>

@@ -1,4 +1,4 @@
-/** A reminder of a message is a scheduled message in the user's notes to themselves, with a link to it. */
+/** A reminder of a message is a scheduled message in the user's saved messages, with a link to it. */
 import { useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { useHost } from "../host.ts";

@@ -27,8 +27,13 @@ function morningAfter(days: number): number {
 const fieldText = (time: number): string => new Date(time - new Date(time).getTimezoneOffset() * MINUTE).toISOString().slice(0, 16);
 
 /** It stays open, with the reason, if `onTime` rejects. */
-export function ChooseTime({ title, help, onTime, onClose }: { title: string; help: string; onTime: (time: number) => Promise<void>; onClose: () => void }) {
-  const [typed, setTyped] = useState(() => fieldText(Date.now() + 120 * MINUTE).replace(/\d\d$/, "00"));
+export function ChooseTime({ title, help, initial = 0, onTime, onClose }: {
+  title: string; help: string;
+  /** The time that the message has now. */
+  initial?: number | undefined;
+  onTime: (time: number) => Promise<void>; onClose: () => void;
+}) {
+  const [typed, setTyped] = useState(() => (initial > Date.now() ? fieldText(initial) : fieldText(Date.now() + 120 * MINUTE).replace(/\d\d$/, "00")));
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string>();
   const choose = async (time: number): Promise<void> => {

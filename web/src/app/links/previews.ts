@@ -31,13 +31,17 @@ export async function previewOf(client: Folkmoot, address: string): Promise<Link
   }
 }
 
+/** The preview of the first link in a text. Never rejects. */
+export async function previewIn(client: Folkmoot, text: string): Promise<LinkPreview | undefined> {
+  const address = linkToPreview(text);
+  return address === undefined ? undefined : previewOf(client, address);
+}
+
 /** A message never waits for a page: if the user was faster, an edit adds the preview. */
 export async function addPreviewLater(client: Folkmoot, group: Group, { text, done }: Outgoing): Promise<void> {
-  const address = linkToPreview(text);
-  if (address === undefined) return;
   // The message first: without a connection, it waits for one.
   const seq = await done;
-  const preview = seq === 0 ? undefined : await previewOf(client, address);
+  const preview = seq === 0 ? undefined : await previewIn(client, text);
   const message = preview && await group.message(seq);
   if (message !== undefined && message.edited === undefined && !message.recalled) await group.moderation.edit(seq, text, { preview });
 }

@@ -1,47 +1,23 @@
-/** Files that are on their way to the server, with their progress. */
-import { useEffect, useRef, useState } from "react";
+/** Takes the files that the user chooses or drops. What shows them loads later. */
+import { Suspense, useEffect, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
-import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { IconButton } from "../parts/button.tsx";
-import { Icon } from "../parts/icon.tsx";
+import { optionalPart } from "../parts/lazy.ts";
 import { tell } from "../parts/popover.tsx";
-import { bytes, reason, t } from "../preferences.ts";
-import { ATTACHMENTS_MAX, FolkmootError, type Group } from "../sdk.ts";
-import type { Chosen } from "./uploads.ts";
+import { t } from "../preferences.ts";
+import { ATTACHMENTS_MAX, type Group } from "../sdk.ts";
+import type { Waiting } from "./uploads.ts";
 
-function stateOf({ upload, file, error: refused }: Chosen): string {
-  const error = refused ?? (upload?.error?.name === "disconnected" ? undefined : upload?.error);
-  if (error !== undefined) return (error instanceof FolkmootError && t.fileErrors[error.name]) || reason(error);
-  if (upload?.state === "done") return bytes(file.size);
-  if (upload?.state === "waiting") return t.uploadWaits;
-  return `${Math.floor((100 * (upload?.sent ?? 0)) / file.size)}%`;
-}
+const WaitingParts = optionalPart(() => import("./progress.tsx"), "WaitingParts");
 
-export function ChosenFiles({ files, onRemove }: { files: readonly Chosen[]; onRemove?: (one: Chosen) => void }) {
-  useEvents(useChat().uploads, "progress");
-  return (
-    <ul className="chosen-files" aria-label={t.files}>
-      {files.map((one) => {
-        const { key, file, picture, upload, error } = one;
-        return (
-          <li key={key} className={error === undefined ? "chosen" : "chosen is-refused"}>
-            {picture === undefined ? <span className="file-icon"><Icon name="file" /></span> : <img src={picture} alt="" />}
-            <span className="two-lines"><strong dir="auto">{file.name}</strong><small role={error === undefined ? undefined : "alert"}>{stateOf(one)}</small></span>
-            {error === undefined && upload?.state !== "done" && <progress max={file.size} value={upload?.sent ?? 0} aria-label={file.name} />}
-            {onRemove !== undefined && <IconButton icon="close" size={16} label={t.removeFile(file.name)} onClick={() => onRemove(one)} />}
-          </li>
-        );
-      })}
-    </ul>
-  );
-}
+export const WaitingContent = (props: { group: Group; waiting: Waiting }) => <Suspense><WaitingParts {...props} /></Suspense>;
 
 /** Takes files for the next message. Says so if that is not possible now. */
-export function useAddFiles(group: Group, thread: number | undefined): (files: readonly File[]) => void {
+export function useAddFiles(group: Group, thread: number | undefined, isAllowed: boolean): (files: readonly File[]) => void {
   const { uploads } = useChat();
   return (files) => {
     if (files.length === 0) return;
+    if (!isAllowed) return tell(t.noFilesHere);
     const empty = files.find((file) => file.size === 0);
     if (empty !== undefined) tell(t.emptyFile(empty.name));
     const room = ATTACHMENTS_MAX - uploads.chosen(group, thread).length;

@@ -1,6 +1,6 @@
 /**
- * Keeps messages whose files are not at the server yet, with these files, in the browser's store. A reload or a closed
- * page then loses nothing.
+ * Keeps messages that wait for an upload, with their files, in the browser's store. A reload or a closed page then loses
+ * nothing.
  */
 import type { Post } from "../sdk.ts";
 
@@ -119,16 +119,22 @@ export class KeptMessages {
     this.#held.get(id)?.();
   }
 
-  /** Calls `take` for the messages of closed pages. For those of open pages, calls it when they are closed. */
-  async adopt(take: (message: KeptMessage) => void): Promise<void> {
+  /**
+   * Calls `resume` for the messages of closed pages, in each conversation in their order. For those of open pages, calls it
+   * when they are closed.
+   */
+  async adopt(resume: (message: KeptMessage) => void): Promise<void> {
     if (!("locks" in navigator)) return;
-    const ids = (await this.#change((messages) => result(messages.getAllKeys()))) ?? [];
-    for (const id of ids.map(String).filter((one) => !this.#known.has(one))) {
-      void this.#hold(id).then(async () => {
+    const rows = (await this.#change((messages) => result<Row[]>(messages.getAll()))) ?? [];
+    const turns = new Map<string, Promise<void>>();
+    for (const { id, group } of rows.filter((row) => !this.#known.has(row.id))) {
+      this.#known.add(id);
+      turns.set(group, (turns.get(group) ?? Promise.resolve()).then(async () => {
+        await this.#hold(id);
         const message = await this.#read(id);
         if (message === undefined) this.#held.get(id)?.(); // the other page has sent it
-        else take(message);
-      });
+        else resume(message);
+      }));
     }
   }
 

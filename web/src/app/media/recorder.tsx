@@ -15,8 +15,6 @@ const MOST_MS = 15 * 60_000;
 /** A shorter recording was a mistake. */
 const LEAST_MS = 500;
 
-export const canRecord = (): boolean => "MediaRecorder" in globalThis && navigator.mediaDevices !== undefined;
-
 /** The loudest value of each part, so that the loudest of all is 255. */
 function waveform(levels: readonly number[]): Uint8Array {
   const most = Math.max(0.01, ...levels);

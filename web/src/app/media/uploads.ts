@@ -1,5 +1,8 @@
-/** Files on their way: those that the user has chosen, and messages that wait for their files. */
-import { Code, Emitter, FolkmootError, type Attachment, type Group, type Post, type Upload, type UploadOptions } from "../sdk.ts";
+/**
+ * Files on their way: those that the user has chosen, and messages that wait for their files. What the user sends after such a
+ * message waits behind it, so that each conversation and each thread has one order.
+ */
+import { Code, Emitter, FolkmootError, type Attachment, type Group, type Outgoing, type Post, type Upload, type UploadOptions } from "../sdk.ts";
 import { describe } from "./describe.ts";
 import { KeptMessages, type KeptFile, type KeptMessage } from "./kept.ts";
 
@@ -19,13 +22,18 @@ export interface Chosen extends KeptFile {
   done: Promise<Attachment>;
 }
 
-/** A message whose files are not at the server yet. */
+/** A message whose files are not at the server yet, or one behind such a message. */
 export interface Waiting extends KeptMessage {
   readonly files: readonly Chosen[];
   isFailed: boolean;
   /** Whether the message stays when this page closes; undefined while the browser stores it. */
   isKept: boolean | undefined;
+  /** Set when the server has all its files: from then on, it waits only for earlier messages. */
+  uploaded?: readonly Attachment[];
+  readonly onPosted?: ((outgoing: Outgoing) => void) | undefined;
 }
+
+const placeOf = ({ group, post }: Pick<KeptMessage, "group" | "post">): string => `${group} ${post.thread}`;
 
 export class Uploads extends Emitter<{ change: undefined; progress: undefined }> {
   readonly #open: (group: string) => Group;
@@ -33,6 +41,8 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   readonly #chosen = new Map<string, readonly Chosen[]>();
   #waiting: readonly Waiting[] = [];
   #next = 1;
+  /** Of the latest message. No two have the same time, because the store orders them by it. */
+  #time = 0;
 
   /**
    * `name` says whose files they are; without one, the device keeps none. `open` returns a group, which the user may have
@@ -57,9 +67,14 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   chosen(group: Group, thread: number | undefined): readonly Chosen[] {
     return this.#chosen.get(`${group.id} ${thread}`) ?? [];
   }
-  /** The messages of a group that wait for their files. */
-  waiting(group: Group): readonly Waiting[] {
+  /** The messages of a group that wait for an upload, oldest first. */
+  waiting(group: Pick<Group, "id">): readonly Waiting[] {
     return this.#waiting.filter((one) => one.group === group.id);
+  }
+
+  /** Whether a reload would lose something. */
+  get holdsFiles(): boolean {
+    return [...this.#chosen.values()].some(({ length }) => length > 0) || this.#waiting.some(({ isKept }) => isKept !== true);
   }
 
   #choose(group: Group, thread: number | undefined, files: readonly Chosen[]): void {
@@ -115,14 +130,19 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     this.#choose(group, thread, this.chosen(group, thread).filter((other) => other !== one));
   }
 
-  /** Sends a message with the chosen files, as soon as the server has them. */
-  send(group: Group, post: Post): void {
-    const [files, time] = [this.chosen(group, post.thread), Date.now()];
+  /** Sends a message with these chosen files, as soon as the server has them and the earlier messages have left. */
+  send(group: Group, post: Post, files: readonly Chosen[], onPosted?: (outgoing: Outgoing) => void): void {
+    const isBehind = this.#waiting.some((one) => !one.isFailed && placeOf(one) === placeOf({ group: group.id, post }));
+    if (files.length === 0 && !isBehind) {
+      const outgoing = group.post(post);
+      return onPosted?.(outgoing);
+    }
+    const time = (this.#time = Math.max(Date.now(), this.#time + 1));
     const id = `${time} ${Math.random().toString(36).slice(2)}`;
-    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined };
-    this.#choose(group, post.thread, []);
+    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined, onPosted };
+    this.#choose(group, post.thread, this.chosen(group, post.thread).filter((one) => !files.includes(one)));
     this.#wait(message);
-    if (files.every(({ upload }) => upload?.state === "done")) return; // it needs no place in the store
+    if (!isBehind && files.every(({ upload }) => upload?.state === "done")) return; // it needs no place in the store
     void this.#kept?.keep(message).then((isKept) => {
       message.isKept = isKept;
       if (!this.#waiting.includes(message)) void this.#kept?.delete(id);
@@ -131,29 +151,60 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   }
 
   #wait(message: Waiting): void {
-    this.#waiting = [...this.#waiting, message];
+    this.#waiting = [...this.#waiting, message].sort((a, b) => a.time - b.time);
     this.emit("change", undefined);
     void this.#finish(message);
   }
 
   async #finish(message: Waiting): Promise<void> {
     try {
-      const attach = await Promise.all(message.files.map((one) => one.done));
-      if (!this.#waiting.includes(message)) return;
+      message.uploaded = await Promise.all(message.files.map((one) => one.done));
+    } catch (error) {
+      this.#fail(message, error);
+    }
+    this.#advance();
+  }
+
+  /** Posts the messages whose turn it is. As in the outbox, a failed message holds up no other. */
+  #advance(): void {
+    const busy = new Set<string>();
+    for (const message of this.#waiting.filter(({ isFailed }) => !isFailed)) {
+      if (message.uploaded === undefined) busy.add(placeOf(message));
+      else if (!busy.has(placeOf(message))) this.sendNow(message);
+    }
+    this.emit("change", undefined);
+  }
+
+  /** Lets a message that has its files pass the earlier ones. */
+  sendNow(message: Waiting): void {
+    if (message.uploaded === undefined || !this.#waiting.includes(message)) return;
+    try {
       const group = this.#open(message.group);
-      const posted = group.post({ ...message.post, attach });
+      const posted = group.post({ ...message.post, attach: [...(message.post.attach ?? []), ...message.uploaded] });
       if (posted.error !== undefined) {
         // The client has stopped. The message stays here, with its files.
         group.discard(posted);
         throw posted.error;
       }
-      this.discard(message);
+      this.#forget(message);
+      message.onPosted?.(posted);
     } catch (error) {
-      // The user has left the group, and sees nothing of it any longer.
-      if (error instanceof FolkmootError && error.code === Code.NotFound) return this.discard(message);
-      message.isFailed = true;
-      this.emit("change", undefined);
+      this.#fail(message, error);
     }
+    this.emit("change", undefined);
+  }
+
+  #fail(message: Waiting, error: unknown): void {
+    message.isFailed = true;
+    // The user has left the group, and sees nothing of it any longer.
+    if (error instanceof FolkmootError && error.code === Code.NotFound) this.#forget(message);
+  }
+
+  #forget(message: Waiting, dropsFiles = true): void {
+    if (!this.#waiting.includes(message)) return;
+    this.#waiting = this.#waiting.filter((one) => one !== message);
+    if (dropsFiles) message.files.forEach((one) => this.#drop(one));
+    void this.#kept?.delete(message.id);
   }
 
   /** Uploads the refused files of a message again, and sends it. */
@@ -168,18 +219,26 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     void this.#finish(message);
   }
 
+  /** Cancels a message and its uploads. */
   discard(message: Waiting): void {
-    this.#waiting = this.#waiting.filter((one) => one !== message);
-    message.files.forEach((one) => this.#drop(one));
-    void this.#kept?.delete(message.id);
-    this.emit("change", undefined);
+    this.#forget(message);
+    this.#advance();
+  }
+
+  /** Cancels a message. Its files are chosen again, and their uploads go on. */
+  takeBack(message: Waiting): void {
+    if (!this.#waiting.includes(message)) return;
+    const [group, { thread }] = [this.#open(message.group), message.post];
+    this.#forget(message, false);
+    this.#choose(group, thread, [...this.chosen(group, thread), ...message.files]);
+    this.#advance();
   }
 
   /** Ends everything: the user signs out. */
   async close(): Promise<void> {
     for (const one of [...this.#chosen.values()].flat()) this.#drop(one);
     this.#chosen.clear();
-    for (const message of this.#waiting) this.discard(message);
+    for (const message of this.#waiting) this.#forget(message);
     await this.#kept?.forget();
   }
 }

@@ -1,5 +1,5 @@
 /** Shows the pictures of a conversation in full size, one at a time. */
-import { useEffect, useState, type KeyboardEvent } from "react";
+import { useEffect, useLayoutEffect, useRef, useState, type CSSProperties } from "react";
 import { createPortal } from "react-dom";
 import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
@@ -7,12 +7,17 @@ import { useHost } from "../host.ts";
 import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { useModal } from "../parts/popover.tsx";
-import { followSwipe } from "../parts/swipe.ts";
 import { moment, reason, t } from "../preferences.ts";
 import type { Attachment, Group, Message } from "../sdk.ts";
 import { Preview } from "./attachments.tsx";
 import { download } from "./files.ts";
+import { useGestures } from "./gestures.ts";
+import { growOrShrink } from "./grow.ts";
 import { isPicture } from "./pictures.ts";
+import { words } from "./texts.ts";
+
+/** The page shows through while a finger pulls the picture down, and fully after this way. */
+const FADED_PX = 400;
 
 /** The picture that the user has opened. */
 export interface Viewed {
@@ -24,8 +29,14 @@ export interface Viewed {
 export function Viewer({ group, viewed, among, onView }: { group: Group; viewed: Viewed; among?: readonly Message[]; onView: (viewed: Viewed | undefined) => void }) {
   useEvents(group.view, "change");
   const senderName = useSenderNames(group);
-  const { overlays } = useHost();
-  const dialog = useModal(() => onView(undefined));
+  const { root, overlays } = useHost();
+  const isClosing = useRef(false);
+  const close = (): void => {
+    if (isClosing.current || dialog.current === null) return;
+    isClosing.current = true;
+    void growOrShrink(root, dialog.current, viewed.object, false).finally(() => onView(undefined));
+  };
+  const dialog = useModal(close);
   const loaded = among ?? group.view.messages;
   const messages = loaded.some((one) => one.seq === viewed.message.seq) ? loaded : [viewed.message];
   const all = messages.flatMap((message) => message.attachments.filter(isPicture).map((file) => ({ message, file, object: file.object })));
@@ -37,29 +48,35 @@ export function Viewer({ group, viewed, among, onView }: { group: Group; viewed:
   }, [isGone, onView]);
   const step = (by: number): void => {
     const next = all[at + by];
-    if (next !== undefined) onView(next);
+    if (next !== undefined && !isClosing.current) onView(next);
+    // The button of the last step hides, and would take the keyboard's focus with it.
+    if (all[at + 2 * by] === undefined) dialog.current?.focus();
   };
-  const keys = (event: KeyboardEvent): void => {
-    const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (by === undefined) return;
-    event.preventDefault();
-    step(by);
-  };
+  const { width = 1, height = 1 } = shown?.file ?? {};
+  const { fitted, zoom, pull, glides, zoomIn, zoomOut, onKeyDown, placeProps } = useGestures(viewed.object, { width, height }, step, close);
+  const hasSize = fitted !== undefined;
+  useLayoutEffect(() => {
+    if (hasSize && dialog.current !== null) void growOrShrink(root, dialog.current, viewed.object, true);
+  }, [hasSize]);
+  const cover = hasSize ? Math.max(0, 1 - (pull?.y ?? 0) / FADED_PX) : 0;
+  const transform = `translate(${zoom.x + (pull?.x ?? 0)}px, ${zoom.y + (pull?.y ?? 0)}px) scale(${zoom.scale})`;
   return createPortal(
-    <dialog ref={dialog} className="viewer" aria-label={t.photo} onKeyDown={keys} onCancel={(event) => { event.preventDefault(); onView(undefined); }}>
+    <dialog
+      ref={dialog} className="viewer" aria-label={t.photo} tabIndex={-1} style={{ "--cover": cover } as CSSProperties} onKeyDown={onKeyDown}
+      onCancel={(event) => { event.preventDefault(); close(); }}
+    >
       {shown !== undefined && (
         <>
           <header>
             <span className="two-lines grow"><strong dir="auto">{senderName(shown.message)}</strong><small>{moment(shown.message.time)}</small></span>
             <small aria-live="polite">{t.photoOf(at + 1, all.length)}</small>
+            <IconButton icon="minus" className="no-phone" label={words().zoomOut} onClick={zoomOut} />
+            <IconButton icon="plus" className="no-phone" label={words().zoomIn} onClick={zoomIn} />
             <IconButton icon="download" label={t.download} onClick={() => void download(group, shown.file)} />
-            <IconButton icon="close" label={t.close} onClick={() => onView(undefined)} />
+            <IconButton icon="close" label={t.close} onClick={close} />
           </header>
-          <div
-            className="viewer-place" onClick={(event) => event.target === event.currentTarget && onView(undefined)}
-            onPointerDown={(event) => followSwipe(event, { element: event.currentTarget, left: () => step(1), right: () => step(-1) })}
-          >
-            <Original key={shown.object} group={group} file={shown.file} />
+          <div className={`viewer-place${zoom.scale > 1 ? " is-zoomed" : ""}${glides ? " is-gliding" : ""}`} {...placeProps}>
+            {fitted !== undefined && <Original key={shown.object} group={group} file={shown.file} style={{ ...fitted, transform }} />}
           </div>
           <IconButton icon="back" className="viewer-step" label={t.previous} disabled={at === 0} onClick={() => step(-1)} />
           <IconButton icon="back" className="viewer-step is-next" label={t.next} disabled={at === all.length - 1} onClick={() => step(1)} />
@@ -71,7 +88,7 @@ export function Viewer({ group, viewed, among, onView }: { group: Group; viewed:
 }
 
 /** The preview in the size of the original, until that is there. */
-function Original({ group, file }: { group: Group; file: Attachment }) {
+function Original({ group, file, style }: { group: Group; file: Attachment; style: CSSProperties }) {
   const [address, setAddress] = useState<string>();
   const [problem, setProblem] = useState<string>();
   const { client } = useChat();
@@ -89,11 +106,13 @@ function Original({ group, file }: { group: Group; file: Attachment }) {
     return () => ended.abort();
   }, [group, file.object, isOnline, isLoaded]);
   useEffect(() => () => void (address !== undefined && URL.revokeObjectURL(address)), [address]);
-  const { width = 1, height = 1 } = file;
   return (
-    <figure style={{ width: `min(${width}px, 100%, (100dvh - 88px) * ${width / height})`, aspectRatio: `${width} / ${height}` }}>
-      {address === undefined ? <Preview group={group} file={file} /> : <img src={address} alt={file.name} draggable={false} />}
-      {problem !== undefined && <figcaption role="status">{t.onlyPreview(problem)}</figcaption>}
-    </figure>
+    <>
+      <figure style={style}>
+        <Preview group={group} file={file} />
+        {address !== undefined && <img src={address} alt={file.name} draggable={false} />}
+      </figure>
+      {problem !== undefined && <p className="viewer-problem" role="status">{t.onlyPreview(problem)}</p>}
+    </>
   );
 }

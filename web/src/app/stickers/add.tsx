@@ -6,6 +6,7 @@ import { Dialog } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { Code, FolkmootError, type Group } from "../sdk.ts";
 import { stickersOf } from "./known.ts";
+import { makeOwnStickers } from "./share.ts";
 import { shrink } from "./shrink.ts";
 import { words } from "./texts.ts";
 
@@ -16,8 +17,12 @@ function nameOf(text: string): string {
   return letters.join("");
 }
 
-export function AddSticker({ group, file, wantsEmoji, onClose }: { group: Group; file: File; wantsEmoji: boolean; onClose: () => void }) {
-  const stickers = stickersOf(useChat().client, group);
+/** Without a `group`, it can only become one of the user's own. */
+export function AddSticker({ group, file, wantsEmoji, onAdded, onClose }: {
+  group: Group | undefined; file: File; wantsEmoji: boolean; onAdded: () => void; onClose: () => void;
+}) {
+  const chat = useChat();
+  const [isForGroup, setForGroup] = useState(false);
   const [typed, setTyped] = useState(nameOf(file.name.replace(/\.\w+$/, "")));
   const [isEmoji, setEmoji] = useState(wantsEmoji);
   const [isBusy, setBusy] = useState(false);
@@ -37,8 +42,10 @@ export function AddSticker({ group, file, wantsEmoji, onClose }: { group: Group;
     if (small === undefined) return;
     setBusy(true);
     try {
-      await stickers.requests.add({ name, isEmoji, file: await group.media.upload(small).done });
+      const stickers = isForGroup && group !== undefined ? stickersOf(chat.client, group) : await makeOwnStickers(chat);
+      await stickers.requests.add({ name, isEmoji, file: await stickers.group.media.upload(small).done });
       await stickers.refresh();
+      onAdded();
       onClose();
     } catch (failure) {
       setProblem(failure instanceof FolkmootError && failure.code === Code.AlreadyExists ? words().taken : reason(failure));
@@ -58,6 +65,12 @@ export function AddSticker({ group, file, wantsEmoji, onClose }: { group: Group;
             </div>
             <label>{words().name}<input className="field" value={typed} dir="auto" autoCapitalize="none" onChange={({ target }) => setTyped(target.value)} /></label>
             <small className="quiet">{isEmoji ? words().emojiHelp(name) : words().stickerHelp}</small>
+            {group !== undefined && (
+              <label className="check">
+                <input type="checkbox" checked={isForGroup} onChange={({ target }) => setForGroup(target.checked)} />
+                <span>{words().forGroup}<small>{words().forGroupHelp}</small></span>
+              </label>
+            )}
           </>
         )}
         {(error ?? problem) !== undefined && <p className="problem" role="alert">{error?.message ?? problem}</p>}

@@ -6,6 +6,7 @@ import { Stickers, type Sticker } from "../sdk_extras.ts";
 const ASK_EVERY_MS = 2_000;
 
 export class KnownStickers extends Emitter<{ change: undefined }> {
+  readonly group: Group;
   readonly requests: Stickers;
   /** Undefined until the first answer. */
   all: readonly Sticker[] | undefined;
@@ -14,6 +15,7 @@ export class KnownStickers extends Emitter<{ change: undefined }> {
 
   constructor(client: Folkmoot, group: Group) {
     super();
+    this.group = group;
     this.requests = new Stickers(client, group.id);
   }
 
@@ -21,6 +23,13 @@ export class KnownStickers extends Emitter<{ change: undefined }> {
     this.#askedAt = Date.now();
     this.all = await this.requests.list();
     this.emit("change", undefined);
+  }
+
+  /** Waits only for the first answer. */
+  async list(): Promise<readonly Sticker[]> {
+    if (this.all === undefined) await this.refresh();
+    else this.refreshSoon();
+    return this.all ?? [];
   }
 
   /** Without an answer, names show as texts. */
@@ -38,12 +47,4 @@ export function stickersOf(client: Folkmoot, group: Group): KnownStickers {
   const stickers = known.get(group) ?? new KnownStickers(client, group);
   known.set(group, stickers);
   return stickers;
-}
-
-/** The emoji of the group whose names contain this word. */
-export async function findOwnEmoji(client: Folkmoot, group: Group, word: string): Promise<readonly string[]> {
-  const stickers = stickersOf(client, group);
-  if (stickers.all === undefined) await stickers.refresh();
-  else stickers.refreshSoon();
-  return (stickers.all ?? []).filter(({ isEmoji, name }) => isEmoji && name.includes(word.toLowerCase())).map(({ name }) => name);
 }

@@ -1,5 +1,5 @@
-/** The stickers and emoji of a group: to choose one, to add one, and to remove one. */
-import { useRef, useState } from "react";
+/** The stickers and emoji of the user and of a group: to choose one, to add one, and to remove one. */
+import { useReducer, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useRole } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
@@ -9,61 +9,85 @@ import { Icon } from "../parts/icon.tsx";
 import { Confirm, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { Role, type Group, type Post } from "../sdk.ts";
-import { stickerPost, type Sticker } from "../sdk_extras.ts";
+import { copySticker, stickerPost, type Sticker } from "../sdk_extras.ts";
 import { AddSticker } from "./add.tsx";
-import { stickersOf } from "./known.ts";
+import { stickersOf, type KnownStickers } from "./known.ts";
 import { StickerPicture } from "./picture.tsx";
+import { ownStickers, shareEmoji } from "./share.ts";
 import { words } from "./texts.ts";
 
-/** Without `onSticker`, it shows only emoji. */
-export function StickerPicker({ group, onEmoji, onSticker }: { group: Group; onEmoji: (text: string) => void; onSticker: ((post: Post) => void) | undefined }) {
-  const stickers = stickersOf(useChat().client, group);
-  useEvents(stickers, "change");
-  const { error } = useLoaded(() => stickers.refresh(), stickers);
+/** Without `onSticker`, it shows only emoji. Those for a text come into the group when the user sends it. */
+export function StickerPicker({ group, isForText, onEmoji, onSticker }: {
+  group: Group; isForText: boolean; onEmoji: (text: string) => void; onSticker: ((post: Post) => void) | undefined;
+}) {
+  const chat = useChat();
+  const here = stickersOf(chat.client, group);
+  const [added, countAdded] = useReducer((count: number) => count + 1, 0);
+  const { error } = useLoaded(() => here.refresh(), here);
+  const { value: own, error: ownError } = useLoaded(async () => {
+    const found = await ownStickers(chat);
+    await found?.refresh();
+    return found ?? null;
+  }, added);
+  useEvents(here, "change");
+  useEvents(own ?? undefined, "change");
   const [me, role, mayWrite] = [useMe(), useRole(group), useMayWrite(group)];
   const chooser = useRef<HTMLInputElement>(null);
   const [file, setFile] = useState<File>();
   const [isRemoving, setRemoving] = useState(false);
-  const [asked, setAsked] = useState<string>();
-  const all = stickers.all?.filter(({ isEmoji }) => isEmoji || onSticker !== undefined);
-  const mayRemove = ({ by }: Sticker): boolean => mayWrite && (by === me || role >= Role.ADMIN);
-  const remove = (name: string): void => {
-    stickers.requests.remove(name).then(() => stickers.refresh()).catch((failure: unknown) => tell(t.somethingFailed(reason(failure))));
+  const [isBusy, setBusy] = useState(false);
+  const [asked, setAsked] = useState<{ from: KnownStickers; name: string }>();
+  const failed = (failure: unknown): void => tell(t.somethingFailed(reason(failure)));
+
+  const isOffered = ({ isEmoji }: Sticker): boolean => isEmoji || onSticker !== undefined;
+  const ofGroup = own === here ? [] : (here.all ?? []).filter(isOffered);
+  // In a text, a name means the group's emoji.
+  const ofUser = (own?.all ?? []).filter((one) => isOffered(one) && (isRemoving || !one.isEmoji || !ofGroup.some(({ name }) => name === one.name)));
+  const mayRemove = (from: KnownStickers, { by }: Sticker): boolean => from === own || (mayWrite && (by === me || role >= Role.ADMIN));
+  const use = async (from: KnownStickers, sticker: Sticker): Promise<void> => {
+    if (!sticker.isEmoji) return onSticker?.(stickerPost(from === here ? sticker : await copySticker(sticker, from.group, group)));
+    if (!isForText && from !== here) await shareEmoji(from, here, [sticker.name]);
+    onEmoji(`:${sticker.name}:`);
   };
-  const choose = (sticker: Sticker): void => {
-    if (isRemoving) setAsked(sticker.name);
-    else if (sticker.isEmoji) onEmoji(`:${sticker.name}:`);
-    else onSticker?.(stickerPost(sticker));
+  const choose = (from: KnownStickers, sticker: Sticker): void => {
+    if (isRemoving) return setAsked({ from, name: sticker.name });
+    if (isBusy) return;
+    setBusy(true);
+    use(from, sticker).catch(failed).finally(() => setBusy(false));
   };
-  const section = (isEmoji: boolean, title: string) => all?.some((sticker) => sticker.isEmoji === isEmoji) && (
+  const section = (title: string, from: KnownStickers, all: readonly Sticker[]) => all.length > 0 && (
     <section>
       <h2>{title}</h2>
-      <div className={isEmoji ? "sticker-grid is-emoji" : "sticker-grid"}>
-        {all.filter((sticker) => sticker.isEmoji === isEmoji).map((sticker) => (
-          <button
-            key={sticker.name} type="button" disabled={isRemoving && !mayRemove(sticker)} onClick={() => choose(sticker)}
-            aria-label={isRemoving ? words().removeNamed(sticker.name) : sticker.name}
-          >
-            <StickerPicture group={group} file={sticker.file} label={`:${sticker.name}:`} className="sticker-choice" />
-            {isRemoving && mayRemove(sticker) && <Icon name="close" size={16} />}
-          </button>
-        ))}
-      </div>
+      {[false, true].map((isEmoji) => all.some((sticker) => sticker.isEmoji === isEmoji) && (
+        <div key={String(isEmoji)} className={isEmoji ? "sticker-grid is-emoji" : "sticker-grid"}>
+          {all.filter((sticker) => sticker.isEmoji === isEmoji).map((sticker) => (
+            <button
+              key={sticker.name} type="button" disabled={isRemoving && !mayRemove(from, sticker)} onClick={() => choose(from, sticker)}
+              aria-label={isRemoving ? words().removeNamed(sticker.name) : sticker.name}
+            >
+              <StickerPicture group={from.group} file={sticker.file} label={`:${sticker.name}:`} className="sticker-choice" />
+              {isRemoving && mayRemove(from, sticker) && <Icon name="close" size={16} />}
+            </button>
+          ))}
+        </div>
+      ))}
     </section>
   );
+  const problem = error ?? ownError;
   return (
     <div className="emoji-place sticker-picker">
-      <div className="sticker-list">
-        {all === undefined ? <p>{error === undefined ? t.loading : reason(error)}</p> : all.length === 0 && <p>{words().none}</p>}
-        {section(false, words().stickers)}
-        {section(true, words().ownEmoji)}
+      <div className="sticker-list" aria-busy={isBusy}>
+        {own && section(words().ofUser, own, ofUser)}
+        {section(words().ofGroup, here, ofGroup)}
+        {problem !== undefined ? <p>{reason(problem)}</p>
+          : ofUser.length + ofGroup.length === 0 && <p>{here.all === undefined || own === undefined ? t.loading : words().none}</p>}
       </div>
-      {mayWrite && (
-        <div className="dialog-buttons">
-          {(isRemoving || all?.some(mayRemove)) && <button type="button" className="button is-quiet" onClick={() => setRemoving(!isRemoving)}>{isRemoving ? words().done : words().remove}</button>}
-          <button type="button" className="button" onClick={() => chooser.current?.click()}><Icon name="plus" />{words().add}</button>
-        </div>
-      )}
+      <div className="dialog-buttons">
+        {(isRemoving || ofUser.length > 0 || ofGroup.some((one) => mayRemove(here, one))) && (
+          <button type="button" className="button is-quiet" onClick={() => setRemoving(!isRemoving)}>{isRemoving ? words().done : words().remove}</button>
+        )}
+        <button type="button" className="button" onClick={() => chooser.current?.click()}><Icon name="plus" />{words().add}</button>
+      </div>
       <input
         ref={chooser} type="file" accept="image/*" hidden
         onChange={({ target }) => {
@@ -71,8 +95,18 @@ export function StickerPicker({ group, onEmoji, onSticker }: { group: Group; onE
           target.value = ""; // the same file can be chosen again
         }}
       />
-      {file !== undefined && <AddSticker group={group} file={file} wantsEmoji={onSticker === undefined} onClose={() => setFile(undefined)} />}
-      {asked !== undefined && <Confirm title={words().removeSure(asked)} action={words().remove} onClose={() => setAsked(undefined)} onConfirm={() => remove(asked)} />}
+      {file !== undefined && (
+        <AddSticker
+          group={mayWrite && own !== here ? group : undefined} file={file} wantsEmoji={onSticker === undefined}
+          onAdded={countAdded} onClose={() => setFile(undefined)}
+        />
+      )}
+      {asked !== undefined && (
+        <Confirm
+          title={asked.from === own ? words().removeOwnSure(asked.name) : words().removeSure(asked.name)} action={words().remove} onClose={() => setAsked(undefined)}
+          onConfirm={() => void asked.from.requests.remove(asked.name).then(() => asked.from.refresh()).catch(failed)}
+        />
+      )}
     </div>
   );
 }

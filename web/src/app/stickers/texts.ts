@@ -1,17 +1,22 @@
-/** The texts about a group's own emoji and stickers, in both languages. */
+/** The texts about own emoji and stickers, in both languages. */
 import { t } from "../preferences.ts";
 
 const en = {
-  stickers: "Stickers",
-  ownEmoji: "Emoji of this group",
-  none: "This group has no stickers or emoji of its own yet. Add a picture or a GIF, and everybody here can use it.",
+  ofUser: "Yours",
+  ofGroup: "Of this conversation",
+  none: "No stickers yet. Add a picture or a GIF, and use it in all your conversations.",
+  forGroup: "For everybody in this conversation",
+  forGroupHelp: "Otherwise it is yours, in all your conversations.",
+  kept: "Added to your stickers",
+  notShared: (why: string) => `Others see only the name of your emoji. ${why}`,
+  removeOwnSure: (name: string) => `Remove “${name}” from your stickers?`,
   add: "Add",
   addTitle: "Add a sticker or emoji",
   sticker: "Sticker",
   emoji: "Emoji",
   kind: "Kind",
   stickerHelp: "A sticker is large, and is sent alone.",
-  emojiHelp: (name: string) => `An emoji is small. Write :${name || "name"}: in a message, or react with it.`,
+  emojiHelp: (name: string) => `An emoji is small. Write :${name || "name"}: in a message, or react with it. Where you use it, others can use it too.`,
   name: "Name",
   remove: "Remove",
   done: "Done",
@@ -23,16 +28,21 @@ const en = {
 };
 
 const zh: typeof en = {
-  stickers: "贴纸",
-  ownEmoji: "本群表情",
-  none: "此群组还没有自己的贴纸或表情。添加一张图片或 GIF，群里所有人都能使用。",
+  ofUser: "我的",
+  ofGroup: "此会话的",
+  none: "还没有贴纸。添加一张图片或 GIF，即可在所有会话中使用。",
+  forGroup: "供此会话中的所有人使用",
+  forGroupHelp: "否则归你所有，可在你的所有会话中使用。",
+  kept: "已添加到你的贴纸",
+  notShared: (why) => `其他人只能看到你的表情的名称。${why}`,
+  removeOwnSure: (name) => `从你的贴纸中移除“${name}”？`,
   add: "添加",
   addTitle: "添加贴纸或表情",
   sticker: "贴纸",
   emoji: "表情",
   kind: "类型",
   stickerHelp: "贴纸较大，单独发送。",
-  emojiHelp: (name) => `表情较小。在消息中输入 :${name || "名称"}: 或用它来回应。`,
+  emojiHelp: (name) => `表情较小。在消息中输入 :${name || "名称"}: 或用它来回应。在哪个会话中用过，那里的人也能使用。`,
   name: "名称",
   remove: "移除",
   done: "完成",

@@ -7,7 +7,7 @@ import { useEvents, useLoaded } from "../hooks.ts";
 import { Markdown } from "../markdown.tsx";
 import { plain, useParser } from "../markup.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
-import { ChosenFiles } from "../media/chosen.tsx";
+import { WaitingContent } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
 import type { Waiting } from "../media/uploads.ts";
 import { useMe, useNames, useNamesIn, useSenderNames, withBotLabel } from "../names.ts";
@@ -266,14 +266,14 @@ export function WaitingRow({ group, waiting, isContinued, quoted }: {
   const { uploads } = useChat();
   const me = useMe() ?? "";
   const nick = useNamesIn(group)(me, t.you);
-  const { post: { text = "", mentions = [], replyTo }, files, time, isFailed, isKept } = waiting;
+  const { post: { text = "", mentions = [], replyTo }, time, isFailed, isKept } = waiting;
   return (
     <article style={withTime(time)} className={`message is-mine is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}>
       <Side isContinued={isContinued} time={time}><Avatar id={me} name={nick} /></Side>
       <div className="message-main">
         {!isContinued && <Head id={me} name={nick} time={time} />}
         {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
-        <ChosenFiles files={files} />
+        <WaitingContent group={group} waiting={waiting} />
         {text !== "" && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
         {isKept === false && !isFailed && <small role="status">{t.stayHere}</small>}
         {isFailed && (

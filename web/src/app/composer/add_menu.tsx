@@ -1,0 +1,78 @@
+/** The menu of the clip: what a message can have beside its text. */
+import { Suspense, useState } from "react";
+import { PHONE, TOUCH, useMedia } from "../hooks.ts";
+import { lazyPart } from "../parts/lazy.ts";
+import { type Anchor, Menu } from "../parts/popover.tsx";
+import { t } from "../preferences.ts";
+import type { Group, Post } from "../sdk.ts";
+import type { Allowed } from "./allowed.ts";
+import { draftKey } from "./drafts.ts";
+import { words } from "./texts.ts";
+
+const ExpiryDialog = lazyPart(() => import("../group/expiry.tsx"), "ExpiryDialog");
+const NewPacketDialog = lazyPart(() => import("../packets/new_packet.tsx"), "NewPacketDialog");
+const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
+
+interface AddMenuProps {
+  group: Group;
+  thread: number | undefined;
+  allowed: Allowed;
+  /** Undefined while the menu is closed. A dialog that it has opened stays. */
+  anchor: Anchor | undefined;
+  /** Of the next message, in milliseconds; 0: it has none. */
+  timer: number;
+  onTimer: (timer: number) => void;
+  /** Opens the system's choice of files of these types, or its camera. */
+  onFiles: (accept: string, fromCamera?: boolean) => void;
+  onFormat: () => void;
+  onPost: (post: Post) => void;
+  onSent: () => void;
+  onClose: () => void;
+}
+
+export function AddMenu({
+  group,
+  thread,
+  allowed,
+  anchor,
+  timer,
+  onTimer,
+  onFiles,
+  onFormat,
+  onPost,
+  onSent,
+  onClose,
+}: AddMenuProps) {
+  const [dialog, setDialog] = useState<"poll" | "timer" | "packet">();
+  const hasTouch = useMedia(TOUCH);
+  const isNarrow = useMedia(PHONE);
+  const close = (): void => setDialog(undefined);
+  return (
+    <>
+      {anchor !== undefined && (
+        <Menu
+          anchor={anchor}
+          label={t.addToMessage}
+          onClose={onClose}
+          items={[
+            allowed.files && { icon: "picture", text: words().photo, run: () => onFiles("image/*,video/*") },
+            allowed.files && hasTouch && { icon: "camera", text: words().camera, run: () => onFiles("image/*", true) },
+            allowed.files && { icon: "file", text: words().file, run: () => onFiles("") },
+            allowed.polls && { icon: "poll", text: t.newPoll, run: () => setDialog("poll") },
+            isNarrow && { icon: "format", text: t.formatting, run: onFormat },
+            allowed.timers && { icon: "disappearing", text: t.disappearing, run: () => setDialog("timer") },
+            allowed.packets &&
+              thread === undefined && { icon: "packet", text: t.newPacket, run: () => setDialog("packet") },
+          ]}
+        />
+      )}
+      <Suspense>
+        {dialog === "poll" && (
+          <NewPollDialog place={draftKey(group, thread)} onPost={(poll) => onPost({ poll })} onClose={close} />
+        )}
+        {dialog === "timer" && <ExpiryDialog group={group} timer={timer} onTimer={onTimer} onClose={close} />}
+        {dialog === "packet" && <NewPacketDialog group={group} onSent={onSent} onClose={close} />}
+      </Suspense>
+    </>
+  );
+}

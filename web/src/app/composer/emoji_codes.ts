@@ -1,0 +1,29 @@
+/** Emoji that the user writes by their names, such as `:thumbsup:`. */
+import { isInsideWord } from "../matching.ts";
+import { isInCodeBlock } from "./code_block.ts";
+
+/** Code and addresses come first, so that nothing inside them counts. */
+const CODES = /```[\s\S]*?(?:```|$)|`[^`\n]*`|https?:\/\/\S+|:([\p{L}\p{N}_+-]{1,64}):/gu;
+
+/** Replaces each code for which `find` has something. Not those in `12:100:5` or `a:b:c`. */
+export function replaceEmojiCodes(text: string, find: (name: string) => string | undefined): string {
+  return text.replace(CODES, (all: string, name: string | undefined, at: number) => {
+    const isInWord = isInsideWord(text[at - 1], "a") || isInsideWord("a", text[at + all.length]);
+    return (name === undefined || isInWord ? undefined : find(name)) ?? all;
+  });
+}
+
+/** The names of the codes in a text, each once. */
+export function emojiCodesIn(text: string): string[] {
+  const names = new Set<string>();
+  replaceEmojiCodes(text, (name) => void names.add(name));
+  return [...names];
+}
+
+/** The beginning of a name that the caret follows. A number, as in `14 :30`, is none. */
+export function emojiWordAt(text: string, caret: number): { start: number; word: string } | undefined {
+  const line = text.slice(0, caret).split("\n").at(-1) ?? "";
+  const word = /(?:^|\s):(\p{L}[\p{L}\p{N}_+-]{1,23}|\+1)$/u.exec(line)?.[1];
+  const isCode = line.split("`").length % 2 === 0 || isInCodeBlock(text, caret);
+  return word === undefined || isCode ? undefined : { start: caret - word.length - 1, word };
+}

@@ -1,0 +1,123 @@
+/** The text in the composer: its draft, its caret, and the changes that the app makes to it. */
+import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from "react";
+import { flushSync } from "react-dom";
+import { useChat } from "../chat.ts";
+import { hasFocus } from "../keys.ts";
+import type { Group } from "../sdk.ts";
+import { MENTIONS_MOST, pickedAgain } from "./compose.ts";
+import { draftKey } from "./drafts.ts";
+import type { TextChange } from "./marks.ts";
+import { afterEdit, type Picked } from "./mentions.ts";
+
+/** A sent or scheduled message that the user edits. */
+export interface Original {
+  /** Another id begins another edit. */
+  readonly id: string;
+  readonly text: string;
+  readonly mentions: readonly string[];
+}
+
+export interface Field {
+  readonly area: RefObject<HTMLTextAreaElement | null>;
+  readonly text: string;
+  readonly caret: number;
+  setCaret(at: number): void;
+  /** The members whom the user has chosen from the suggestions. */
+  picked(): readonly Picked[];
+  addPicked(more: readonly Picked[]): void;
+  /** Sets the text, and leaves the focus where it is. `end`: the position behind what has changed. */
+  write(text: string, end: number): void;
+  /** Changes the text as if the user had typed it: the field gets the focus, and Ctrl+Z undoes it. */
+  change(change: TextChange): void;
+  /** Removes the text of this render, but not what the user has typed since. */
+  clear(): void;
+}
+
+/** While the user edits `original`, the field has that text, and the draft waits. */
+export function useField(group: Group, thread: number | undefined, original: Original | undefined): Field {
+  const chat = useChat();
+  const { drafts } = chat;
+  const area = useRef<HTMLTextAreaElement>(null);
+  const key = draftKey(group, thread);
+  // The SDK keeps the text for a group, and gives it to the user's other devices.
+  const isSynced = thread === undefined;
+  const [written, setWritten] = useState(isSynced ? group.draft : (drafts.get(key)?.text ?? ""));
+  const [edited, setEdited] = useState<{ id: string; text: string }>();
+  const [caret, setCaret] = useState(0);
+  if (edited?.id !== original?.id)
+    setEdited(original && { id: original.id, text: drafts.get(key)?.edited ?? original.text });
+  const text = edited?.text ?? written;
+
+  useEffect(() => {
+    if (!isSynced) return;
+    let isCurrent = true;
+    void group.restored.then(() => isCurrent && setWritten((now) => now || group.draft));
+    const stop = group.on("draft", setWritten);
+    return () => {
+      isCurrent = false;
+      stop();
+    };
+  }, [group, isSynced]);
+  // Browsers put the caret before the text with which a field begins.
+  useLayoutEffect(() => {
+    const length = area.current?.value.length ?? 0;
+    if (length > 0) area.current?.setSelectionRange(length, length);
+  }, []);
+  useLayoutEffect(() => {
+    const element = area.current;
+    if (element === null) return;
+    element.style.height = "0";
+    element.style.height = text === "" ? "" : `${element.scrollHeight}px`;
+  }, [text]);
+
+  const picked = (): readonly Picked[] =>
+    original === undefined
+      ? (drafts.get(key)?.picked ?? [])
+      : (drafts.get(key)?.editedPicked ?? pickedAgain(chat, group, original.mentions));
+  const setPicked = (all: readonly Picked[]): void => {
+    const latest = all.length === 0 ? undefined : all.slice(-2 * MENTIONS_MOST);
+    drafts.update(key, original === undefined ? { picked: latest } : { editedPicked: latest });
+  };
+  const write = (changed: string, end: number): void => {
+    setCaret(end);
+    setPicked(afterEdit(picked(), text, changed, end));
+    if (original !== undefined) {
+      setEdited({ id: original.id, text: changed });
+      drafts.update(key, { edited: changed });
+      return;
+    }
+    setWritten(changed);
+    if (isSynced) group.setDraft(changed);
+    else drafts.update(key, { text: changed || undefined });
+  };
+  const change = ({ from, to, insert, selected }: TextChange): void => {
+    const element = area.current;
+    if (element === null) return;
+    element.focus();
+    element.setSelectionRange(from, to);
+    const isDone =
+      (from === to && insert === "") ||
+      (hasFocus(element) && document.execCommand(insert === "" ? "delete" : "insertText", false, insert));
+    // Before the next key arrives: a fast writer continues behind what was inserted.
+    if (!isDone) flushSync(() => write(text.slice(0, from) + insert + text.slice(to), from + insert.length));
+    element.setSelectionRange(...selected);
+    setCaret(selected[0]);
+  };
+  const clear = (): void => {
+    const now = area.current?.value ?? text;
+    const rest = now.startsWith(text) ? now.slice(text.length) : now;
+    setPicked([]);
+    flushSync(() => write(rest, rest.length));
+  };
+  return {
+    area,
+    text,
+    caret,
+    setCaret,
+    picked,
+    addPicked: (more) => setPicked([...picked(), ...more]),
+    write,
+    change,
+    clear,
+  };
+}

@@ -1,0 +1,20 @@
+/** Puts a message that has not left the device back into its composer. */
+import type { Group, Post } from "../sdk.ts";
+import { draftKey } from "./drafts.ts";
+
+/** The composers on the page, by their group and their `draftKey`. */
+const composers = new WeakMap<Group, Map<string, (post: Post) => void>>();
+
+/** Returns false if the page shows no composer for this message. The caller must keep it then. */
+export function returnToComposer(group: Group, post: Post): boolean {
+  const accept = composers.get(group)?.get(draftKey(group, post.thread));
+  accept?.(post);
+  return accept !== undefined;
+}
+
+/** A composer accepts such messages until the returned function is called. */
+export function acceptReturned(group: Group, thread: number | undefined, accept: (post: Post) => void): () => void {
+  const ofGroup = composers.get(group) ?? new Map();
+  composers.set(group, ofGroup.set(draftKey(group, thread), accept));
+  return () => void ofGroup.delete(draftKey(group, thread));
+}

@@ -1,0 +1,108 @@
+/** Files that are on their way to the server, with their progress. */
+import { type ReactNode, useState } from "react";
+import { useChat } from "../chat.ts";
+import { returnToComposer } from "../composer/returned.ts";
+import { useEvents } from "../hooks.ts";
+import { IconButton } from "../parts/button.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { bytes, reason, t } from "../preferences.ts";
+import { FolkmootError, type Group, STICKER_KIND } from "../sdk.ts";
+import { Attachments } from "./attachments.tsx";
+import { words } from "./texts.ts";
+import type { Chosen, Waiting } from "./uploads.ts";
+
+function stateOf({ upload, file, error: refused }: Chosen): string {
+  const error = refused ?? (upload?.error?.name === "disconnected" ? undefined : upload?.error);
+  if (error !== undefined) return (error instanceof FolkmootError && t.fileErrors[error.name]) || reason(error);
+  if (upload?.state === "done") return bytes(file.size);
+  if (upload?.state === "waiting") return t.uploadWaits;
+  return `${Math.floor((100 * (upload?.sent ?? 0)) / file.size)}%`;
+}
+
+/** A photo shows as itself. Other files, refused ones, and pictures that the browser cannot draw show as a card. */
+function ChosenFile({ chosen, onRemove }: { chosen: Chosen; onRemove: ((one: Chosen) => void) | undefined }) {
+  const { file, picture, upload, error } = chosen;
+  const [isBroken, setBroken] = useState(false);
+  const hasPicture = picture !== undefined && !isBroken;
+  const isRunning = error === undefined && upload?.state !== "done";
+  return (
+    <li
+      className={error !== undefined ? "chosen is-refused" : hasPicture ? "chosen is-photo" : "chosen"}
+      title={file.name}
+    >
+      {hasPicture ? (
+        <img src={picture} alt="" decoding="async" onError={() => setBroken(true)} />
+      ) : (
+        <span className="file-icon">
+          <Icon name="file" />
+        </span>
+      )}
+      <span className="two-lines">
+        <strong dir="auto">{file.name}</strong>
+        <small role={error === undefined ? undefined : "alert"}>{stateOf(chosen)}</small>
+      </span>
+      {isRunning && <progress max={file.size} value={upload?.sent ?? 0} aria-label={file.name} />}
+      {onRemove !== undefined && (
+        <IconButton icon="close" size={16} label={t.removeFile(file.name)} onClick={() => onRemove(chosen)} />
+      )}
+    </li>
+  );
+}
+
+export function ChosenFiles({
+  files,
+  onRemove,
+  children,
+}: {
+  files: readonly Chosen[];
+  onRemove?: (one: Chosen) => void;
+  children?: ReactNode;
+}) {
+  useEvents(useChat().uploads, "progress");
+  return (
+    <ul className="chosen-files" aria-label={t.files}>
+      {files.map((one) => (
+        <ChosenFile key={one.key} chosen={one} onRemove={onRemove} />
+      ))}
+      {children}
+    </ul>
+  );
+}
+
+/** What a waiting message has beside its text, and the buttons that stop it or let it pass. */
+export function WaitingParts({ group, waiting }: { group: Group; waiting: Waiting }) {
+  const { client, uploads } = useChat();
+  useEvents(client, "state");
+  useEvents(uploads, "change");
+  const { files, post, isFailed, uploaded } = waiting;
+  const cancel = (): void => {
+    // The cross is about the files: their text is not lost.
+    if (post.text) returnToComposer(group, post);
+    uploads.discard(waiting);
+  };
+  return (
+    <>
+      {!isFailed && uploaded !== undefined && client.state === "online" && (
+        <p className="behind-upload">
+          {words().behindUpload}{" "}
+          <button type="button" className="link-button" onClick={() => uploads.sendNow(waiting)}>
+            {t.sendNow}
+          </button>
+        </p>
+      )}
+      {post.attach !== undefined && (
+        <Attachments group={group} files={post.attach} asSticker={post.kind === STICKER_KIND} />
+      )}
+      {post.poll !== undefined && <p dir="auto">📊 {post.poll.question}</p>}
+      {files.length > 0 && (
+        <ChosenFiles files={files}>
+          {!isFailed && (
+            <li className="cancel-upload">
+              <IconButton icon="close" size={18} label={words().cancelUpload} onClick={cancel} />
+            </li>
+          )}
+        </ChosenFiles>
+      )}
+    </>
+  );
+}

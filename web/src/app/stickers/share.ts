@@ -1,0 +1,98 @@
+/**
+ * Brings stickers and emoji from one conversation into another. The user's own ones are those of their saved messages.
+ * A file belongs to one group, so each group gets a copy.
+ */
+import type { Chat } from "../chat.ts";
+import { emojiCodesIn } from "../composer/emoji_codes.ts";
+import { findOrCreate } from "../own/to_self.tsx";
+import { tell } from "../parts/popover.tsx";
+import { reason, t } from "../preferences.ts";
+import type { Group, Message } from "../sdk.ts";
+import { copySticker, type Sticker } from "../sdk_extras.ts";
+import { type KnownStickers, stickersOf } from "./known.ts";
+import { words } from "./texts.ts";
+
+/** Emoji of one message that go along with it. */
+const SHARED_MOST = 20;
+
+/** The user's own stickers and emoji; undefined if there is no place for them yet. */
+export async function ownStickers(chat: Chat): Promise<KnownStickers | undefined> {
+  return chat.client.conversations.list.some(({ data }) => data?.["folkmoot.toSelf"] === true)
+    ? makeOwnStickers(chat)
+    : undefined;
+}
+
+/** The same, but it makes the place. */
+export const makeOwnStickers = async (chat: Chat): Promise<KnownStickers> =>
+  stickersOf(chat.client, await chat.ready(await findOrCreate(chat)));
+
+const emojiIn = (all: readonly Sticker[], names: readonly string[]): Sticker[] =>
+  all.filter(({ isEmoji, name }) => isEmoji && names.includes(name));
+
+/** Adds emoji to a group, where everybody can then see and use them. A name that the group has keeps its picture. */
+export async function shareEmoji(from: KnownStickers, to: KnownStickers, names: readonly string[]): Promise<void> {
+  const wanted = emojiIn(await from.list(), names).slice(0, SHARED_MOST);
+  if (wanted.length === 0 || from === to) return;
+  await to.refresh();
+  for (const emoji of wanted.filter(({ name }) => !to.all?.some((one) => one.name === name))) {
+    await to.requests.add(await copySticker(emoji, from.group, to.group));
+  }
+  await to.refresh();
+}
+
+/** Makes the user's own emoji with these names work in a group. Returns the names that the group then has. Never rejects. */
+export async function shareOwnEmoji(chat: Chat, group: Group, names: readonly string[]): Promise<ReadonlySet<string>> {
+  const here = stickersOf(chat.client, group);
+  const known = (): Set<string> => new Set(emojiIn(here.all ?? [], names).map(({ name }) => name));
+  await here.list().catch(() => {});
+  const own = known().size < names.length ? await ownStickers(chat).catch(() => undefined) : undefined;
+  await (own && shareEmoji(own, here, names))?.catch((error: unknown) => {
+    if (emojiIn(own?.all ?? [], names).length > 0) tell(words().notShared(reason(error)));
+  });
+  return known();
+}
+
+/** Makes the emoji of a forwarded text work in its new groups. Never rejects: they stay names then. */
+export async function shareEmojiIn(chat: Chat, text: string, from: Group, to: readonly Group[]): Promise<void> {
+  const names = emojiCodesIn(text);
+  if (names.length === 0) return;
+  const source = stickersOf(chat.client, from);
+  await Promise.allSettled(to.map((group) => shareEmoji(source, stickersOf(chat.client, group), names)));
+}
+
+/** Adds the sticker of a message to the user's own ones, and tells the result. */
+export async function keepSticker(chat: Chat, group: Group, { text, attachments: [file] }: Message): Promise<void> {
+  if (file === undefined) return;
+  try {
+    const own = await makeOwnStickers(chat);
+    await own.refresh();
+    const all = own.all ?? [];
+    const stem = /^:([\p{Ll}\p{Lo}\p{N}_-]{1,14})/u.exec(text)?.[1] ?? "sticker";
+    if (!all.some((one) => !one.isEmoji && one.name.startsWith(stem) && one.file.size === file.size)) {
+      let name = stem;
+      for (let number = 2; all.some((one) => one.name === name); number++) name = `${stem}_${number}`;
+      await own.requests.add(await copySticker({ name, isEmoji: false, file }, group, own.group));
+      await own.refresh();
+    }
+    tell(words().kept);
+  } catch (error) {
+    tell(t.somethingFailed(reason(error)));
+  }
+}
+
+/** The emoji of the group and of the user whose names contain this word. */
+export async function findOwnEmoji(
+  chat: Chat,
+  group: Group,
+  word: string,
+): Promise<readonly { name: string; group: Group }[]> {
+  const found = new Map<string, { name: string; group: Group }>();
+  for (const stickers of [stickersOf(chat.client, group), await ownStickers(chat).catch(() => undefined)]) {
+    if (stickers === undefined) continue;
+    for (const { isEmoji, name } of await stickers.list()) {
+      if (isEmoji && name.includes(word.toLowerCase()) && !found.has(name))
+        found.set(name, { name, group: stickers.group });
+    }
+  }
+  return [...found.values()];
+}
