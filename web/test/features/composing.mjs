@@ -165,6 +165,7 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await ann.sees("dispatchEvent(new Event('beforeunload', { cancelable: true }))", "both in the store");
     await ann.reload();
     await ann.reads("What do you think?", ".is-pending");
+    await ann.sees(`document.querySelector(".is-pending .is-photo img")?.naturalWidth`, "the waiting photo");
     await ann.shot("composing-waiting");
     server.cut = false;
     await ann.reads("What do you think?", ".message:not(.is-pending)");
@@ -185,10 +186,8 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await ann.sees(`${FIGURE}.top < -400`, "the wheel moves it");
     await wheel({ deltaY: -100, modifiers: 2 });
     await ann.sees(`${FIGURE}.width > 1000`, "the wheel with Ctrl zooms");
-    await browser.press("0");
     await browser.view(390, 780, true);
     await browser.call("Emulation.setTouchEmulationEnabled", { enabled: true });
-    await browser.press("0");
     await ann.sees(`Math.round(${FIGURE}.width) === 390`, "the width of the phone");
     const fingers = (type, gap) =>
       browser.call("Input.dispatchTouchEvent", {

@@ -319,7 +319,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {suggested.length > 0 && <Suggestions list={suggested} chosen={Math.min(chosen, suggested.length - 1)} onPick={pick} />}
       {isOver && <p className="drop-here">{t.dropHere}</p>}
       {files.length > 0 && <Suspense><ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} /></Suspense>}
-      {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} /></Suspense>}
+      {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
       {isRecording && <Suspense fallback={<div className="recorder" />}><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
       <div className="composer-row" hidden={isRecording}>
         {!isEdit && <IconButton icon="clip" label={t.addToMessage} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
@@ -351,7 +351,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           onSelect={(event) => field.setCaret(event.currentTarget.selectionStart)} onKeyDown={keys}
           onFocus={() => void loadMarks().catch(() => {})} // so that they are there before the first Ctrl+B
         />
-        <IconButton icon="format" className={hasFormats ? "" : "no-phone"} label={t.formatting} aria-pressed={hasFormats} onClick={() => setFormats(!hasFormats)} />
+        <IconButton icon="format" className="no-phone" label={t.formatting} aria-pressed={hasFormats} onClick={() => setFormats(!hasFormats)} />
         {hasFiles && (
           <IconButton
             icon="smile" label={t.emoji}
@@ -374,7 +374,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
           >
             <Icon name={isEdit ? "check" : "send"} />
           </button>
-          {maySchedule && <button type="button" className="send-later" aria-label={t.sendLater} title={t.sendLater} onClick={schedule}><Icon name="sendLater" size={18} /></button>}
+          {maySchedule && <button type="button" className="send-later" aria-label={t.sendLater} title={t.sendLater} onClick={schedule}><Icon name="down" size={16} /></button>}
         </div>
       </div>
       {mayTellGroup && (
@@ -387,7 +387,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
         <Suspense>
           <AddMenu
             group={group} thread={thread} allowed={allowed} anchor={adding.anchor} timer={timer} onTimer={setTimer} onFiles={chooseFiles}
-            onFormat={() => setFormats(!hasFormats)} onPost={sendAlone} onSent={onSent} onClose={() => setAdding({})}
+            onFormat={() => setFormats(true)} onPost={sendAlone} onSent={onSent} onClose={() => setAdding({})}
           />
         </Suspense>
       )}

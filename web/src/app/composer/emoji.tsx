@@ -1,5 +1,5 @@
 /** All emoji, with a search. The picker and its data are loaded when it opens for the first time. */
-import { Suspense, useEffect, useRef, useState } from "react";
+import { Suspense, useEffect, useRef, useState, type MouseEvent } from "react";
 import { hasScreenKeyboard } from "../hooks.ts";
 import { lazyPart } from "../parts/lazy.ts";
 import { Popover, type Anchor } from "../parts/popover.tsx";
@@ -30,12 +30,16 @@ export function EmojiPopover({ group, anchor, onPick, onSticker, onClose, isForT
     });
     return () => void (isOpen = false);
   }, []);
+  const showOwn = ({ currentTarget }: MouseEvent<HTMLElement>): void => {
+    currentTarget.focus(); // Safari leaves the focus in the search field, which now hides: Escape would then close nothing
+    setShowsOwn(true);
+  };
   return (
     <Popover anchor={anchor} onClose={onClose} className="emoji" label={t.emoji}>
       {allowed.stickers && (
         <div className="choices emoji-tabs" role="radiogroup" aria-label={t.emoji}>
           <button type="button" role="radio" aria-checked={!showsOwn} onClick={() => setShowsOwn(false)}>{t.emoji}</button>
-          <button type="button" role="radio" aria-checked={showsOwn} onClick={() => setShowsOwn(true)}>{t.ofGroup}</button>
+          <button type="button" role="radio" aria-checked={showsOwn} onClick={showOwn}>{t.ofGroup}</button>
         </div>
       )}
       <div ref={place} className="emoji-place" hidden={showsOwn}>{t.loading}</div>

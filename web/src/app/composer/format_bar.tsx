@@ -1,5 +1,6 @@
 /** Shows which marks exist, and sets them. */
 
+import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import { type Mark, toggleMark } from "./marks.ts";
@@ -18,7 +19,7 @@ function helpFor(mark: Mark): string {
   return [marks[mark], typed, keys].filter(Boolean).join("   ");
 }
 
-export function FormatBar({ onMark }: { onMark: (mark: Mark) => void }) {
+export function FormatBar({ onMark, onClose }: { onMark: (mark: Mark) => void; onClose: () => void }) {
   return (
     <div className="format-bar" role="toolbar" aria-label={t.formatting}>
       {MARKS.map((mark) => (
@@ -35,6 +36,7 @@ export function FormatBar({ onMark }: { onMark: (mark: Mark) => void }) {
           <Icon name={mark === "list" ? "bullets" : mark} size={18} />
         </button>
       ))}
+      <IconButton icon="close" size={18} className="only-phone" label={t.close} onClick={onClose} />
     </div>
   );
 }

@@ -31,10 +31,11 @@ function pointIn(element: Element, { clientX, clientY }: { clientX: number; clie
   return { x: clientX - left - width / 2, y: clientY - top - height / 2 };
 }
 
-/** Another `id` is another picture, which begins with its own zoom. */
-export function useGestures(id: string, picture: Size, onStep: (by: number) => void, onClose: () => void) {
+/** Each `object` begins with its own zoom, and again when the user turns the phone. */
+export function useGestures(object: string, picture: Size, onStep: (by: number) => void, onClose: () => void) {
   const place = useRef<HTMLDivElement>(null);
   const [size, setSize] = useState<Size>();
+  const id = `${object} ${size?.width}`;
   const [changed, setChanged] = useState<{ id: string; zoom: Zoom; glides: boolean }>();
   /** How far a swipe has pulled the picture from its place. */
   const [pull, setPull] = useState<Point>();

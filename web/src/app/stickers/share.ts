@@ -15,16 +15,27 @@ import { words } from "./texts.ts";
 /** Emoji of one message that go along with it. */
 const SHARED_MOST = 20;
 
+/** The group that this page has made for them: the list of conversations learns of it a moment later. */
+const made = new WeakMap<Chat, string>();
+
 /** The user's own stickers and emoji; undefined if there is no place for them yet. */
 export async function ownStickers(chat: Chat): Promise<KnownStickers | undefined> {
-  return chat.client.conversations.list.some(({ data }) => data?.["folkmoot.toSelf"] === true)
-    ? makeOwnStickers(chat)
-    : undefined;
+  const id =
+    (chat.client.conversations.list.some(({ data }) => data?.["folkmoot.toSelf"] === true)
+      ? await findOrCreate(chat)
+      : undefined) ?? made.get(chat);
+  const group = id === undefined ? undefined : await chat.ready(id);
+  return group === undefined || group.lost !== undefined ? undefined : stickersOf(chat.client, group);
 }
 
 /** The same, but it makes the place. */
-export const makeOwnStickers = async (chat: Chat): Promise<KnownStickers> =>
-  stickersOf(chat.client, await chat.ready(await findOrCreate(chat)));
+export async function makeOwnStickers(chat: Chat): Promise<KnownStickers> {
+  const found = await ownStickers(chat);
+  if (found !== undefined) return found;
+  const id = await findOrCreate(chat);
+  made.set(chat, id);
+  return stickersOf(chat.client, await chat.ready(id));
+}
 
 const emojiIn = (all: readonly Sticker[], names: readonly string[]): Sticker[] =>
   all.filter(({ isEmoji, name }) => isEmoji && names.includes(name));
