@@ -169,6 +169,7 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await ann.shot("composing-waiting");
     server.cut = false;
     await ann.reads("What do you think?", ".message:not(.is-pending)");
+    await ann.sees(`document.querySelector(".text img.own-emoji")`, "the emoji after the connection is back");
     assert.deepEqual(
       (await entries(kitchen)).slice(-3).map(({ text }) => text),
       [":stripes::stripes:", "A caption", "What do you think?"],

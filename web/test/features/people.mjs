@@ -176,6 +176,13 @@ test("people have faces, receipts, previews and shared files", { timeout: 400_00
     await actor.menu(".message", "Green tea <b> third");
     await actor.press("Remove the preview", ".menu");
     await other.sees(`document.querySelectorAll(".link-card").length === 1 && !document.querySelector(".edited")`, "only the first preview");
+    await actor.menu(".message", "/second");
+    await actor.press("Edit", ".menu");
+    await actor.holds(`${site}/second`);
+    await actor.write(`${site}/cup.png`);
+    await actor.press("Save", ".composer");
+    await other.sees(`document.querySelector(".link-card.has-large-picture img")?.width > 200`, "the photo of the corrected link");
+    await look(other, "photo-link");
     assert.deepEqual(agents.filter((agent) => !agent.includes("FolkmootBot")), [], "no browser contacts the page");
   });
 

@@ -358,6 +358,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
             onClick={({ currentTarget }) => {
               const { left, right, bottom } = anchorOf(currentTarget);
               emojiPlace.current = selection();
+              currentTarget.focus(); // iOS leaves the focus in the text: it would return there, with the keyboard
               setEmoji({ left, right, bottom, top: anchorOf(currentTarget.form ?? currentTarget).top });
             }}
           />

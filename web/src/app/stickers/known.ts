@@ -37,7 +37,7 @@ export class KnownStickers extends Emitter<{ change: undefined }> {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       this.refresh().catch(() => {});
-    }, this.#askedAt + ASK_EVERY_MS - Date.now());
+    }, Math.max(0, this.#askedAt + ASK_EVERY_MS - Date.now())); // browsers read a very negative delay modulo 2³², which can be weeks
   }
 }
 
