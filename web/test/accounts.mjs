@@ -81,8 +81,10 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await inspect(ada, "owner");
     await submit(ada, { name: "Ada Lovelace", password: PASSWORDS.ada, team: "Engine room" });
     await ada.reads("Engine room", ".conversation-head");
-    await ada.sees(`document.querySelector(".team-invitation .qr")`, "the QR code");
-    invitation = await ada.browser.value(`document.querySelector(".team-invitation .field").value`);
+    await ada.press("QR code", ".above");
+    await ada.sees(`document.querySelector("dialog .qr")`, "the QR code");
+    invitation = await ada.browser.value(`document.querySelector("dialog .field").value`);
+    await closeDialogs(ada);
     assert.ok(!(await ada.browser.value("location.href")).includes("owner"));
     await inspect(ada, "first-group");
     await ada.browser.view(360, 740, false);
@@ -116,7 +118,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
 
   await step("only the owner has the console, and links that create accounts", async () => {
     await ada.browser.value(`void (location.hash += "/invite")`);
-    await ada.click(".panel [name=accounts]");
+    await ada.sees(`document.querySelector(".panel [name=accounts]")?.checked`, "that links create accounts by default");
     await ada.press("Create link", ".panel");
     await ada.sees(`document.querySelector(".panel .links").innerText.split("may create accounts").length === 3`, "two links that create accounts");
     await inspect(ada, "links");

@@ -69,7 +69,7 @@ for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and 
     while (!hasSeen) await Promise.all([bob.write("Hi"), Promise.race([seen, sleep(1_000)])]);
     await seen;
     await bob.write("");
-    await ann.press("Members", ".conversation-head");
+    await ann.press("Info", ".conversation-head");
     await ann.sees("[...document.querySelectorAll('.member-list .person')].find((one) => one.innerText.includes('bob'))?.querySelector('.online-dot')", "that bob is online");
     await ann.press("Close", ".panel");
   });
@@ -177,7 +177,7 @@ for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and 
 
   await step("they write to each other directly, and the list shows what is new", async () => {
     await bob.press("Back", ".conversation-head");
-    await ann.press("Members", ".conversation-head");
+    await ann.press("Info", ".conversation-head");
     await ann.choose(".member-list .person", "bob");
     await ann.press("Send a message", ".popover");
     await ann.sees(`document.querySelector(${JSON.stringify(WRITE)})?.placeholder === "Message bob"`, "the direct conversation");
@@ -265,8 +265,8 @@ for (const [Ann, Bob] of casts(Browser, Firefox)) test(`ann in ${Ann.title} and 
     await ann.press("设置", ".sidebar");
     await ann.press("English", "dialog");
     await bob.menu(".entry", "Garden");
-    await bob.press("Mute", ".menu");
-    await bob.sees(`document.querySelector('.entry [title="Muted"]')`, "the muted group");
+    await bob.press("Turn notifications off", ".menu");
+    await bob.sees(`document.querySelector('.entry [title="Notifications are off"]')`, "the muted group");
   });
 
   await step("without a connection, the app opens, shows everything and sends later", async () => {

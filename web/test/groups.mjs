@@ -52,6 +52,7 @@ test("an owner manages a group", { timeout: 300_000 }, async (t) => {
   });
 
   await step("bob closes the announcement, also for later", async () => {
+    await bob.press("Next: Announcement", ".above");
     await bob.press("Close the announcement", ".above");
     await bob.sees("!document.body.innerText.includes('We meet on Monday')", "that the announcement is gone");
     await bob.reload();

@@ -65,7 +65,7 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await ann.browser.choose(".group-picture input", join(dist, "app/icon-512.png"));
     await ann.press("Use the picture", "dialog");
     await ann.sees("document.querySelector('.group-picture img')", "the picture");
-    await ann.press("Members", ".conversation-head");
+    await ann.press("Info", ".conversation-head");
     await ann.press("Invite people", ".panel");
   });
 
@@ -116,7 +116,7 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await dot.press("Friends", ".sidebar-head");
     await dot.click(".privacy input");
     await dot.sees(`!document.querySelector(".privacy input").disabled && document.querySelector(".privacy input").checked`, "the new setting");
-    await ann.press("Members", ".conversation-head");
+    await ann.press("Info", ".conversation-head");
     await ann.write("dot", ".panel .inline-form .field");
     await ann.press("Add", ".panel .inline-form");
     await ann.reads("dot got an invitation", ".notes");
@@ -133,7 +133,7 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await ann.press("Friends, 1 friend request", ".sidebar-head");
     await ann.press("Accept", ".friend");
     await ann.choose(".entry", "Tea house");
-    await ann.press("Members", ".conversation-head");
+    await ann.press("Info", ".conversation-head");
     await ann.press("Invite people", ".panel");
     await ann.press("Withdraw: dot", INVITE);
     await ann.press("Invite: dot", INVITE);

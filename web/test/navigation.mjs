@@ -46,7 +46,7 @@ test("ann finds her way", { timeout: 300_000 }, async (t) => {
     await browser.press("Escape");
     await ann.lacks(".popover");
     await back();
-    await ann.reads("Café", ".conversation-head");
+    await ann.reads("Choose a conversation");
   });
 
   await step("an open group says that the limits of links do not hold, and can be closed", async () => {

@@ -82,12 +82,12 @@ test("drafts and deleted messages follow bob, and ann notices nothing", { timeou
 
   await step("bob wants no notifications for some hours", async () => {
     await desk.press("More", ".conversation-head");
-    await desk.press("Mute for 8 hours", ".menu");
+    await desk.press("Pause them for 8 hours", ".menu");
     await phone.press("Back", ".conversation-head");
-    await phone.sees(`document.querySelector('.entry [title="Muted"]')`, "that the group is muted");
+    await phone.sees(`document.querySelector('.entry [title="Notifications are off"]')`, "that the group is muted");
     await desk.press("More", ".conversation-head");
-    await desk.press("Unmute", ".menu");
-    await phone.sees(`!document.querySelector('.entry [title="Muted"]')`, "that the group is no longer muted");
+    await desk.press("Turn notifications on", ".menu");
+    await phone.sees(`!document.querySelector('.entry [title="Notifications are off"]')`, "that the group is no longer muted");
   });
   assert.deepEqual([...desk.faults, ...phone.faults, ...ann.faults], []);
 });

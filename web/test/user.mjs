@@ -89,10 +89,16 @@ export class User {
     await this.browser.value(`void ${found}.dispatchEvent(new MouseEvent("contextmenu", { bubbles: true, cancelable: true, clientX: 200, clientY: 200 }))`);
   }
 
+  /** Waits until screens and sheets have arrived at their places. */
+  async settled() {
+    await this.browser.value(`Promise.allSettled(document.getAnimations().filter(({ effect }) => effect.getComputedTiming().endTime < 500).map(({ finished }) => finished)).then(() => {})`);
+  }
+
   /** The middle of the last element with this text. */
   async #pointOf(selector, text) {
     const found = `[...document.querySelectorAll(${json(selector)})].findLast((one) => one.innerText.includes(${json(text)}))`;
     await this.sees(found, `${selector} with ${text}`);
+    await this.settled();
     return this.browser.value(`(({ x, y, width, height }) => ({ x: Math.round(x + width / 2), y: Math.round(y + height / 2) }))(${found}.getBoundingClientRect())`);
   }
 
@@ -109,6 +115,7 @@ export class User {
   /** Looks for what people with a screen reader, a keyboard or weak eyes cannot use. */
   async audit(what) {
     await this.browser.value(`${axe}; void 0`);
+    await this.settled();
     const found = await this.browser.value(`axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 3).map((one) => one.html.slice(0, 150) + " " + (one.any[0]?.message ?? "")).join(" | ")))`);
     assert.deepEqual(found, [], what);
   }
@@ -129,6 +136,7 @@ export class User {
   async shot(name) {
     if (shots === undefined) return;
     mkdirSync(shots, { recursive: true });
+    await this.settled();
     await this.browser.screenshot(join(shots, `app-${name}.png`));
   }
 

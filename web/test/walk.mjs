@@ -58,7 +58,7 @@ test("a new user creates a group, invites two others, sends a photo, answers in 
   await mia.reads("No conversations yet");
   await shot("first");
   await mia.press("New conversation", ".sidebar .empty");
-  await mia.reads("Notes to self", "dialog");
+  await mia.reads("Saved messages", "dialog");
   await shot("new");
   await mia.press("New group", "dialog");
   await mia.write("Hiking club", "dialog .field");

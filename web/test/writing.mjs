@@ -59,7 +59,7 @@ test("ann writes", { timeout: 300_000 }, async (t) => {
     await browser.value(`void document.execCommand("undo")`);
     await ann.holds("@mey");
     await ann.write("");
-    await ann.press("Members", ".conversation-head");
+    await ann.press("Info", ".conversation-head");
     await ann.write("meyer", ".panel > .field");
     await ann.sees(`document.querySelector(".member-list").innerText.trim() === "Eva Meyer"`, "only Eva");
     await ann.press("Close", ".panel");

@@ -134,10 +134,11 @@ export class Contacts extends Emitter<ContactsEvents> {
     return known === undefined ? stranger(user) : current(known, this.#now());
   }
 
-  /** The watched friends who are online, by user id. Empty while disconnected. */
+  /** The watched friends and colleagues who are online, by user id. Empty while disconnected. */
   get online(): ReadonlySet<string> {
     const people = [...(this.#presence?.people.keys() ?? [])];
-    return new Set(people.filter((user) => this.get(user).relation === "friend"));
+    const isTeam = this.#session?.welcome.team !== undefined;
+    return new Set(people.filter((user) => (isTeam ? !this.get(user).blocked : this.get(user).relation === "friend")));
   }
 
   /** What this user has set with `setCard`. Undefined until the client knows it. */

@@ -34,7 +34,7 @@ export type { BanPage, Moderation } from "./moderation.ts";
 export type { Outgoing, SendState } from "./outbox.ts";
 export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";
-export type { Details, FoundUser, People } from "./people.ts";
+export type { Details, FoundUser, People, QuietTime } from "./people.ts";
 export { pollOf, type NewPoll, type Poll, type PollOption } from "./polls.ts";
 export type { Presence, PresenceWatch } from "./presence.ts";
 export type { PhonePushSettings, Push, PushRegistration, PushSettings, PushToken } from "./push.ts";

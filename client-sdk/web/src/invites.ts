@@ -21,6 +21,10 @@ export interface NewLink {
   readonly approval?: boolean;
   /** People without an account can create one with the link. Only admins whom the server allows it can set this. */
   readonly accounts?: boolean;
+  /** The kind of these accounts, such as `guest`. */
+  readonly accountKind?: string | undefined;
+  /** When these accounts end, in milliseconds since 1970. Default: never. */
+  readonly accountUntil?: number | undefined;
 }
 
 /** A valid invitation into a group. */
@@ -40,6 +44,9 @@ export interface Invitation {
   readonly approval: boolean;
   /** People can create an account with it. */
   readonly accounts: boolean;
+  /** These two: as in `NewLink`. */
+  readonly accountKind?: string;
+  readonly accountUntil?: number;
 }
 
 /** A user who has asked to join a group. */
@@ -119,9 +126,9 @@ export class Invites {
   }
 
   /** Makes a link with which users can join. It is safe at the end of a web address. */
-  async link({ uses = 0, validFor = 0, approval = false, accounts = false }: NewLink = {}): Promise<string> {
+  async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 }: NewLink = {}): Promise<string> {
     const secret = randomBytes(SECRET_LEN);
-    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts });
+    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
     return this.#text(secret);
   }
 
@@ -169,6 +176,7 @@ export class Invites {
 
   async #change(change: {
     secret?: Uint8Array; user?: Uint8Array; uses?: number; validMs?: bigint; approval?: boolean; accounts?: boolean; withdraw?: boolean;
+    accountKind?: string; accountUntilMs?: bigint;
   }): Promise<void> {
     const value = create(ChangeInviteSchema, { ...change, group: this.#group });
     await this.#session().request({ case: "changeInvite", value }, "invites");
@@ -183,11 +191,12 @@ export class Invites {
     return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
   }
 
-  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts }: Invite): Invitation {
+  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts, accountKind, accountUntilMs }: Invite): Invitation {
     return {
       link: secret.length === 0 ? undefined : this.#text(secret),
       user: user.length === 0 ? undefined : userIdText(user),
       by: userIdText(by), until: Number(untilMs), uses, used, approval, accounts,
+      ...(accountKind !== "" && { accountKind }), ...(accountUntilMs > 0n && { accountUntil: Number(accountUntilMs) }),
     };
   }
 }

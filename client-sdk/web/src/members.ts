@@ -129,7 +129,7 @@ export async function findMembers(session: Session, group: Uint8Array, wanted: M
   return memberPage(await session.request({ case: "getMembers", value }, "members"));
 }
 
-export async function readReceipts(session: Session, group: Uint8Array, seqs: readonly number[]): Promise<Receipts> {
+export async function readReceipts(session: Pick<Session, "request">, group: Uint8Array, seqs: readonly number[]): Promise<Receipts> {
   const value = create(GetReceiptsSchema, { group, seqs: seqs.map(BigInt) });
   const answer = await session.request({ case: "getReceipts", value }, "receipts");
   const readers = answer.readers.map((number, at) => [seqs[at] ?? 0, Number(number)] as const);

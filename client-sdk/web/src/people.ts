@@ -32,6 +32,23 @@ export interface Details {
   readonly hidesReceipts?: true;
   /** Set if the user is disabled, and so reads no messages. */
   readonly disabled?: true;
+  /** The kind of the user, such as `guest`, if the server has kinds. */
+  readonly kind?: string;
+  /** When the account ends, in milliseconds since 1970. */
+  readonly until?: number;
+  /** Users learn this only of themselves. */
+  readonly quietTime?: QuietTime;
+}
+
+/** When a user gets no push notifications. Those about messages that are still unread follow afterwards. */
+export interface QuietTime {
+  /** Each day between these minutes after midnight, which may lie in between. If they are the same: never. */
+  readonly from: number;
+  readonly to: number;
+  /** Also until this time, in milliseconds since 1970; 0: not. */
+  readonly until: number;
+  /** The time zone of the minutes, such as `Europe/Berlin`. */
+  readonly zone: string;
 }
 
 export class People {
@@ -69,10 +86,11 @@ export class People {
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
       const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
       const { people } = await session.request({ case: "getDetails", value }, "people");
-      for (const { user, name, picture, status, data, hidesReceipts, disabled } of people) {
+      for (const { user, name, picture, status, data, hidesReceipts, disabled, kind, untilMs, quietTime: quiet } of people) {
         all.set(userIdText(user), {
           name, picture: picture.length === 0 ? undefined : objectIdText(picture), status, data: dataFromWire(data),
-          ...(hidesReceipts && { hidesReceipts }), ...(disabled && { disabled }),
+          ...(hidesReceipts && { hidesReceipts }), ...(disabled && { disabled }), ...(kind !== "" && { kind }), ...(untilMs > 0n && { until: Number(untilMs) }),
+          ...(quiet && { quietTime: { from: quiet.fromMinute, to: quiet.toMinute, until: Number(quiet.untilMs), zone: quiet.zone } }),
         });
       }
     }
@@ -106,6 +124,13 @@ export class People {
    */
   async setReceipts(on: boolean): Promise<void> {
     await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { hidesReceipts: !on }) }, "ok");
+  }
+
+  /** Sets the quiet time for all devices, in the time zone of this one. What you leave out is turned off. */
+  async setQuietTime({ from = 0, to = 0, until = 0 }: Partial<Omit<QuietTime, "zone">>): Promise<void> {
+    const zone = { zone: Intl.DateTimeFormat().resolvedOptions().timeZone, utcOffsetMinutes: 0 - new Date().getTimezoneOffset() };
+    const quietTime = { ...(from !== to && { fromMinute: from, toMinute: to, ...zone }), untilMs: BigInt(Math.ceil(until)) };
+    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { quietTime }) }, "ok");
   }
 
   #filesOf(user: Uint8Array): Media {
@@ -156,7 +181,7 @@ export class People {
     return this.#decide(user, { blocked });
   }
 
-  /** Watches which of these friends are online, and no longer the previous ones: `contacts.online` has them. */
+  /** Watches which of these friends and colleagues are online, and no longer the previous ones: `contacts.online` has them. */
   watch(users: Iterable<string>): void {
     this.contacts.watch(users);
   }

@@ -5,6 +5,7 @@ import { call, isRefusal, type Profile, type SignedIn } from "./accounts/api.ts"
 export type SignIn = { by: "name"; url?: undefined } | { by: "url"; url: string } | { by: "account"; url?: string } | null;
 export interface Config {
   title: string;
+  team?: { name: string } | null;
   signIn: SignIn;
 }
 
@@ -163,7 +164,7 @@ export async function readConfig(): Promise<Config | undefined> {
 export class SignInNeeded extends Error {}
 
 /** Why an account of the server is no longer signed in. */
-export type Ending = "signed out" | "disabled" | "replaced";
+export type Ending = "signed out" | "disabled" | "expired" | "replaced";
 
 export class SessionEnded extends Error {
   readonly ending: Ending;

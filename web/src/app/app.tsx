@@ -4,19 +4,23 @@ import { useChat, useConversations } from "./chat.ts";
 import { useTypingAnywhere } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { Conversation } from "./conversation.tsx";
-import { useWatchedFriends } from "./friends/contacts.ts";
+import { attentionInAll } from "./counts.ts";
 import { PHONE } from "./hooks.ts";
+import { HostProvider, useHost } from "./host.ts";
 import { useParser } from "./markup.ts";
-import { useNotifications } from "./notifications.ts";
 import { useUnsentNotes } from "./notes/resume.ts";
 import { Boundary } from "./parts/boundary.tsx";
+import { showExit } from "./parts/exit.ts";
 import { Icon } from "./parts/icon.tsx";
-import { lazyPart } from "./parts/lazy.ts";
+import { lazyPart, optionalPart } from "./parts/lazy.ts";
 import { Notes } from "./parts/popover.tsx";
 import { followSwipe } from "./parts/swipe.ts";
-import { t } from "./preferences.ts";
+import { t, usePreferences } from "./preferences.ts";
+import { useWatched } from "./presence.ts";
+import { canNotify } from "./push_subscription.ts";
 import { useRemovals } from "./removals.ts";
-import { back, go, useRoute } from "./route.ts";
+import { back, beginHistory, go, hasMovedUp, onRoute, routeNow, useRoute } from "./route.ts";
+import { useRights } from "./rights.ts";
 import { useSession } from "./session.ts";
 import { Sidebar } from "./sidebar.tsx";
 import { useTitle } from "./title.ts";
@@ -24,8 +28,10 @@ import { useTitle } from "./title.ts";
 // Loaded when somebody opens them, so that the app starts sooner.
 const LinkPage = lazyPart(() => import("./invites/entrance.tsx"), "LinkPage");
 const Friends = lazyPart(() => import("./friends/page.tsx"), "Friends");
+const TeamPage = lazyPart(() => import("./team/page.tsx"), "TeamPage");
 const NewConversation = lazyPart(() => import("./new_conversation.tsx"), "NewConversation");
 const Settings = lazyPart(() => import("./settings.tsx"), "Settings");
+const Alerts = optionalPart(() => import("./alerts/alerts.tsx"), "Alerts");
 
 export function App() {
   const route = useRoute();
@@ -33,18 +39,26 @@ export function App() {
   const [dialog, setDialog] = useState<"new" | "settings">();
   const [target, setTarget] = useState<{ group: string; seq: number }>();
   useParser();
-  useNotifications();
+  useEffect(beginHistory, []);
+  useExits();
   useRemovals();
   useUnsentNotes();
   useTypingAnywhere();
-  useWatchedFriends("conversations", conversations.flatMap(({ peer }) => peer ?? []));
+  useWatched(undefined, "conversations", conversations.flatMap(({ peer }) => peer ?? []));
 
-  const { config } = useSession();
+  const session = useSession();
+  const team = useRights().team || session.config.title;
+  const page = useHost();
+  const { notifications } = usePreferences();
+  const host = useMemo(() => ({
+    ...page, editProfile: () => setDialog("settings"),
+    enableNotifications: canNotify && !notifications ? () => void import("./notifications.ts").then(({ setNotifications }) => setNotifications(session, true)) : undefined,
+  }), [page, session, notifications]);
   const title = useTitle(conversations.find((one) => one.group === route.group));
-  const unread = conversations.reduce((sum, one) => sum + (one.muted ? 0 : one.unread), 0);
+  const unread = attentionInAll(conversations);
   useEffect(() => {
-    document.title = `${unread > 0 ? `(${unread}) ` : ""}${title || config.title}`;
-  }, [unread, title, config.title]);
+    document.title = `${unread > 0 ? `(${unread}) ` : ""}${title || team}`;
+  }, [unread, title, team]);
 
   // The icon of the installed app.
   useEffect(() => void navigator.setAppBadge?.(unread).catch(() => {}), [unread]);
@@ -71,14 +85,15 @@ export function App() {
   const swipeBack = (event: PointerEvent): void => {
     if (!matchMedia(PHONE).matches) return;
     const element = (event.target as Element).closest<HTMLElement>(".panel, main");
-    followSwipe(event, { element, right: () => back(route.panel === undefined ? {} : { group: route.group }) });
+    followSwipe(event, { element, right: back });
   };
   return (
-    <div className={`app shows-${shows}`}>
+    <HostProvider value={host}><div className={`app shows-${shows}${hasMovedUp() ? " has-moved-up" : ""}`}>
       <Sidebar current={route.group} onNew={() => setDialog("new")} onSettings={() => setDialog("settings")} onFound={find} />
       <div className="stage" onPointerDown={swipeBack}>
         <Connection />
         {route.page === "friends" ? <Boundary><Suspense><Friends /></Suspense></Boundary>
+          : route.page !== undefined ? <Boundary><Suspense><TeamPage page={route.page} /></Suspense></Boundary>
           : route.link !== undefined ? <Boundary key={route.link}><Suspense><LinkPage link={route.link} /></Suspense></Boundary> : route.group === undefined
           ? <main className="empty"><Icon name="thread" size={48} /><strong>{t.noneChosen}</strong><p>{t.noneChosenHelp}</p></main>
           : (
@@ -91,9 +106,22 @@ export function App() {
         {dialog === "new" && <NewConversation onClose={() => setDialog(undefined)} />}
         {dialog === "settings" && <Settings onClose={() => setDialog(undefined)} />}
       </Suspense>
+      <Suspense><Alerts /></Suspense>
       <Notes />
-    </div>
+    </div></HostProvider>
   );
+}
+
+/** On a phone, the screen that the user leaves slides away. */
+function useExits(): void {
+  useEffect(() => {
+    let before = routeNow();
+    return onRoute(() => {
+      const screens = document.querySelectorAll<HTMLElement>(".stage > :is(main, .panel)");
+      if (routeNow() !== before && hasMovedUp()) showExit([...screens].at(-1) ?? null, document.body);
+      before = routeNow();
+    });
+  }, []);
 }
 
 function Shown({ id, ...rest }: { id: string } & Omit<ComponentProps<typeof Conversation>, "group">) {

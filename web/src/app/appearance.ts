@@ -1,7 +1,7 @@
 /** Gives the whole document the user's language and colours. Only pages that own their document do this. */
 import { onPreferences, preferencesNow, restorePreferences, t } from "./preferences.ts";
 
-const THEME_COLORS = { light: "#f5f6f4", dark: "#141917" };
+const THEME_COLORS = { light: "#f6f8f7", dark: "#141b19" };
 
 /** Reads the preferences of this device, and follows their changes. */
 export async function followPreferences(): Promise<void> {

@@ -6,7 +6,8 @@ import { LocalValues } from "./local_values.ts";
 import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
-import type { Conversation, Folkmoot, Group } from "./sdk.ts";
+import { Online } from "./online.ts";
+import type { Conversation, Folkmoot, Group, Welcome } from "./sdk.ts";
 import type { ThreadMarks } from "./timeline/unread.ts";
 
 /** Groups that stay open after the user has left them, so that they show at once the next time. */
@@ -15,6 +16,15 @@ const OPEN_GROUPS = 12;
 const READY_MS = 10_000;
 /** The user's list of groups can be on another node, which learns of a departure this much later. */
 const LIST_LAG_MS = 3_000;
+
+/** What the last `Welcome` has said about the team and the user's rights: see `rights.ts`. */
+interface Admission {
+  readonly team?: string | undefined;
+  readonly off?: readonly string[] | undefined;
+  readonly may?: readonly string[] | undefined;
+  readonly reach?: readonly string[] | undefined;
+  readonly until?: number | undefined;
+}
 
 export interface ChatOptions {
   /** The name with which the user signs in, if the page knows it. */
@@ -32,6 +42,11 @@ export class Chat {
   readonly subject: string;
   readonly hasFiles: boolean;
   readonly names: NameCache;
+  readonly online: Online;
+  /** Under the key `own`. */
+  readonly admission: LocalValues<Admission>;
+  /** The names of groups that have left the user's list, by their ids. Their messages can still be on this device. */
+  readonly departures: LocalValues<{ name?: string | undefined }>;
   readonly previews: Previews;
   readonly uploads: Uploads;
   /** By `draftKey`. */
@@ -63,6 +78,13 @@ export class Chat {
     this.drafts = new LocalValues(keptAs && `drafts in ${keptAs}`);
     this.threadMarks = new LocalValues(keptAs && `threads in ${keptAs}`);
     this.places = new LocalValues(keptAs && `places in ${keptAs}`);
+    this.online = new Online(client);
+    this.departures = new LocalValues(keptAs && `departures in ${keptAs}`);
+    this.admission = new LocalValues(keptAs && `admission in ${keptAs}`);
+    const admit = ({ team, rights }: Welcome): void =>
+      this.admission.update("own", { team: team?.name, off: team?.off, may: rights?.may, reach: rights?.reach, until: Number(rights?.untilMs) || undefined });
+    if (client.welcome !== undefined) admit(client.welcome);
+    client.on("welcome", admit);
     this.previews = new Previews(keptAs);
     this.uploads = new Uploads(keptAs, (id) => this.open(id));
     void this.uploads.restore();
@@ -72,6 +94,11 @@ export class Chat {
   /** The user's id in this cluster; undefined before the first connection. */
   get me(): string | undefined {
     return this.names.me;
+  }
+
+  /** The groups that this page keeps open; the last one is the latest. */
+  get openGroups(): Group[] {
+    return this.#open.map((id) => this.client.group(id));
   }
 
   /** Opens the group that the user looks at. */
@@ -89,6 +116,7 @@ export class Chat {
         if (change.kind === "recalled") void this.previews.drop(group.entries.find(({ seq }) => seq === change.seq)?.attachments ?? []);
       }
     });
+    group.on("presence", () => this.online.changed());
     group.on("error", () => this.#checkListed(id)); // the user may have been removed
     return group;
   }
@@ -129,6 +157,7 @@ export class Chat {
     this.leaving.add(id);
     try {
       await this.client.leaveGroup(id);
+      this.#open = this.#open.filter((one) => one !== id);
     } catch (error) {
       this.leaving.delete(id);
       throw error;
@@ -149,6 +178,8 @@ export class Chat {
     this.drafts.forget();
     this.threadMarks.forget();
     this.places.forget();
+    this.departures.forget();
+    this.admission.forget();
     await Promise.all([uploads, this.previews.forget()]);
   }
 }

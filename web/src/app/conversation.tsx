@@ -4,9 +4,9 @@ import { useChat, useConversation, useConversations } from "./chat.ts";
 import { Composer, type ComposerHandle } from "./composer/composer.tsx";
 import { focusComposer } from "./composer/focus.ts";
 import { useConversationMenu } from "./conversation_menu.tsx";
+import { attentionInAll } from "./counts.ts";
 import { BlockedPeer } from "./friends/blocked.tsx";
-import { useContact, useContacts } from "./friends/contacts.ts";
-import { Above } from "./group/above.tsx";
+import { useContact } from "./friends/contacts.ts";
 import { isOnlyForOwner, useReadSettings, useRole, useSettings } from "./group/live.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost, type Route } from "./host.ts";
@@ -16,17 +16,23 @@ import { useOpened } from "./opened.tsx";
 import { Panel } from "./panels/panel.tsx";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
-import { lazyPart } from "./parts/lazy.ts";
+import { lazyPart, optionalPart } from "./parts/lazy.ts";
 import { anchorOf, tell } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
-import { useWriters } from "./presence.ts";
-import { Role, type Conversation as Summary, type Group, type Message } from "./sdk.ts";
+import { useOnline, useWriters } from "./presence.ts";
+import { useFeatures } from "./rights.ts";
+import type { OpenHit } from "./search/steps.tsx";
+import { badge, Role, type Conversation as Summary, type Group, type Message } from "./sdk.ts";
 import { ActionsProvider, SelectionProvider, type Actions, type Selection } from "./timeline/actions.ts";
+import { useBubbles } from "./timeline/bubbles.ts";
 import { useTitle } from "./title.ts";
 import { Timeline } from "./timeline/timeline.tsx";
 
 const Entrance = lazyPart(() => import("./invites/entrance.tsx"), "Entrance");
 const SelectionBar = lazyPart(() => import("./timeline/selection.tsx"), "SelectionBar");
+const Above = optionalPart(() => import("./group/above.tsx"), "Above");
+const SearchSteps = lazyPart(() => import("./search/steps.tsx"), "SearchSteps");
+const Departure = lazyPart(() => import("./invites/departure.tsx"), "Departure");
 
 const SELECTED_MOST = 100;
 
@@ -64,7 +70,17 @@ export function Conversation({ group, route, target, onReached }: {
   useReadSettings(group);
   const settings = useSettings(group);
   const isChannel = useRole(group) < Role.ADMIN && settings?.rules.adminsPost === true;
-  const title = useTitle(conversation);
+  const { departures } = useChat();
+  useEvents(departures, "change");
+  const formerName = conversation === undefined ? departures.get(id)?.name : undefined;
+  const title = useTitle(conversation) || formerName || settings?.name || "";
+  const isDeparted = group.lost !== undefined || formerName !== undefined;
+  const [hit, setHit] = useState<OpenHit>();
+  const openHit = (next: OpenHit | undefined): void => {
+    setHit(next);
+    if (next !== undefined) actions.jump(next.seq);
+  };
+  const bubbles = useBubbles(group);
   const peer = conversation?.peer;
   const blockedPeer = useContact(peer ?? "").blocked ? peer : undefined;
   useWriters(group, me);
@@ -94,24 +110,24 @@ export function Conversation({ group, route, target, onReached }: {
   useEffect(() => {
     if (route.message === undefined || !hasEntries || timeline.current === undefined) return;
     void timeline.current.jump(route.message);
-    go({ group: id }, true);
+    go({ group: id });
   }, [route.message, hasEntries]);
 
   const Frame = ownsPage ? "main" : "div";
   return (
     <ActionsProvider value={actions}>
-      <Frame className="conversation">
+      <Frame className={bubbles === "" || isOutside ? "conversation" : "conversation has-ground"}>
         <Head group={group} conversation={conversation} title={title} route={route} />
         {isOutside ? <Outside group={group} /> : (
           <>
-            <Above key={`above ${id}`} group={group} panel={route.panel} />
+            <Suspense>{hit === undefined ? <Above key={id} group={group} panel={route.panel} /> : <SearchSteps group={group} hit={hit} onHit={openHit} />}</Suspense>
             <SelectionProvider value={selection}>
               <Timeline key={id} group={group} handle={timeline} onWrite={() => composer.current?.focus()} />
             </SelectionProvider>
             <Typing group={group} />
             {selection !== undefined ? <Suspense><SelectionBar group={group} selected={selection} onEnd={() => setSelection(undefined)} /></Suspense>
               : blockedPeer !== undefined ? <BlockedPeer user={blockedPeer} name={title} />
-              : group.lost !== undefined ? <p className="composer-gone">{t.lost}</p>
+              : isDeparted ? <Suspense><Departure group={id} /></Suspense>
               : settings?.dissolved === true ? <Dissolved group={group} />
               : isChannel ? <p className="composer-gone">{t.group.channel}</p> : (
               <Composer
@@ -122,36 +138,44 @@ export function Conversation({ group, route, target, onReached }: {
           </>
         )}
       </Frame>
-      {route.panel !== undefined && <Panel group={group} route={route} conversation={conversation} title={title} />}
+      {route.panel !== undefined && <Panel group={group} route={route} conversation={conversation} title={title} onHit={openHit} />}
       {shown}
     </ActionsProvider>
   );
 }
 
 function Head({ group, conversation, title, route }: { group: Group; conversation: Summary | undefined; title: string; route: Route }) {
-  useEvents(group, "members", "presence");
-  const { client } = useChat();
-  const { go, back } = useHost();
+  useEvents(group, "members");
+  const { go, back, ownsPage } = useHost();
   const menu = useConversationMenu();
-  useEvents(client, "state");
   const peer = conversation?.peer;
-  const { online } = useContacts();
-  const isOnline = peer !== undefined && (group.presence.people.has(peer) || online.has(peer));
+  const isOnline = useOnline().has(peer);
   const settings = useSettings(group);
   const status = useStatus(peer);
-  const below = peer !== undefined ? [isOnline && t.online, isolated(status)].filter(Boolean).join(" · ") : isOnlyForOwner(settings) ? t.onlyForYou : group.memberCount === undefined ? "" : t.memberCount(group.memberCount);
-  const toggle = (panel: string): void => (route.panel === panel ? back({ group: group.id }) : go({ group: group.id, panel }, route.panel !== undefined));
+  const isOn = useFeatures(group);
+  const isSaved = isOnlyForOwner(settings);
+  const elsewhere = attentionInAll(useConversations().filter((one) => ownsPage && one.group !== group.id));
+  const below = peer !== undefined ? [isOnline && t.online, isolated(status)] : isSaved ? [t.onlyForYou]
+    : [group.memberCount !== undefined && t.memberCount(group.memberCount), isolated(settings?.topic ?? "")];
+  const line = below.filter(Boolean).join(" · ");
+  const toggle = (panel: string): void => go({ group: group.id, panel: route.panel === panel ? undefined : panel });
   return (
     <header className="conversation-head">
-      <IconButton icon="back" label={t.back} className="only-phone" onClick={() => back({})} />
-      <button className="conversation-title" onClick={() => toggle("members")} title={t.members}>
-        <Avatar id={peer ?? group.id} name={title} size={38} group={peer === undefined} online={isOnline} picture={settings?.picture ?? conversation?.picture} />
-        <span className="two-lines"><h1 dir="auto">{title}</h1>{below !== "" && <small>{below}</small>}</span>
+      <span className="back-button only-phone">
+        <IconButton icon="back" label={t.back} aria-describedby={elsewhere > 0 ? "unread-elsewhere" : undefined} onClick={() => back({})} />
+        {elsewhere > 0 && <span id="unread-elsewhere" className="badge" role="img" aria-label={t.unreadCount(badge(elsewhere))}>{badge(elsewhere)}</span>}
+      </span>
+      <button className="conversation-title" onClick={() => toggle("members")} title={settings?.topic || t.info}>
+        <Avatar
+          id={peer ?? group.id} name={title} size={40} group={peer === undefined} online={isOnline} picture={settings?.picture ?? conversation?.picture}
+          icon={isSaved ? "bookmark" : title === "" ? "people" : undefined}
+        />
+        <span className="two-lines"><h1 dir="auto">{title || <span className="unseen">{t.messages}</span>}</h1>{line !== "" && <small className={isOnline ? "is-online" : undefined}>{line}</small>}</span>
       </button>
       <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />
-      <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />
-      <IconButton icon="note" label={t.notes} aria-pressed={route.panel?.startsWith("note") === true} onClick={() => toggle("notes")} />
-      <IconButton icon="people" className="no-phone" label={t.members} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />
+      {isOn("threads") && <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />}
+      {isOn("notes") && <IconButton icon="note" className="no-phone" label={t.notes} aria-pressed={route.panel?.startsWith("note") === true} onClick={() => toggle("notes")} />}
+      <IconButton icon="info" label={t.info} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />
       {conversation !== undefined && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}
       {menu.shown}
     </header>

@@ -43,18 +43,33 @@ export function useEvents<Events>(source: Source<Events> | undefined, ...names: 
   return useSyncExternalStore(subscribe, () => version.current);
 }
 
-/** Loads something again whenever `key` changes. While it loads, the value of before stays. */
+const RETRY_FIRST_MS = 2_000;
+const RETRY_MOST_MS = 60_000;
+
+/**
+ * Loads something again whenever `key` changes, and after a temporary error, such as a lost connection. While it loads,
+ * the value of before stays.
+ */
 export function useLoaded<T>(load: () => Promise<T>, key: unknown): { value: T | undefined; error: Error | undefined } {
   const [state, set] = useState<{ value: T | undefined; error: Error | undefined }>({ value: undefined, error: undefined });
   const latest = useRef(load);
   latest.current = load;
   useEffect(() => {
     let current = true;
-    latest.current().then(
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const attempt = (wait: number): void => void latest.current().then(
       (value) => current && set({ value, error: undefined }),
-      (error: unknown) => current && set({ value: undefined, error: error as Error }),
+      (error: Error & { temporary?: boolean }) => {
+        if (!current) return;
+        set({ value: undefined, error });
+        if (error.temporary === true) timer = setTimeout(() => attempt(Math.min(2 * wait, RETRY_MOST_MS)), wait);
+      },
     );
-    return () => void (current = false);
+    attempt(RETRY_FIRST_MS);
+    return () => {
+      current = false;
+      clearTimeout(timer);
+    };
   }, [key]);
   return state;
 }

@@ -4,7 +4,7 @@ import { createContext, useContext } from "react";
 /** What the page shows. */
 export interface Route {
   /** A page without a group. */
-  readonly page?: "friends" | undefined;
+  readonly page?: "friends" | "people" | "groups" | undefined;
   /** Id of the group. */
   readonly group?: string | undefined;
   /** A link into a group, which somebody has opened. */
@@ -23,9 +23,8 @@ export interface Host {
   readonly overlays: HTMLElement;
   /** Whether a conversation is the main part of the page, and takes the focus when it opens. */
   readonly ownsPage: boolean;
-  /** Shows something else. With `replace`, `back` skips what is shown now. */
   readonly go: (to: Route, replace?: boolean) => void;
-  /** Returns to what was shown before, or else to this place. */
+  /** Goes one level up. A host that keeps no history goes to this place. */
   readonly back: (otherwise: Route) => void;
   /** Lets the browser's back button close an overlay, until the returned function is called. */
   readonly closeOnBack?: (close: () => void) => () => void;
@@ -33,6 +32,10 @@ export interface Host {
   readonly linkAddress: (link: string) => string;
   /** The link to a message, if the page has addresses. */
   readonly messageAddress?: (group: string, seq: number) => string;
+  /** Opens the place where the user chooses their picture, if the page has one. */
+  readonly editProfile?: () => void;
+  /** Asks the browser for notifications. Missing if they are on, or impossible. */
+  readonly enableNotifications?: (() => void) | undefined;
 }
 
 const Context = createContext<Host | undefined>(undefined);

@@ -1,9 +1,8 @@
 /** Narrows the list of conversations: to the unread ones, or to a folder. */
 import { useState, type ReactNode } from "react";
+import { isCounted, isUnread } from "./counts.ts";
 import { t } from "./preferences.ts";
 import type { Conversation } from "./sdk.ts";
-
-export const isUnread = ({ unread, markedUnread }: Conversation): boolean => unread > 0 || markedUnread === true;
 
 /** A folder exists as long as a conversation is in it. */
 export const foldersOf = (conversations: readonly Conversation[]): string[] =>
@@ -18,7 +17,7 @@ export function useListFilter(conversations: readonly Conversation[], current: s
     ...foldersOf(conversations).map((name) => ({ key: `in ${name}`, name, passes: ({ folder }: Conversation) => folder === name })),
   ];
   const { key: active = "all", passes = () => true } = filters.find(({ key }) => key === chosen) ?? {};
-  const unread = conversations.filter((conversation) => isUnread(conversation) && !conversation.muted);
+  const unread = conversations.filter(isCounted);
   const buttons = (conversations.length > 1 || filters.length > 2 || active !== "all") && (
     <div className="list-filter" role="group" aria-label={t.filter}>
       {filters.map(({ key, name, passes }) => {

@@ -9,7 +9,6 @@ import type { SignedIn } from "./accounts/api.ts";
 import { leaveConsole } from "./accounts/console_cookie.ts";
 import { accountOfCookie, beginSession, endSession, finishSignOut } from "./accounts/cookie.ts";
 import { hasAnswerToAttach, hasProviderAnswer, takeProviderAnswer } from "./accounts/providers.ts";
-import { StillSignedIn } from "./accounts/still_signed_in.ts";
 import { App } from "./app.tsx";
 import { followPreferences } from "./appearance.ts";
 import { ChatProvider } from "./chat.ts";
@@ -18,12 +17,13 @@ import { Boundary } from "./parts/boundary.tsx";
 import { lazyPart, loadLaterStyles } from "./parts/lazy.ts";
 import { clearNotes, Confirm, tell } from "./parts/popover.tsx";
 import { t, usePreferences } from "./preferences.ts";
-import { go, wholePage } from "./route.ts";
+import { go, readAddress, wholePage } from "./route.ts";
 import { Session, SessionProvider } from "./session.ts";
-import { SignIn } from "./sign_in.tsx";
 
 // Users who are signed in never load them.
 const AccountPages = lazyPart(() => import("./accounts/link_pages.tsx"), "AccountPages");
+const SignIn = lazyPart(() => import("./sign_in.tsx"), "SignIn");
+const StillSignedIn = lazyPart(() => import("./accounts/still_signed_in.ts"), "StillSignedIn");
 
 const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
 
@@ -60,6 +60,7 @@ function Start() {
   }));
   const begin = async (): Promise<void> => {
     const [current, offer] = [remembered(), takeFromAddress()];
+    readAddress();
     const answer = readConfig();
     const { account, question } = chooseAccount(current, offer, current === undefined && isUnasked(offer) ? (await answer)?.signIn : undefined);
     setOffered(question);
@@ -102,7 +103,7 @@ function Start() {
   const signedIn = async (answer: SignedIn): Promise<void> => {
     const [account, consoleLeft] = [beginSession(answer), leaveConsole(answer.user)];
     // A link that was used leaves the address. Whoever waits for the admins keeps it, and reads there that they have asked.
-    if (answer.asked !== true && (link !== undefined || answer.group)) go({ group: answer.group ?? undefined }, true);
+    if (answer.asked !== true && (link !== undefined || answer.group)) go({ group: answer.group ?? undefined });
     if (session === undefined) {
       setLink(undefined);
       return enter(account);
@@ -114,14 +115,14 @@ function Start() {
     location.reload();
   };
   const name = session && (session.chat.subject || (session.chat.names.known(session.chat.me ?? "") ?? t.unknownPerson));
-  const notice = ending && (ending === "disabled" ? t.accountDisabled : t.sessionEnded);
+  const notice = ending && (ending === "disabled" ? t.accountDisabled : ending === "expired" ? t.guestEnded : t.sessionEnded);
   return (
     <>
       {config?.signIn?.by === "account" && (session === undefined || link !== undefined) ? (
         <Suspense><AccountPages config={config} link={link} notice={notice} current={name} onSignedIn={signedIn} /></Suspense>
-      ) : session === undefined ? <SignIn config={config} onRetry={() => void begin()} onSignedIn={enter} /> : (
+      ) : session === undefined ? <Suspense><SignIn config={config} onRetry={() => void begin()} onSignedIn={enter} /></Suspense> : (
         <SessionProvider value={session}>
-          <ChatProvider value={session.chat}><App key={language} />{hasOldAnswer && <StillSignedIn onTold={() => setOldAnswer(false)} />}</ChatProvider>
+          <ChatProvider value={session.chat}><App key={language} />{hasOldAnswer && <Suspense><StillSignedIn onTold={() => setOldAnswer(false)} /></Suspense>}</ChatProvider>
         </SessionProvider>
       )}
       {offered !== undefined && (
@@ -140,24 +141,9 @@ function Start() {
   );
 }
 
-async function install(): Promise<void> {
-  if (!("serviceWorker" in navigator)) return;
-  const hadOne = navigator.serviceWorker.controller !== null;
-  const registration = await navigator.serviceWorker.register("worker.js");
-  const offer = (): void => {
-    const { waiting } = registration;
-    if (waiting !== null && hadOne) tell(t.update, { text: t.reload, run: () => waiting.postMessage("update") });
-  };
-  offer();
-  registration.addEventListener("updatefound", () => {
-    registration.installing?.addEventListener("statechange", offer);
-  });
-  navigator.serviceWorker.addEventListener("controllerchange", () => hadOne && location.reload());
-}
-
 await followPreferences();
 const place = document.getElementById("root");
 if (place !== null) createRoot(place).render(<HostProvider value={wholePage}><Boundary><Start /></Boundary></HostProvider>);
 loadLaterStyles("later.css");
 // Browsers refuse it where the certificate is not trusted. The app works without it.
-install().catch(() => {});
+navigator.serviceWorker?.register("worker.js").catch(() => {});

@@ -7,7 +7,7 @@ const GATHER_MS = 50;
 /** No server reports a new picture or status, so those on screen are read again after this time. */
 const FRESH_MS = 300_000;
 
-type Extras = { readonly [Key in "picture" | "status" | "hidesReceipts" | "disabled"]?: Details[Key] | undefined };
+type Extras = { readonly [Key in "picture" | "status" | "hidesReceipts" | "disabled" | "kind" | "until" | "quietTime"]?: Details[Key] | undefined };
 
 /** Bots and the system have pictures with letters too, but no user id. */
 function isUser(id: string): boolean {
@@ -79,6 +79,10 @@ export class NameCache {
   /** Whether this user shows receipts, and therefore sees those of others. */
   get hasReceipts(): boolean {
     return this.extras(this.#me ?? "").hidesReceipts !== true;
+  }
+
+  get quietTime(): Details["quietTime"] {
+    return this.extras(this.#me ?? "").quietTime;
   }
 
   /** Reads a user again now. */
@@ -156,7 +160,7 @@ export class NameCache {
   #changed(): void {
     try {
       const names = [...this.#names].slice(-KEPT_MOST);
-      const extras = [...this.#extras].filter(([, { picture, status, hidesReceipts, disabled }]) => picture || status || hidesReceipts || disabled).slice(-KEPT_MOST);
+      const extras = [...this.#extras].filter(([, { picture, status, hidesReceipts, disabled, kind, quietTime }]) => picture || status || hidesReceipts || disabled || kind === "guest" || quietTime).slice(-KEPT_MOST);
       if (this.#key !== undefined) localStorage.setItem(this.#key, JSON.stringify({ me: this.#me, names, extras }));
     } catch {
       // There is no space: the names are read again next time.

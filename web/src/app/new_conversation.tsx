@@ -13,8 +13,11 @@ import { meantBy, useKnownPeople } from "./people/known.ts";
 import { moveInList, PeopleList } from "./people/list.tsx";
 import { words } from "./people/texts.ts";
 import { reason, t } from "./preferences.ts";
+import { useRights } from "./rights.ts";
 import { go, isGroupId } from "./route.ts";
 import type { FoundUser } from "./sdk.ts";
+import { FoundGroups } from "./team/found_groups.tsx";
+import { words as teamWords } from "./team/texts.ts";
 
 const Nearby = lazyPart(() => import("./nearby/nearby.tsx"), "Nearby");
 
@@ -22,7 +25,10 @@ const LARGE = 100_000;
 const USUAL = 500;
 
 export function NewConversation({ onClose }: { onClose: () => void }) {
-  const [kind, setKind] = useState<"direct" | "group" | "join" | "nearby">("direct");
+  const { reachesPeople, may, isOnInTeam } = useRights();
+  const allowed = { direct: reachesPeople, group: may("create"), join: may("join"), nearby: may("create") && isOnInTeam("nearby") };
+  const offered = (["direct", "group", "join", "nearby"] as const).filter((one) => allowed[one]);
+  const [kind, setKind] = useState(offered[0]);
   const kinds = { direct: t.newDirect, group: t.newGroup, join: t.joinGroup, nearby: t.nearby };
   const done = (group: string): void => {
     onClose();
@@ -31,13 +37,13 @@ export function NewConversation({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title={t.newConversation} onClose={onClose} focusField={!hasScreenKeyboard()}>
       <div className="choices" role="tablist">
-        {(["direct", "group", "join", "nearby"] as const).map((one) => (
+        {offered.map((one) => (
           <button key={one} role="tab" aria-selected={one === kind} onClick={() => setKind(one)}>{kinds[one]}</button>
         ))}
       </div>
       {kind === "direct" ? <Direct onDone={done} /> : kind === "group" ? <NewGroup onDone={done} /> : kind === "join" ? <JoinGroup onDone={done} onClose={onClose} />
-        : <Suspense><Nearby onDone={done} /></Suspense>}
-      {kind === "direct" && <NotesToSelf onDone={done} />}
+        : kind === "nearby" && <Suspense><Nearby onDone={done} /></Suspense>}
+      {kind === "direct" && may("create") && <NotesToSelf onDone={done} />}
     </Dialog>
   );
 }
@@ -123,18 +129,19 @@ function NewGroup({ onDone }: { onDone: (group: string) => void }) {
   const nick = useNick();
   const [chosen, setChosen] = useState<ReadonlyMap<string, FoundUser>>(new Map());
   const [name, setName] = useState("");
-  const [isOpen, setOpen] = useState(false);
+  const { hasDirectory, may } = useRights();
+  const [isOpen, setOpen] = useState(hasDirectory);
   const [isLarge, setLarge] = useState(false);
   const create = async (): Promise<void> => {
-    const { id } = await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap: isLarge ? LARGE : USUAL });
+    const { id } = await client.createGroup({ name: name.trim(), nick, open: isOpen, memberCap: isLarge ? LARGE : USUAL, threadsApart: true });
     onDone(id);
     for (const person of chosen.values()) await addMember(client, await chat.ready(id), person);
   };
   return (
     <Form action={t.create} isReady={name.trim() !== ""} work={create}>
       <label>{t.groupName}<input className="field" autoFocus value={name} maxLength={64} onChange={(event) => setName(event.target.value)} /></label>
-      <FirstMembers chosen={chosen} onChange={setChosen} />
-      <label className="check"><input type="checkbox" checked={isOpen} onChange={(event) => setOpen(event.target.checked)} />{t.openGroup}</label>
+      {may("invite") && <FirstMembers chosen={chosen} onChange={setChosen} />}
+      <label className="check"><input type="checkbox" checked={isOpen} onChange={(event) => setOpen(event.target.checked)} />{hasDirectory ? teamWords().openToTeam : t.openGroup}</label>
       <label className="check"><input type="checkbox" checked={isLarge} onChange={(event) => setLarge(event.target.checked)} />{t.largeGroup}</label>
     </Form>
   );
@@ -144,6 +151,7 @@ function JoinGroup({ onDone, onClose }: { onDone: (group: string) => void; onClo
   const { client } = useChat();
   const nick = useNick();
   const [text, setText] = useState("");
+  const { hasDirectory } = useRights();
   const id = text.trim().replace(/^.*#\//, "").replace(/\/.*$/, "");
   const join = async (): Promise<void> => {
     if (id.includes(".")) {
@@ -155,7 +163,9 @@ function JoinGroup({ onDone, onClose }: { onDone: (group: string) => void; onClo
   };
   return (
     <Form action={t.join} isReady={id !== ""} work={join}>
-      <label>{t.groupId}<input className="field" autoFocus value={text} autoCapitalize="none" spellCheck={false} onChange={(event) => setText(event.target.value)} /></label>
+      <FoundGroups text="" onOpen={onDone} />
+      {hasDirectory && <button type="button" className="button is-soft" onClick={() => { onClose(); go({ page: "groups" }); }}>{teamWords().browseGroups}</button>}
+      <label>{t.groupId}<input className="field" autoFocus={!hasDirectory} value={text} autoCapitalize="none" spellCheck={false} onChange={(event) => setText(event.target.value)} /></label>
     </Form>
   );
 }

@@ -1,28 +1,16 @@
 /** Tells the user about new messages while they are away: through the push service, or from the page if there is none. */
 import { useEffect } from "react";
-import { notifies, readNews } from "../../../client-sdk/web/src/notify.ts";
 import { storable } from "./account.ts";
-import type { Chat } from "./chat.ts";
-import { lineOf } from "./media/files.ts";
-import { withBotLabel } from "./names.ts";
 import { tell } from "./parts/popover.tsx";
 import { preferencesNow, setPreferences, t } from "./preferences.ts";
 import { keepRenewal } from "./push_renewal.ts";
-import { endNotifications, registration } from "./push_subscription.ts";
+import { canNotify, endNotifications, registration } from "./push_subscription.ts";
 import { go } from "./route.ts";
-import { FolkmootError, hlcMillis, type Conversation, type LastLine } from "./sdk.ts";
+import { FolkmootError } from "./sdk.ts";
 import { useSession, type Session } from "./session.ts";
 
-/** What the page knows of a conversation: its newest message, and the number of unread mentions. */
-interface Seen {
-  readonly seq: number;
-  readonly mentions: number;
-}
-
-export const canNotify = "Notification" in globalThis && "serviceWorker" in navigator;
-
 /** Phones show notifications only through the service worker, which then also receives the click. */
-async function show(title: string, body: string, group: string): Promise<void> {
+export async function showNotification(title: string, body: string, group: string): Promise<void> {
   // Without `renotify`, a notification that replaces another one makes no sound.
   const options = { body, tag: group, renotify: true, icon: "icon-192.png", data: { group } };
   await (await registration())?.showNotification(title, options);
@@ -66,23 +54,6 @@ async function renew(session: Session): Promise<boolean> {
     await setPreferences({ isPushRefused: true });
     return false;
   }
-}
-
-/** Notifies about the newest message of a conversation, if the rule wants it. `before`: what the page knew until now. */
-async function notifyAbout({ client, me }: Chat, now: Conversation, last: LastLine, before: Seen | undefined): Promise<void> {
-  const { group, name, peer, notify, muted } = now;
-  // An unread message in the notes to oneself is a reminder.
-  const sender = last.sender === me && now.data?.["folkmoot.toSelf"] !== true ? "user" : client.people.contacts.get(last.sender).blocked ? "blocked" : "member";
-  const wants = (members: number, mentions: "user" | "all" | "nobody"): boolean => notifies({ members, notify, muted, sender, mentions });
-  const isMentioned = now.mentions > (before?.mentions ?? 0);
-  // Ask the server only if its answer can matter.
-  if (!wants(2, isMentioned ? "user" : "all")) return;
-  if (!isMentioned) {
-    const { members, mentionsAll } = peer === undefined ? await readNews(client, group, before?.seq ?? 0, last.seq) : { members: 2, mentionsAll: false };
-    if (!wants(members, mentionsAll ? "all" : "nobody")) return;
-  }
-  const author = withBotLabel(last.sender, last.nick);
-  await show(peer === undefined ? `${author} · ${name}` : author, lineOf(last.text), group);
 }
 
 /** Asks once, when the user waits for an answer. */
@@ -131,25 +102,4 @@ export function useNotifications(): void {
     ];
     return () => ends.forEach((end) => end());
   }, [session, client]);
-  useEffect(() => {
-    const seen = new Map<string, Seen>();
-    /** The server's time at the first connection. The list arrives in parts, so only the time tells which messages are old. */
-    let since = client.welcome && hlcMillis(client.welcome.stamp);
-    const ends = [
-      client.on("welcome", ({ stamp }) => void (since ??= hlcMillis(stamp))),
-      client.conversations.on("change", (list) => {
-        const { notifications, isPushRefused } = preferencesNow();
-        // With a subscription, the push service brings the same messages.
-        const isWanted = notifications && isPushRefused && client.away;
-        for (const conversation of list) {
-          const { group, last, unread, mentions } = conversation;
-          const before = seen.get(group);
-          seen.set(group, { seq: Math.max(before?.seq ?? 0, last?.seq ?? 0), mentions });
-          const isNew = last !== undefined && last.seq > (before?.seq ?? 0) && last.time >= (since ?? Infinity);
-          if (isWanted && isNew && unread > 0 && !last.recalled) notifyAbout(chat, conversation, last, before).catch(() => {});
-        }
-      }),
-    ];
-    return () => ends.forEach((end) => end());
-  }, [chat, client]);
 }

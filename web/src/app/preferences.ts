@@ -13,6 +13,9 @@ export interface Preferences {
   readonly askedToNotify: boolean;
   /** The browser or the server has refused notifications for the closed app. */
   readonly isPushRefused: boolean;
+  /** These two are for new messages while the app is open. */
+  readonly sound: boolean;
+  readonly banners: boolean;
 }
 
 const KEY = "folkmoot preferences";
@@ -27,7 +30,7 @@ async function loadChinese(): Promise<void> {
   }
 }
 
-let preferences: Preferences = { theme: "system", language: "en", notifications: false, askedToNotify: false, isPushRefused: false };
+let preferences: Preferences = { theme: "system", language: "en", notifications: false, askedToNotify: false, isPushRefused: false, sound: true, banners: true };
 /** The texts in the user's language. */
 export let t: Texts = en;
 const listeners = new Set<() => void>();

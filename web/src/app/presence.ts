@@ -1,33 +1,42 @@
-/** Asks for the presence of those people in a group who are on screen. */
+/** Asks for the presence of the people who are on screen. */
 import { useEffect } from "react";
+import { useChat } from "./chat.ts";
 import { useEvents } from "./hooks.ts";
+import type { Online } from "./online.ts";
 import type { Group } from "./sdk.ts";
 
-/** The parts of the page that show who is online. */
-type Part = "timeline" | "members";
-
-/** Members whose presence a part shows. The servers allow 500 for all groups together. */
+/** People whose presence a part of the page shows. */
 const WATCHED = 100;
+/** A member whom others have added shows nothing in that group. So many are also looked for among colleagues, and in so many other groups. */
+const WATCHED_ELSEWHERE = 25;
+const OTHER_GROUPS = 2;
 /** Messages among which the writers are looked for. */
 const LOOKED_AT = 500;
 /** People who scroll past are not asked for. */
 const PAUSE_MS = 250;
 
-const shown = new WeakMap<Group, Map<Part, readonly string[]>>();
-
-function watch(group: Group, part: Part, users: readonly string[]): void {
-  const parts = shown.get(group) ?? new Map<Part, readonly string[]>();
-  shown.set(group, parts.set(part, users));
-  group.presence.watch(new Set([...parts.values()].flat()));
+/** Who is online, again after each change. */
+export function useOnline(): Online {
+  const { online } = useChat();
+  useEvents(online, "change");
+  return online;
 }
 
-export function useWatched(group: Group, part: Part, users: readonly string[]): void {
+/** Watches members of a group. Without a group, it watches those of the users who are friends or colleagues. */
+export function useWatched(group: Group | undefined, part: string, users: readonly string[]): void {
+  const chat = useChat();
   const wanted = users.slice(0, WATCHED).sort().join();
   useEffect(() => {
-    const timer = setTimeout(() => watch(group, part, wanted === "" ? [] : wanted.split(",")), PAUSE_MS);
+    const timer = setTimeout(() => {
+      const all = wanted === "" ? [] : wanted.split(",");
+      const few = all.slice(0, WATCHED_ELSEWHERE);
+      const others = chat.openGroups.filter((other) => other !== group && few.some((user) => other.members.has(user))).slice(-OTHER_GROUPS);
+      const places = new Map<Group | undefined, readonly string[]>([undefined, ...others].map((place) => [place, few]));
+      chat.online.watch(part, places.set(group, all));
+    }, PAUSE_MS);
     return () => clearTimeout(timer);
-  }, [group, part, wanted]);
-  useEffect(() => () => watch(group, part, []), [group, part]);
+  }, [chat, group, part, wanted]);
+  useEffect(() => () => chat.online.watch(part, new Map()), [chat, part]);
 }
 
 /** Watches the members who wrote last. */
@@ -42,5 +51,5 @@ export function useWriters(group: Group, me: string | undefined): void {
   }
   users.delete("");
   if (me !== undefined) users.delete(me);
-  useWatched(group, "timeline", [...users]);
+  useWatched(group, `timeline ${group.id}`, [...users]);
 }

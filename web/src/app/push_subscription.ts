@@ -15,3 +15,5 @@ export async function endNotifications(client: Folkmoot): Promise<void> {
   const late = new Promise((resolve) => setTimeout(resolve, END_MS));
   await Promise.race([client.push.remove(worker).catch(() => {}), late]);
 }
+
+export const canNotify = "Notification" in globalThis && "serviceWorker" in navigator;

@@ -8,14 +8,17 @@ import { t } from "./preferences.ts";
 const NOTES_MOST = 3;
 
 export function useRemovals(): void {
-  const { client, leaving } = useChat();
+  const { client, leaving, departures } = useChat();
   useEffect(() => {
     let before = client.conversations.list;
     return client.conversations.on("change", (list) => {
       const listed = new Set(list.map(({ group }) => group));
-      const removed = before.filter(({ group, peer }) => !listed.has(group) && !leaving.delete(group) && peer === undefined);
+      const departed = before.filter(({ group, peer }) => !listed.has(group) && peer === undefined);
+      for (const { group, name } of departed) departures.update(group, { name });
+      for (const group of listed) if (departures.get(group) !== undefined) departures.update(group, { name: undefined });
+      const removed = departed.filter(({ group }) => !leaving.delete(group));
       before = list;
       for (const { name } of removed.slice(0, NOTES_MOST)) tell(t.removedFrom(name || t.noName), undefined, t.close);
     });
-  }, [client, leaving]);
+  }, [client, leaving, departures]);
 }

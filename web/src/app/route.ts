@@ -2,10 +2,11 @@
 import { useSyncExternalStore } from "react";
 import type { Host, Route } from "./host.ts";
 import { groupIdBytes } from "./sdk.ts";
+import { addressOf, LIST, nextStep, trailTo, type Trail } from "./trail.ts";
 
 const NONE: Route = {};
-let known = "";
-let route: Route = NONE;
+/** Longest time that the app waits for the browser to go back. */
+const TRAVEL_MS = 5_000;
 
 export function isGroupId(text: string): boolean {
   try {
@@ -17,7 +18,7 @@ export function isGroupId(text: string): boolean {
 
 function parse(hash: string): Route {
   const [group = "", panel, seq] = hash.replace(/^#(?:\/|join=)?/, "").split("/");
-  if (group === "friends") return { page: "friends" };
+  if (group === "friends" || group === "people" || group === "groups") return { page: group };
   if (group.includes(".") && !group.includes("=")) return { link: group };
   if (!isGroupId(group)) return NONE;
   if (panel !== "thread" && panel !== "message") return { group, panel: panel || undefined };
@@ -26,87 +27,103 @@ function parse(hash: string): Route {
   return panel === "thread" ? { group, panel, thread: number } : { group, message: number };
 }
 
-function current(): Route {
-  if (location.hash !== known) {
-    known = location.hash;
-    route = parse(known);
-  }
-  return route;
-}
+/** The entries of the history up to the current one, if the app has made that. A spare entry repeats the one before it. */
+const entries = (): Trail | undefined => (history.state as { entries?: Trail } | null)?.entries;
 
-function listen(changed: () => void): () => void {
-  addEventListener("popstate", changed);
-  addEventListener("hashchange", changed);
-  return () => {
-    removeEventListener("popstate", changed);
-    removeEventListener("hashchange", changed);
-  };
-}
-
-export const useRoute = (): Route => useSyncExternalStore(listen, current);
-
-function addressOf({ page, group, link, panel, thread, message }: Route): string {
-  const parts = [page, link, group, panel, thread, message && `message/${message}`].filter((part) => part !== undefined);
-  return `#/${parts.join("/")}`;
-}
-
-/** What the app notes in an entry of the browser's history. */
-interface Visit {
-  /** The app showed something else before. */
-  readonly inside?: boolean | undefined;
-  /** The entry repeats the one before it, so that the back button has something to leave while an overlay is open. */
-  readonly isSpare?: boolean;
-  /** Entries before this one that it was meant to replace. */
-  readonly replaced?: number;
-}
-const visit = (): Visit => (history.state as Visit | null) ?? {};
-
+let route = parse(location.hash);
+let trail: Trail = trailTo(route, entries() ?? []);
+/** Whether the last move led to a higher level. */
+let isUp = false;
+const listeners = new Set<() => void>();
 /** The functions that close the open menus, dialogs and pictures; the last one closes the topmost. */
 const overlays: (() => void)[] = [];
-/** The address of the current entry, if it is a spare one. */
-let spare = visit().isSpare === true ? location.hash : undefined;
+/** The history should have a spare entry, so that the back button has something to leave while an overlay is open. */
+let hasSpare = entries()?.length === trail.length + 1;
+/** Set while the browser goes back for the app. */
+let travel: ReturnType<typeof setTimeout> | undefined;
 
-// A spare entry stays when its overlay closes in another way: `history.back()` works later, and would undo whatever the app
-// shows next. The next overlay or `go` uses the entry, or the back button skips it.
-function addSpare(): void {
-  if (visit().isSpare !== true) history.pushState({ ...visit(), isSpare: true }, "");
-  spare = location.hash;
+/** Makes the history follow the trail. The app does not wait for that. */
+function record(): void {
+  if (entries() === undefined && travel === undefined) history.replaceState({ entries: [LIST] }, "", LIST);
+  while (travel === undefined) {
+    const step = nextStep(entries() ?? [], hasSpare ? [...trail, addressOf(route)] : trail);
+    if (step === undefined) return;
+    if ("push" in step) history.pushState({ entries: step.push }, "", step.push.at(-1));
+    else if ("replace" in step) history.replaceState({ entries: step.replace }, "", step.replace.at(-1));
+    else {
+      // Browsers keep only so many entries. If the earlier ones are lost, the history begins again here.
+      travel = setTimeout(() => {
+        travel = undefined;
+        history.replaceState(null, "");
+        record();
+      }, TRAVEL_MS);
+      history.go(-step.back);
+    }
+  }
+}
+
+function show(to: Route, before: Trail): void {
+  const next = trailTo(to, before);
+  if (addressOf(to) !== addressOf(route)) route = to;
+  if (next.join() !== trail.join()) isUp = next.length < trail.length;
+  trail = next;
+  for (const listener of listeners) listener();
+}
+
+/** Shows what the address names, after other code has replaced it. */
+export const readAddress = (): void => show(parse(location.hash), entries() ?? []);
+
+/** Puts the list behind a conversation that a link or a notification has opened. Other addresses can belong to a sign-in. */
+export function beginHistory(): void {
+  if (travel !== undefined) return;
+  readAddress();
+  if (trail.length > 1) record();
 }
 
 addEventListener("popstate", () => {
-  const hasLeftSpare = spare === location.hash && visit().isSpare !== true;
-  spare = visit().isSpare === true ? location.hash : undefined;
-  if (!hasLeftSpare) return;
+  const [now, wasTravel] = [entries(), travel !== undefined];
+  clearTimeout(travel);
+  travel = undefined;
+  if (wasTravel && now !== undefined) return record();
+  const hasLeftSpare = hasSpare && now?.join() === trail.join();
+  hasSpare = now !== undefined && now.length > 1 && now.at(-1) === now.at(-2);
+  if (!hasLeftSpare) return beginHistory();
+  // A spare entry stays when its overlay closes in another way: going back then would cancel a page that begins to load.
   const topmost = overlays.at(-1);
   if (topmost === undefined) return history.back();
-  if (overlays.length > 1) addSpare();
+  hasSpare = overlays.length > 1;
+  record();
   topmost();
 });
 
 function closeOnBack(close: () => void): () => void {
   overlays.push(close);
-  addSpare();
+  // Before a sign-in, the address may have a secret that the page still needs.
+  if (entries() === undefined && trail.length === 1) history.replaceState({ entries: [LIST] }, "");
+  hasSpare = true;
+  record();
   return () => void overlays.splice(overlays.indexOf(close), 1);
 }
 
-/** Shows something else. A change of the panel or group can be undone with the back button. */
-export function go(to: Route, replace = false): void {
-  const address = addressOf(to);
-  if (address === location.hash) return;
-  const { inside, isSpare = false, replaced = 0 } = visit();
-  const next: Visit = replace ? { inside, replaced: replaced + Number(isSpare) } : { inside: true };
-  if (replace || isSpare) history.replaceState(next, "", address);
-  else history.pushState(next, "", address);
-  dispatchEvent(new PopStateEvent("popstate"));
+/** Calls `listener` after each move, before the page shows it. */
+export function onRoute(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
 }
 
-/** Goes back if the app was there before, otherwise to this place. */
-export function back(otherwise: Route): void {
-  const { inside, isSpare = false, replaced = 0 } = visit();
-  if (inside !== true) return go(otherwise, true);
-  spare = undefined;
-  history.go(-1 - replaced - Number(isSpare));
+export const routeNow = (): Route => route;
+export const useRoute = (): Route => useSyncExternalStore(onRoute, routeNow);
+export const hasMovedUp = (): boolean => isUp;
+
+/** Shows something else. */
+export function go(to: Route): void {
+  hasSpare &&= addressOf(to) === addressOf(route);
+  show(to, trail);
+  record();
 }
+
+/** Goes one level up. */
+export const back = (): void => go(parse(trail.at(-2) ?? LIST));
 
 const fullAddress = (to: Route): string => new URL(addressOf(to), location.origin + location.pathname).href;
 

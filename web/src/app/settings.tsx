@@ -1,7 +1,7 @@
 /** The user's own settings. */
 import { useState } from "react";
 import { AccountSettings } from "./accounts/settings.tsx";
-import { canNotify, setNotifications } from "./notifications.ts";
+import { AlertSettings } from "./alerts/settings.tsx";
 import { DownloadData } from "./own/download.tsx";
 import { Confirm, Dialog } from "./parts/popover.tsx";
 import { OwnCard, ReceiptsSetting } from "./people/own.tsx";
@@ -11,7 +11,7 @@ import { useSession } from "./session.ts";
 export function Settings({ onClose }: { onClose: () => void }) {
   const session = useSession();
   const { chat: { subject }, store, account: { profile } } = session;
-  const { theme, language, notifications, isPushRefused } = usePreferences();
+  const { theme, language } = usePreferences();
   const [asks, setAsks] = useState(false);
   if (asks) return <Confirm title={t.signOut} help={t.signOutHelp} action={t.signOut} onClose={() => setAsks(false)} onConfirm={() => void session.signOut()} />;
   const choice = <T extends string>(label: string, now: T, values: readonly (readonly [T, string])[], choose: (value: T) => void) => (
@@ -29,9 +29,7 @@ export function Settings({ onClose }: { onClose: () => void }) {
       {profile !== undefined && <AccountSettings profile={profile} />}
       {choice<Theme>(t.theme, theme, [["system", t.system], ["light", t.light], ["dark", t.dark]], (value) => setPreferences({ theme: value }))}
       {choice<Language>(t.languageLabel, language, [["en", "English"], ["zh", "中文"]], (value) => setPreferences({ language: value }))}
-      {canNotify && (
-        <label className="check setting"><input type="checkbox" checked={notifications} onChange={(event) => void setNotifications(session, event.target.checked)} /><span>{t.notifications}<small>{notifications && isPushRefused ? t.notificationsOnlyOpen : t.notificationsHelp}</small></span></label>
-      )}
+      <AlertSettings />
       <ReceiptsSetting />
       <DownloadData />
       {store.problem !== undefined && <p className="problem">{t.storeProblem}: {store.problem}</p>}

@@ -5,12 +5,13 @@ import { useChat, useConversations } from "./chat.ts";
 import { focusComposer } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { useConversationMenu } from "./conversation_menu.tsx";
-import { useTitle } from "./title.ts";
-import { useContact, useContacts } from "./friends/contacts.ts";
+import { isCounted, isUnread, mentionsIn } from "./counts.ts";
+import { isMarkedAsSaved, SAVED_NAMES, useTitle } from "./title.ts";
+import { useContact } from "./friends/contacts.ts";
 import { FriendsButton } from "./friends/button.tsx";
 import { PHONE, useEvents, useMedia } from "./hooks.ts";
 import { isComposing, moveFocus } from "./keys.ts";
-import { isUnread, useListFilter } from "./list_filter.tsx";
+import { useListFilter } from "./list_filter.tsx";
 import { plain } from "./markup.ts";
 import { contains } from "./matching.ts";
 import { lineOf } from "./media/files.ts";
@@ -21,21 +22,28 @@ import { Icon } from "./parts/icon.tsx";
 import { lazyPart, optionalPart } from "./parts/lazy.ts";
 import { anchorOf, pointOf, type Anchor } from "./parts/popover.tsx";
 import { short, t } from "./preferences.ts";
+import { useOnline } from "./presence.ts";
+import { useRights } from "./rights.ts";
 import { go } from "./route.ts";
 import { badge, type Conversation } from "./sdk.ts";
 import { useSession } from "./session.ts";
 
 const FoundPeople = optionalPart(() => import("./people/found.tsx"), "FoundPeople");
 const Hits = lazyPart(() => import("./search/hits.tsx"), "Hits");
+const Ticks = optionalPart(() => import("./list_ticks.tsx"), "Ticks");
+const TeamLinks = optionalPart(() => import("./team/links.tsx"), "TeamLinks");
+const QuietMark = optionalPart(() => import("./alerts/quiet_mark.tsx"), "QuietMark");
 
 /** Height of a conversation in the list. */
-const ENTRY_PX = 64;
+const ENTRY_PX = 68;
 
 export function Sidebar({ current, onNew, onSettings, onFound }: {
   current: string | undefined; onNew: () => void; onSettings: () => void; onFound: (group: string, seq: number) => void;
 }) {
   const { client, subject } = useChat();
   const { config } = useSession();
+  const { team, until, hasDirectory, reachesPeople, may } = useRights();
+  const mayBegin = reachesPeople || may("create") || may("join");
   const me = useMe();
   const name = useName(me) ?? subject;
   const conversations = useConversations();
@@ -93,6 +101,12 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
         <button className="avatar-button" onClick={onSettings} aria-label={t.settings} title={t.settings}>
           <Avatar id={me ?? subject} name={name} size={36} online={client.state === "online"} />
         </button>
+        <strong className="sidebar-title" dir="auto">{team || config.title}</strong>
+        <Suspense><QuietMark onClick={onSettings} /></Suspense>
+        <FriendsButton />
+        {mayBegin && <IconButton icon="plus" label={t.newConversation} className="is-accent" onClick={onNew} />}
+      </div>
+      <div className="sidebar-search">
         <div className="search-box">
           <Icon name="search" size={18} />
           <input
@@ -100,8 +114,6 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
             onKeyDown={searchKeys}
           />
         </div>
-        <FriendsButton />
-        <IconButton icon="plus" label={t.newConversation} className="is-accent" onClick={onNew} />
       </div>
       {text.trim() === "" && filter.buttons}
       {text.trim() !== "" ? <Results text={text} onText={setText} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
@@ -116,12 +128,13 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
           {conversations.length === 0 && (
             <div className="empty">
               <strong>{isKnown ? t.noConversations : t.connecting}</strong>
-              {isKnown && <><p>{t.noConversationsHelp}</p><button className="button" onClick={onNew}>{t.newConversation}</button></>}
+              {isKnown && mayBegin && <><p>{t.noConversationsHelp}</p><button className="button" onClick={onNew}>{t.newConversation}</button></>}
               {isKnown && config.signIn?.by === "name" && <p>{t.newName(subject)}</p>}
             </div>
           )}
           {hidden.length > 0 && <button className="link-button hidden-toggle" aria-expanded={showsHidden} onClick={() => setShowsHidden(!showsHidden)}>{t.hidden(hidden.length)}</button>}
           {showsHidden && <ul>{hidden.map((one) => <li key={one.group}>{entry(one)}</li>)}</ul>}
+          {filter.isAll && (hasDirectory || until !== undefined) && <Suspense><TeamLinks /></Suspense>}
         </div>
       )}
       {menu.shown}
@@ -132,9 +145,15 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
 function Entry({ conversation, isCurrent, me, onMenu }: {
   conversation: Conversation; isCurrent: boolean; me: string | undefined; onMenu: (anchor: Anchor) => void;
 }) {
-  const { group, peer, last, unread, mentions, mentionsAll = 0, markedUnread, applicants, muted, pinned, draft } = conversation;
+  const { group, peer, last, unread, mentionsAll = 0, markedUnread, applicants, muted, pinned, draft, threads = 0 } = conversation;
   const title = useTitle(conversation);
-  const isOnline = useContacts().online.has(peer ?? "");
+  const { uploads } = useChat();
+  useEvents(uploads, "change");
+  const isOnline = useOnline().has(peer);
+  const isSaved = isMarkedAsSaved(conversation);
+  const mentions = mentionsIn(conversation);
+  const files = uploads.waiting({ id: group });
+  const unsent = files.some(({ isFailed }) => isFailed) ? "failed" : conversation.unsent ?? (files.length > 0 ? "waiting" : undefined);
   const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
   // The first name leaves room for the text.
   const sender = withBotLabel(last?.sender ?? "", (useName(last?.sender) ?? last?.nick ?? "").split(" ")[0] ?? "");
@@ -144,24 +163,30 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
   };
   return (
     <a
-      className={`entry${isCurrent ? " is-current" : ""}${isUnread(conversation) && !muted ? " is-unread" : ""}`} href={`#/${group}`} aria-current={isCurrent ? "page" : undefined}
+      className={`entry${isCurrent ? " is-current" : ""}${isCounted(conversation) ? " is-unread" : ""}`} href={`#/${group}`} aria-current={isCurrent ? "page" : undefined}
       onClick={(event) => { event.preventDefault(); go({ group }); }} onContextMenu={menu}
       onKeyDown={(event) => event.key === "F10" && event.shiftKey && onMenu(anchorOf(event.currentTarget))}
     >
-      <Avatar id={peer ?? group} name={title} size={46} group={peer === undefined} online={isOnline} picture={conversation.picture} />
+      <Avatar id={peer ?? group} name={title} size={50} group={peer === undefined} online={isOnline} picture={conversation.picture} icon={isSaved ? "bookmark" : undefined} />
       <span className="two-lines">
         <span className="line">
           <strong dir="auto">{title}</strong>
           {muted && <span title={t.muted}><Icon name="bellOff" size={14} /></span>}
-          {last !== undefined && <time>{short(last.time)}</time>}
+          <span className="entry-state">
+            {unsent !== undefined ? (
+              <span className={`ticks is-${unsent}`} role="img" aria-label={t[unsent]} title={t[unsent]}><Icon name={unsent === "failed" ? "alert" : "waiting"} size={16} /></span>
+            ) : last !== undefined && last.sender === me && !last.recalled && !isSaved && <Suspense><Ticks group={group} seq={last.seq} /></Suspense>}
+            {last !== undefined && <time>{short(last.time)}</time>}
+          </span>
         </span>
         <span className="line">
           <span className="last">
             {draft !== undefined && !isCurrent ? <><span className="draft">{t.draft}: </span><bdi>{plain(draft)}</bdi></>
-              : last === undefined ? "" : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
-                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && <><bdi>{last.sender === me ? t.you : sender}</bdi>: </>}<bdi>{lineOf(last.text)}</bdi></>}
+              : last === undefined ? (unsent === undefined ? t.noMessages : t[unsent]) : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
+                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && !isSaved && <><bdi>{last.sender === me ? t.you : sender}</bdi>: </>}<bdi>{lineOf(last.text)}</bdi></>}
           </span>
           {applicants > 0 && <span className="badge is-mention" title={t.group.applicants(applicants)}>+{applicants}</span>}
+          {threads > 0 && <span className="thread-mark" role="img" aria-label={t.unreadThreads(threads)} title={t.unreadThreads(threads)}><Icon name="thread" size={18} /></span>}
           {mentions + mentionsAll > 0 && <span className="badge is-mention" title={t.mentionCount(mentions + mentionsAll)}>@</span>}
           {unread > 0 && <span className={muted ? "badge is-muted" : "badge"} aria-label={t.unreadCount(badge(unread))}>{badge(unread)}</span>}
           {unread === 0 && markedUnread && <span className="badge is-dot" role="img" aria-label={t.markedUnread} />}
@@ -177,7 +202,7 @@ function Results({ text, onText, conversations, current, onFound, onDone, onKeyD
   onText: (text: string) => void; onKeyDown: (event: KeyEvent) => void;
 }) {
   const names = useNames();
-  const nameOf = (one: Conversation | undefined): string => (one?.peer === undefined ? one?.name : names.get(one.peer) ?? one.name) ?? "";
+  const nameOf = (one: Conversation | undefined): string => (isMarkedAsSaved(one) && SAVED_NAMES.includes(one?.name ?? "") ? t.savedMessages : one?.peer === undefined ? one?.name : names.get(one.peer) ?? one.name) ?? "";
   const named = conversations.filter((one) => contains(nameOf(one), text));
   return (
     <div className="conversation-list" onKeyDown={onKeyDown}>

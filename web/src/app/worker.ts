@@ -56,7 +56,8 @@ worker.addEventListener("install", (event) => {
 worker.addEventListener("activate", (event) => {
   const clean = async (): Promise<void> => {
     const old = (await caches.keys()).filter((name) => name.startsWith("folkmoot ") && name !== CACHE);
-    await Promise.all(old.map((name) => caches.delete(name)));
+    // Tabs with the previous version go on until nothing can be lost, and load their parts from its cache.
+    await Promise.all(old.slice(0, -1).map((name) => caches.delete(name)));
     await worker.clients.claim();
   };
   event.waitUntil(clean());
@@ -82,6 +83,7 @@ worker.addEventListener("fetch", (event) => {
   if (event.request.method !== "GET" || !url.startsWith(scope)) return;
   const name = url.slice(scope.length) || "index.html";
   if (FILES.includes(name)) event.respondWith(answer(event.request, name));
+  else if (name.startsWith("part-")) event.respondWith(caches.match(url).then((kept) => kept ?? fetch(event.request)));
 });
 
 // Each push shows a notification, also while the app is visible: Safari ends the subscription after three that do not.

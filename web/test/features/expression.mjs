@@ -134,7 +134,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await actor.browser.go("about:blank");
     await other.reads("Good morning", ".message");
     await actor.browser.go(actor.server.url);
-    await actor.choose(".sidebar li:has(.badge) :is(a, button)", "Notes to self");
+    await actor.choose(".sidebar li:has(.badge) :is(a, button)", "Saved messages");
     await actor.reads(`${other.name}: Please pay the rent`, ".message");
     await actor.shot(`reminder-${actor.sub}`);
     await actor.choose(".message a", `Later of ${actor.name}`);

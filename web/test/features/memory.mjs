@@ -29,7 +29,7 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
     const entry = `.entry[href="#/${group}"]`;
     await toList(actor);
     await actor.press("New conversation", ".sidebar-head");
-    await actor.press("Notes to self", "dialog");
+    await actor.press("Saved messages", "dialog");
     await actor.reads("Only you can read this", ".conversation-head");
     const notes = await browser.value("location.hash");
 
@@ -50,7 +50,7 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
     assert.match(await browser.value("copied"), /^Cat, .*\nMilk\n\nCat, .*\nEggs$/);
     await select();
     await actor.press("Forward", ".selection-bar");
-    await actor.choose(".target", "Notes to self");
+    await actor.choose(".target", "Saved messages");
     await actor.press("Forward", "dialog");
     await actor.lacks(".selection-bar");
     await select();
@@ -96,7 +96,7 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
     await actor.choose(".list-filter button", "All");
 
     await actor.press("New conversation", ".sidebar-head");
-    await actor.press("Notes to self", "dialog");
+    await actor.press("Saved messages", "dialog");
     await actor.sees(`[...document.querySelectorAll(".text")].map((text) => text.innerText).join() === "Milk,Eggs"`, "the same notes");
   });
 

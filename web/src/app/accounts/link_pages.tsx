@@ -4,7 +4,7 @@ import { read, write, type AccountLink, type Config } from "../account.ts";
 import { hasScreenKeyboard, useLoaded } from "../hooks.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { tell } from "../parts/popover.tsx";
-import { t } from "../preferences.ts";
+import { dayAndTime, t } from "../preferences.ts";
 import { useRoute } from "../route.ts";
 import { call, isRefusal, readMethods, type SignedIn } from "./api.ts";
 import { EmailField, Form, KnownName, NameField, PasswordField, problemOf } from "./form.tsx";
@@ -20,7 +20,7 @@ interface LinkProps {
 }
 
 /** Asks the node about a link. Until it is `found`, `instead` is what the page shows. */
-function useLink<T>(route: string, link: string): { found: T | undefined; hasEnded: boolean; instead: ReactNode } {
+function useLink<T>(route: string, link: string): { found: T | undefined; hasEnded: boolean; error: unknown; instead: ReactNode } {
   const [turn, setTurn] = useState(0);
   const { value: found, error } = useLoaded(() => call<T>(`sign-in/${route}/check`, { link }), turn);
   const instead = error !== undefined && (
@@ -29,7 +29,7 @@ function useLink<T>(route: string, link: string): { found: T | undefined; hasEnd
       <button className="button" onClick={() => setTurn(turn + 1)}>{t.tryAgain}</button>
     </Page>
   );
-  return { found, hasEnded: isRefusal(error, "link_ended") || isRefusal(error, "invalid"), instead };
+  return { found, hasEnded: isRefusal(error, "link_ended") || isRefusal(error, "invalid"), error, instead };
 }
 
 function Ended({ help }: { help: string }) {
@@ -75,10 +75,11 @@ function PasswordPage({ link, onSignedIn, warning }: LinkProps & { warning: Reac
 
 function InvitationPage({ link, onSignedIn, config }: LinkProps & { config: Config }) {
   const w = words();
-  const { found, hasEnded, instead } = useLink<{ group: string; name: string; members: number; approval: boolean }>("invitation", link);
+  const { found, hasEnded, error: refusal, instead } = useLink<{ group: string; name: string; members: number; approval: boolean; kind?: string | null; untilAt?: number | null }>("invitation", link);
   const { value: methods, error } = useLoaded(readMethods, "");
   const [hasAccount, setHasAccount] = useState(false);
   // The address keeps the link, so that the app shows the group after the sign-in.
+  if (isRefusal(refusal, "link_for_accounts")) return <SignInPage config={config} notice={w.invitationNeedsAccount} onSignedIn={onSignedIn} />;
   if (hasEnded) return <SignInPage config={config} notice={w.invitationEnded} onSignedIn={onSignedIn} />;
   if (found === undefined) return instead;
   // A newcomer must not begin with a password before the providers show.
@@ -87,7 +88,7 @@ function InvitationPage({ link, onSignedIn, config }: LinkProps & { config: Conf
   if (hasAccount) return <SignInPage config={config} notice={w.signInToJoin(name)} onSignedIn={onSignedIn} />;
   return (
     <Page title={name} above={w.invitedTo} picture={<Avatar id={found.group} name={found.name} size={64} group />}>
-      <p className="lead">{t.memberCount(found.members)}{found.approval && <><br />{w.approval}</>}</p>
+      <p className="lead">{t.memberCount(found.members)}{found.approval && <><br />{w.approval}</>}{found.kind === "guest" && <><br />{w.asGuest(found.untilAt ? dayAndTime(found.untilAt) : undefined)}</>}</p>
       <ProviderButtons providers={providers} />
       {methods?.passwords !== false && (
         <>

@@ -42,7 +42,7 @@ export function SignInPage({ config, notice, onSignedIn }: { config: Config; not
     !hasForm && <button key="password" className="button is-quiet" onClick={() => setOwner(true)}>{w.withPassword}</button>,
   ].filter(Boolean);
   return (
-    <Page title={config.title}>
+    <Page title={config.team?.name || config.title}>
       {notice !== undefined && <p className="notice" role="status">{notice}</p>}
       <ProviderButtons providers={providers} />
       {hasForm && providers.length > 0 && <p className="or">{w.or}</p>}

@@ -3,20 +3,19 @@ import { useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { useHost } from "../host.ts";
 import { useName } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
 import { Confirm, Dialog, tell, type MenuItem } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
+import { useRights } from "../rights.ts";
 import { useTyped } from "../typed.ts";
 import { useContact, openDirect } from "./contacts.ts";
+
+export { attempt };
 
 /** In characters. */
 const GREETING_MOST = 200;
 
 type Asked = "ask" | "remark" | "block" | "end";
-
-/** Runs work, and tells the user why it failed. */
-export function attempt(work: () => Promise<unknown>): void {
-  work().catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-}
 
 /** Returns the commands for a menu, and what is open because of them. */
 export function useFriendActions(user: string, name: string): { items: (MenuItem | false)[]; open: (what: Asked) => void; shown: ReactNode } {
@@ -25,8 +24,9 @@ export function useFriendActions(user: string, name: string): { items: (MenuItem
   const [asked, setAsked] = useState<Asked>();
   const close = (): void => setAsked(undefined);
   const { people } = client;
+  const { reachesPeople } = useRights();
   const items: (MenuItem | false)[] = [
-    !blocked && relation === "none" && { icon: "addPerson", text: t.friends.add, run: () => setAsked("ask") },
+    !blocked && relation === "none" && reachesPeople && { icon: "addPerson", text: t.friends.add, run: () => setAsked("ask") },
     !blocked && relation === "asks" && { icon: "check", text: t.friends.accept, run: () => attempt(() => people.answer(user, true)) },
     relation === "asked" && { icon: "close", text: t.friends.withdraw, run: () => attempt(() => people.answer(user, false)) },
     { icon: "edit", text: t.friends.remark, run: () => setAsked("remark") },

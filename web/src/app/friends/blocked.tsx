@@ -1,9 +1,9 @@
 /** What stands in the place of messages from people whom the user has blocked. */
 import { useChat } from "../chat.ts";
 import { isDirect, muteInWords } from "../group/muted.ts";
+import { attempt } from "../parts/attempt.ts";
 import { reason, t } from "../preferences.ts";
 import { Code, FolkmootError, type Group } from "../sdk.ts";
-import { attempt } from "./actions.tsx";
 import { useContact } from "./contacts.ts";
 
 /** Direct chats are only opened to read them. */

@@ -10,10 +10,13 @@ import { Icon } from "../parts/icon.tsx";
 import { anchorOf, Menu, type Anchor } from "../parts/popover.tsx";
 import { day, short, t } from "../preferences.ts";
 import { words } from "../invites/texts.ts";
-import { back, go } from "../route.ts";
+import { useOnline, useWatched } from "../presence.ts";
+import { useRights } from "../rights.ts";
+import { go } from "../route.ts";
+import { PageHead } from "../team/tabs.tsx";
 import type { Contact, GroupInvitation } from "../sdk.ts";
 import { attempt, useFriendActions, useWriteTo } from "./actions.tsx";
-import { isRequest, useContacts, useWatchedFriends } from "./contacts.ts";
+import { isRequest, useContacts } from "./contacts.ts";
 import { FindPerson } from "./find.tsx";
 import { Privacy } from "./privacy.tsx";
 
@@ -30,7 +33,9 @@ export function Friends() {
   const names = useNames();
   const [prefix, setPrefix] = useState("");
   const box = useRef<HTMLDivElement>(null);
-  const { list, online } = contacts;
+  const { list } = contacts;
+  const { reachesPeople } = useRights();
+  const online = useOnline();
   const nameOf = ({ user, name, remark }: Contact): string => remark || names.known(user) || name || t.unknownPerson;
   const people = list.map((contact) => ({
     kind: "person" as const, key: contact.user, contact, name: nameOf(contact), isOnline: online.has(contact.user),
@@ -54,23 +59,20 @@ export function Friends() {
     estimateSize: (at) => (rows[at]?.kind === "head" ? 40 : 64),
   });
   const items = virtualizer.getVirtualItems();
-  useWatchedFriends("page", items.flatMap(({ index }) => {
+  useWatched(undefined, "friends", items.flatMap(({ index }) => {
     const row = rows[index];
     return row?.kind === "person" && row.contact.relation === "friend" ? [row.contact.user] : [];
   }));
   return (
     <main className="friends">
-      <header className="conversation-head">
-        <IconButton icon="back" label={t.back} className="only-phone" onClick={() => back({})} />
-        <h1>{t.friends.title}</h1>
-      </header>
+      <PageHead page="friends" />
       <div ref={box} className="friends-body">
         <div className="friends-column">
-          <FindPerson />
+          {reachesPeople && <FindPerson />}
           {friends.length > MANY && (
             <input className="field" type="search" value={prefix} placeholder={t.friends.searchFriends} aria-label={t.friends.searchFriends} onChange={(event) => setPrefix(event.target.value)} />
           )}
-          {list.length === 0 && <div className="empty"><Icon name="people" size={40} /><strong>{t.friends.none}</strong><p>{t.friends.noneHelp}</p></div>}
+          {list.length === 0 && <div className="empty"><Icon name="friends" size={40} /><strong>{t.friends.none}</strong><p>{t.friends.noneHelp}</p></div>}
           {rows.length > 0 && (
             <ul className="friend-rows" style={{ height: virtualizer.getTotalSize() }}>
               {items.map(({ index, key, start }) => {

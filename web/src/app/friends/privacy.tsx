@@ -19,8 +19,8 @@ export function Privacy() {
   return (
     <section className="privacy">
       <h2>{t.friends.privacy}</h2>
-      <label className="check"><input type="checkbox" disabled={isBusy} checked={friendsOnly} onChange={(event) => set({ friendsOnly: event.target.checked })} /><span>{t.friends.friendsOnly}<small>{t.friends.friendsOnlyHelp}</small></span></label>
-      <label className="check"><input type="checkbox" disabled={isBusy} checked={!unlisted} onChange={(event) => set({ unlisted: !event.target.checked })} /><span>{t.friends.listed}<small>{t.friends.listedHelp}</small></span></label>
+      <label className="check switch"><input type="checkbox" disabled={isBusy} checked={friendsOnly} onChange={(event) => set({ friendsOnly: event.target.checked })} /><span>{t.friends.friendsOnly}<small>{t.friends.friendsOnlyHelp}</small></span></label>
+      <label className="check switch"><input type="checkbox" disabled={isBusy} checked={!unlisted} onChange={(event) => set({ unlisted: !event.target.checked })} /><span>{t.friends.listed}<small>{t.friends.listedHelp}</small></span></label>
     </section>
   );
 }

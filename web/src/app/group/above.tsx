@@ -1,21 +1,25 @@
-/** What stands above the messages: a way to invite people, those who want to join, the announcement until the user closes it, and the latest pinned message. */
-import { Suspense, useState } from "react";
+/** One bar above the messages. It steps through those who want to join, the announcement, the latest pinned message and the invitation. */
+import { Suspense, useEffect, useRef, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
-import { useLoaded } from "../hooks.ts";
+import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
+import { words } from "../invites/texts.ts";
 import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
 import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
-import { Icon } from "../parts/icon.tsx";
+import { Icon, type IconName } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
-import { t } from "../preferences.ts";
+import { copy } from "../parts/popover.tsx";
+import { day, t } from "../preferences.ts";
+import { useRights } from "../rights.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 import { isOnlyForOwner, useRole, useSettings } from "./live.ts";
+import { useMessage } from "./messages.ts";
 
-// Few users see it, and it brings the encoder of QR codes.
-const TeamInvitation = lazyPart(() => import("../invites/team.tsx"), "TeamInvitation");
+// It brings the encoder of QR codes.
+const QrDialog = lazyPart(() => import("../invites/qr.tsx"), "QrDialog");
 
 /** From this number of members on, the link that creates accounts is only in the panel. */
 const TEAM_GROWN = 10;
@@ -39,55 +43,92 @@ function useClosed(key: string): [string | null, (closed: string) => void] {
   }];
 }
 
-/** `panel`: what is open beside the group. */
-export function Above({ group, panel }: { group: Group; panel: string | undefined }) {
-  const { mayInviteAccounts } = useChat();
-  const { go } = useHost();
-  const settings = useSettings(group);
-  const isAdmin = useRole(group) >= Role.ADMIN && settings?.dissolved === false && !isOnlyForOwner(settings);
-  const [closed, close] = useClosed(`closed announcement of ${group.id}`);
-  const [closedTeam, closeTeam] = useClosed(`closed invitation of ${group.id}`);
-  const text = settings?.announcement.trim() ?? "";
-  const last = settings?.pins.at(-1);
-  const invite = (label: string) => (
-    <div className="above">
-      <button className="above-text" onClick={() => go({ group: group.id, panel: "invite" })}><Icon name="addPerson" size={18} /><strong>{label}</strong></button>
-    </div>
-  );
-  const applicants = isAdmin ? settings.applicants : 0;
-  const alone = isAdmin && applicants === 0 && group.memberCount === 1 && invite(t.group.invite);
-  // The panel has the links too, and may change them.
-  const showsTeam = isAdmin && mayInviteAccounts && !settings.direct && closedTeam === null && (group.memberCount ?? TEAM_GROWN) < TEAM_GROWN && panel !== "invite";
-  return (
-    <>
-      {showsTeam ? <Suspense><TeamInvitation group={group} otherwise={alone} onClose={() => closeTeam("closed")} /></Suspense> : alone}
-      {applicants > 0 && invite(t.group.applicants(applicants))}
-      {text !== "" && text !== closed && (
-        <div className="above">
-          <button className="above-text" onClick={() => go({ group: group.id, panel: "note-announcement" })}>
-            <Icon name="announcement" size={18} /><span className="unseen">{t.group.announcement}: </span><span className="above-line" dir="auto">{plain(text)}</span>
-          </button>
-          <IconButton icon="close" label={t.group.closeAnnouncement} onClick={() => close(text)} />
-        </div>
-      )}
-      {last !== undefined && <Pinned group={group} seq={last} count={settings?.pins.length ?? 0} />}
-    </>
-  );
+interface Item {
+  /** Changes when the item has something new to say. */
+  readonly key: string;
+  readonly icon: IconName;
+  readonly title: string;
+  readonly text?: ReactNode;
+  readonly open: () => void;
+  readonly buttons?: ReactNode;
 }
 
-function Pinned({ group, seq, count }: { group: Group; seq: number; count: number }) {
+/** The link that creates accounts, while the group is small. Otherwise a way to invite people, while the admin is alone. */
+function useInvitation(group: Group, isAdmin: boolean, panel: string | undefined): Item | false {
+  const { client, mayInviteAccounts } = useChat();
+  const { go, linkAddress } = useHost();
+  const [closed, close] = useClosed(`closed invitation of ${group.id}`);
+  const [showsCode, setShowsCode] = useState(false);
+  useEvents(client, "state");
+  const isWanted = isAdmin && mayInviteAccounts && closed === null && (group.memberCount ?? TEAM_GROWN) < TEAM_GROWN;
+  // The panel can change the links.
+  const { value: links } = useLoaded(async () => (isWanted ? group.invites.list() : []), `${isWanted} ${client.state} ${group.memberCount} ${panel === "invite"}`);
+  const found = isWanted ? links?.findLast(({ accounts, accountKind }) => accounts && accountKind === undefined) : undefined;
+  const invitation = { key: "invitation", icon: "addPerson", open: () => go({ group: group.id, panel: "invite" }) } as const;
+  if (found?.link === undefined) return isAdmin && group.memberCount === 1 && { ...invitation, title: t.group.invite };
+  const [w, address] = [words(), linkAddress(found.link)];
+  const buttons = (
+    <>
+      <IconButton icon="copy" label={w.copyLink} className="is-accent" onClick={() => void copy(address)} />
+      <IconButton icon="qr" label={w.qr} onClick={() => setShowsCode(true)} />
+      <IconButton icon="close" label={t.close} onClick={() => close("closed")} />
+      {showsCode && <Suspense><QrDialog address={address} onClose={() => setShowsCode(false)} /></Suspense>}
+    </>
+  );
+  return { ...invitation, title: w.inviteTeam, text: `${w.inviteTeamHelp} ${w.worksUntil(day(found.until))}`, buttons };
+}
+
+/** `panel`: what is open beside the group. */
+export function Above({ group, panel }: { group: Group; panel: string | undefined }) {
   const { go } = useHost();
   const actions = useActions();
   const senderName = useSenderNames(group);
-  const message = useLoaded(() => group.message(seq), `${group.id} ${seq}`).value;
-  if (message === undefined || message.recalled) return null;
+  const settings = useSettings(group);
+  const isAdmin = useRole(group) >= Role.ADMIN && settings?.dissolved === false && !settings.direct && !isOnlyForOwner(settings);
+  const [closed, close] = useClosed(`closed announcement of ${group.id}`);
+  const { announcement = "", pins = [], applicants = 0 } = settings ?? {};
+  const text = announcement.trim();
+  const pinned = useMessage(group, pins.at(-1));
+  const invitation = useInvitation(group, useRights().may("invite") && isAdmin, panel);
+  const show = (panel: string) => () => go({ group: group.id, panel });
+  const all: (Item | false)[] = [
+    isAdmin && applicants > 0 && { key: `applicants ${applicants}`, icon: "addPerson", title: t.group.applicants(applicants), open: show("invite") },
+    text !== "" && text !== closed && {
+      key: `announcement ${text}`, icon: "announcement", title: t.group.announcement, text: plain(text), open: show("note-announcement"),
+      buttons: <IconButton icon="close" label={t.group.closeAnnouncement} onClick={() => close(text)} />,
+    },
+    pinned !== undefined && !pinned.recalled && {
+      key: `pin ${pinned.seq}`, icon: "pin", title: t.group.onePinned, text: `${senderName(pinned)}: ${plain(inWords(pinned))}`, open: () => actions.jump(pinned.seq),
+      buttons: pins.length > 1 && <IconButton icon="bullets" label={`${t.group.pinned}: ${pins.length}`} onClick={show("pins")} />,
+    },
+    invitation,
+  ];
+  const items = all.filter((item) => item !== false);
+  const [chosen, choose] = useState<string>();
+  // What changes while the group is open comes to the front.
+  const known = useRef<readonly string[]>(undefined);
+  useEffect(() => {
+    if (settings === undefined) return;
+    const now = [`applicants ${applicants}`, `announcement ${text}`, `pin ${pins.at(-1)}`];
+    const changed = now.find((key) => known.current?.includes(key) === false);
+    known.current = now;
+    if (changed !== undefined) choose(changed);
+  }, [settings]);
+  const at = Math.max(0, items.findIndex(({ key }) => key === chosen));
+  const [item, next] = [items[at], items[(at + 1) % items.length]];
+  if (item === undefined || next === undefined) return null;
   return (
     <div className="above">
-      <button className="above-text" onClick={() => actions.jump(seq)}>
-        <Icon name="pin" size={18} /><span className="unseen">{t.group.onePinned}: </span>
-        <span className="above-line" dir="auto"><strong>{senderName(message)}</strong> {plain(inWords(message))}</span>
+      {items.length > 1 && <span className="above-marks" aria-hidden="true">{items.map(({ key }) => <i key={key} className={key === item.key ? "is-current" : undefined} />)}</span>}
+      <button key={item.key} className="above-text" onClick={item.open}>
+        <Icon name={item.icon} size={18} />
+        <span className="two-lines">
+          <strong className="above-line above-title">{item.title}</strong>
+          {item.text !== undefined && <span className="above-line" dir="auto">{item.text}</span>}
+        </span>
       </button>
-      {count > 1 && <button className="above-more" aria-label={`${t.group.pinned}: ${count}`} onClick={() => go({ group: group.id, panel: "pins" })}>{count}</button>}
+      {item.buttons}
+      {items.length > 1 && <IconButton icon="down" label={`${t.next}: ${next.title}`} onClick={() => choose(next.key)} />}
     </div>
   );
 }

@@ -3,8 +3,9 @@ import { Role, type Group } from "../sdk.ts";
 import { useRole, useSettings } from "./live.ts";
 
 /** The same members who may post. Without a connection the role is unknown, and the server decides later. */
-export function useMayWrite(group: Group): boolean {
+export function useMayWrite(group: Group, feature?: "notes"): boolean {
   const [role, settings] = [useRole(group), useSettings(group)];
+  if (feature !== undefined && settings?.off?.includes(feature) === true) return false;
   const least = settings?.rules.adminsPost === true ? Role.ADMIN : Role.MEMBER;
   return settings?.dissolved !== true && group.lost === undefined && (role === Role.NONE || role >= least);
 }

@@ -87,7 +87,7 @@ export function Moderation({ group, slowMode }: { group: Group; slowMode: number
       <h3>{words.title}</h3>
       <div>
         <button className="menu-item" onClick={() => setOpen("slow")}>
-          <Icon name="clock" /><span className="grow">{words.slow}</span><span className="quiet">{slowMode === 0 ? words.off : lengthInWords(slowMode)}</span>
+          <Icon name="slow" /><span className="grow">{words.slow}</span><span className="quiet">{slowMode === 0 ? words.off : lengthInWords(slowMode)}</span>
         </button>
         <button className="menu-item" onClick={() => setOpen("bans")}><Icon name="block" />{words.banned}</button>
       </div>

@@ -11,20 +11,21 @@ import { reason, short, t } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 import { useRole, useSettings } from "./live.ts";
+import { useRevision } from "./messages.ts";
 
 export function Pins({ group }: { group: Group }) {
-  const { pins = [], direct = false } = useSettings(group) ?? {};
-  const { value, error } = useLoaded(() => group.pinned(), pins.join());
+  const { pins = [], direct = false, membersPin = false } = useSettings(group) ?? {};
+  const { value, error } = useLoaded(() => group.pinned(), useRevision(group, pins));
   const role = useRole(group);
   const nameOf = useNamesIn(group);
-  const { back } = useHost();
+  const { go } = useHost();
   const actions = useActions();
   const messages = value?.filter(({ seq }) => pins.includes(seq));
   const unpin = (seq: number): void => {
     group.set({ unpin: seq }).catch((thrown: unknown) => tell(t.somethingFailed(reason(thrown))));
   };
   const jump = (seq: number): void => {
-    if (matchMedia(PHONE).matches) back({ group: group.id });
+    if (matchMedia(PHONE).matches) go({ group: group.id });
     actions.jump(seq);
   };
   if (messages === undefined || messages.length === 0) {
@@ -41,7 +42,7 @@ export function Pins({ group }: { group: Group }) {
               <span className="excerpt" dir="auto">{plain(inWords(message))}</span>
             </span>
           </button>
-          {(direct || role >= Role.ADMIN) && <IconButton icon="close" label={t.group.unpinMessage} onClick={() => unpin(message.seq)} />}
+          {(direct || role >= (membersPin ? Role.MEMBER : Role.ADMIN)) && <IconButton icon="close" label={t.group.unpinMessage} onClick={() => unpin(message.seq)} />}
         </li>
       ))}
     </ul>

@@ -143,6 +143,13 @@ function WhoMay({ settings, isOwner, set }: Part & { isOwner: boolean }) {
       {choice(t.group.whoPosts, rules.adminsPost, [[false, t.group.everybody], [true, t.group.admins]], (adminsPost) => ruled({ adminsPost }), rules.adminsPost && <small className="quiet">{t.group.channelHelp}</small>)}
       {choice(t.group.whoJoins, open, [[true, t.group.withId], [false, t.group.added]], (isOpen) => void set({ open: isOpen }))}
       {choice(t.group.whoAdds, rules.membersAdd, [[true, t.group.everybody], [false, t.group.admins]], (membersAdd) => ruled({ membersAdd }))}
+      {choice(t.group.whoPins, settings.membersPin === true, [[true, t.group.everybody], [false, t.group.admins]], (membersPin) => void set({ membersPin }))}
+      {isOwner && settings.threadsApart === false && (
+        <div className="question">
+          <button type="button" className="button is-quiet" onClick={() => void set({ threadsApart: true })}>{t.group.countThreadsApart}</button>
+          <small className="quiet">{t.group.threadsApartHelp}</small>
+        </div>
+      )}
       {time(t.group.editFor, rules.editWithin, (editWithin) => ruled({ editWithin }))}
       {time(t.group.deleteFor, rules.recallWithin, (recallWithin) => ruled({ recallWithin }))}
       <MemberCap key={memberCap} now={memberCap} members={members} isOwner={isOwner} onSet={(cap) => set({ memberCap: cap })} />

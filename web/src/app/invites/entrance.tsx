@@ -10,6 +10,7 @@ import { Icon } from "../parts/icon.tsx";
 import { reason as inWords, t } from "../preferences.ts";
 import { Code, FolkmootError } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
+import { banInWords, useBan } from "./departure.tsx";
 import { words } from "./texts.ts";
 
 /** In characters. */
@@ -54,7 +55,7 @@ export function Entrance({ link }: { link: string }) {
   const isMember = isListed || found?.member === true;
   useEffect(() => {
     // Without a secret, the address already names the group, and maybe a thread in it.
-    if (isMember && secret !== undefined) go({ group }, true);
+    if (isMember && secret !== undefined) go({ group });
   }, [isMember, group, secret]);
   const join = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -68,6 +69,8 @@ export function Entrance({ link }: { link: string }) {
     }
     setBusy(false);
   };
+  const ban = useBan(group, codeOf(error) === Code.Banned);
+  if (ban !== undefined) return <div className="empty" role="alert"><Icon name="block" size={48} /><strong dir="auto">{ban.name}</strong><p>{banInWords(ban)}</p></div>;
   if (error !== undefined) {
     const isGone = codeOf(error) === Code.NotFound;
     const [title, help] = !isGone ? [problemOf(error), ""] : secret === undefined ? [w.closed, w.closedHelp] : [w.ended, w.endedHelp];

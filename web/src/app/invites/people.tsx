@@ -1,5 +1,5 @@
 /** Brings people into a group: those who ask, those who get a link, and friends. */
-import { Suspense, useReducer, useState, type FormEvent } from "react";
+import { Suspense, useEffect, useReducer, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../friends/actions.tsx";
 import { useRole, useSettings } from "../group/live.ts";
@@ -13,6 +13,8 @@ import { AddMember } from "../people/add_member.tsx";
 import { useKnownPeople } from "../people/known.ts";
 import { words as peopleWords } from "../people/texts.ts";
 import { day, reason, short, t } from "../preferences.ts";
+import { useOnline } from "../presence.ts";
+import { useRights } from "../rights.ts";
 import { Role, type Applicant, type Group, type Invitation } from "../sdk.ts";
 import { words } from "./texts.ts";
 
@@ -29,14 +31,15 @@ export function InvitePeople({ group }: { group: Group }) {
   const settings = useSettings(group);
   const role = useRole(group);
   // Somebody who joins or asks may have used an invitation.
-  const { value: invitations } = useLoaded(() => group.invites.list(), `${turn} ${group.memberCount} ${settings?.applicants}`);
+  const { value: invitations, error } = useLoaded(() => group.invites.list(), `${turn} ${group.memberCount} ${settings?.applicants}`);
   const w = words();
   const isAdmin = role >= Role.ADMIN;
   const isOpen = settings?.open === true;
-  const mayInvite = isAdmin || isOpen || settings?.rules.membersAdd === true;
+  const mayInvite = useRights().may("invite") && (isAdmin || isOpen || settings?.rules.membersAdd === true);
   return (
     <div className="group-settings">
       {isAdmin && <Applicants group={group} count={settings?.applicants ?? 0} />}
+      {error !== undefined && mayInvite && <p className="problem" role="alert">{reason(error)}</p>}
       {!mayInvite ? <p className="quiet">{w.notAllowed}</p> : (
         <>
           {isOpen && (
@@ -56,7 +59,8 @@ export function InvitePeople({ group }: { group: Group }) {
 function Applicants({ group, count }: { group: Group; count: number }) {
   const w = words();
   const [answered, setAnswered] = useState<ReadonlySet<string>>(new Set());
-  const { value: all } = useLoaded(() => group.invites.applicants(), count);
+  const { value: all } = useLoaded(() => group.invites.applicants(), `${count} ${group.memberCount}`);
+  useEffect(() => setAnswered(new Set()), [all]); // who was turned down can ask again
   const waiting = all?.filter(({ user }) => !answered.has(user)) ?? [];
   const answer = ({ user }: Applicant, add: boolean): void => {
     attempt(async () => {
@@ -92,9 +96,13 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
   const [days, setDays] = useState(7);
   const [uses, setUses] = useState(0);
   const [approval, setApproval] = useState(false);
-  const [accounts, setAccounts] = useState(false);
+  const [wantsAccounts, setAccounts] = useState(true);
   const { mayInviteAccounts } = useChat();
-  const isAdmin = useRole(group) >= Role.ADMIN;
+  const mayCreateAccounts = useRole(group) >= Role.ADMIN && mayInviteAccounts;
+  const accounts = mayCreateAccounts && wantsAccounts;
+  const hasTeam = useRights().team !== undefined;
+  const [isForGuests, setForGuests] = useState(false);
+  const [guestDays, setGuestDays] = useState(30);
   const [isBusy, setBusy] = useState(false);
   const [leaving, setLeaving] = useState<Invitation>();
   const [shown, setShown] = useState<string>();
@@ -102,7 +110,9 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
     event.preventDefault();
     setBusy(true);
     try {
-      await group.invites.link({ validFor: days * DAY, uses, approval, accounts });
+      const guests = accounts && isForGuests && { accountKind: "guest", accountUntil: guestDays && Date.now() + guestDays * DAY };
+      // A link must not outlast the accounts that it creates.
+      await group.invites.link({ validFor: Math.min(days, (guests && guestDays) || days) * DAY, uses, approval, accounts, ...guests });
       onChange();
     } catch (error) {
       tell(t.somethingFailed(reason(error)));
@@ -120,7 +130,7 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
       <ul className="links">
         {links.map((one) => {
           const address = linkAddress(one.link ?? "");
-          const about = [w.until(day(one.until)), w.used(one.used, one.uses), one.approval && w.withApproval, one.accounts && w.withAccounts].filter(Boolean).join(" · ");
+          const about = [w.until(day(one.until)), w.used(one.used, one.uses), one.approval && w.withApproval, one.accounts && (one.accountKind === "guest" ? w.forGuests(one.accountUntil && day(one.accountUntil)) : w.withAccounts)].filter(Boolean).join(" · ");
           return (
             <li key={one.link}>
               <div className="inline-form">
@@ -148,10 +158,29 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
           </label>
         </div>
         <label className="check"><input type="checkbox" checked={approval} onChange={(event) => setApproval(event.target.checked)} />{w.approval}</label>
-        {mayInviteAccounts && isAdmin && (
+        {mayCreateAccounts && (
           <label className="check">
             <input type="checkbox" name="accounts" checked={accounts} onChange={(event) => setAccounts(event.target.checked)} /><span>{w.accounts}<small>{w.accountsHelp}</small></span>
           </label>
+        )}
+        {accounts && hasTeam && (
+          <>
+            <div className="pair">
+              <label>{w.joinAs}
+                <select className="field" name="kind" value={isForGuests ? "guest" : "colleague"} onChange={(event) => setForGuests(event.target.value === "guest")}>
+                  <option value="colleague">{w.colleagues}</option><option value="guest">{w.guests}</option>
+                </select>
+              </label>
+              {isForGuests && (
+                <label>{w.guestEnd}
+                  <select className="field" name="stay" value={guestDays} onChange={(event) => setGuestDays(Number(event.target.value))}>
+                    {[...DAYS, 0].map((one) => <option key={one} value={one}>{one === 0 ? w.noEnd : one === 365 ? w.aYear : w.days(one)}</option>)}
+                  </select>
+                </label>
+              )}
+            </div>
+            <small className="quiet">{isForGuests ? w.guestsHelp : w.colleaguesHelp}</small>
+          </>
         )}
         <button className="button" disabled={isBusy}>{w.create}</button>
       </form>
@@ -162,7 +191,7 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
 }
 
 function Friends({ group, mayAdd, invited, onChange }: { group: Group; mayAdd: boolean; invited: ReadonlySet<string>; onChange: () => void }) {
-  const { client } = useChat();
+  const online = useOnline();
   const w = words();
   const [text, setText] = useState("");
   const friends = useKnownPeople(text).filter(({ user }) => !group.members.has(user)).slice(0, FRIENDS_MOST);
@@ -195,7 +224,7 @@ function Friends({ group, mayAdd, invited, onChange }: { group: Group; mayAdd: b
       <ul>
         {friends.map(({ user, name }) => (
           <li key={user} className="person">
-            <Avatar id={user} name={name} size={36} online={client.people.contacts.online.has(user)} />
+            <Avatar id={user} name={name} size={36} online={online.has(user)} />
             <span className="grow" dir="auto">{name}</span>
             {invited.has(user) ? (
               <><span className="quiet">{w.invited}</span><button className="link-button" aria-label={`${w.withdraw}: ${name}`} onClick={() => withdraw(user)}>{w.withdraw}</button></>

@@ -1,9 +1,10 @@
 /** A link as a picture, for the cameras of phones. */
 import { encode } from "uqr";
-import { Dialog } from "../parts/popover.tsx";
+import { IconButton } from "../parts/button.tsx";
+import { copy, Dialog } from "../parts/popover.tsx";
 import { words } from "./texts.ts";
 
-export function QrCode({ address }: { address: string }) {
+function QrCode({ address }: { address: string }) {
   const { data, size } = encode(address, { border: 2 });
   const dark = data.flatMap((row, y) => row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : [])));
   return (
@@ -15,5 +16,14 @@ export function QrCode({ address }: { address: string }) {
 
 export function QrDialog({ address, onClose }: { address: string; onClose: () => void }) {
   const w = words();
-  return <Dialog title={w.qr} onClose={onClose}><QrCode address={address} /><p className="quiet">{w.qrHelp}</p></Dialog>;
+  return (
+    <Dialog title={w.qr} onClose={onClose} focusField={false}>
+      <QrCode address={address} /><p className="quiet">{w.qrHelp}</p>
+      <div className="find-form">
+        <input className="field" readOnly value={address} aria-label={w.links} onFocus={(event) => event.target.select()} />
+        <IconButton icon="copy" label={w.copyLink} className="is-accent" onClick={() => void copy(address)} />
+        {"share" in navigator && <IconButton icon="forward" label={w.share} className="is-accent" onClick={() => void navigator.share({ url: address }).catch(() => {})} />}
+      </div>
+    </Dialog>
+  );
 }

@@ -24,7 +24,7 @@ export function NoteList({ group }: { group: Group }) {
   const { go } = useHost();
   const notebook = notebookOf(client);
   const settings = useSettings(group);
-  const mayWrite = useMayWrite(group);
+  const mayWrite = useMayWrite(group, "notes");
   useEvents(notebook, "list");
   useEvents(client, "state");
   // Without a connection, the list of the last visit shows.

@@ -46,7 +46,7 @@ export function NotePage({ group, id }: { group: Group; id: string }) {
       setNote(opened);
       setFailure(undefined);
       // With its id in the address, a reload finds the note again.
-      if (id === "new") go({ group: group.id, panel: `note-${opened.id}` }, true);
+      if (id === "new") go({ group: group.id, panel: `note-${opened.id}` });
     }, setFailure);
     notebook.refresh(group.id).catch(() => {}); // the list says who may delete the note
     return () => {
@@ -69,7 +69,7 @@ function OpenNote({ group, note }: { group: Group; note: Note }) {
   useEvents(note, "change", "text");
   useEvents(notebook, "list");
   useAnnouncing(group, note);
-  const [me, nameOf, mayWrite] = [useMe(), useNamesIn(group), useMayWrite(group)];
+  const [me, nameOf, mayWrite] = [useMe(), useNamesIn(group), useMayWrite(group, "notes")];
   const [wantsReading, setReading] = useState(false);
   const [menu, setMenu] = useState<Anchor>();
   const [dialog, setDialog] = useState<"versions" | "delete">();

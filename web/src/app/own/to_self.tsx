@@ -1,27 +1,31 @@
-/** Opens the user's notes to themselves: a group that has room for nobody else. */
+/** Opens the user's saved messages: a group that has room for nobody else. */
 import { useState } from "react";
 import { useChat, type Chat } from "../chat.ts";
 import { isOnlyForOwner } from "../group/live.ts";
 import { Icon } from "../parts/icon.tsx";
 import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
+import { isMarkedAsSaved, SAVED_MARK, SAVED_NAMES } from "../title.ts";
 
-/** In the data of the group, so that it can get another name. */
-const MARK = "folkmoot.toSelf";
-
-const title = (): string => (t.language === "zh" ? "写给自己" : "Notes to self");
-
-export async function findOrCreate(chat: Chat): Promise<string> {
-  const { client, names, me, subject } = chat;
-  if (!client.conversations.loaded) throw new Error(t.needsConnection);
-  for (const { group: id } of client.conversations.list.filter(({ data, name }) => data?.[MARK] === true || name === title())) {
+/** The id of the group, if the user has one. */
+export async function findNotesToSelf(chat: Chat): Promise<string | undefined> {
+  const { conversations } = chat.client;
+  if (!conversations.loaded) throw new Error(t.needsConnection);
+  for (const { group: id } of conversations.list.filter((one) => isMarkedAsSaved(one) || SAVED_NAMES.includes(one.name))) {
     // Anybody can give a group this mark and add the user to it.
     const group = await chat.ready(id);
     const settings = group.knownSettings ?? (await group.settings());
     if (isOnlyForOwner(settings) && !settings.dissolved) return id;
   }
-  const group = await client.createGroup({ name: title(), nick: names.known(me ?? "") ?? subject, memberCap: 1 });
-  await group.setData({ [MARK]: true });
+  return undefined;
+}
+
+export async function findOrCreate(chat: Chat): Promise<string> {
+  const { client, names, me, subject } = chat;
+  const found = await findNotesToSelf(chat);
+  if (found !== undefined) return found;
+  const group = await client.createGroup({ name: t.savedMessages, nick: names.known(me ?? "") ?? subject, memberCap: 1 });
+  await group.setData({ [SAVED_MARK]: true });
   return group.id;
 }
 
@@ -32,5 +36,5 @@ export function NotesToSelf({ onDone }: { onDone: (group: string) => void }) {
     setBusy(true);
     findOrCreate(chat).then(onDone, (error: unknown) => tell(t.somethingFailed(reason(error)))).finally(() => setBusy(false));
   };
-  return <button className="button is-quiet" disabled={isBusy} onClick={open}><Icon name="bookmark" />{title()}</button>;
+  return <button className="button is-quiet" disabled={isBusy} onClick={open}><Icon name="bookmark" />{t.savedMessages}</button>;
 }

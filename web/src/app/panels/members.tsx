@@ -1,18 +1,19 @@
 /** The members of a group, as many as there are, and what is known of the group itself. */
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useCallback, useEffect, useRef, useState } from "react";
-import { useRole, useSettings } from "../group/live.ts";
+import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
 import { moderationWords } from "../group/moderation_texts.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { contains } from "../matching.ts";
 import { useAllNames, useMe, useNames, useNamesIn, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
-import { Icon } from "../parts/icon.tsx";
+import { Icon, type IconName } from "../parts/icon.tsx";
 import { anchorOf } from "../parts/popover.tsx";
 import { AddMember } from "../people/add_member.tsx";
 import { t } from "../preferences.ts";
-import { useWatched } from "../presence.ts";
+import { useOnline, useWatched } from "../presence.ts";
+import { useFeatures, useRights } from "../rights.ts";
 import { Role, type Conversation, type Group, type Member } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 
@@ -82,7 +83,7 @@ function usePages(group: Group, prefix: string) {
 export function Members({ group, conversation, title }: { group: Group; conversation: Conversation | undefined; title: string }) {
   const [prefix, setPrefix] = useState("");
   const { members, isLoading, more } = usePages(group, prefix);
-  useEvents(group, "presence");
+  const online = useOnline();
   const me = useMe();
   const settings = useSettings(group);
   const names = useNames();
@@ -96,34 +97,42 @@ export function Members({ group, conversation, title }: { group: Group; conversa
   });
   const items = virtualizer.getVirtualItems();
   const last = items.at(-1)?.index ?? 0;
-  useWatched(group, "members", items.flatMap(({ index }) => members[index]?.user ?? []));
+  useWatched(group, `members ${group.id}`, items.flatMap(({ index }) => members[index]?.user ?? []));
   useEffect(() => {
     if (last > members.length - 30) more();
   });
   const isDirect = conversation?.peer !== undefined;
   const status = useStatus(conversation?.peer);
   const role = useRole(group);
-  const mayAdd = role >= Role.ADMIN || (role === Role.MEMBER && settings?.rules.membersAdd === true);
+  const mayInvite = useRights().may("invite");
+  const isOn = useFeatures(group);
+  const mayAdd = mayInvite && (role >= Role.ADMIN || (role === Role.MEMBER && settings?.rules.membersAdd === true));
+  const isSaved = isOnlyForOwner(settings);
+  const tile = (panel: string, icon: IconName, text: string) => (
+    <button className="button is-quiet" onClick={() => go({ group: group.id, panel })}><Icon name={icon} />{text}</button>
+  );
   return (
     <>
       <section className="about-group">
-        <Avatar id={conversation?.peer ?? group.id} name={title} size={72} group={!isDirect} picture={settings?.picture} />
+        <Avatar id={conversation?.peer ?? group.id} name={title} size={72} group={!isDirect} picture={settings?.picture} icon={isSaved ? "bookmark" : undefined} />
         <strong dir="auto">{title}</strong>
         {status !== "" && <span dir="auto">{status}</span>}
         {settings !== undefined && settings.topic !== "" && <span dir="auto">{settings.topic}</span>}
         {!isDirect && group.memberCount !== undefined && <span className="quiet">{t.memberCount(group.memberCount)}</span>}
-        {!isDirect && (
-          <button className="button is-quiet" onClick={() => go({ group: group.id, panel: "settings" }, true)}><Icon name="settings" />{t.group.settings}</button>
-        )}
-        <button className="button is-quiet" onClick={() => go({ group: group.id, panel: "shared" }, true)}><Icon name="picture" />{t.shared}</button>
-        {!isDirect && (mayAdd || settings?.open === true) && (
-          <button className="button" onClick={() => go({ group: group.id, panel: "invite" }, true)}>
+        <div className="tiles">
+          {tile("shared", "picture", t.shared)}
+          {isOn("threads") && tile("threads", "thread", t.threads)}
+          {isOn("notes") && tile("notes", "note", t.notes)}
+          {!isDirect && tile("settings", "settings", t.group.settings)}
+        </div>
+        {!isDirect && !isSaved && (mayAdd || (mayInvite && settings?.open === true)) && (
+          <button className="button" onClick={() => go({ group: group.id, panel: "invite" })}>
             <Icon name="addPerson" />{t.group.invite}{role >= Role.ADMIN && !!settings?.applicants && <span className="badge">{settings.applicants}</span>}
           </button>
         )}
       </section>
-      {!isDirect && mayAdd && <AddMember group={group} />}
-      {!isDirect && <input className="field" type="search" value={prefix} placeholder={t.findMember} aria-label={t.findMember} onChange={(event) => { setPrefix(event.target.value); box.current?.scrollTo({ top: 0 }); }} />}
+      {!isDirect && !isSaved && mayAdd && <AddMember group={group} />}
+      {!isDirect && !isSaved && <input className="field" type="search" value={prefix} placeholder={t.findMember} aria-label={t.findMember} onChange={(event) => { setPrefix(event.target.value); box.current?.scrollTo({ top: 0 }); }} />}
       {members.length === 0 && <p className="panel-help">{isLoading ? t.loading : t.noMembers}</p>}
       <div ref={box} className="member-list">
         <ul style={{ height: virtualizer.getTotalSize() }}>
@@ -131,13 +140,13 @@ export function Members({ group, conversation, title }: { group: Group; conversa
             const member = members[item.index];
             if (member === undefined) return null;
             const name = nameOf(member.user, member.nick);
-            const isOnline = member.user === me || group.presence.people.has(member.user);
+            const isOnline = member.user === me || online.has(member.user);
             return (
               <li key={item.key} style={{ transform: `translateY(${item.start}px)`, height: ROW_PX }}>
                 <button className="person" onClick={(event) => actions.openProfile(member.user, name, anchorOf(event.currentTarget))}>
                   <Avatar id={member.user} name={name} size={36} online={isOnline} />
                   <span className="grow"><bdi>{name}</bdi>{member.user === me && <span className="quiet"> · {t.you}</span>}</span>
-                  <span className="role">{names.isDisabled(member.user) ? t.disabledPerson : !isDirect && (member.mutedUntil ?? 0) > Date.now() ? moderationWords().muted : roleName(member.role)}</span>
+                  <span className="role">{names.isDisabled(member.user) ? t.disabledPerson : !isDirect && (member.mutedUntil ?? 0) > Date.now() ? moderationWords().muted : roleName(member.role) || (names.extras(member.user).kind === "guest" && t.guest)}</span>
                 </button>
               </li>
             );

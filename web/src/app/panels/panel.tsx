@@ -6,9 +6,10 @@ import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";
 import type { Conversation, Group } from "../sdk.ts";
-import { Thread } from "./thread.tsx";
+import type { OpenHit } from "../search/steps.tsx";
 
 // The app loads these only when somebody opens them.
+const Thread = lazyPart(() => import("./thread.tsx"), "Thread");
 const InvitePeople = lazyPart(() => import("../invites/people.tsx"), "InvitePeople");
 const NoteList = lazyPart(() => import("../notes/list.tsx"), "NoteList");
 const NotePage = lazyPart(() => import("../notes/page.tsx"), "NotePage");
@@ -21,28 +22,30 @@ const Pins = lazyPart(() => import("../group/pins.tsx"), "Pins");
 const Threads = lazyPart(() => import("./threads.tsx"), "Threads");
 const GroupSettingsForm = lazyPart(() => import("../group/settings.tsx"), "GroupSettingsForm");
 
-export function Panel({ group, route, conversation, title }: { group: Group; route: Route; conversation: Conversation | undefined; title: string }) {
-  const { back, ownsPage } = useHost();
+export function Panel({ group, route, conversation, title, onHit }: {
+  group: Group; route: Route; conversation: Conversation | undefined; title: string; onHit: (hit: OpenHit) => void;
+}) {
+  const { go, back, ownsPage } = useHost();
   // On phones, it covers the conversation.
   const isPage = useMedia(PHONE) && ownsPage;
   const Frame = isPage ? "main" : "aside";
   /** A page of the notes leads back to their list, on all screens. */
   const isNote = route.panel?.startsWith("note-") === true;
   const frame = (name: string, children: ReactNode) => (
-    <Frame className="panel" aria-label={name}>
+    <Frame key={isNote ? "note" : route.panel} className="panel" aria-label={name}>
       <div className="panel-head">
         <IconButton icon="back" label={t.back} className={isNote ? "" : "only-phone"} onClick={() => back({ group: group.id, panel: isNote ? "notes" : undefined })} />
         {isPage && <h1 className="unseen">{title}</h1>}
         <h2>{name}</h2>
-        {!isNote && <IconButton icon="close" label={t.close} className="no-phone" onClick={() => back({ group: group.id })} />}
+        {!isNote && <IconButton icon="close" label={t.close} className="no-phone" onClick={() => go({ group: group.id })} />}
       </div>
-      <Suspense fallback={<p className="panel-help">{t.loading}</p>}>{children}</Suspense>
+      <Suspense fallback={<div className="panel-loading skeleton" role="img" aria-label={t.loading} />}>{children}</Suspense>
     </Frame>
   );
   if (route.panel === "thread" && route.thread !== undefined) return frame(t.thread, <Thread key={route.thread} group={group} root={route.thread} />);
-  if (route.panel === "members") return frame(conversation?.peer === undefined ? t.members : t.profile, <Members group={group} conversation={conversation} title={title} />);
+  if (route.panel === "members") return frame(t.info, <Members group={group} conversation={conversation} title={title} />);
   if (route.panel === "shared") return frame(t.shared, <Shared group={group} />);
-  if (route.panel === "search") return frame(t.searchHere, <Search group={group} />);
+  if (route.panel === "search") return frame(t.searchHere, <Search group={group} onHit={onHit} />);
   const around = Number(/^around-(\d{1,15})$/.exec(route.panel ?? "")?.[1]);
   if (around > 0) return frame(t.olderMessage, <Around key={around} group={group} seq={around} />);
   if (route.panel === "pins") return frame(t.group.pinned, <Pins group={group} />);

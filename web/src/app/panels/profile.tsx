@@ -12,7 +12,9 @@ import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { Confirm, Popover, tell, type Anchor } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { dayAndTime, reason, t } from "../preferences.ts";
+import { useOnline } from "../presence.ts";
+import { useRights } from "../rights.ts";
 import { Role, type Group } from "../sdk.ts";
 import { roleName } from "./members.tsx";
 
@@ -26,7 +28,10 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const shown = useNamesIn(group)(user, name);
   const status = useStatus(user);
   useEffect(() => names.refresh(user), [names, user]);
-  useEvents(group, "members", "presence");
+  useEvents(group, "members");
+  const { reachesPeople } = useRights();
+  const { kind, until } = names.extras(user);
+  const online = useOnline();
   const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban">();
   const member = group.members.get(user);
   const own = group.members.get(me ?? "")?.role ?? 0;
@@ -56,12 +61,13 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const ban = <button className="menu-item is-danger" onClick={() => setAsks("ban")}><Icon name="block" />{moderation.ban}</button>;
   return (
     <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}>
-      <Avatar id={user} name={shown} size={72} online={user === me || group.presence.people.has(user)} />
+      <Avatar id={user} name={shown} size={72} online={user === me || online.has(user)} />
       <strong dir="auto">{shown}</strong>
       {status !== "" && <span dir="auto">{status}</span>}
       {member !== undefined && member.nick !== shown && <span className="quiet" dir="auto">{member.nick}</span>}
       {roleName(role) !== "" && <span className="role">{roleName(role)}</span>}
-      {user !== me && <button data-first className="button" onClick={() => void write()}>{t.writeDirect}</button>}
+      {kind === "guest" && <span className="role">{until === undefined ? t.guest : t.events.until(t.guest, dayAndTime(until))}</span>}
+      {user !== me && reachesPeople && <button data-first className="button" onClick={() => void write()}>{t.writeDirect}</button>}
       {user !== me && (
         <div className="menu">
           {friends.items.map((item) => item && (
@@ -79,9 +85,9 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
               <Icon name="person" />{role === Role.ADMIN ? t.makeMember : t.makeAdmin}
             </button>
           )}
-          {own === Role.OWNER && <button className="menu-item" onClick={() => setAsks("owner")}><Icon name="people" />{t.group.makeOwner}</button>}
+          {own === Role.OWNER && <button className="menu-item" onClick={() => setAsks("owner")}><Icon name="key" />{t.group.makeOwner}</button>}
           <button className="menu-item" onClick={() => (isMuted ? void attempt(() => group.moderation.mute(user, new Date(0)))() : setAsks("mute"))}>
-            <Icon name="clock" />{isMuted ? moderation.unmute : moderation.mute}
+            <Icon name="silence" />{isMuted ? moderation.unmute : moderation.mute}
           </button>
           <button className="menu-item is-danger" onClick={() => setAsks("remove")}><Icon name="leave" />{t.removeMember}</button>
           {ban}

@@ -2,8 +2,10 @@
 import { memo, useSyncExternalStore } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
+import { Icon, type IconName } from "./icon.tsx";
 
 const COLORS = 12;
+const ICON_COLOR = 3;
 
 export function colorOf(id: string): number {
   let sum = 7;
@@ -38,16 +40,19 @@ function UserPicture({ user }: { user: string }) {
   return hasFiles && object !== undefined && <Picture id={user} isGroup={false} object={object} />;
 }
 
-export const Avatar = memo(function Avatar({ id, name, size = 40, group = false, online = false, picture }: {
+export const Avatar = memo(function Avatar({ id, name, size = 40, group = false, online = false, picture, icon }: {
   id: string; name: string; size?: number; group?: boolean; online?: boolean;
   /** Of a group: the id of its picture. */
   picture?: string | undefined;
+  /** Stands in the place of the letters. */
+  icon?: IconName | undefined;
 }) {
   return (
     <span
-      className={`avatar color-${colorOf(id)}${group ? " is-group" : ""}`} aria-hidden="true" data-letters={initials(name)}
+      className={`avatar color-${icon === undefined ? colorOf(id) : ICON_COLOR}${group ? " is-group" : ""}`} aria-hidden="true" data-letters={icon === undefined ? initials(name) : undefined}
       style={{ width: size, height: size, fontSize: Math.round(size * 0.4) }}
     >
+      {icon !== undefined && <Icon name={icon} size={Math.round(size / 2)} />}
       {group ? picture !== undefined && <Picture id={id} isGroup object={picture} /> : <UserPicture user={id} />}
       {online && <span className="online-dot" />}
     </span>

@@ -1,11 +1,12 @@
 /** Things that open above the page: menus, the emoji, dialogs, and short notes. */
 import {
-  useEffect, useLayoutEffect, useRef, useState, useSyncExternalStore, type KeyboardEvent, type ReactNode, type RefObject,
+  useEffect, useLayoutEffect, useRef, useState, useSyncExternalStore, type KeyboardEvent, type PointerEvent, type ReactNode, type RefObject,
 } from "react";
 import { createPortal } from "react-dom";
 import { useHost } from "../host.ts";
 import { isComposing, moveFocus } from "../keys.ts";
 import { reason, t } from "../preferences.ts";
+import { showExit } from "./exit.ts";
 import { Icon, type IconName } from "./icon.tsx";
 
 /** Where something opens: beside an element, or at a point. */
@@ -29,6 +30,33 @@ export function useBackCloses(onClose: () => void): void {
   useEffect(() => closeOnBack?.(() => close.current()), [closeOnBack]);
 }
 
+/** A sheet that is pulled down this far closes. */
+const PULL_PX = 72;
+
+/** The top of a sheet on a phone. It lets a finger pull the sheet down, and the sheet sink when it closes. */
+function Handle({ onClose }: { onClose: () => void }) {
+  const { overlays } = useHost();
+  const handle = useRef<HTMLDivElement>(null);
+  const start = useRef<number>(undefined);
+  useLayoutEffect(() => {
+    const element = handle.current;
+    return () => void (element?.offsetParent && showExit(element.parentElement, overlays));
+  }, [overlays]);
+  const pulled = (event: PointerEvent): number => Math.max(0, event.clientY - (start.current ?? Infinity));
+  const move = (by: number): void => handle.current?.parentElement?.style.setProperty("translate", by === 0 ? "" : `0 ${by}px`);
+  const end = (isFar: boolean): void => {
+    start.current = undefined;
+    if (isFar) onClose();
+    requestAnimationFrame(() => move(0));
+  };
+  return (
+    <div
+      ref={handle} className="sheet-handle" onPointerMove={(event) => move(pulled(event))} onPointerUp={(event) => end(pulled(event) >= PULL_PX)} onPointerCancel={() => end(false)}
+      onPointerDown={(event) => { start.current = event.clientY; event.currentTarget.setPointerCapture(event.pointerId); }}
+    />
+  );
+}
+
 /** Shows its children beside the anchor, and closes with Escape, the back button or a click elsewhere. */
 export function Popover({ anchor, onClose, children, className = "", label }: {
   anchor: Anchor; onClose: () => void; children: ReactNode; className?: string; label?: string;
@@ -40,7 +68,7 @@ export function Popover({ anchor, onClose, children, className = "", label }: {
     const element = box.current;
     if (element === null) return;
     const put = (): void => {
-      const { width, height } = element.getBoundingClientRect();
+      const { offsetWidth: width, offsetHeight: height } = element;
       const below = anchor.bottom + 4;
       const top = below + height + EDGE <= innerHeight ? below : Math.max(EDGE, anchor.top - height - 4);
       const isRight = anchor.left + width + EDGE > innerWidth;
@@ -77,6 +105,7 @@ export function Popover({ anchor, onClose, children, className = "", label }: {
         ref={box} className={`popover ${className}`} tabIndex={-1} onKeyDown={keys} role={label === undefined ? undefined : "dialog"} aria-label={label}
         style={{ left: place?.left ?? 0, top: place?.top ?? 0, visibility: place === undefined ? "hidden" : undefined }}
       >
+        <Handle onClose={onClose} />
         {children}
       </div>
     </div>,
@@ -146,6 +175,7 @@ export function Dialog({ title, onClose, children, wide = false, focusField = tr
       onCancel={(event) => { event.preventDefault(); event.stopPropagation(); onClose(); }}
       onPointerDown={(event) => event.target === event.currentTarget && onClose()}
     >
+      <Handle onClose={onClose} />
       <div className="dialog-body">
         <header className="dialog-head">
           <h2>{title}</h2>

@@ -22,7 +22,7 @@ export function followSwipe(down: ReactEvent, { left, right, element, mostPx = I
   const target = down.target as Element;
   // React also passes on the events of dialogs and menus.
   if (down.pointerType !== "touch" || !down.isPrimary || element === null || !down.currentTarget.contains(target)) return;
-  if (x < EDGE_PX || x > innerWidth - EDGE_PX || (visualViewport?.scale ?? 1) > 1.01 || target.closest("input, textarea, audio, video, pre, .table") !== null) return;
+  if (x < EDGE_PX || x > innerWidth - EDGE_PX || (visualViewport?.scale ?? 1) > 1.01 || target.closest("input, textarea, [contenteditable], audio, video, pre, .table") !== null) return;
   const ended = new AbortController();
   let direction = 0;
   let distance = 0;
@@ -46,8 +46,8 @@ export function followSwipe(down: ReactEvent, { left, right, element, mostPx = I
     element.dataset["swipe"] = distance < SWIPE_PX ? "near" : "far";
   });
   on("pointerup", () => {
+    if (distance >= SWIPE_PX) (direction < 0 ? left : right)?.(); // first, so that an exit begins where the finger is
     end();
-    if (distance >= SWIPE_PX) (direction < 0 ? left : right)?.();
   });
   on("pointercancel", end);
 }

@@ -1,8 +1,10 @@
-/** In the results of a search: known people with whom the user has no direct chat yet. */
+/** In the results of a search: known people with whom the user has no direct chat yet, and open groups. */
 import { useChat, useConversations } from "../chat.ts";
 import { openDirect } from "../friends/contacts.ts";
 import { tell } from "../parts/popover.tsx";
 import { reason } from "../preferences.ts";
+import { useRights } from "../rights.ts";
+import { FoundGroups } from "../team/found_groups.tsx";
 import { useKnownPeople } from "./known.ts";
 import { PeopleList } from "./list.tsx";
 
@@ -12,5 +14,11 @@ export function FoundPeople({ text, onOpen }: { text: string; onOpen: (group: st
   const { client } = useChat();
   const peers = new Set(useConversations().map(({ peer }) => peer));
   const people = useKnownPeople(text).filter(({ user }) => !peers.has(user)).slice(0, SHOWN_MOST);
-  return <PeopleList people={people} onPick={({ user }) => void openDirect(client, user).then(onOpen, (error: unknown) => tell(reason(error)))} />;
+  const { reachesPeople } = useRights();
+  return (
+    <>
+      {reachesPeople && <PeopleList people={people} onPick={({ user }) => void openDirect(client, user).then(onOpen, (error: unknown) => tell(reason(error)))} />}
+      <FoundGroups text={text} onOpen={onOpen} />
+    </>
+  );
 }

@@ -1,4 +1,4 @@
-/** The people whom the user knows: friends, partners of direct chats, and members of common groups. */
+/** The people whom the user knows: friends, partners of direct chats, members of common groups, and colleagues. */
 import { useEffect, useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { useContacts } from "../friends/contacts.ts";
@@ -7,6 +7,7 @@ import { rankOf } from "../matching.ts";
 import { useNames } from "../names.ts";
 import { t } from "../preferences.ts";
 import type { Conversation, Folkmoot, FoundUser, Member } from "../sdk.ts";
+import { useColleagues } from "../team/entries.ts";
 import { words } from "./texts.ts";
 
 /** The groups with the latest messages, and the members of each, that the app reads. */
@@ -49,7 +50,7 @@ function useCircles(text: string): { circles: readonly Circle[]; names: Readonly
     const circles = await readCircles(client, groups, "");
     const users = new Set(circles.flatMap(({ members }) => members.map(({ user }) => user)));
     remembered.set(client, { circles, names: await client.people.get([...users].slice(0, NAMED_MOST)) });
-  }, groups.length);
+  }, `${groups.length} ${client.state}`);
   const { circles = [], names } = remembered.get(client) ?? {};
   const [searched, setSearched] = useState<readonly Circle[]>([]);
   const large = circles.filter(({ hasMore }) => hasMore).slice(0, SEARCHED_MOST).map(({ group }) => group);
@@ -72,6 +73,7 @@ export function useKnownPeople(text: string): readonly KnownPerson[] {
   const conversations = useConversations();
   const wanted = text.trim();
   const { circles, names } = useCircles(wanted);
+  const colleagues = useColleagues(wanted).found?.entries ?? [];
   // Whom the app meets first is closer to the user.
   const met = new Map<string, { closeness: number; group: string | undefined; nicks: string[] }>();
   const meet = (user: string, closeness: number, nick: string, group?: string): void => {
@@ -82,6 +84,7 @@ export function useKnownPeople(text: string): readonly KnownPerson[] {
   for (const { user, relation, name } of contacts.list) if (relation === "friend") meet(user, 0, name);
   for (const { peer, name } of conversations) if (peer !== undefined) meet(peer, 1, name);
   for (const { group, members } of circles) for (const { user, nick } of members) meet(user, 2, nick, group.name);
+  for (const { user, name } of colleagues) meet(user, 3, name);
   return [...met].flatMap(([user, { closeness, group, nicks }]) => {
     const { remark, blocked } = contacts.get(user);
     const all = [remark, cache.known(user), names?.get(user), ...nicks].filter((name): name is string => Boolean(name));

@@ -4,7 +4,9 @@ import { useChat } from "../chat.ts";
 import { useName, useNames, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { tell } from "../parts/popover.tsx";
+import { Switch } from "../parts/switch.tsx";
 import { reason, t } from "../preferences.ts";
+import { useRights } from "../rights.ts";
 import { useTyped } from "../typed.ts";
 import { PictureChoice } from "./picture.tsx";
 import { words } from "./texts.ts";
@@ -16,6 +18,7 @@ const LAG_MS = 1_500;
 export function OwnCard() {
   const { client: { people }, subject } = useChat();
   const names = useNames();
+  const mayRename = useRights().may("rename");
   const me = names.me ?? "";
   const w = words();
   const [savedName, savedStatus] = [useName(me) ?? subject, useStatus(me)];
@@ -48,7 +51,7 @@ export function OwnCard() {
         <PictureChoice hasPicture={names.extras(me).picture !== undefined} onChange={changePicture} />
       </div>
       <form className="own-name" onSubmit={(event) => void save(event)}>
-        <label>{t.name}<input className="field" value={name} maxLength={64} dir="auto" onChange={(event) => setName(event.target.value)} /></label>
+        <label>{t.name}<input className="field" value={name} readOnly={!mayRename} maxLength={64} dir="auto" onChange={(event) => setName(event.target.value)} /></label>
         <label>{w.status}<input className="field" name="status" value={status} maxLength={STATUS_MOST} dir="auto" placeholder={w.statusHint} onChange={(event) => setStatus(event.target.value)} /></label>
         <button className="button" disabled={newName === "" || (newName === savedName && newStatus === savedStatus)}>{t.save}</button>
       </form>
@@ -71,10 +74,5 @@ export function ReceiptsSetting() {
     }
     setBusy(false);
   };
-  return (
-    <label className="check setting">
-      <input type="checkbox" name="receipts" disabled={isBusy} checked={names.hasReceipts} onChange={(event) => void set(event.target.checked)} />
-      <span>{w.receipts}<small>{w.receiptsHelp}</small></span>
-    </label>
-  );
+  return <Switch name="receipts" label={w.receipts} help={w.receiptsHelp} disabled={isBusy} isOn={names.hasReceipts} onChange={(isOn) => void set(isOn)} />;
 }

@@ -1,5 +1,6 @@
 /** A message with those before and after it, if it is too far back for the timeline. */
 import { Fragment, useEffect, useRef, useState } from "react";
+import { useRevision } from "../group/messages.ts";
 import { useLoaded } from "../hooks.ts";
 import { day, isSameDay, reason, t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
@@ -12,11 +13,11 @@ const WRITTEN = ["message", "action", "notice"];
 
 export function Around({ group, seq }: { group: Group; seq: number }) {
   const [middle, setMiddle] = useState(seq);
-  const { value, error } = useLoaded(() => group.around(middle, REACH), middle);
+  const { value, error } = useLoaded(() => group.around(middle, REACH), useRevision(group, Array.from({ length: 2 * REACH + 1 }, (_, at) => middle - REACH + at)));
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     (box.current?.querySelector(".is-marked") ?? box.current?.querySelector(".message"))?.scrollIntoView({ block: "center" });
-  }, [value]);
+  }, [value?.[0]?.seq]);
   if (value === undefined) return <p className="panel-help" role="status">{error === undefined ? t.loading : t.somethingFailed(reason(error))}</p>;
   const messages = value.filter(({ kind }) => WRITTEN.includes(kind));
   const step = 2 * REACH;

@@ -12,6 +12,10 @@ const en = {
   incomplete: (regions: readonly string[]) => `Some messages may be missing: the search in ${regions.join(", ")} is not available now.`,
   filters: "Filters",
   filter: { "from:me": "From me", "mentions:me": "Mentions me", "has:media": "Photos", "has:file": "Files", "has:link": "Links", "has:poll": "Polls" },
+  position: (at: number, count: number, hasMore: boolean) => `${at} of ${count}${hasMore ? "+" : ""}`,
+  nextHit: "Next result",
+  previousHit: "Previous result",
+  endSearch: "End the search",
   earlier: "Earlier messages",
   later: "Later messages",
 };
@@ -27,6 +31,10 @@ const zh: typeof en = {
   incomplete: (regions) => `部分消息可能未包含在内：${regions.join("、")} 区域的搜索暂时不可用。`,
   filters: "筛选",
   filter: { "from:me": "我发送的", "mentions:me": "提到我的", "has:media": "照片", "has:file": "文件", "has:link": "链接", "has:poll": "投票" },
+  position: (at, count, hasMore) => `第 ${at} 条，共 ${count}${hasMore ? "+" : ""} 条`,
+  nextHit: "下一个结果",
+  previousHit: "上一个结果",
+  endSearch: "结束搜索",
   earlier: "更早的消息",
   later: "之后的消息",
 };

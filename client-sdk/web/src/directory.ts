@@ -1,0 +1,80 @@
+/** The colleagues and the open groups of a team. */
+import { create } from "@bufbuild/protobuf";
+import type { Folkmoot } from "./client.ts";
+import { type DirectoryEntry, GetDirectorySchema } from "./gen/folkmoot/v1/team_pb.ts";
+import { groupIdText, objectIdText, userIdText } from "./ids.ts";
+
+export interface DirectoryQuery {
+  /** A part of the name, in any case and without accents. Default: all. */
+  readonly search?: string | undefined;
+  /** `next` of the previous page of the same search. */
+  readonly page?: Uint8Array | undefined;
+  /** At most 200. Default: 50. */
+  readonly limit?: number | undefined;
+}
+
+export interface DirectoryPage<Entry> {
+  /** Ordered by name. */
+  readonly entries: readonly Entry[];
+  /** Undefined on the last page. */
+  readonly next: Uint8Array | undefined;
+  /** Number of entries on all pages. */
+  readonly total: number;
+}
+
+export interface Colleague {
+  readonly user: string;
+  readonly name: string;
+  /** For `client.people.pictureUrl`. */
+  readonly picture: string | undefined;
+  readonly status: string;
+}
+
+export interface OpenGroup {
+  /** `client.joinBy` joins it. */
+  readonly group: string;
+  readonly name: string;
+  readonly picture: string | undefined;
+  readonly members: number;
+}
+
+const pictureOf = ({ picture }: DirectoryEntry): string | undefined =>
+  picture.length === 0 ? undefined : objectIdText(picture);
+
+/**
+ * The lists can be a minute old. The calls reject with `forbidden` if there is no team or the user has no right to
+ * them, and with `too_large` if the team has more than 10,000 people.
+ */
+export class Directory {
+  readonly #client: Folkmoot;
+
+  constructor(client: Folkmoot) {
+    this.#client = client;
+  }
+
+  /** Lists the colleagues, also this user. Guests, disabled and unlisted people are left out. */
+  people(query: DirectoryQuery = {}): Promise<DirectoryPage<Colleague>> {
+    return this.#read(false, query, (entry) => {
+      const { id, name, status } = entry;
+      return { user: userIdText(id), name, picture: pictureOf(entry), status };
+    });
+  }
+
+  /** Lists the groups that every colleague can join. */
+  groups(query: DirectoryQuery = {}): Promise<DirectoryPage<OpenGroup>> {
+    return this.#read(true, query, (entry) => {
+      const { id, name, members } = entry;
+      return { group: groupIdText(id), name, picture: pictureOf(entry), members };
+    });
+  }
+
+  async #read<Entry>(
+    groups: boolean,
+    { search = "", page = new Uint8Array(), limit = 0 }: DirectoryQuery,
+    convert: (entry: DirectoryEntry) => Entry,
+  ): Promise<DirectoryPage<Entry>> {
+    const value = create(GetDirectorySchema, { groups, search, page, limit });
+    const { entries, next, total } = await this.#client.request({ case: "getDirectory", value }, "directory");
+    return { entries: entries.map(convert), next: next.length === 0 ? undefined : next, total };
+  }
+}

@@ -1,0 +1,165 @@
+/** Tells the user about new messages while the app is open: with a sound, a banner, or a notification of the page. */
+import { useEffect, useRef, useState } from "react";
+import { notifies, readNews } from "../../../../client-sdk/web/src/notify.ts";
+import { type Chat, useChat } from "../chat.ts";
+import { isUnread } from "../counts.ts";
+import { lineOf } from "../media/files.ts";
+import { useNames, withBotLabel } from "../names.ts";
+import { showNotification, useNotifications } from "../notifications.ts";
+import { Avatar } from "../parts/avatar.tsx";
+import { IconButton } from "../parts/button.tsx";
+import { preferencesNow, t } from "../preferences.ts";
+import { go, routeNow, useRoute } from "../route.ts";
+import { type Conversation, hlcMillis } from "../sdk.ts";
+import { isMarkedAsSaved, useTitle } from "../title.ts";
+import { type News, newsIn } from "./news.ts";
+import { hasQuietHours, isQuiet } from "./quiet_time.ts";
+import { playSound, prepareSound } from "./sound.ts";
+import { words } from "./texts.ts";
+import { useUpdates } from "./updates.ts";
+
+const BANNER_MS = 5_000;
+/** A tab in the background waits so long: the user may be reading the message in another one. */
+const READ_ELSEWHERE_MS = 1_500;
+/** After a connection begins, the list catches up for this time. What it brings about threads is not new. */
+const CATCH_UP_MS = 3_000;
+
+/** Whether the user's settings for the conversation want a notification. */
+async function isWanted({ client, me }: Chat, news: News): Promise<boolean> {
+  const { conversation, message, after, isMention, isInThread } = news;
+  const { group, peer, notify, muted } = conversation;
+  const isBlocked = client.people.contacts.get(message?.sender ?? "").blocked;
+  // An unread message among the saved ones is a reminder.
+  const isOwn = message !== undefined && message.sender === me && !isMarkedAsSaved(conversation);
+  const sender = isOwn ? "user" : isBlocked ? "blocked" : "member";
+  const wants = (members: number, mentions: "user" | "all" | "nobody"): boolean =>
+    notifies({ members, notify, muted, sender, mentions });
+  if (isMention || isInThread || message === undefined) return wants(2, "user");
+  if (peer !== undefined) return wants(2, "nobody");
+  // Ask the server only if its answer can matter.
+  if (!wants(2, "all")) return false;
+  const { members, mentionsAll } = await readNews(client, group, after, message.seq);
+  return wants(members, mentionsAll ? "all" : "nobody");
+}
+
+/** Calls `onNews` for each conversation in which something arrives. Returns the function that ends this. */
+function watchNews({ client }: Chat, onNews: (news: News) => void): () => void {
+  const byId = (list: readonly Conversation[]) => new Map(list.map((one) => [one.group, one]));
+  let known = byId(client.conversations.list);
+  let since = client.welcome && hlcMillis(client.welcome.stamp);
+  let connectedAt = Date.now();
+  const ends = [
+    client.on("welcome", ({ stamp }) => {
+      since ??= hlcMillis(stamp);
+      connectedAt = Date.now();
+    }),
+    client.conversations.on("change", (list) => {
+      const before = known;
+      known = byId(list);
+      for (const now of list) {
+        const news = newsIn(now, before.get(now.group), since ?? Number.POSITIVE_INFINITY);
+        if (news !== undefined && (news.message !== undefined || Date.now() > connectedAt + CATCH_UP_MS)) onNews(news);
+      }
+    }),
+  ];
+  return () => {
+    for (const end of ends) end();
+  };
+}
+
+function useAlerts(onBanner: (news: News) => void): void {
+  const chat = useChat();
+  useEffect(() => {
+    const { client } = chat;
+    /** The groups about which the server is being asked. A lively one must not cause a question for each message. */
+    const asking = new Set<string>();
+    const alert = async (news: News): Promise<void> => {
+      const { conversation, message } = news;
+      const { group, name, peer } = conversation;
+      const { notifications, isPushRefused, sound, banners } = preferencesNow();
+      const isOnScreen = (): boolean => !client.away && routeNow().group === group;
+      const notifiesInstead = client.away && notifications;
+      // With a subscription, the push service brings the same messages.
+      const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();
+      if (!hasWork || isQuiet(chat.names.quietTime) || !(await isWanted(chat, news))) return;
+      if (notifiesInstead) {
+        if (message === undefined) return showNotification(name, words().inThread, group);
+        const author = withBotLabel(message.sender, message.nick);
+        const title = peer === undefined ? `${author} · ${name}` : author;
+        return showNotification(title, lineOf(message.text), group);
+      }
+      if (client.away) await new Promise((resolve) => setTimeout(resolve, READ_ELSEWHERE_MS));
+      if (isOnScreen() || !client.conversations.list.some((one) => one.group === group && isUnread(one))) return;
+      if (banners && !document.hidden) onBanner(news);
+      if (sound) playSound().catch(() => {});
+    };
+    return watchNews(chat, (news) => {
+      const { group, peer } = news.conversation;
+      if (asking.has(group) && peer === undefined && !news.isMention && !client.away) return;
+      asking.add(group);
+      alert(news)
+        .catch(() => {}) // the list shows the message anyway
+        .finally(() => asking.delete(group));
+    });
+  }, [chat, onBanner]);
+}
+
+/** The quiet hours travel with the user. Each page says its zone only once, so that two devices do not take turns. */
+function useOwnTimeZone(): void {
+  const { client } = useChat();
+  const { quietTime } = useNames();
+  const isSet = useRef(false);
+  useEffect(() => {
+    if (isSet.current || client.away || client.state !== "online" || quietTime === undefined) return;
+    if (!hasQuietHours(quietTime) || quietTime.zone === Intl.DateTimeFormat().resolvedOptions().timeZone) return;
+    isSet.current = true;
+    client.people.setQuietTime(quietTime).catch(() => {}); // the next visit tries again
+  }, [client, quietTime]);
+}
+
+export function Alerts() {
+  const [news, setNews] = useState<News>();
+  const { group } = useRoute();
+  useNotifications();
+  useUpdates();
+  useAlerts(setNews);
+  useOwnTimeZone();
+  useEffect(() => {
+    const ended = new AbortController();
+    for (const name of ["click", "keydown"]) addEventListener(name, prepareSound, { signal: ended.signal });
+    return () => ended.abort();
+  }, []);
+  useEffect(() => {
+    if (news === undefined) return;
+    const timer = setTimeout(() => setNews(undefined), news.conversation.group === group ? 0 : BANNER_MS);
+    return () => clearTimeout(timer);
+  }, [news, group]);
+  return (
+    <div className="banners" role="status">
+      {news !== undefined && <Banner key={news.conversation.group} news={news} onClose={() => setNews(undefined)} />}
+    </div>
+  );
+}
+
+function Banner({ news: { conversation, message, isInThread }, onClose }: { news: News; onClose: () => void }) {
+  const { group, peer, picture } = conversation;
+  const { names } = useChat();
+  const title = useTitle(conversation);
+  const author =
+    message && peer === undefined && withBotLabel(message.sender, names.get(message.sender) ?? message.nick);
+  return (
+    <div className="banner">
+      <button type="button" onClick={() => go({ group, panel: isInThread ? "threads" : undefined })}>
+        <Avatar id={peer ?? group} name={title} size={40} group={peer === undefined} picture={picture} />
+        <span className="two-lines">
+          <strong dir="auto">{title}</strong>
+          <span className="last">
+            {author && `${author}: `}
+            <bdi>{message === undefined ? words().inThread : lineOf(message.text)}</bdi>
+          </span>
+        </span>
+      </button>
+      <IconButton icon="close" label={t.close} onClick={onClose} />
+    </div>
+  );
+}

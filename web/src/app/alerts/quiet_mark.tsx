@@ -1,0 +1,18 @@
+/** Shows above the list that the app is silent now. */
+import { useEffect, useState } from "react";
+import { useNames } from "../names.ts";
+import { IconButton } from "../parts/button.tsx";
+import { isQuiet } from "./quiet_time.ts";
+import { words } from "./texts.ts";
+
+const LOOK_MS = 30_000;
+
+export function QuietMark({ onClick }: { onClick: () => void }) {
+  const { quietTime } = useNames();
+  const [now, setNow] = useState(() => new Date());
+  useEffect(() => {
+    const timer = setInterval(() => setNow(new Date()), LOOK_MS);
+    return () => clearInterval(timer);
+  }, []);
+  return isQuiet(quietTime, now) && <IconButton icon="moon" label={words().isQuiet} onClick={onClick} />;
+}

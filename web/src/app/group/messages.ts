@@ -1,0 +1,33 @@
+/** Keeps messages up to date that are shown outside of the timeline, which may not have them. */
+import { useEffect, useReducer } from "react";
+import { useChat } from "../chat.ts";
+import { useLoaded } from "../hooks.ts";
+import type { Group, Message } from "../sdk.ts";
+
+/** A key for `useLoaded`. It changes when one of these messages may have: by an edit, a recall, or its end. */
+export function useRevision(group: Group, seqs: readonly number[]): string {
+  const { client } = useChat();
+  const [revision, raise] = useReducer((count: number) => count + 1, 0);
+  const names = seqs.join();
+  useEffect(() => {
+    const watched = new Set(names.split(",").map(Number));
+    const ends = [
+      group.on("entries", (entries) => entries.some(({ header }) => watched.has(Number(header.target))) && raise()),
+      group.view.on("change", (changes) => {
+        if (changes.some(({ kind }) => kind === "hidden" || kind === "expired" || kind === "restarted")) raise();
+      }),
+      client.on("welcome", raise),
+    ];
+    return () => {
+      for (const end of ends) end();
+    };
+  }, [client, group, names]);
+  return `${group.id} ${names} ${revision}`;
+}
+
+/** The current version of a message. Undefined while it loads, and if the user cannot see it. */
+export function useMessage(group: Group, seq: number | undefined): Message | undefined {
+  const revision = useRevision(group, seq === undefined ? [] : [seq]);
+  const { value } = useLoaded(async () => (seq === undefined ? undefined : group.message(seq)), revision);
+  return seq === undefined ? undefined : (group.view.get(seq) ?? (value?.seq === seq ? value : undefined));
+}

@@ -1,0 +1,39 @@
+/** Who is online: one answer for each person, whichever group or list has told it. */
+import { Emitter, type Folkmoot, type Group } from "./sdk.ts";
+
+/** People by the group in which they are watched. Undefined: among friends and colleagues. */
+type Watched = ReadonlyMap<Group | undefined, readonly string[]>;
+
+export class Online extends Emitter<{ change: undefined }> {
+  readonly #client: Folkmoot;
+  /** Whom each part of the page watches, and where. */
+  readonly #parts = new Map<string, Watched>();
+
+  constructor(client: Folkmoot) {
+    super();
+    this.#client = client;
+    client.people.contacts.on("change", () => this.changed());
+  }
+
+  /** Somebody has come or gone. */
+  changed(): void {
+    this.emit("change", undefined);
+  }
+
+  has(user: string | undefined): boolean {
+    if (user === undefined) return false;
+    const places = [...this.#parts.values()].flatMap((watched) => [...watched.keys()]);
+    return places.some((group) => (group?.presence.people ?? this.#client.people.contacts.online).has(user));
+  }
+
+  /** Replaces the people whom this part of the page watches. The servers allow 500 for all parts together. */
+  watch(part: string, watched: Watched): void {
+    const places = new Set([...(this.#parts.get(part)?.keys() ?? []), ...watched.keys()]);
+    if (watched.size === 0) this.#parts.delete(part);
+    else this.#parts.set(part, watched);
+    for (const group of places) {
+      const users = [...this.#parts.values()].flatMap((one) => one.get(group) ?? []);
+      (group?.presence ?? this.#client.people).watch(new Set(users));
+    }
+  }
+}

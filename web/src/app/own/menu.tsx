@@ -1,0 +1,125 @@
+/** The menu of a conversation, and the question before the user leaves one. */
+import { useMemo } from "react";
+import { useChat } from "../chat.ts";
+import { isUnread } from "../counts.ts";
+import { useRole, useSettings } from "../group/live.ts";
+import { useHost } from "../host.ts";
+import { attempt } from "../parts/attempt.ts";
+import { type Anchor, Confirm, Dialog, Menu } from "../parts/popover.tsx";
+import { t } from "../preferences.ts";
+import { type Conversation, type Group, Role } from "../sdk.ts";
+import { useTitle } from "../title.ts";
+
+const MUTE_HOURS = 8;
+
+export function Leave({
+  conversation: { group: id },
+  title,
+  onClose,
+}: {
+  conversation: Conversation;
+  title: string;
+  onClose: () => void;
+}) {
+  const chat = useChat();
+  const { go } = useHost();
+  const group = useMemo(() => chat.open(id), [chat, id]);
+  const role = useRole(group);
+  const settings = useSettings(group);
+  const leave = (): void => attempt(() => chat.leave(id).then(() => go({})));
+  if (role === Role.OWNER && settings?.dissolved !== true) {
+    return (
+      <Dialog title={t.group.ownerStays} onClose={onClose}>
+        <p className="quiet">{t.group.ownerStaysHelp}</p>
+        <div className="dialog-buttons">
+          <button
+            type="button"
+            className="button is-quiet"
+            onClick={() => {
+              onClose();
+              go({ group: id, panel: "settings" });
+            }}
+          >
+            {t.group.settings}
+          </button>
+          <button
+            type="button"
+            className="button"
+            onClick={() => {
+              onClose();
+              go({ group: id, panel: "members" });
+            }}
+          >
+            {t.members}
+          </button>
+        </div>
+      </Dialog>
+    );
+  }
+  return <Confirm title={t.leaveSure(title)} help={t.leaveHelp} action={t.leave} onClose={onClose} onConfirm={leave} />;
+}
+
+export function ConversationMenu({
+  conversation,
+  anchor,
+  onClose,
+  onLeave,
+  onClear,
+  onNotify,
+  onFolder,
+}: {
+  onFolder: () => void;
+  conversation: Conversation;
+  anchor: Anchor;
+  onClose: () => void;
+  onLeave: (title: string) => void;
+  onClear: (title: string) => void;
+  onNotify: () => void;
+}) {
+  const chat = useChat();
+  const { go } = useHost();
+  const title = useTitle(conversation);
+  const hasThreads = !chat.openGroups
+    .find((one) => one.id === conversation.group)
+    ?.knownSettings?.off?.includes("threads");
+  const { group: id, muted, pinned, hidden, peer, markedUnread } = conversation;
+  const set = (own: Parameters<Group["setOwn"]>[0]) => () => attempt(async () => (await chat.ready(id)).setOwn(own));
+  return (
+    <Menu
+      anchor={anchor}
+      label={title}
+      onClose={onClose}
+      items={[
+        isUnread(conversation)
+          ? {
+              icon: "check",
+              text: t.markRead,
+              run: () =>
+                attempt(async () => {
+                  const group = await chat.ready(id);
+                  if (markedUnread) await group.setOwn({ markedUnread: false });
+                  await Promise.all([
+                    group.markRead(Math.max(conversation.last?.seq ?? 0, group.head.seq)),
+                    conversation.threads && group.threads.markAllRead(),
+                  ]);
+                }),
+            }
+          : { icon: "unread", text: t.markUnread, run: set({ markedUnread: true }) },
+        hasThreads && { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
+        { icon: "pin", text: pinned ? t.unpin : t.pin, run: set({ pinned: !pinned }) },
+        { icon: "folder", text: t.moveToFolder, run: onFolder },
+        { icon: muted ? "bell" : "bellOff", text: muted ? t.unmute : t.mute, run: set({ muted: !muted }) },
+        !muted && { icon: "moon", text: t.muteHours(MUTE_HOURS), run: set({ mutedFor: MUTE_HOURS * 3_600_000 }) },
+        peer === undefined && { icon: "at", text: t.chooseNotifications, run: onNotify },
+        { icon: hidden ? "eye" : "eyeOff", text: hidden ? t.show : t.hide, run: set({ hidden: !hidden }) },
+        peer === undefined && {
+          icon: "settings",
+          text: t.group.settings,
+          run: () => go({ group: id, panel: "settings" }),
+        },
+        { icon: "trash", text: t.clearMessages, run: () => onClear(title), danger: true },
+        peer === undefined && { icon: "leave", text: t.leave, run: () => onLeave(title), danger: true },
+      ]}
+    />
+  );
+}

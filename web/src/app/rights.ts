@@ -1,0 +1,41 @@
+/** The team, and what the server allows this user. The app hides the rest; the server refuses it anyway. */
+import { useChat } from "./chat.ts";
+import { useSettings } from "./group/live.ts";
+import { useEvents } from "./hooks.ts";
+import type { Group, GroupSettings } from "./sdk.ts";
+
+type Feature = NonNullable<GroupSettings["off"]>[number];
+
+export interface Rights {
+  /** The name of the team, if the server has one. */
+  readonly team: string | undefined;
+  /** When the user's time as a guest ends, in milliseconds since 1970. */
+  readonly until: number | undefined;
+  readonly hasDirectory: boolean;
+  /** Whether the user can find anybody, write to them, or become their friend. */
+  readonly reachesPeople: boolean;
+  may(right: "create" | "join" | "invite" | "rename" | "directory"): boolean;
+  isOnInTeam(feature: string): boolean;
+}
+
+export function useRights(): Rights {
+  const { admission } = useChat();
+  useEvents(admission, "change");
+  const { team, off, may, reach, until } = admission.get("own") ?? {};
+  const allows = (right: string): boolean => may?.includes(right) ?? true;
+  return {
+    team,
+    until,
+    hasDirectory: team !== undefined && allows("directory"),
+    reachesPeople: reach?.length !== 0,
+    may: allows,
+    isOnInTeam: (feature) => off?.includes(feature) !== true,
+  };
+}
+
+/** Returns whether members can use a feature in this group. */
+export function useFeatures(group: Group): (feature: Feature) => boolean {
+  const { isOnInTeam } = useRights();
+  const off = useSettings(group)?.off;
+  return (feature) => isOnInTeam(feature) && off?.includes(feature) !== true;
+}

@@ -1,0 +1,48 @@
+/** An open group of the team, with the button that joins it. */
+import { useState } from "react";
+import { useChat, useConversation } from "../chat.ts";
+import { attempt } from "../parts/attempt.ts";
+import { Avatar } from "../parts/avatar.tsx";
+import { t } from "../preferences.ts";
+import { useRights } from "../rights.ts";
+import type { OpenGroup } from "../sdk_extras.ts";
+import { words } from "./texts.ts";
+
+export function GroupRow({ entry, onOpen }: { entry: OpenGroup; onOpen: (group: string) => void }) {
+  const { group, name, picture, members } = entry;
+  const { client } = useChat();
+  const { may } = useRights();
+  const isMember = useConversation(group) !== undefined;
+  const [isBusy, setBusy] = useState(false);
+  const join = async (): Promise<void> => {
+    setBusy(true);
+    await client.joinBy(group).finally(() => setBusy(false));
+    onOpen(group);
+  };
+  return (
+    <div className="friend is-listed">
+      <button type="button" className="friend-name" onClick={() => onOpen(group)}>
+        <Avatar id={group} name={name} size={44} group picture={picture} />
+        <span className="two-lines">
+          <strong>
+            <bdi>{name || t.noName}</bdi>
+          </strong>
+          <small className="friend-text">
+            {[isMember && words().joined, t.memberCount(members)].filter(Boolean).join(" · ")}
+          </small>
+        </span>
+      </button>
+      {!isMember && may("join") && (
+        <button
+          type="button"
+          className="button is-soft"
+          aria-label={`${t.join}: ${name}`}
+          disabled={isBusy}
+          onClick={() => attempt(join)}
+        >
+          {t.join}
+        </button>
+      )}
+    </div>
+  );
+}

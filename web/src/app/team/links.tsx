@@ -1,0 +1,28 @@
+/** Below the conversations of a team: the ways to its people and groups, or the end of a guest's time. */
+import { Icon } from "../parts/icon.tsx";
+import { dayAndTime } from "../preferences.ts";
+import { useRights } from "../rights.ts";
+import { go } from "../route.ts";
+import { words } from "./texts.ts";
+
+export function TeamLinks() {
+  const { hasDirectory, until } = useRights();
+  const w = words();
+  return (
+    <div className="team-links">
+      {hasDirectory && (
+        <>
+          <button type="button" className="button is-soft" onClick={() => go({ page: "people" })}>
+            <Icon name="person" size={18} />
+            {w.findPeople}
+          </button>
+          <button type="button" className="button is-soft" onClick={() => go({ page: "groups" })}>
+            <Icon name="hash" size={18} />
+            {w.browseGroups}
+          </button>
+        </>
+      )}
+      {until !== undefined && <p className="list-help">{w.guestUntil(dayAndTime(until))}</p>}
+    </div>
+  );
+}

@@ -1,0 +1,68 @@
+// Decisions around the conversations that need no browser: the history, what is counted, and what is news.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { appModule } from "./bundle.mjs";
+
+test("the history has one entry for each level, however the user has moved", async () => {
+  const { trailTo, nextStep } = await appModule("trail.ts");
+  let [trail, entries] = [["#/"], ["#/"]];
+  const go = (route) => {
+    trail = trailTo(route, trail);
+    for (let step = nextStep(entries, trail); step !== undefined; step = nextStep(entries, trail)) {
+      if (step.back !== undefined) entries = entries.slice(0, -step.back);
+      else entries = [...(step.push ? entries : entries.slice(0, -1)), (step.push ?? step.replace).at(-1)];
+      assert.equal(entries[0], "#/", "the history never leaves the app");
+    }
+    return entries.join(" ");
+  };
+  assert.equal(go({ group: "a", panel: "thread", thread: 1 }), "#/ #/a #/a/thread/1");
+  assert.equal(go({ group: "a", panel: "thread", thread: 2 }), "#/ #/a #/a/thread/2");
+  assert.equal(go({ group: "b", panel: "members" }), "#/ #/b #/b/members");
+  go({ group: "b", panel: "notes" });
+  go({ group: "b", panel: "note-new" });
+  assert.equal(go({ group: "b", panel: "note-1" }), "#/ #/b #/b/members #/b/notes #/b/note-1");
+  assert.equal(go({ group: "c", message: 5 }), "#/ #/c/message/5");
+  assert.equal(go({ page: "people" }), "#/ #/people");
+  assert.equal(go({}), "#/");
+});
+
+const conversation = (more) => ({ unread: 0, mentions: 0, threads: 0, threadMentions: 0, muted: false, ...more });
+
+test("a muted conversation counts with its mentions and followed threads", async () => {
+  const { attentionInAll, isCounted, isUnread } = await appModule("counts.ts");
+  const list = [
+    conversation({ unread: 3, mentions: 1 }),
+    conversation({ unread: 40, muted: true }),
+    conversation({ unread: 40, mentions: 2, muted: true }),
+    conversation({ threads: 1, muted: true }),
+    conversation({ markedUnread: true }),
+    conversation({}),
+  ];
+  assert.equal(attentionInAll(list), 6);
+  assert.deepEqual(list.map(isCounted), [true, false, true, true, true, false]);
+  assert.deepEqual(list.map(isUnread), [true, true, true, true, true, false]);
+});
+
+test("only what arrives unread while the app is open is news", async () => {
+  const { newsIn } = await appModule("alerts/news.ts");
+  const at = (seq, time, more) => conversation({ unread: 1, last: { seq, time }, ...more });
+  const before = at(4, 900);
+  assert.equal(newsIn(at(5, 1_100), before, 1_000).message.seq, 5);
+  assert.equal(newsIn(at(5, 1_100, { mentions: 1 }), before, 1_000).isMention, true);
+  assert.equal(newsIn(at(1, 1_100), undefined, 1_000).after, 0, "a new direct chat");
+  for (const now of [at(5, 950), at(4, 1_100), at(3, 1_100), at(5, 1_100, { unread: 0 })]) {
+    assert.equal(newsIn(now, before, 1_000), undefined);
+  }
+  const reply = newsIn(at(4, 900, { threads: 1 }), before, 1_000);
+  assert.deepEqual([reply.isInThread, reply.message], [true, undefined]);
+  assert.equal(newsIn(at(4, 900, { threads: 1 }), undefined, 1_000), undefined, "the first list");
+});
+
+test("quiet hours can go past midnight, and a pause ends", async () => {
+  const { isQuiet } = await appModule("alerts/quiet_time.ts");
+  const times = ["21:59", "22:00", "00:00", "06:59", "07:00"].map((time) => new Date(`2026-03-29T${time}`));
+  const quietAt = (quiet) => times.map((time) => isQuiet({ from: 0, to: 0, until: 0, ...quiet }, time));
+  assert.deepEqual(quietAt({ from: 22 * 60, to: 7 * 60 }), [false, true, true, true, false]);
+  assert.deepEqual(quietAt({ from: 7 * 60, to: 22 * 60 }), [true, false, false, false, true]);
+  assert.deepEqual(quietAt({ until: times[4].getTime() }), [false, false, true, true, false]);
+});
