@@ -9,6 +9,7 @@ import { gzipSync } from "node:zlib";
 import { notices } from "../client-sdk/web/scripts/notices.mjs";
 import { copyAutomerge } from "./automerge.mjs";
 import { writeEmoji } from "./emoji.mjs";
+import { startInOneFile } from "./start_in_one_file.mjs";
 import { buildConsole } from "./build_console.mjs";
 
 /** Most bytes that the app loads before it shows itself, compressed. Put large parts behind an `import()`. */
@@ -37,7 +38,7 @@ await buildConsole(build, options, join(out, "console"));
 rmSync(app, { recursive: true, force: true });
 const made = await build({
   ...options, entryPoints: { app: "src/app/main.tsx", style: "src/app/styles/all.css", later: "src/app/styles/later.css" }, outdir: app,
-  splitting: true, chunkNames: "part-[hash]", alias: { entities: "./src/app/character_references.ts" },
+  splitting: true, chunkNames: "part-[hash]", plugins: [startInOneFile("src/app/app.tsx")], alias: { entities: "./src/app/character_references.ts" },
 });
 const compressed = (file) => gzipSync(readFileSync(file)).length;
 /** The script and what it imports at once. */

@@ -11,7 +11,9 @@ const CODES_MOST = 50;
 /** `before` is the text of the message that the user edits: what it contains keeps its meaning. */
 export async function finishText(chat: Chat, group: Group, typed: string, before: string): Promise<string> {
   const text = starsToBold(typed, before);
-  const names = emojiCodesIn(text).filter((name) => !before.includes(`:${name}:`)).slice(0, CODES_MOST);
+  const names = emojiCodesIn(text)
+    .filter((name) => !before.includes(`:${name}:`))
+    .slice(0, CODES_MOST);
   if (names.length === 0) return text;
   const [own, { emojiNamed }] = await Promise.all([shareOwnEmoji(chat, group, names), import("./picker.ts")]);
   const usual = names.filter((name) => !own.has(name));
