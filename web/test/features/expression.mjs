@@ -95,7 +95,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await actor.click(".composer [aria-label^=Record]");
     await actor.sees("document.querySelector('.recorder [role=timer]')?.innerText.endsWith('2')", "two seconds of sound");
     await actor.press("Send the voice message");
-    await other.sees(`document.querySelector(".voice")`, "the voice message");
+    await other.sees(`document.querySelector(".voice .waves")`, "the voice message");
     // On a busy machine, the sound can end between two looks of the test.
     await other.browser.value(`void (window.hasPlayed = false, new MutationObserver(() => {
       window.hasPlayed ||= !document.querySelector(".voice audio").paused && document.querySelector(".waves i:not(.is-ahead) + .is-ahead") !== null;
