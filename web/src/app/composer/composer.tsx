@@ -296,6 +296,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
 
   const isRecordable = text === "" && isEmpty && !isEdit && allowed.files && canRecord();
+  const mayAdd = allowed.files || allowed.polls || allowed.timers || (allowed.packets && thread === undefined);
   const subject = about?.message ?? (scheduled && { ...scheduled, poll: undefined, packet: undefined });
   return (
     <form className={isOver ? "composer is-over" : "composer"} onSubmit={(event) => { event.preventDefault(); submit(); }}>
@@ -322,7 +323,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
       {isRecording && <Suspense fallback={<div className="recorder" />}><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
       <div className="composer-row" hidden={isRecording}>
-        {!isEdit && <IconButton icon="clip" label={t.addToMessage} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
+        {!isEdit && <IconButton icon="clip" className={mayAdd ? "" : "only-phone"} label={t.addToMessage} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
         <input
           ref={chooser} type="file" multiple hidden
           onChange={({ target }) => {

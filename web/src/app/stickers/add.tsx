@@ -4,6 +4,7 @@ import { useChat } from "../chat.ts";
 import { hasScreenKeyboard, useLoaded } from "../hooks.ts";
 import { Dialog } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
+import { useRights } from "../rights.ts";
 import { Code, FolkmootError, type Group } from "../sdk.ts";
 import { stickersOf } from "./known.ts";
 import { makeOwnStickers } from "./share.ts";
@@ -22,7 +23,9 @@ export function AddSticker({ group, file, wantsEmoji, onAdded, onClose }: {
   group: Group | undefined; file: File; wantsEmoji: boolean; onAdded: () => void; onClose: () => void;
 }) {
   const chat = useChat();
-  const [isForGroup, setForGroup] = useState(false);
+  // Own stickers need a group of their own, which guests cannot create.
+  const mayOwn = useRights().may("create");
+  const [isForGroup, setForGroup] = useState(!mayOwn);
   const [typed, setTyped] = useState(nameOf(file.name.replace(/\.\w+$/, "")));
   const [isEmoji, setEmoji] = useState(wantsEmoji);
   const [isBusy, setBusy] = useState(false);
@@ -65,7 +68,7 @@ export function AddSticker({ group, file, wantsEmoji, onAdded, onClose }: {
             </div>
             <label>{words().name}<input className="field" value={typed} dir="auto" autoCapitalize="none" onChange={({ target }) => setTyped(target.value)} /></label>
             <small className="quiet">{isEmoji ? words().emojiHelp(name) : words().stickerHelp}</small>
-            {group !== undefined && (
+            {group !== undefined && mayOwn && (
               <label className="check">
                 <input type="checkbox" checked={isForGroup} onChange={({ target }) => setForGroup(target.checked)} />
                 <span>{words().forGroup}<small>{words().forGroupHelp}</small></span>

@@ -4,7 +4,7 @@
  */
 import type { Chat } from "../chat.ts";
 import { emojiCodesIn } from "../composer/emoji_codes.ts";
-import { findOrCreate } from "../own/to_self.tsx";
+import { findNotesToSelf, findOrCreate } from "../own/to_self.tsx";
 import { tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
@@ -20,10 +20,7 @@ const made = new WeakMap<Chat, string>();
 
 /** The user's own stickers and emoji; undefined if there is no place for them yet. */
 export async function ownStickers(chat: Chat): Promise<KnownStickers | undefined> {
-  const id =
-    (chat.client.conversations.list.some(({ data }) => data?.["folkmoot.toSelf"] === true)
-      ? await findOrCreate(chat)
-      : undefined) ?? made.get(chat);
+  const id = (await findNotesToSelf(chat)) ?? made.get(chat);
   const group = id === undefined ? undefined : await chat.ready(id);
   return group === undefined || group.lost !== undefined ? undefined : stickersOf(chat.client, group);
 }
