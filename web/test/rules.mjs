@@ -23,13 +23,15 @@ test("an address changes the account only after a question", async () => {
   assert.deepEqual(chooseAccount(undefined, { account: eve, state: "wrong" }), { question: eve });
 });
 
-test("nothing before a join is unread, and a reply is unread until its thread was open", async () => {
-  const { readOrJoined, unreadReplies } = await appModule("timeline/unread.ts");
+test("nothing before a join is unread, and threads are unread as the server counts them, or until they were open", async () => {
+  const { readOrJoined, unreadThreads } = await appModule("timeline/unread.ts");
   const entries = [{ seq: 7, kind: "message" }, { seq: 8, kind: "join", sender: "bob", subject: "ann" }, { seq: 9, kind: "join", sender: "ann", subject: "cat" }];
   assert.deepEqual([readOrJoined(0, 0, entries, "ann"), readOrJoined(9, 0, entries, "ann"), readOrJoined(0, 3, entries, "dot"), readOrJoined(0, 0, entries, "bob")], [8, 9, 3, 0]);
   const messages = [{ seq: 3, thread: 1 }, { seq: 4, thread: 1 }, { seq: 5, thread: 2 }, { seq: 6 }, { seq: 7, thread: 2, recalled: true }, { seq: 8, thread: 1, sender: "ann" }];
-  const unread = (seen) => unreadReplies(messages, 3, seen, "ann").map(({ seq }) => seq);
-  assert.deepEqual([unread(undefined), unread({ 1: 8 }), unread({ 1: 3, 2: 5 })], [[4, 5], [5], [4]]);
+  const all = [...messages, { seq: 9, thread: 6, inThread: true }].map((message) => ({ mentions: [], entry: { header: message }, ...message }));
+  const unread = (seen, followed = []) => [...unreadThreads(followed, all, 3, new Map(seen), "ann", () => false).values()].map(({ last }) => last);
+  assert.deepEqual([unread([]), unread([[1, 8]]), unread([[1, 3], [2, 5]])], [[4, 5], [5], [4]]);
+  assert.deepEqual(unread([[1, 8], [2, 8]], [{ root: 6, unread: 1, lastReply: 9 }, { root: 1, unread: 0, lastReply: 8 }]), [9]);
 });
 
 test("each error code has a text in both languages", async () => {

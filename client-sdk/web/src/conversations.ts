@@ -42,6 +42,8 @@ export interface Conversation extends OwnSettings {
   readonly applicants: number;
   /** The newest message. */
   readonly last: LastLine | undefined;
+  /** When that message was sent, or else the group last changed, in milliseconds since 1970. */
+  readonly changedAt?: number | undefined;
   /** What the user has written and not sent, on any device. */
   readonly draft: string | undefined;
   /** If the user wants no notifications for a time: its end, in milliseconds since 1970. `muted` is true until then. */
@@ -103,7 +105,7 @@ function knownOf(summary: GroupSummary): Known {
   };
 }
 
-function conversationOf({ shown, count }: Known, own: Own, read: number, unsent: Unsent): Conversation {
+function conversationOf({ shown, count, time }: Known, own: Own, read: number, unsent: Unsent): Conversation {
   const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
   const kept = own.get(group);
   const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
@@ -113,6 +115,7 @@ function conversationOf({ shown, count }: Known, own: Own, read: number, unsent:
     last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
     mentionsAll: Math.min(unread, shown.mentionsAll ?? 0), folder: kept.folder || undefined, markedUnread: kept.markedUnread ?? false,
     unreadFrom: kept.markedUnread ? kept.unreadFrom : undefined, threads: shown.threads ?? 0, threadMentions: shown.threadMentions ?? 0, unsent,
+    changedAt: hlcMillis(BigInt(`0x${time}`)) || undefined,
   };
 }
 

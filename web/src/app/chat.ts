@@ -8,7 +8,6 @@ import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
 import type { Conversation, Folkmoot, Group, Welcome } from "./sdk.ts";
-import type { ThreadMarks } from "./timeline/unread.ts";
 
 /** Groups that stay open after the user has left them, so that they show at once the next time. */
 const OPEN_GROUPS = 12;
@@ -51,8 +50,8 @@ export class Chat {
   readonly uploads: Uploads;
   /** By `draftKey`. */
   readonly drafts: LocalValues<Draft>;
-  /** By the id of the group. */
-  readonly threadMarks: LocalValues<ThreadMarks>;
+  /** How many people had read and received the user's last message, by the id of the group. */
+  readonly receipts: LocalValues<{ seq?: number; readers?: number; reached?: number }>;
   /** Where the user was reading, and when they left, by the id of the group. */
   readonly places: LocalValues<{ seq?: number | undefined; time?: number | undefined }>;
   /** The values of `useTyped`. */
@@ -76,7 +75,8 @@ export class Chat {
     this.#openGroup = openGroup;
     this.names = new NameCache(client, keptAs);
     this.drafts = new LocalValues(keptAs && `drafts in ${keptAs}`);
-    this.threadMarks = new LocalValues(keptAs && `threads in ${keptAs}`);
+    this.receipts = new LocalValues(keptAs && `receipts in ${keptAs}`);
+    new LocalValues(keptAs && `threads in ${keptAs}`).forget(); // older versions kept read marks there
     this.places = new LocalValues(keptAs && `places in ${keptAs}`);
     this.online = new Online(client);
     this.departures = new LocalValues(keptAs && `departures in ${keptAs}`);
@@ -176,7 +176,7 @@ export class Chat {
     const uploads = this.uploads.close();
     this.names.forget();
     this.drafts.forget();
-    this.threadMarks.forget();
+    this.receipts.forget();
     this.places.forget();
     this.departures.forget();
     this.admission.forget();

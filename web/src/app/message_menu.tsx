@@ -1,16 +1,19 @@
 /** Everything that the user can do with a message. */
 import { Suspense } from "react";
+import { useChat } from "./chat.ts";
 import { EmojiPopover } from "./composer/emoji.tsx";
 import { isInTime, useRole, useSettings } from "./group/live.ts";
+import { PHONE, useMedia } from "./hooks.ts";
 import { useHost } from "./host.ts";
 import { isSticker } from "./media/attachments.tsx";
 import { useMe } from "./names.ts";
 import { IconButton } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
-import { Confirm, copy, Dialog, Menu, tell, type Anchor } from "./parts/popover.tsx";
+import { Confirm, copy, Dialog, Menu, tell, type Anchor, type MenuItem } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
 import { Role, type Group, type Message } from "./sdk.ts";
 import { useActions } from "./timeline/actions.ts";
+import { Lifted } from "./timeline/lifted.tsx";
 import { QUICK_REACTIONS } from "./timeline/message.tsx";
 
 // Loaded when somebody opens them, so that the app starts sooner.
@@ -23,22 +26,24 @@ const DeleteForMe = lazyPart(() => import("./own/dialogs.tsx"), "DeleteForMe");
 const Forward = lazyPart(() => import("./media/forward.tsx"), "Forward");
 
 /** What is open for a message. */
-export type Opened = "menu" | "reactions" | "readers" | "reactors" | "remind" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide";
+export type Opened = "menu" | "more" | "reactions" | "readers" | "reactors" | "remind" | "recall" | "forward" | "voters" | "closePoll" | "packet" | "hide";
 
-export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: {
-  group: Group; message: Message; anchor: Anchor; shows: Opened; onClose: () => void; onOpen: (what: Opened) => void;
+export function MessageMenu({ group, message, anchor, shows, inThread = false, onClose, onOpen }: {
+  group: Group; message: Message; anchor: Anchor; shows: Opened; inThread?: boolean; onClose: () => void; onOpen: (what: Opened) => void;
 }) {
   const me = useMe();
   const actions = useActions();
-  const { messageAddress } = useHost();
+  const chat = useChat();
+  const { messageAddress, go, ownsPage } = useHost();
+  const isPhone = useMedia(PHONE);
   const settings = useSettings(group);
   const role = useRole(group);
-  const { seq, sender, text, recalled, thread, entry, reactions, poll, packet } = message;
+  const { seq, sender, text, recalled, thread, entry, reactions, replies, poll, packet } = message;
   const hasMoney = packet !== undefined && (packet.state === "waiting" || (packet.state === "open" && packet.taken < packet.shares));
   const isOwn = sender === me;
   const isAdmin = role >= Role.ADMIN;
   const isPinned = settings?.pins.includes(seq) ?? false;
-  const mayPin = settings !== undefined && (isAdmin || settings.direct);
+  const mayPin = settings !== undefined && (isAdmin || settings.direct || settings.membersPin === true);
   const react = (emoji: string): void => {
     onClose();
     actions.react(message, emoji);
@@ -55,6 +60,13 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
   const closePoll = (): void => {
     group.closePoll(seq).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
   };
+  const markUnread = (): void => {
+    // On a phone the user sees the mark only in the list.
+    group.setOwn({ markedUnread: true, unreadFrom: seq }).then(() => isPhone && ownsPage && go({}), (error: unknown) => tell(t.somethingFailed(reason(error))));
+  };
+  const keepSticker = (): void => {
+    import("./stickers/share.ts").then((share) => share.keepSticker(chat, group, message), (error: unknown) => tell(t.somethingFailed(reason(error))));
+  };
   switch (shows) {
     case "reactions": return <EmojiPopover group={group} anchor={anchor} onPick={react} onClose={onClose} />;
     case "readers": return <Dialog title={t.whoRead} onClose={onClose}><Suspense><Readers group={group} seq={seq} /></Suspense></Dialog>;
@@ -68,35 +80,45 @@ export function MessageMenu({ group, message, anchor, shows, onClose, onOpen }: 
     case "recall": return <Confirm title={t.recallSure} action={t.recall} onClose={onClose} onConfirm={recall} />;
   }
   const hide = { icon: "eyeOff", text: t.deleteForMe, run: () => onOpen("hide"), danger: true } as const;
-  if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[hide]} />;
+  const hasThreads = !inThread && (replies > 0 || !settings?.off?.includes("threads"));
+  const openThread = hasThreads && { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) } as const;
+  if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[replies > 0 && openThread, hide]} />;
+  const mayEdit = isOwn && isInTime(message, role, settings?.rules.editWithin);
+  const usual: (MenuItem | false)[] = [
+    { icon: "reply", text: t.reply, run: () => actions.reply(message) },
+    openThread,
+    text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
+    mayEdit && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
+    packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
+  ];
+  const others: (MenuItem | false)[] = [
+    { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
+    !isOwn && !inThread && ownsPage && { icon: "unread", text: t.markUnread, run: markUnread },
+    messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
+    actions.select !== undefined && !inThread && { icon: "select", text: t.select, run: () => actions.select?.(message) },
+    mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
+    isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },
+    !entry.header.inThread && { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
+    mayEdit && message.preview !== undefined && { icon: "close", text: t.removePreview, run: removePreview },
+    reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },
+    (isOwn || isAdmin) && poll !== undefined && !poll.closed && { icon: "check", text: t.closePoll, run: () => onOpen("closePoll") },
+    hide,
+    ((isOwn && isInTime(message, role, settings?.rules.recallWithin)) || isAdmin) && !hasMoney && { icon: "trash", text: t.recall, run: () => onOpen("recall"), danger: true },
+  ];
+  const quickReactions = (
+    <div className="quick-reactions">
+      {[...QUICK_REACTIONS, "😮", "😢", "🎉"].map((emoji) => (
+        <button key={emoji} aria-label={`${t.react} ${emoji}`} onClick={() => react(emoji)}>{emoji}</button>
+      ))}
+      <IconButton icon="plus" label={t.moreReactions} onClick={() => onOpen("reactions")} />
+    </div>
+  );
+  // A phone shows the usual commands first.
+  const items = !isPhone ? [...usual, ...others] : shows === "more" ? others : [...usual, { icon: "more", text: t.more, run: () => onOpen("more") } as const];
   return (
     <Menu
-      anchor={anchor} label={t.actions} onClose={onClose}
-      head={(
-        <div className="quick-reactions">
-          {[...QUICK_REACTIONS, "😮", "😢", "🎉"].map((emoji) => (
-            <button key={emoji} aria-label={`${t.react} ${emoji}`} onClick={() => react(emoji)}>{emoji}</button>
-          ))}
-          <IconButton icon="plus" label={t.moreReactions} onClick={() => onOpen("reactions")} />
-        </div>
-      )}
-      items={[
-        { icon: "reply", text: t.reply, run: () => actions.reply(message) },
-        { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) },
-        packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
-        { icon: "clock", text: t.remindMe, run: () => onOpen("remind") },
-        text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
-        messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
-        actions.select !== undefined && thread === undefined && { icon: "select", text: t.select, run: () => actions.select?.(message) },
-        mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
-        isOwn && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
-        { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
-        isOwn && message.preview !== undefined && isInTime(message, role, settings?.rules.editWithin) && { icon: "close", text: t.removePreview, run: removePreview },
-        reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },
-        (isOwn || isAdmin) && poll !== undefined && !poll.closed && { icon: "check", text: t.closePoll, run: () => onOpen("closePoll") },
-        hide,
-        ((isOwn && isInTime(message, role, settings?.rules.recallWithin)) || isAdmin) && !hasMoney && { icon: "trash", text: t.recall, run: () => onOpen("recall"), danger: true },
-      ]}
+      key={shows} anchor={anchor} label={t.actions} onClose={onClose} items={items}
+      head={<>{shows === "menu" && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
     />
   );
 }

@@ -12,6 +12,9 @@ export function returnToComposer(group: Group, post: Post): boolean {
   return accept !== undefined;
 }
 
+export const hasComposer = (group: Group, thread: number | undefined): boolean =>
+  composers.get(group)?.has(draftKey(group, thread)) === true;
+
 /** A composer accepts such messages until the returned function is called. */
 export function acceptReturned(group: Group, thread: number | undefined, accept: (post: Post) => void): () => void {
   const ofGroup = composers.get(group) ?? new Map();

@@ -3,10 +3,12 @@ import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { hasScreenKeyboard } from "../hooks.ts";
 import { contains } from "../matching.ts";
+import { withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { FORWARDED_OFTEN, FORWARDS, type Conversation, type Group, type Message } from "../sdk.ts";
+import { shareEmojiIn } from "../stickers/share.ts";
 import { useTitle } from "../title.ts";
 
 /** Rows of the list. The search finds the others. */
@@ -27,8 +29,11 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
     setBusy(true);
     try {
       const groups = await Promise.all(chosen.map((id) => chat.ready(id)));
-      for (const { seq } of messages.filter(({ seq }) => !forwarded.has(seq))) {
-        await group.forward(seq, ...groups);
+      for (const { seq, text, sender, nick } of messages.filter(({ seq }) => !forwarded.has(seq))) {
+        await shareEmojiIn(chat, text, group, groups);
+        // Not the name that this user has given a friend: that one is private.
+        const [author] = sender === "" ? [] : (await chat.client.people.get([sender]).catch(() => undefined))?.values() ?? [];
+        await group.forward({ seq, author: author || withBotLabel(sender, nick) }, ...groups);
         forwarded.add(seq);
       }
       tell(t.forwardedTo(groups.length));

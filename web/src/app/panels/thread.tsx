@@ -1,85 +1,184 @@
-/** A thread: its first message, the replies, and a place to write another one. */
-import { useCallback, useEffect, useRef, useState } from "react";
+/** A thread: its first message, the replies, and a place to write another one. It scrolls and jumps like the timeline. */
+import { Suspense, useEffect, useMemo, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import { Composer, type ComposerHandle } from "../composer/composer.tsx";
 import { useAbout } from "../composer/about.ts";
-import { useEvents, useLoaded, useLooking } from "../hooks.ts";
+import { useSettings } from "../group/live.ts";
+import { useMessage } from "../group/messages.ts";
+import { PHONE, useEvents, useLooking } from "../hooks.ts";
+import { useHost } from "../host.ts";
+import type { Opened } from "../message_menu.tsx";
 import { useMe } from "../names.ts";
-import { t } from "../preferences.ts";
+import { Icon } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
+import { tell, type Anchor } from "../parts/popover.tsx";
+import { reason, t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
-import { ActionsProvider, useActions } from "../timeline/actions.ts";
+import { ActionsProvider, useActions, type Actions } from "../timeline/actions.ts";
 import { useBubbles } from "../timeline/bubbles.ts";
-import { MessageRow, OutgoingRow, WaitingRow } from "../timeline/message.tsx";
-import { useReaders } from "../timeline/readers.ts";
-import { continues, Rows } from "../timeline/rows.ts";
-import { markRepliesSeen } from "../timeline/threads.tsx";
+import { Outlines, RowList, useList } from "../timeline/list.tsx";
+import { MessageRow } from "../timeline/message.tsx";
+import { firstUnread, Rows, type Row } from "../timeline/rows.ts";
+import { useSeen } from "../timeline/seen.ts";
+import { words } from "../timeline/texts.ts";
+import { threadTargets } from "../timeline/thread_target.ts";
+import { markThreadRead, useUnreadThreads, visitOf } from "../timeline/threads.tsx";
+import { useReplies } from "./thread_replies.ts";
+
+const MessageMenu = lazyPart(() => import("../message_menu.tsx"), "MessageMenu");
+
+/** Older replies are loaded when fewer rows than this are above the screen. */
+const AHEAD = 15;
+/** Each mark counts against the user's rate of messages. */
+const MARK_PAUSE_MS = 3_000;
 
 export function Thread({ group, root }: { group: Group; root: number }) {
-  useEvents(group, "outbox", "presence", "members", "cursors");
-  useEvents(group.view, "change");
-  const chat = useChat();
-  const { uploads } = chat;
-  useEvents(uploads, "change");
+  const outboxVersion = useEvents(group, "outbox", "tentative");
+  useEvents(group, "members", "cursors", "head");
+  const { client, uploads } = useChat();
+  const uploadsVersion = useEvents(uploads, "change");
+  const { go } = useHost();
   const me = useMe();
   const bubbles = useBubbles(group);
+  const settings = useSettings(group);
   const outer = useActions();
   const [about, setAbout] = useAbout(group, root);
   const composer = useRef<ComposerHandle>(null);
-  const end = useRef<HTMLDivElement>(null);
-  const rows = useRef(new Rows()).current;
-  const first = useLoaded(() => group.message(root), root).value;
-  // The view may not reach back to the first replies. The server has all of them.
-  const [older, setOlder] = useState<{ messages: readonly Message[]; more: boolean }>({ messages: [], more: false });
-  const load = useCallback(async (before?: number) => {
-    try {
-      const page = await group.thread(root, before === undefined ? {} : { before });
-      setOlder((now) => ({ messages: before === undefined ? page.messages : [...page.messages, ...now.messages], more: page.more }));
-    } catch {
-      // Without a connection, the thread has what the timeline has.
-    }
-  }, [group, root]);
-  useEffect(() => void load(), [load]);
+  const [menu, setMenu] = useState<{ kind: Opened; message: Message; anchor: Anchor }>();
 
-  const bySeq = new Map(older.messages.map((message) => [message.seq, message]));
-  for (const message of group.view.messages) if (message.thread === root) bySeq.set(message.seq, message);
-  const replies = [...bySeq.values()].filter((message) => !message.recalled).sort((a, b) => a.seq - b.seq);
-  const all = rows.of(replies, group.outgoing, root, uploads.waiting(group));
-  const start = group.view.get(root) ?? first;
-  useEffect(() => void end.current?.scrollIntoView({ block: "end" }), [all.length]);
-  const isLooking = useLooking(chat.client);
-  const latest = replies.at(-1);
+  // What was unread when the thread opened. Later replies get no line: the user sees them arrive.
+  const unread = useUnreadThreads(group).get(root);
+  const isKnown = client.state !== "online" || (visitOf(group).after !== undefined && (group.threads.loaded || settings?.threadsApart === false));
+  const [opened, setOpened] = useState<{ read: number; last: number }>();
+  if (opened === undefined && isKnown) setOpened({ read: unread?.read ?? Infinity, last: unread?.last ?? 0 });
+
+  /** The reply to which a link, a quote or the inbox leads. */
+  const [target, setTarget] = useState<number>();
   useEffect(() => {
-    if (isLooking && latest !== undefined) markRepliesSeen(chat, group, [latest]);
-  }, [chat, group, isLooking, latest]);
-  const countReaders = useReaders(group, me, [start, ...replies].flatMap((message) => (message !== undefined && message.sender === me ? [message.seq] : [])));
-  const readersOf = ({ sender, seq }: Message): number | undefined => (sender === me ? countReaders(seq) : undefined);
+    const follow = (): void => {
+      const wanted = threadTargets.consume(group.id, root);
+      if (wanted?.seq !== undefined) setTarget(wanted.seq);
+      if (wanted?.isAnswering === true) composer.current?.focus();
+    };
+    follow();
+    return threadTargets.on("change", follow);
+  }, [group, root]);
 
-  const actions = {
+  const [scrolledTo, setScrolledTo] = useState(Infinity);
+  const { replies, isComplete, isLoading } = useReplies(group, root, Math.min(scrolledTo, target ?? Infinity, opened?.read ?? Infinity));
+  const first = useMessage(group, root);
+  const isFirstMissing = useFirstMissing(group, root, first);
+  const maker = useRef(new Rows()).current;
+  const showsFirst = isComplete || (!isLoading && client.state !== "online");
+  const rows = useMemo((): readonly Row[] => {
+    const rest = maker.of(replies, group.outgoing, root, uploads.waiting(group), group.tentative);
+    if (!showsFirst) return rest;
+    const count = Math.max(replies.length, first?.replies ?? 0);
+    const time = first?.time ?? rest[0]?.time ?? Date.now();
+    const line: Row = { kind: "line", key: "count", text: count === 0 ? t.threadEmpty : t.replies(count), time };
+    if (first !== undefined) return [{ kind: "message", key: "first", message: first, time }, line, ...rest];
+    return isFirstMissing ? [{ ...line, text: words().firstMissing }, ...rest] : rest;
+  }, [maker, replies, first, isFirstMissing, showsFirst, outboxVersion, uploadsVersion]);
+  const list = useList(rows);
+  const newKey = opened && firstUnread(rows, Math.max(opened.read, root), opened.last, me);
+
+  const [isPlaced, setPlaced] = useState(false);
+  useEffect(() => {
+    if (isLoading || (target === undefined && (isPlaced || opened === undefined))) return;
+    const at = rows.findIndex((row) => (target === undefined ? row.key === newKey : row.kind === "message" && row.message.seq === target));
+    // The timeline may still be catching up.
+    if (at < 0 && client.state === "online" && (group.tip?.seq ?? 0) < (target ?? opened?.last ?? 0)) return;
+    if (at >= 0 && target !== undefined) list.mark(at, target);
+    else if (at >= 0) list.show(Math.max(0, at - 1));
+    else if (target !== undefined) tell(t.originalGone);
+    setTarget(undefined);
+    setPlaced(true);
+  });
+  const isNearTop = (list.virtualizer.range?.startIndex ?? 0) < AHEAD;
+  const oldest = replies[0]?.seq;
+  useEffect(() => {
+    if (isPlaced && isNearTop && oldest !== undefined) setScrolledTo(oldest - 1);
+  }, [isPlaced, isNearTop, oldest]);
+
+  // At the end, the mark is the newest entry, shown or not: a reply that the user has deleted must not stay unread.
+  const { bottom } = list;
+  const onScreen = list.isAtEnd ? Math.max(group.tip?.seq ?? 0, replies.at(-1)?.seq ?? 0) : bottom?.kind === "message" ? bottom.message.seq : 0;
+  const seen = isPlaced && target === undefined ? onScreen : 0;
+  // Without a connection, the client may not know whether the user follows the thread.
+  const mayBeUnread = !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
+  const isUnread = useLooking(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
+  useSeen(list.box, seen, isUnread, async (seq) => markThreadRead(group, root, seq), MARK_PAUSE_MS);
+
+  const latest = useRef(replies);
+  latest.current = replies;
+  const actions = useMemo<Actions>(() => ({
     ...outer,
-    reply: (message: Message) => setAbout({ kind: "reply", message }),
-    edit: (message: Message) => setAbout({ kind: "edit", message }),
-  };
-  const quotedBy = ({ replyTo }: { replyTo: number | undefined }) => (replyTo === undefined ? undefined : bySeq.get(replyTo) ?? group.view.get(replyTo));
+    reply: (message) => setAbout({ kind: "reply", message }),
+    edit: (message) => setAbout({ kind: "edit", message }),
+    openMenu: (message, anchor) => setMenu({ kind: "menu", message, anchor }),
+    jump: (seq) => {
+      if (seq === root || latest.current.some((reply) => reply.seq === seq)) return setTarget(seq);
+      if (matchMedia(PHONE).matches) go({ group: group.id });
+      outer.jump(seq);
+    },
+  }), [outer, setAbout, go, group, root]);
+  const quoted = (seq: number | undefined) => (seq === undefined ? undefined : group.view.get(seq) ?? replies.find((reply) => reply.seq === seq));
   return (
     <ActionsProvider value={actions}>
-      <div className={`thread${bubbles}`}>
-        {start !== undefined && <MessageRow group={group} message={start} isContinued={false} quoted={undefined} readers={readersOf(start)} inThread />}
-        <div className="thread-count">{replies.length === 0 ? t.threadEmpty : t.replies(Math.max(replies.length, start?.replies ?? 0))}</div>
-        {older.more && <button className="link-button" onClick={() => void load(replies[0]?.seq)}>{t.more}</button>}
-        {all.map((row, at) => {
-          if (row.kind === "events" || row.kind === "tentative" || row.kind === "notice") return null;
-          const isContinued = continues(row, all[at - 1], me);
-          if (row.kind === "waiting") return <WaitingRow key={row.key} group={group} waiting={row.waiting} isContinued={isContinued} quoted={quotedBy({ replyTo: row.waiting.post.replyTo })} />;
-          return row.kind === "outgoing"
-            ? <OutgoingRow key={row.key} group={group} outgoing={row.outgoing} time={row.time} isContinued={isContinued} quoted={quotedBy(row.outgoing)} />
-            : <MessageRow key={row.key} group={group} message={row.message} isContinued={isContinued} quoted={quotedBy(row.message)} readers={readersOf(row.message)} inThread />;
-        })}
-        <div ref={end} />
+      {settings?.threadsApart === true && <Following group={group} root={root} mayFollow={!isFirstMissing} />}
+      <div className={`timeline-frame${bubbles}`}>
+        <RowList
+          group={group} list={list} className="thread is-list" label={t.replyList} isComplete={false} firstUnread={newKey} unread={unread?.count ?? 0}
+          quoted={quoted} onWrite={() => composer.current?.focus()}
+          message={(message, isContinued) => (
+            <MessageRow group={group} message={message} isContinued={isContinued} isMarked={list.marked === message.seq} quoted={quoted(message.replyTo)} inThread />
+          )}
+        />
+        {rows.length === 0 && <Outlines />}
       </div>
       <Composer
-        ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={() => {}}
+        ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={list.toEnd}
         lastOwn={() => replies.findLast((message) => message.sender === me)}
       />
+      {menu !== undefined && (
+        <Suspense>
+          <MessageMenu
+            group={group} message={menu.message} anchor={menu.anchor} shows={menu.kind} inThread
+            onClose={() => setMenu(undefined)} onOpen={(kind) => setMenu({ ...menu, kind })}
+          />
+        </Suspense>
+      )}
     </ActionsProvider>
+  );
+}
+
+/** Whether a server has said that the first message has expired, or that the user cannot see it. */
+function useFirstMissing(group: Group, root: number, first: Message | undefined): boolean {
+  const isOnline = useChat().client.state === "online";
+  const [isMissing, setMissing] = useState(false);
+  const isLacking = first === undefined;
+  useEffect(() => {
+    if (isLacking && isOnline) group.message(root).then((message) => setMissing(message === undefined), () => {});
+  }, [group, root, isLacking, isOnline]);
+  return isLacking && isMissing;
+}
+
+function Following({ group, root, mayFollow }: { group: Group; root: number; mayFollow: boolean }) {
+  const { threads } = group;
+  useEvents(threads, "change");
+  const isFollowed = threads.followed.get(root)?.isFollowed === true;
+  const toggle = (): void => {
+    threads.follow(root, !isFollowed).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
+  };
+  return (
+    <div className="following">
+      {threads.loaded && (
+        <>
+          <Icon name={isFollowed ? "bell" : "bellOff"} size={18} />
+          <span className="grow" role="status">{isFollowed ? words().following : words().notFollowing}</span>
+          {(isFollowed || mayFollow) && <button className="link-button" onClick={toggle}>{isFollowed ? words().unfollow : words().follow}</button>}
+        </>
+      )}
+    </div>
   );
 }

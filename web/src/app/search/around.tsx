@@ -28,7 +28,7 @@ export function Around({ group, seq }: { group: Group; seq: number }) {
       {messages.map((message, at) => (
         <Fragment key={message.seq}>
           {!isSameDay(messages[at - 1]?.time ?? 0, message.time) && <div className="day-divider"><span>{day(message.time)}</span></div>}
-          <MessageRow group={group} message={message} isContinued={false} isMarked={message.seq === seq} quoted={undefined} readers={undefined} />
+          <MessageRow group={group} message={message} isContinued={false} isMarked={message.seq === seq} quoted={undefined} />
         </Fragment>
       ))}
       {middle + REACH < group.head.seq && <button className="link-button" onClick={() => setMiddle(middle + step)}>{words().later}</button>}

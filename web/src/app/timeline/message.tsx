@@ -1,40 +1,29 @@
 /** One message, as it stands in a timeline or a thread. */
-import { memo, Suspense, useState, type CSSProperties, type ReactNode } from "react";
-import { ALL_NAMES } from "../composer/mentions.ts";
-import { useChat } from "../chat.ts";
-import { Collapsed, useIsCollapsed, whyNotSent } from "../friends/blocked.tsx";
-import { useEvents, useLoaded } from "../hooks.ts";
-import { Markdown } from "../markdown.tsx";
-import { plain, useParser } from "../markup.ts";
+import { memo, Suspense, useState } from "react";
+import { Collapsed, useIsCollapsed } from "../friends/blocked.tsx";
+import { useMessage } from "../group/messages.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
-import { WaitingContent } from "../media/chosen.tsx";
-import { inWords } from "../media/files.ts";
-import type { Waiting } from "../media/uploads.ts";
-import { useMe, useNames, useNamesIn, useSenderNames, withBotLabel } from "../names.ts";
+import { useMe, useNamesIn, withBotLabel } from "../names.ts";
 import { NoteOrText } from "../notes/message_text.tsx";
 import { PacketCard } from "../packets/packet.tsx";
-import { Avatar, colorOf } from "../parts/avatar.tsx";
+import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
-import { Icon, type IconName } from "../parts/icon.tsx";
+import { Icon } from "../parts/icon.tsx";
 import { optionalPart } from "../parts/lazy.ts";
 import { anchorOf } from "../parts/popover.tsx";
 import { PollCard } from "../polls/poll.tsx";
-import { clock, dayAndTime, moment, short, t } from "../preferences.ts";
-import { pollOf, type Entry, type Group, type Message, type Outgoing } from "../sdk.ts";
+import { clock, dayAndTime, short, t } from "../preferences.ts";
+import { badge, type Group, type Message } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
+import { excerptOf, Forwarded, Head, Quote, Side, Text, withTime } from "./parts.tsx";
 import { ReactionButton } from "./reaction.tsx";
-import { receiversOf } from "./readers.ts";
+import { Receipt } from "./receipt.tsx";
+import { threadTargets } from "./thread_target.ts";
 import { useTouches } from "./touch.ts";
 
 const LinkCard = optionalPart(() => import("../links/card.tsx"), "LinkCard");
 
 export const QUICK_REACTIONS = ["👍", "❤️", "😂"];
-
-/** The number of readers is shown if there are more than these. */
-const MANY = 20;
-
-/** Bubbles show the time in their corner, and leave room for it in the last line. */
-const withTime = (time: number): CSSProperties => ({ "--time": `"${clock(time)}"` }) as CSSProperties;
 
 interface MessageProps {
   group: Group;
@@ -44,13 +33,15 @@ interface MessageProps {
   isMarked?: boolean;
   /** The message that this one answers, if it is loaded. */
   quoted: Message | undefined;
-  /** How many others have read it; only for messages of this user. */
-  readers?: number | undefined;
+  /** It is the last message of this user, and shows who has read it. */
+  hasReceipt?: boolean;
   isOnline?: boolean;
   /** In a thread, messages have no way into the thread. */
   inThread?: boolean;
   /** The unread replies in its thread. */
   newReplies?: number | undefined;
+  /** One of them mentions or answers this user. */
+  hasNewMention?: boolean | undefined;
 }
 
 export const MessageRow = memo(function MessageRow(props: MessageProps) {
@@ -60,8 +51,8 @@ export const MessageRow = memo(function MessageRow(props: MessageProps) {
 });
 
 function ShownMessage(props: MessageProps) {
-  const { group, message, isContinued, isMarked = false, quoted, readers, isOnline = false, inThread = false } = props;
-  const { seq, sender, text, time, recalled, preview, replyTo, reactions, replies, lastReply, attachments, forwarded, poll, packet, entry } = message;
+  const { group, message, isContinued, isMarked = false, quoted, hasReceipt = false, isOnline = false, inThread = false } = props;
+  const { seq, sender, text, time, recalled, preview, replyTo, reactions, replies, mentions, thread, alsoInGroup, attachments, forwarded, poll, packet, entry } = message;
   // An edit that only adds or removes the preview of a link has not changed what the sender said.
   const edited = text === entry.text && text.includes("://") ? undefined : message.edited;
   const me = useMe();
@@ -69,8 +60,9 @@ function ShownMessage(props: MessageProps) {
   const [isPointed, setPointed] = useState(false);
   const nick = useNamesIn(group)(sender, message.nick);
   const isOwn = sender === me;
-  const isForMe = !recalled && me !== undefined && ((entry.mentionsAll && !isOwn) || entry.mentions.includes(me));
-  const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me"];
+  const isForMe = !recalled && me !== undefined && ((entry.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
+  const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me", hasReceipt && "has-receipt"];
+  const [firstReactions] = useState(reactions);
   const touches = useTouches(message);
   const selection = useSelection();
   const isSelected = inThread ? undefined : selection?.has(seq);
@@ -102,16 +94,17 @@ function ShownMessage(props: MessageProps) {
       </Side>
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
+        {alsoInGroup && thread !== undefined && (inThread ? <p className="forwarded">{t.sentToGroup}</p> : <ThreadOrigin group={group} root={thread} seq={seq} />)}
         {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
-        {message.disappears !== undefined && <p className="forwarded is-timer"><Icon name="clock" size={16} />{t.disappearsAt(dayAndTime(message.disappears))}</p>}
-        {forwarded > 0 && <Forwarded />}
+        {message.disappears !== undefined && <p className="forwarded is-timer"><Icon name="disappearing" size={16} />{t.disappearsAt(dayAndTime(message.disappears))}</p>}
+        {forwarded > 0 && <Forwarded from={message.forwardedFrom} />}
         <Attachments group={group} files={attachments} message={message} asSticker={isSticker(message)} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
         {packet !== undefined && <PacketCard group={group} packet={packet} message={message} />}
         {recalled ? <p className="is-recalled">{t.recalled}</p> : !isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
           <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
             {entry.kind === "action" && <span className="actor">{nick} </span>}
-            <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={entry.mentions} mentionsAll={entry.mentionsAll} /></NoteOrText>
+            <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={entry.mentionsAll} /></NoteOrText>
             {edited !== undefined && <span className="edited">{t.edited}</span>}
           </div>
         )}
@@ -119,20 +112,17 @@ function ShownMessage(props: MessageProps) {
         {reactions.length > 0 && (
           <div className="reactions" role="group" aria-label={t.reactions}>
             {reactions.map((reaction) => (
-              <ReactionButton key={reaction.emoji} group={group} seq={seq} reaction={reaction} onToggle={() => actions.react(message, reaction.emoji)} />
+              <ReactionButton
+                key={reaction.emoji} group={group} seq={seq} reaction={reaction} onToggle={() => actions.react(message, reaction.emoji)}
+                isNew={reaction.count > (firstReactions.find(({ emoji }) => emoji === reaction.emoji)?.count ?? 0)}
+              />
             ))}
             <IconButton icon="smile" size={16} label={t.moreReactions} className="reaction" onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />
           </div>
         )}
-        {!inThread && replies > 0 && (
-          <button className="thread-link" onClick={() => actions.openThread(seq)}>
-            <Icon name="thread" size={16} />{t.replies(replies)}
-            {props.newReplies !== undefined && <span className="badge" role="img" aria-label={t.newReplies(props.newReplies)}>{props.newReplies}</span>}
-            <LastReply group={group} seq={lastReply} />
-          </button>
-        )}
+        {!inThread && replies > 0 && <ThreadLink group={group} message={message} unread={props.newReplies ?? 0} hasMention={props.hasNewMention === true} />}
       </div>
-      {isOwn && !recalled && (readers ? <Status icon="checks" label={t.readBy(readers)} isGood count={readers} /> : <Unread group={group} seq={seq} />)}
+      {hasReceipt && <Receipt group={group} seq={seq} />}
       {isPointed && !recalled && isSelected === undefined && (
         <div className="message-tools" role="toolbar" aria-label={t.actions}>
           {QUICK_REACTIONS.slice(0, 2).map((emoji) => (
@@ -140,7 +130,7 @@ function ShownMessage(props: MessageProps) {
           ))}
           <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />
           <IconButton icon="reply" tabIndex={-1} label={t.reply} onClick={() => actions.reply(message)} />
-          {!inThread && <IconButton icon="thread" tabIndex={-1} label={t.replyInThread} onClick={() => actions.openThread(message.thread ?? seq)} />}
+          {!inThread && !group.knownSettings?.off?.includes("threads") && <IconButton icon="thread" tabIndex={-1} label={t.replyInThread} onClick={() => actions.openThread(message.thread ?? seq)} />}
           <IconButton icon="more" tabIndex={-1} label={t.more} onClick={(event) => actions.openMenu(message, anchorOf(event.currentTarget))} />
         </div>
       )}
@@ -148,143 +138,33 @@ function ShownMessage(props: MessageProps) {
   );
 }
 
-function Side({ isContinued, time, children }: { isContinued: boolean; time: number; children: ReactNode }) {
-  return <div className="message-side">{isContinued ? <time className="side-time">{clock(time)}</time> : children}</div>;
-}
-
-function Head({ id, name, time, isBot = false }: { id: string; name: string; time: number; isBot?: boolean }) {
-  return (
-    <header className="message-head">
-      <span className={`name ink-${colorOf(id)}`} dir="auto">{name}</span>
-      {isBot && <span className="bot-label">{t.bot}</span>}
-      <time dateTime={new Date(time).toISOString()} title={moment(time)}>{clock(time)}</time>
-    </header>
-  );
-}
-
-function Text({ group, text, mentions, mentionsAll = false }: { group: Group; text: string; mentions: readonly string[]; mentionsAll?: boolean }) {
-  const me = useMe();
-  const known = useNames();
-  const nameOf = useNamesIn(group);
-  // People may have had another name when the message was written.
-  const names = mentions.flatMap((user) => [known.known(user) ?? nameOf(user), group.members.get(user)?.nick ?? ""]).filter((name) => name !== "");
-  const own = me !== undefined && mentions.includes(me) ? [nameOf(me), group.members.get(me)?.nick ?? ""] : [];
-  if (mentionsAll) for (const list of [names, own]) list.push(...ALL_NAMES);
-  return <Markdown group={group} text={text} names={names.join("\n")} own={own.join("\n")} />;
-}
-
-function Status({ icon, label, isGood = false, count = 0 }: { icon: IconName; label: string; isGood?: boolean; count?: number }) {
-  return <span className={isGood ? "status is-good" : "status"} role="img" aria-label={label} title={label}>{count > MANY && count.toLocaleString()}<Icon name={icon} size={16} /></span>;
-}
-
-/** The ticks of a message that nobody has read: one when the server has it, and two when it has reached a device. */
-function Unread({ group, seq }: { group: Group; seq: number }) {
-  useEvents(group, "cursors");
-  const reached = useNames().hasReceipts && group.delivered.size > 0 ? receiversOf(group, seq, true).length : 0;
-  return reached === 0 ? <Status icon="check" label={t.sent} /> : <Status icon="checks" label={t.deliveredTo(reached)} />;
-}
-
-/** The message that another one answers. Those that are not loaded come from the server. */
-function Quote({ group, seq, known }: { group: Group; seq: number; known: Message | undefined }) {
+/** Leads from a first message to its replies. */
+function ThreadLink({ group, message: { seq, replies, repliers, lastReply }, unread, hasMention }: { group: Group; message: Message; unread: number; hasMention: boolean }) {
   const actions = useActions();
-  const senderName = useSenderNames(group);
-  useParser();
-  const { value } = useLoaded(async () => known ?? group.message(seq), known ?? seq);
-  const message = known ?? value;
+  const nameOf = useNamesIn(group);
+  const latest = lastReply === undefined ? undefined : group.view.get(lastReply);
   return (
-    <button className={`quote ink-${colorOf(message?.sender ?? "")}`} onClick={() => actions.jump(seq)} title={t.original}>
-      <span className="quote-name" dir="auto">{message === undefined ? "…" : senderName(message)}</span>
-      <span className="quote-text" dir="auto">{message === undefined ? t.original : message.recalled ? t.recalled : plain(inWords(message))}</span>
+    <button className="thread-link" onClick={() => actions.openThread(seq)}>
+      {repliers.length === 0 ? <Icon name="thread" size={16} />
+        : <span className="faces">{repliers.map((user) => <Avatar key={user} id={user} name={nameOf(user)} size={22} />)}</span>}
+      {t.replies(replies)}
+      {unread > 0 && <span className="badge" role="img" aria-label={t.newReplies(unread)}>{hasMention && "@ "}{badge(unread)}</span>}
+      {latest !== undefined && <span className="quiet">{t.lastReply(short(latest.time))}</span>}
     </button>
   );
 }
 
-function Forwarded() {
-  return <p className="forwarded"><Icon name="forward" size={16} />{t.forwarded}</p>;
-}
-
-function LastReply({ group, seq }: { group: Group; seq: number | undefined }) {
-  const message = seq === undefined ? undefined : group.view.get(seq);
-  return message === undefined ? null : <span className="quiet">{t.lastReply(short(message.time))}</span>;
-}
-
-/** A message that is not in the log yet. */
-export function OutgoingRow({ group, outgoing, time, isContinued, quoted }: {
-  group: Group; outgoing: Outgoing; time: number; isContinued: boolean; quoted: Message | undefined;
-}) {
-  const me = useMe() ?? "";
-  const nick = useNamesIn(group)(me, t.you);
-  const { state, text, mentions, replyTo, attachments, forwarded, poll, error } = outgoing;
-  const isFailed = state === "failed";
+/** Leads from a reply that is also in the group to its thread. */
+function ThreadOrigin({ group, root, seq }: { group: Group; root: number; seq: number }) {
+  const actions = useActions();
+  const first = useMessage(group, root);
+  const open = (): void => {
+    threadTargets.set({ group: group.id, root, seq });
+    actions.openThread(root);
+  };
   return (
-    <article style={withTime(time)} className={`message is-mine is-pending${isContinued ? " is-continued" : ""}${isFailed ? " is-failed" : ""}`} tabIndex={-1} aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}>
-      <Side isContinued={isContinued} time={time}><Avatar id={me} name={nick} /></Side>
-      <div className="message-main">
-        {!isContinued && <Head id={me} name={nick} time={time} />}
-        {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
-        {forwarded > 0 && <Forwarded />}
-        <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
-        {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
-        {text !== "" && !isSticker(outgoing) && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
-        {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
-          <p className="failure" role="status"><Icon name="alert" size={16} />{t.shortOfDisk}</p>
-        )}
-        {isFailed && (
-          <p className="failure">
-            <Icon name="alert" size={16} />{t.failedWhy(whyNotSent(group, error))}
-            <button className="link-button" onClick={() => group.retry(outgoing)}>{t.retry}</button>
-            <button className="link-button" onClick={() => group.discard(outgoing)}>{t.discard}</button>
-          </p>
-        )}
-      </div>
-      {!isFailed && (state === "accepted" ? <Status icon="check" label={t.accepted} />
-        : state === "committed" ? <Status icon="check" label={t.sent} /> : <Status icon="clock" label={t.waiting} />)}
-    </article>
-  );
-}
-
-/** A message of somebody else that is not in the log yet. */
-export function TentativeRow({ group, entry, isContinued }: { group: Group; entry: Entry; isContinued: boolean }) {
-  const { sender, text, time, mentions } = entry;
-  const nick = useNamesIn(group)(sender, entry.nick);
-  return (
-    <article style={withTime(time)} className={`message is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${t.tentative}`}>
-      <Side isContinued={isContinued} time={time}><Avatar id={sender} name={nick} /></Side>
-      <div className="message-main">
-        {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
-        <div className="text"><Text group={group} text={text} mentions={mentions} /></div>
-      </div>
-      <Status icon="clock" label={t.tentative} />
-    </article>
-  );
-}
-
-/** A message whose files are still on their way to the server. */
-export function WaitingRow({ group, waiting, isContinued, quoted }: {
-  group: Group; waiting: Waiting; isContinued: boolean; quoted: Message | undefined;
-}) {
-  const { uploads } = useChat();
-  const me = useMe() ?? "";
-  const nick = useNamesIn(group)(me, t.you);
-  const { post: { text = "", mentions = [], replyTo }, time, isFailed, isKept } = waiting;
-  return (
-    <article style={withTime(time)} className={`message is-mine is-pending${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}>
-      <Side isContinued={isContinued} time={time}><Avatar id={me} name={nick} /></Side>
-      <div className="message-main">
-        {!isContinued && <Head id={me} name={nick} time={time} />}
-        {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
-        <WaitingContent group={group} waiting={waiting} />
-        {text !== "" && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
-        {isKept === false && !isFailed && <small role="status">{t.stayHere}</small>}
-        {isFailed && (
-          <p className="failure">
-            <Icon name="alert" size={16} />{t.failed}
-            <button className="link-button" onClick={() => uploads.retry(waiting)}>{t.retry}</button>
-            <button className="link-button" onClick={() => uploads.discard(waiting)}>{t.discard}</button>
-          </p>
-        )}
-      </div>
-      {!isFailed && <Status icon="clock" label={t.waiting} />}
-    </article>
+    <button className="forwarded thread-origin" onClick={open}>
+      <Icon name="thread" size={16} /><span>{t.repliedInThread}{first !== undefined && <>: <bdi>{excerptOf(first)}</bdi></>}</span>
+    </button>
   );
 }

@@ -10,7 +10,11 @@ const WhoReacted = optionalPart(() => import("./who_reacted.tsx"), "WhoReacted")
 
 const SHOW_AFTER_MS = 400;
 
-export function ReactionButton({ group, seq, reaction, onToggle }: { group: Group; seq: number; reaction: Reaction; onToggle: () => void }) {
+export function ReactionButton({ group, seq, reaction, isNew, onToggle }: {
+  group: Group; seq: number; reaction: Reaction; onToggle: () => void;
+  /** It has changed while the message was on the screen. */
+  isNew: boolean;
+}) {
   const { emoji, count, own } = reaction;
   const id = useId();
   const [anchor, setAnchor] = useState<Anchor>();
@@ -38,7 +42,7 @@ export function ReactionButton({ group, seq, reaction, onToggle }: { group: Grou
       onContextMenu={(event) => press.isFinger && event.preventDefault()}
       onClick={() => (press.isFinger && anchor !== undefined) || onToggle()}
     >
-      <span>{withOwnEmoji(group, emoji)}</span>{count.toLocaleString()}
+      <span key={count} className={isNew ? "is-new" : undefined}>{withOwnEmoji(group, emoji)}</span>{count.toLocaleString()}
       {anchor !== undefined && <Suspense><WhoReacted id={id} group={group} seq={seq} reaction={reaction} anchor={anchor} onClose={hide} /></Suspense>}
     </button>
   );

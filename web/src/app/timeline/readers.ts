@@ -5,10 +5,8 @@ import type { Group } from "../sdk.ts";
 
 /** In larger groups, the server does not tell how far each member has read. */
 export const LISTED_MOST = 200;
-/** Time between two questions for the readers of the messages on screen. */
+/** Time between two questions for the readers of a message. */
 const ASK_MS = 2_000;
-/** Messages in one question. */
-const ASKED_MOST = 50;
 
 /** The other members who have read a message, or with `orReached` also those whose devices have it. */
 export function receiversOf(group: Group, seq: number, orReached: boolean): string[] {
@@ -21,12 +19,10 @@ export function receiversOf(group: Group, seq: number, orReached: boolean): stri
   });
 }
 
-/** Returns the number of readers of a message. `shown` are the messages of this user that are on screen. */
-export function useReaders(group: Group, me: string | undefined, shown: readonly number[]): (seq: number) => number {
+/** Returns the number of readers of a message of this user. */
+export function useReaders(group: Group, me: string | undefined, seq: number): number {
   const [counts, setCounts] = useState<ReadonlyMap<number, number>>(new Map());
   const isLarge = (group.memberCount ?? 0) > LISTED_MOST;
-  const latest = useRef(shown);
-  latest.current = shown;
   const { hasReceipts } = useNames();
   const hadReceipts = useRef(hasReceipts);
   useEffect(() => {
@@ -34,13 +30,13 @@ export function useReaders(group: Group, me: string | undefined, shown: readonly
     if (hasReceipts && !hadReceipts.current) group.refreshCursors().catch(() => {});
     hadReceipts.current = hasReceipts;
   }, [group, hasReceipts]);
-  const isAsking = hasReceipts && isLarge && shown.length > 0;
+  const isAsking = hasReceipts && isLarge;
   useEffect(() => {
     if (!isAsking) return;
     const ask = async (): Promise<void> => {
-      if (document.hidden || latest.current.length === 0) return;
+      if (document.hidden) return;
       try {
-        setCounts((await group.receipts(latest.current.slice(-ASKED_MOST))).readers);
+        setCounts((await group.receipts([seq])).readers);
       } catch {
         // The next question repeats it.
       }
@@ -48,10 +44,8 @@ export function useReaders(group: Group, me: string | undefined, shown: readonly
     void ask();
     const timer = setInterval(() => void ask(), ASK_MS);
     return () => clearInterval(timer);
-  }, [group, isAsking]);
-  return (seq) => {
-    if (!hasReceipts || me === undefined) return 0;
-    if (isLarge) return Math.max(0, (counts.get(seq) ?? 0) - 1); // the sender is one of them
-    return receiversOf(group, seq, false).length;
-  };
+  }, [group, seq, isAsking]);
+  if (!hasReceipts || me === undefined) return 0;
+  if (isLarge) return Math.max(0, (counts.get(seq) ?? 0) - 1); // the sender is one of them
+  return receiversOf(group, seq, false).length;
 }

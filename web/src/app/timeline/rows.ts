@@ -13,7 +13,9 @@ export type Row =
   /** Its files are still on their way to the server. */
   | { readonly kind: "waiting"; readonly key: string; readonly waiting: Waiting; readonly time: number }
   /** A line that only this user sees. */
-  | { readonly kind: "notice"; readonly key: string; readonly notice: Notice; readonly time: number };
+  | { readonly kind: "notice"; readonly key: string; readonly notice: Notice; readonly time: number }
+  /** Stands between the first message of a thread and its replies. */
+  | { readonly kind: "line"; readonly key: string; readonly text: string; readonly time: number };
 
 /** Messages of one sender within this time are shown together. */
 const TOGETHER_MS = 5 * 60_000;
@@ -25,8 +27,17 @@ const EVENTS_MOST = 200;
 const isText = ({ entry }: Message): boolean => entry.kind === "message" || entry.kind === "action" || (entry.kind === "notice" && entry.sender !== "");
 const isQuiet = ({ entry }: Message): boolean => entry.kind === "join" || entry.kind === "leave";
 
+/** Such as a change of an application's data. */
+const isInvisible = ({ entry }: Message): boolean => entry.kind === "profile" && Object.values(entry.settings ?? {}).every((value) => value === undefined);
+
+/** Whether a message has a row among those of the group. */
+export const isInTimeline = (message: Message): boolean => (message.thread === undefined || message.alsoInGroup) && !isInvisible(message);
+/** Whether an unsent message belongs into this thread, or with undefined into the timeline. */
+const belongsTo = (thread: number | undefined, unsent: { thread?: number | undefined; alsoInGroup?: boolean | undefined }): boolean =>
+  unsent.thread === thread || (thread === undefined && unsent.alsoInGroup === true);
+
 /** The seq of the first entry in a row. */
-const seqOf = (row: Row): number =>
+export const seqOf = (row: Row): number =>
   row.kind === "message" ? row.message.seq : row.kind === "events" ? row.messages[0]?.seq ?? 0 : row.kind === "notice" ? row.notice.behind : Infinity;
 
 export class Rows {
@@ -80,7 +91,7 @@ export class Rows {
       events = [];
     };
     for (const message of messages) {
-      if (thread === undefined && message.thread !== undefined) continue;
+      if (thread === undefined && !isInTimeline(message)) continue;
       if (isText(message)) {
         if (events.length > 0) end();
         rows.push(this.#rowOf(message));
@@ -114,12 +125,12 @@ export class Rows {
       rows.push({ kind: "tentative", key: `t${entry.sender}${clientMsgIdText(entry.clientMsgId)}`, entry, time: entry.time });
     }
     for (const item of outgoing) {
-      if (item.thread !== thread) continue;
+      if (!belongsTo(thread, item)) continue;
       let time = this.#times.get(item.key);
       if (time === undefined) this.#times.set(item.key, (time = Date.now()));
       rows.push({ kind: "outgoing", key: `o${item.key}`, outgoing: item, time });
     }
-    for (const one of waiting) if (one.post.thread === thread) rows.push({ kind: "waiting", key: `w${one.id}`, waiting: one, time: one.time });
+    for (const one of waiting) if (belongsTo(thread, one.post)) rows.push({ kind: "waiting", key: `w${one.id}`, waiting: one, time: one.time });
     return rows;
   }
 }
@@ -127,6 +138,7 @@ export class Rows {
 /** Whether a row continues the one before it, without a name and a picture of its own. */
 export function continues(row: Row, before: Row | undefined, me: string | undefined): boolean {
   if (before === undefined || row.kind === "events" || before.kind === "events" || row.kind === "notice" || before.kind === "notice") return false;
+  if (row.kind === "line" || before.kind === "line") return false;
   // Bots of applications have a name, but no id.
   const senderOf = (one: typeof row): string | undefined => (one.kind === "message" ? one.message.sender || `bot ${one.message.nick}` : one.kind === "tentative" ? one.entry.sender : me);
   const answers = row.kind === "tentative" ? undefined : (row.kind === "outgoing" ? row.outgoing : row.kind === "waiting" ? row.waiting.post : row.message).replyTo;
@@ -139,8 +151,8 @@ export function firstUnread(rows: readonly Row[], read: number, head: number, me
   return row?.key;
 }
 
-export const sizeOf = (row: Row): number => {
-  if (row.kind === "events" || row.kind === "notice") return 30;
+export const sizeOf = (row: Row | undefined): number => {
+  if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line") return 30;
   if (row.kind === "waiting") return 100;
   const isPacket = row.kind === "message" && row.message.packet !== undefined;
   const { text, attachments, poll } = row.kind === "outgoing" ? row.outgoing : row.kind === "tentative" ? row.entry : row.message;

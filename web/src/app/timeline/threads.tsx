@@ -1,51 +1,75 @@
 /** Replies in threads are not in the timeline. A line at its end leads to those that the user has not read. */
-import { useEffect, useMemo, useRef } from "react";
-import { useChat, type Chat } from "../chat.ts";
+import { useMemo } from "react";
+import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { plain } from "../markup.ts";
-import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { t } from "../preferences.ts";
-import type { Group, Message } from "../sdk.ts";
+import { tell } from "../parts/popover.tsx";
+import { reason, t } from "../preferences.ts";
+import { Emitter, type Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
-import { unreadReplies, type Threads } from "./unread.ts";
+import { excerptOf } from "./parts.tsx";
+import { unreadThreads, type UnreadThreads } from "./unread.ts";
 
-/** Notes that the user has seen these replies, and all earlier ones of their threads. */
-export function markRepliesSeen({ threadMarks }: Chat, group: Group, replies: readonly Message[]): void {
-  const { seen = {}, unreadAfter = group.readTo ?? 0 } = threadMarks.get(group.id) ?? {};
-  const marks = [...Object.entries(seen), ...replies.map(({ thread, seq }) => [String(thread), seq] as const)]
-    .filter(([, seq]) => seq > unreadAfter).sort(([, a], [, b]) => a - b);
-  threadMarks.update(group.id, { seen: marks.length === 0 ? undefined : Object.fromEntries(marks) });
+/**
+ * In a group that does not count threads apart, replies are read together with the timeline. Until the user leaves the
+ * group, the app still points to those that were new.
+ */
+class Visit extends Emitter<{ change: undefined }> {
+  /** The read position when the user opened the group. */
+  after: number | undefined;
+  /** How far the user has read threads since, by their first message. */
+  seen: ReadonlyMap<number, number> = new Map();
+
+  change(after: number | undefined, seen = this.seen): void {
+    Object.assign(this, { after, seen });
+    this.emit("change", undefined);
+  }
 }
 
-/** The unread replies among the loaded messages. `read` is undefined until the read position is known. */
-export function useUnreadReplies(group: Group, read: number | undefined): readonly Message[] {
-  const { threadMarks, client } = useChat();
+const visits = new WeakMap<Group, Visit>();
+
+export function visitOf(group: Group): Visit {
+  const visit = visits.get(group) ?? new Visit();
+  visits.set(group, visit);
+  return visit;
+}
+
+export function useUnreadThreads(group: Group): UnreadThreads {
+  const { contacts } = useChat().client.people;
   const me = useMe();
-  useEvents(threadMarks, "change");
-  const { messages } = group.view;
-  const { seen, unreadAfter } = threadMarks.get(group.id) ?? {};
-  /** Where the unread replies began at the last render, if there were any. */
-  const pending = useRef<number>(undefined);
-  const isMovedByWriting = read !== undefined && group.view.get(read)?.sender === me;
-  const after = unreadAfter ?? (isMovedByWriting ? pending.current : undefined) ?? read;
-  const replies = useMemo(
-    () => (after === undefined ? [] : unreadReplies(messages, after, seen, me).filter(({ sender }) => !client.people.contacts.get(sender).blocked)),
-    [client, messages, after, seen, me],
+  const visit = visitOf(group);
+  useEvents(visit, "change");
+  useEvents(group.threads, "change");
+  const [{ messages }, { followed }, { after = Infinity, seen }] = [group.view, group.threads, visit];
+  return useMemo(
+    () => unreadThreads(followed.values(), messages, after, seen, me, (user) => contacts.get(user).blocked),
+    [followed, messages, after, seen, me, contacts],
   );
-  const hasReplies = replies.length > 0;
-  useEffect(() => {
-    pending.current = hasReplies ? after : undefined;
-    if (read !== undefined && messages.length > 0) threadMarks.update(group.id, { unreadAfter: hasReplies && after !== read ? after : undefined });
-  }, [threadMarks, group, hasReplies, after, read, messages.length > 0]);
-  return replies;
 }
 
-export function UnreadThreads({ group, threads }: { group: Group; threads: Threads }) {
-  const chat = useChat();
+/** The user has seen a thread up to this seq. */
+export function markThreadRead(group: Group, root: number, seq: number): void {
+  const visit = visitOf(group);
+  visit.change(visit.after, new Map(visit.seen).set(root, seq));
+  const { threads, entries, readTo = Infinity } = group;
+  // A mark that a server refuses leaves the thread unread, which the user sees.
+  if (threads.loaded ? threads.followed.has(root) : group.knownSettings?.threadsApart !== false) threads.markRead(root, seq).catch(() => {});
+  // Replies that count in the group are read too, up to the first unread message outside this thread.
+  const unread = (entries[0]?.seq ?? Infinity) > readTo + 1 ? [] : entries.filter((one) => one.seq > readTo && one.seq <= seq && one.header.countable);
+  const other = unread.findIndex(({ header }) => Number(header.thread) !== root);
+  const last = (other < 0 ? unread : unread.slice(0, other)).at(-1);
+  if (last !== undefined) group.markRead(last.seq).catch(() => {});
+}
+
+export function markAllThreadsRead(group: Group): void {
+  visitOf(group).change(group.tip?.seq);
+  if (group.threads.followed.size > 0) group.threads.markAllRead().catch((error: unknown) => tell(t.somethingFailed(reason(error))));
+}
+
+export function UnreadThreadsLine({ group, threads }: { group: Group; threads: UnreadThreads }) {
   const { go } = useHost();
   const { openThread } = useActions();
   const senderName = useSenderNames(group);
@@ -53,17 +77,17 @@ export function UnreadThreads({ group, threads }: { group: Group; threads: Threa
   const [only] = all;
   if (only === undefined) return null;
   const count = all.reduce((sum, thread) => sum + thread.count, 0);
-  const { latest } = only;
+  const latest = group.view.get(only.last);
   return (
     <div className="above unread-thread">
-      <button className="above-text" onClick={() => (all.length > 1 ? go({ group: group.id, panel: "threads" }) : openThread(latest.thread ?? 0))}>
-        <Icon name="thread" size={18} />
+      <button className="above-text" onClick={() => (all.length > 1 ? go({ group: group.id, panel: "threads" }) : openThread(only.root))}>
+        <Icon name={all.some(({ hasMention }) => hasMention) ? "at" : "thread"} size={18} />
         <span className="above-line">
           {all.length > 1 ? <strong>{t.newRepliesIn(count, all.length)}</strong>
-            : <><strong>{t.newReplies(count)}</strong> · <bdi>{senderName(latest)}</bdi>: <bdi>{plain(inWords(latest))}</bdi></>}
+            : <><strong>{t.newReplies(count)}</strong>{latest !== undefined && <> · <bdi>{senderName(latest)}</bdi>: <bdi>{excerptOf(latest)}</bdi></>}</>}
         </span>
       </button>
-      <IconButton icon="check" label={t.markThreadsRead} onClick={() => markRepliesSeen(chat, group, all.map((thread) => thread.latest))} />
+      <IconButton icon="check" label={t.markThreadsRead} onClick={() => markAllThreadsRead(group)} />
     </div>
   );
 }

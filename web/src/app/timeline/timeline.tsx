@@ -1,7 +1,7 @@
-/** The messages of a group: only those on screen are elements. It stays at the end while new messages arrive. */
-import { useVirtualizer } from "@tanstack/react-virtual";
-import { useCallback, useEffect, useMemo, useRef, useState, type KeyboardEvent } from "react";
-import { useChat } from "../chat.ts";
+/** The messages of a group: where it opens, what counts as read, and jumps to a message. */
+import { Suspense, useCallback, useEffect, useMemo, useRef, useState } from "react";
+import { useChat, useConversation } from "../chat.ts";
+import { isOnlyForOwner, useSettings } from "../group/live.ts";
 import { useEvents, useLooking } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { plain } from "../markup.ts";
@@ -10,23 +10,26 @@ import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { tell } from "../parts/popover.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { day, isSameDay, t } from "../preferences.ts";
-import { badge, type Group } from "../sdk.ts";
+import { lazyPart, optionalPart } from "../parts/lazy.ts";
+import { t } from "../preferences.ts";
+import type { Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
-import { END_PX, useEnd } from "./end.ts";
-import { EventsRow, NoticeRow } from "./events.tsx";
-import { MessageRow, OutgoingRow, TentativeRow, WaitingRow } from "./message.tsx";
+import { Outlines, RowList, useList } from "./list.tsx";
+import { MessageRow } from "./message.tsx";
+import { useOlder } from "./older.ts";
 import { usePlace } from "./place.ts";
-import { useReaders } from "./readers.ts";
-import { continues, firstUnread, Rows, sizeOf } from "./rows.ts";
-import { UnreadThreads, useUnreadReplies } from "./threads.tsx";
-import { byThread, readOrJoined } from "./unread.ts";
+import { firstUnread, isInTimeline, Rows, seqOf } from "./rows.ts";
+import { useSeen } from "./seen.ts";
+import { threadTargets } from "./thread_target.ts";
+import { UnreadThreadsLine, useUnreadThreads, visitOf } from "./threads.tsx";
+import { readOrJoined } from "./unread.ts";
+
+const Calendar = lazyPart(() => import("./calendar.tsx"), "Calendar");
+const Welcome = optionalPart(() => import("./welcome.tsx"), "Welcome");
 
 /** Older messages are loaded when fewer rows than this are above the screen. */
 const AHEAD = 40;
-/** Entries that are loaded at once while the user scrolls back. */
-const PAGE = 200;
 const LARGE_PAGE = 500;
 /** Large pages that are loaded to reach the first unread message. If it is further back, the user begins at the end, and a button leads there. */
 const UNREAD_PAGES = 4;
@@ -38,8 +41,8 @@ const JUMP_PAGES = 50;
 const FAR_BACK = 2_000;
 /** How long a jump waits for the timeline to reach its message. */
 const ARRIVAL_MS = 10_000;
-/** A message that was on screen for this time is read. In a busy group, the server hears of it as often. */
-const SEEN_MS = 400;
+/** A group with at most this many lines about joins and the like, and no message, is new. */
+const NEW_GROUP_ROWS = 6;
 
 /** What other parts of the page can do with the timeline. */
 export interface TimelineHandle {
@@ -58,7 +61,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const { go } = useHost();
   const me = useMe();
   const senderName = useSenderNames(group);
-  useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "presence", "notices");
+  useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "presence", "notices", "head");
   useEvents(group.view, "change");
   useEvents(client, "state");
   useEvents(uploads, "change");
@@ -73,28 +76,20 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const from = group.complete ? 0 : group.entries[0]?.seq ?? Infinity;
   const notices = group.notices.filter((notice) => notice.behind >= from);
   const told = notices.map((one) => one.id).join();
-  const all = useMemo(() => rows.of(messages, outgoing, undefined, waiting, tentative, notices), [rows, messages, sending, uploading, others, told]);
+  const isPrivate = isOnlyForOwner(useSettings(group));
+  const all = useMemo(() => {
+    const made = rows.of(messages, outgoing, undefined, waiting, tentative, notices);
+    return isPrivate ? made.filter(({ kind }) => kind !== "events") : made;
+  }, [rows, messages, sending, uploading, others, told, isPrivate]);
 
-  const box = useRef<HTMLDivElement>(null);
-  const virtualizer = useVirtualizer({
-    count: all.length,
-    getScrollElement: () => box.current,
-    getItemKey: useCallback((at: number) => all[at]?.key ?? at, [all]),
-    estimateSize: useCallback((at: number) => { const row = all[at]; return row === undefined ? 40 : sizeOf(row); }, [all]),
-    overscan: 6, paddingStart: 12, paddingEnd: 8,
-    anchorTo: "end", followOnAppend: true, scrollEndThreshold: END_PX, directDomUpdates: true,
-  });
-  const items = virtualizer.getVirtualItems();
-  const readersOf = useReaders(group, me, items.flatMap(({ index }) => {
-    const row = all[index];
-    return row?.kind === "message" && row.message.sender === me && !row.message.recalled ? [row.message.seq] : [];
-  }));
-  const { follows, toEnd } = useEnd(box, all);
-  const isAtEnd = follows.current || virtualizer.isAtEnd(END_PX);
-  const { isReturning, isPlaced } = usePlace(group, all, isAtEnd ? undefined : all[virtualizer.range?.startIndex ?? -1], (at) => {
-    follows.current = false;
-    virtualizer.scrollToIndex(at, { align: "start" });
-  }, !isReplay);
+  const list = useList(all);
+  const { box, isAtEnd, show, mark } = list;
+  // The line "New" stays at a message that the user has marked as unread, although opening the group ends that mark.
+  const markedUnread = useConversation(group.id)?.unreadFrom;
+  const [unreadFrom, setUnreadFrom] = useState(markedUnread);
+  if (markedUnread !== undefined && markedUnread !== unreadFrom) setUnreadFrom(markedUnread);
+  const [returnTo] = useState(markedUnread);
+  const { isReturning, isPlaced } = usePlace(group, all, isAtEnd ? undefined : list.top, show, !isReplay);
   const bubbles = useBubbles(group);
 
   // Up to where the user had read before. The position arrives with the first answer of the server.
@@ -116,170 +111,88 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     setBefore(start());
     setSearch("loaded");
   };
+  const hasEntries = group.entries.length > 0;
   useEffect(() => {
-    // The newest entries may all be replies, which have no rows.
-    if (head.current !== undefined || group.entries.length === 0 || read === undefined) return;
+    if (head.current !== undefined || !hasEntries || read === undefined) return;
     head.current = group.head.seq;
     void seek(read, isReplay ? 0 : UNREAD_PAGES);
-  }, [group, all, read]);
+  }, [group, hasEntries, read]);
+  useEffect(() => {
+    if (!isReplay) visitOf(group).change(before, new Map());
+    return () => visitOf(group).change(undefined);
+  }, [group, before, isReplay]);
   const isReached = !isReplay && (group.complete || (group.entries[0]?.seq ?? Infinity) <= (before ?? 0) + 1);
-  const unread = useMemo(() => (before === undefined || !isReached ? undefined : firstUnread(all, before, head.current ?? 0, me)), [all, before, isReached, me]);
+  const unread = useMemo(() => {
+    if (unreadFrom !== undefined) return firstUnread(all, unreadFrom - 1, unreadFrom, me);
+    return before === undefined || !isReached ? undefined : firstUnread(all, before, head.current ?? 0, me);
+  }, [all, before, isReached, me, unreadFrom]);
   const [isSkipped, setSkipped] = useState(false);
   const isFarBehind = !isReplay && !isReached && !isSkipped && before !== undefined && (read ?? 0) <= before && group.unread > 0;
-  const looksSince = useRef(Infinity);
   useEffect(() => {
     if (search !== "loaded" || isReturning) return;
     setSearch(undefined);
-    looksSince.current = Date.now();
     const at = all.findIndex((row) => row.key === unread);
     // With few unread messages, the end shows all of them.
     if (at < 0 || all.length - at <= FEW || isPlaced.current) return;
-    follows.current = false;
-    virtualizer.scrollToIndex(Math.max(0, at - 1), { align: "start" });
-  }, [all, search, unread, virtualizer, follows, isReturning, isPlaced]);
+    show(Math.max(0, at - 1));
+  }, [all, search, unread, show, isReturning, isPlaced]);
 
-  // What the user sees is read. The read position stays before a reply until its thread was open.
-  const isLooking = useLooking(client);
-  const replies = useUnreadReplies(group, isReplay || before === undefined ? undefined : Math.max(before, read ?? 0));
-  const threads = useMemo(() => byThread(replies), [replies]);
-  const firstReply = replies.find(({ seq }) => seq > (read ?? 0))?.seq ?? Infinity;
-  const last = all[virtualizer.range?.endIndex ?? -1];
-  const onScreen = isAtEnd ? group.tip?.seq ?? 0 : last?.kind === "message" ? last.message.seq : 0;
-  const seen = Math.max(before ?? 0, isFarBehind || search !== undefined ? 0 : Math.min(onScreen, firstReply - 1));
-  const latestSeen = useRef(seen);
-  latestSeen.current = seen;
-  const reported = useRef({ seq: 0, isBusy: false }).current;
-  const isUnread = isLooking && before !== undefined && seen > (read ?? 0);
-  useEffect(() => {
-    if (!isUnread) return;
-    const report = (): void => {
-      if (latestSeen.current <= reported.seq) return;
-      Object.assign(reported, { seq: latestSeen.current, isBusy: true });
-      void group.markRead(latestSeen.current).catch(() => {}).finally(() => (reported.isBusy = false));
-    };
-    // The timeline may still be on its way to the first unread message.
-    const timer = setInterval(() => reported.isBusy || report(), SEEN_MS);
-    return () => {
-      clearInterval(timer);
-      // A user who leaves has also seen what has just arrived.
-      if (Date.now() - looksSince.current > SEEN_MS) report();
-    };
-  }, [group, isUnread, reported]);
+  // What the user sees is read. At the end, that includes the entries without a row, such as replies.
+  const onScreen = isAtEnd ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
+  const seen = Math.max(before ?? 0, isFarBehind || search !== undefined ? 0 : onScreen);
+  useSeen(box, seen, useLooking(client) && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
+  const threads = useUnreadThreads(group);
 
-  // Older messages.
-  const [isLoading, setLoading] = useState(false);
-  const first = items[0]?.index ?? 0;
-  const hasOlder = !group.complete;
-  useEffect(() => {
-    // The user may have deleted all messages that are loaded.
-    if (!hasOlder || isLoading || first > AHEAD || group.entries.length === 0) return;
-    setLoading(true);
-    group.loadOlder(PAGE).catch(() => new Promise((resolve) => setTimeout(resolve, 2_000))).finally(() => setLoading(false));
-  }, [group, hasOlder, isLoading, first, all.length, client.state]);
+  const topIndex = list.virtualizer.range?.startIndex ?? 0;
+  const older = useOlder(group, topIndex <= AHEAD);
 
-  const [marked, setMarked] = useState<number>();
   const latest = useRef(all);
   latest.current = all;
-  const jump = useCallback(async (seq: number): Promise<void> => {
+  /** With `orNext`, an entry without a row leads to the next row. */
+  const jump = useCallback(async (seq: number, orNext = false): Promise<void> => {
+    isPlaced.current = true;
     const place = (): number => latest.current.findIndex((row) => row.kind === "message" && row.message.seq === seq);
     const frame = (): Promise<unknown> => new Promise((resolve) => requestAnimationFrame(resolve));
     // A new device has no messages yet, and a store may have only older ones.
     const end = Date.now() + ARRIVAL_MS;
     do await frame(); while ((group.tip?.seq ?? 0) < seq && client.state !== "waiting" && Date.now() < end);
+    const message = await group.message(seq).catch(() => undefined);
     if (box.current === null) return;
+    if (message?.thread !== undefined && !message.alsoInGroup && !orNext) {
+      threadTargets.set({ group: group.id, root: message.thread, seq });
+      return openThread(message.thread);
+    }
     const isFar = (group.entries[0]?.seq ?? 0) - seq > FAR_BACK;
     if (isFar && !isReplay && client.state === "online") return go({ group: group.id, panel: `around-${seq}` });
-    for (let pages = 0; place() < 0 && pages < JUMP_PAGES; pages++) {
-      const isLoaded = (group.view.messages[0]?.seq ?? Infinity) <= seq;
-      if (isLoaded || !(await group.loadOlder(LARGE_PAGE).catch(() => false))) break;
-      await frame();
+    for (let pages = 0; (group.entries[0]?.seq ?? 0) > seq && pages < JUMP_PAGES; pages++) {
+      if (!(await group.loadOlder(LARGE_PAGE).catch(() => false))) break;
     }
     // The rows follow the view a moment later.
     const loaded = group.view.get(seq);
-    for (let frames = 0; loaded !== undefined && loaded.thread === undefined && place() < 0 && frames < 30; frames++) await frame();
-    const at = place();
-    if (at < 0) {
-      const message = await group.message(seq).catch(() => undefined);
-      return message?.thread === undefined ? tell(t.originalGone) : openThread(message.thread);
-    }
-    follows.current = false;
-    virtualizer.scrollToIndex(at, { align: "center" });
-    setMarked(seq);
-    setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), 2_000);
-  }, [client, group, virtualizer, openThread, follows, go, isReplay]);
-  handle.current = {
-    toEnd,
-    jump: (seq) => {
-      isPlaced.current = true;
-      return jump(seq);
-    },
-  };
-
-  const keys = (event: KeyboardEvent): void => {
-    const row = (event.target as HTMLElement).closest<HTMLElement>("[data-index]");
-    if (event.target !== row?.firstElementChild && event.target !== box.current) return;
-    if (event.key === "Escape") return onWrite();
-    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
-    if (step === undefined) return;
-    event.preventDefault();
-    const next = Number(row?.dataset["index"] ?? all.length) + step;
-    if (next < 0) return;
-    if (next >= all.length) return onWrite();
-    virtualizer.scrollToIndex(next);
-    requestAnimationFrame(() => box.current?.querySelector<HTMLElement>(`[data-index="${next}"] > *`)?.focus({ preventScroll: true }));
-  };
+    const hasRow = loaded !== undefined && isInTimeline(loaded);
+    for (let frames = 0; (hasRow || orNext) && place() < 0 && frames < 30; frames++) await frame();
+    const at = place() < 0 && orNext ? latest.current.findIndex((row) => seqOf(row) >= seq) : place();
+    if (at < 0) return tell(t.originalGone);
+    mark(at, seq);
+  }, [client, group, box, mark, openThread, go, isReplay, isPlaced]);
+  handle.current = { toEnd: list.toEnd, jump };
+  useEffect(() => {
+    if (returnTo !== undefined && !isPlaced.current) void jump(returnTo);
+  }, [returnTo]);
+  /** The day with which the calendar has opened. */
+  const [calendar, setCalendar] = useState<number>();
 
   // Screen readers hear what others write while the conversation is open.
   const newest = messages.at(-1);
   const start = useRef(newest?.seq ?? Infinity);
   const isNew = !isReplay && read !== undefined && newest !== undefined && newest.seq > start.current && newest.sender !== me && inWords(newest) !== "";
   if (start.current === Infinity && newest !== undefined) start.current = newest.seq;
-  const quotedBy = ({ replyTo }: { replyTo: number | undefined }) => (replyTo === undefined ? undefined : group.view.get(replyTo));
-  const unreadBelow = isAtEnd ? 0 : group.unread;
-  const frame = (
-    <div className={`timeline-frame${bubbles}`}>
-      <div ref={box} className="timeline" role="region" aria-label={t.messages} tabIndex={0} onKeyDown={keys}>
-        {isLoading && hasOlder && first < 5 && <div className="timeline-loading">{t.loading}</div>}
-        <div className="timeline-rows" ref={virtualizer.containerRef}>
-          {items.map((item) => {
-            const row = all[item.index];
-            if (row === undefined) return null;
-            const previous = all[item.index - 1];
-            const isNewDay = previous === undefined ? !hasOlder : !isSameDay(previous.time, row.time);
-            const isFirstUnread = unread === row.key;
-            const isContinued = !isNewDay && !isFirstUnread && continues(row, previous, me);
-            return (
-              <div key={item.key} ref={virtualizer.measureElement} data-index={item.index} className="timeline-row">
-                {isNewDay && <div className="day-divider"><span>{day(row.time)}</span></div>}
-                {isFirstUnread && <div className="unread-divider"><span>{t.newMessages}</span></div>}
-                {row.kind === "events" ? <EventsRow group={group} messages={row.messages} />
-                  : row.kind === "notice" ? <NoticeRow group={group} notice={row.notice} />
-                  : row.kind === "tentative" ? <TentativeRow group={group} entry={row.entry} isContinued={isContinued} />
-                  : row.kind === "outgoing" ? (
-                    <OutgoingRow group={group} outgoing={row.outgoing} time={row.time} isContinued={isContinued} quoted={quotedBy(row.outgoing)} />
-                  ) : row.kind === "waiting" ? (
-                    <WaitingRow group={group} waiting={row.waiting} isContinued={isContinued} quoted={quotedBy({ replyTo: row.waiting.post.replyTo })} />
-                  ) : (
-                    <MessageRow
-                      group={group} message={row.message} isContinued={isContinued} isMarked={marked === row.message.seq}
-                      quoted={quotedBy(row.message)} isOnline={group.presence.people.has(row.message.sender)} newReplies={threads.get(row.message.seq)?.count}
-                      readers={row.message.sender === me ? readersOf(row.message.seq) : undefined}
-                    />
-                  )}
-              </div>
-            );
-          })}
-        </div>
-      </div>
-      <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
-      {all.length === 0 && <div className="timeline-empty">{group.complete ? t.nothingYet : t.loading}</div>}
-      {!isAtEnd && all.length > 0 && (
-        <button className="jump-down" onClick={toEnd} aria-label={t.jumpDown} title={t.jumpDown}>
-          <Icon name="down" />{unreadBelow > 0 && <span className="badge">{badge(unreadBelow)}</span>}
-        </button>
-      )}
-    </div>
-  );
+  const quoted = (seq: number | undefined) => (seq === undefined ? undefined : group.view.get(seq));
+  // A message that is on its way has the mark instead.
+  const lastOwn = useMemo(() => all.findLast((row) => (
+    row.kind === "message" ? row.message.sender === me && !row.message.recalled : row.kind === "outgoing" && row.outgoing.state !== "failed"
+  )), [all, me]);
+  const isNewGroup = !isReplay && group.complete && all.length <= NEW_GROUP_ROWS && all.every(({ kind }) => kind === "events");
   return (
     <>
       {isFarBehind && (
@@ -290,8 +203,27 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
           <IconButton icon="check" label={t.markRead} onClick={() => setSkipped(true)} />
         </div>
       )}
-      {frame}
-      <UnreadThreads group={group} threads={threads} />
+      <div className={`timeline-frame${bubbles}`}>
+        <RowList
+          group={group} list={list} className="timeline" label={t.messages} isComplete={group.complete} firstUnread={unread} unread={isAtEnd ? 0 : group.unread}
+          quoted={quoted} onWrite={onWrite} onDate={isReplay ? undefined : setCalendar}
+          message={(message, isContinued) => (
+            <MessageRow
+              group={group} message={message} isContinued={isContinued} isMarked={list.marked === message.seq} quoted={quoted(message.replyTo)}
+              isOnline={group.presence.people.has(message.sender)} hasReceipt={lastOwn?.kind === "message" && lastOwn.message === message}
+              newReplies={threads.get(message.seq)?.count} hasNewMention={threads.get(message.seq)?.hasMention}
+            />
+          )}
+        >
+          {isNewGroup && <Welcome group={group} />}
+        </RowList>
+        <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
+        {older.resume !== undefined && topIndex < 2 ? <button className="timeline-loading" onClick={older.resume}>{t.loadEarlier}</button>
+          : all.length === 0 ? !group.complete && <Outlines />
+          : older.isLoading && topIndex < 5 && <div className="timeline-loading">{t.loading}</div>}
+      </div>
+      <UnreadThreadsLine group={group} threads={threads} />
+      {calendar !== undefined && <Suspense><Calendar group={group} time={calendar} onFound={(seq) => void jump(seq, true)} onClose={() => setCalendar(undefined)} /></Suspense>}
     </>
   );
 }

@@ -9,22 +9,31 @@ import { useActions } from "./actions.ts";
 /** A tap waits this long for a second one. */
 const DOUBLE_TAP_MS = 280;
 const DOUBLE_TAP_REACTION = "❤️";
+const BOUNCE_MS = 600;
 const REPLY_PX = 72;
 
 type Handlers = Record<"onClick" | "onContextMenu", (event: MouseEvent) => void> & { onPointerDown: (event: PointerEvent<HTMLElement>) => void };
+
+/** Whether a click is meant for a link, a button or a selected text of the message. */
+export const isOnContent = ({ target }: MouseEvent): boolean => (target as Element).closest("a, button, input, pre") !== null || String(getSelection()) !== "";
+
+/** The styles let the message bounce while it has this attribute. */
+function bounce(element: Element): void {
+  element.setAttribute("data-bounce", DOUBLE_TAP_REACTION);
+  setTimeout(() => element.removeAttribute("data-bounce"), BOUNCE_MS);
+}
 
 export function useTouches(message: Message): Handlers {
   const actions = useActions();
   const tap = useRef({ isFinger: false, timer: 0 }).current;
   useEffect(() => () => clearTimeout(tap.timer), [tap]);
-  const isForContent = ({ target }: MouseEvent): boolean => (target as Element).closest("a, button, input, pre") !== null || String(getSelection()) !== "";
   return {
     onPointerDown: (event) => {
       tap.isFinger = event.pointerType === "touch";
       if (!message.recalled) followSwipe(event, { element: event.currentTarget, mostPx: REPLY_PX, left: () => actions.reply(message) });
     },
     onClick: (event) => {
-      if (isForContent(event) || !(tap.isFinger || matchMedia(TOUCH).matches)) return;
+      if (isOnContent(event) || !(tap.isFinger || matchMedia(TOUCH).matches)) return;
       const isSecond = tap.timer !== 0;
       const point = pointOf(event);
       clearTimeout(tap.timer);
@@ -32,11 +41,13 @@ export function useTouches(message: Message): Handlers {
         tap.timer = 0;
         actions.openMenu(message, point);
       }, DOUBLE_TAP_MS);
-      if (isSecond && !message.recalled) actions.react(message, DOUBLE_TAP_REACTION);
+      if (!isSecond || message.recalled) return;
+      if (!message.reactions.some(({ emoji, own }) => own && emoji === DOUBLE_TAP_REACTION)) bounce(event.currentTarget);
+      actions.react(message, DOUBLE_TAP_REACTION);
     },
     onContextMenu: (event) => {
       // A long press is the only way to the menu of a photo without a text.
-      if (isForContent(event) && !(tap.isFinger && (event.target as Element).closest(".picture") !== null)) return;
+      if (isOnContent(event) && !(tap.isFinger && (event.target as Element).closest(".picture") !== null)) return;
       event.preventDefault();
       actions.openMenu(message, pointOf(event));
     },

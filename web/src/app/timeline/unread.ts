@@ -1,5 +1,5 @@
 /** What the user has not read yet in a group, and in its threads. */
-import type { Entry, Message } from "../sdk.ts";
+import type { Entry, FollowedThread, Message } from "../sdk.ts";
 
 /** Up to where nothing is unread: what the user has read, and what was written before they joined. */
 export function readOrJoined(read: number, joined: number, entries: readonly Entry[], me: string | undefined): number {
@@ -9,25 +9,38 @@ export function readOrJoined(read: number, joined: number, entries: readonly Ent
   return Math.max(known, found?.seq ?? 0);
 }
 
-/** What this device knows of the threads of a group. The server has only one read position for all of the group. */
-export interface ThreadMarks {
-  /** The latest reply that the user has seen, by the first message of its thread. */
-  readonly seen?: Readonly<Record<number, number>> | undefined;
-  /** Replies after this seq are unread although the read position has passed them: an own message moves it. */
-  readonly unreadAfter?: number | undefined;
+export interface UnreadThread {
+  /** Seq of its first message. */
+  readonly root: number;
+  /** The user has read it up to this seq. */
+  readonly read: number;
+  readonly count: number;
+  /** Seq of the latest reply. */
+  readonly last: number;
+  /** An unread reply mentions or answers the user. */
+  readonly hasMention: boolean;
 }
 
-/** The replies of others after the seq `after` whose thread the user has not opened since, oldest first. */
-export function unreadReplies(messages: readonly Message[], after: number, seen: ThreadMarks["seen"], me: string | undefined): Message[] {
-  return messages.slice(messages.findLastIndex(({ seq }) => seq <= after) + 1)
-    .filter(({ seq, thread, sender, recalled }) => thread !== undefined && sender !== me && !recalled && seq > (seen?.[thread] ?? 0));
-}
+/** By the first message of the thread. */
+export type UnreadThreads = ReadonlyMap<number, UnreadThread>;
 
-/** The number of these replies in each thread, and the latest one, by the first message of the thread. */
-export type Threads = ReadonlyMap<number, { readonly count: number; readonly latest: Message }>;
-
-export function byThread(replies: readonly Message[]): Threads {
-  const threads = new Map<number, { count: number; latest: Message }>();
-  for (const latest of replies) threads.set(latest.thread ?? 0, { count: (threads.get(latest.thread ?? 0)?.count ?? 0) + 1, latest });
+/**
+ * The followed threads as the server counts them. Replies that count in the group instead are added if others have written
+ * them after the seq `after`, and after what the user has `seen` of their thread.
+ */
+export function unreadThreads(
+  followed: Iterable<FollowedThread>, messages: readonly Message[], after: number, seen: ReadonlyMap<number, number>, me: string | undefined,
+  isBlocked: (user: string) => boolean,
+): UnreadThreads {
+  const threads = new Map<number, UnreadThread>();
+  for (const { seq, thread: root, sender, recalled, alsoInGroup, mentions, entry } of messages.slice(messages.findLastIndex(({ seq }) => seq <= after) + 1)) {
+    if (root === undefined || entry.header.inThread || alsoInGroup || recalled || sender === me || isBlocked(sender)) continue;
+    const read = Math.max(after, seen.get(root) ?? 0);
+    const { count = 0, hasMention = false } = threads.get(root) ?? {};
+    if (seq > read) threads.set(root, { root, read, count: count + 1, last: seq, hasMention: hasMention || mentions.includes(me ?? "") });
+  }
+  for (const { root, read, unread, mention, lastReply = 0 } of followed) {
+    if (unread > 0) threads.set(root, { root, read, count: unread, last: lastReply, hasMention: mention !== undefined });
+  }
   return threads;
 }

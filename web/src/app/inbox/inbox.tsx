@@ -1,0 +1,38 @@
+/** One place above the list for what concerns the user in all conversations. While it is open, it takes the list's room. */
+import { Suspense, useState } from "react";
+import { useConversations } from "../chat.ts";
+import { Icon } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
+import { useBackCloses } from "../parts/popover.tsx";
+import { t } from "../preferences.ts";
+import { useRoute } from "../route.ts";
+import { badge } from "../sdk.ts";
+import { words } from "./texts.ts";
+
+const Items = lazyPart(() => import("./items.tsx"), "Items");
+
+function BackCloses({ onClose }: { onClose: () => void }) {
+  useBackCloses(onClose);
+  return null;
+}
+
+export function Inbox() {
+  const conversations = useConversations();
+  const { group, page } = useRoute();
+  const [isOpen, setOpen] = useState(false);
+  const unread = conversations.reduce((sum, { mentions, threads = 0 }) => sum + mentions + threads, 0);
+  return (
+    <div className={isOpen ? "inbox is-open" : "inbox"}>
+      <button type="button" className="inbox-head" aria-label={unread > 0 ? `${words().inbox}, ${t.unreadCount(badge(unread))}` : words().inbox} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <span className="inbox-symbol"><Icon name={isOpen ? "back" : "inbox"} /></span>
+        <span className="two-lines">
+          <strong>{words().inbox}</strong>
+          <small>{words().about}</small>
+        </span>
+        {unread > 0 && <span className="badge">{badge(unread)}</span>}
+      </button>
+      {isOpen && <Suspense><Items /></Suspense>}
+      {isOpen && (group ?? page) === undefined && <BackCloses onClose={() => setOpen(false)} />}
+    </div>
+  );
+}

@@ -1,0 +1,65 @@
+/** Leads to the first message of a day. */
+import { useState } from "react";
+import { Dialog } from "../parts/popover.tsx";
+import { reason, t } from "../preferences.ts";
+import type { Group, Message } from "../sdk.ts";
+import { isInTimeline } from "./rows.ts";
+import { words } from "./texts.ts";
+
+/** Entries after the first one of a day among which a message is looked for. */
+const REACH = 49;
+
+const daysAgo = (days: number): number => new Date(new Date().setHours(0, 0, 0, 0)).setDate(new Date().getDate() - days);
+
+/** The value of a date field, in the user's time zone. */
+const fieldValue = (time: number): string =>
+  new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+
+/** The seq of the first message at or after a time, or else of the newest one. */
+async function firstSince(group: Group, time: number): Promise<number | undefined> {
+  const { messages } = group.view;
+  const isWanted = (message: Message): boolean => message.time >= time && isInTimeline(message);
+  if (group.complete || (messages[0]?.time ?? time) < time) {
+    return (messages.find(isWanted) ?? messages.findLast(isInTimeline))?.seq;
+  }
+  // The entry may be an edit or a reply, which has no row.
+  const seq = await group.seqAt(time);
+  return seq && ((await group.around(seq + REACH, REACH)).find(isWanted)?.seq ?? seq);
+}
+
+export function Calendar({ group, time, onFound, onClose }: { group: Group; time: number; onFound: (seq: number) => void; onClose: () => void }) {
+  const [value, setValue] = useState(fieldValue(time));
+  const [problem, setProblem] = useState<string>();
+  const find = async (since: number): Promise<void> => {
+    try {
+      const seq = await firstSince(group, since);
+      if (seq === undefined) return setProblem(t.nothingFound);
+      onClose();
+      onFound(seq);
+    } catch (error) {
+      setProblem(reason(error));
+    }
+  };
+  const choices = [[t.yesterday, daysAgo(1)], [words().lastWeek, daysAgo(7)], [words().lastMonth, daysAgo(30)], [words().beginning, 0]] as const;
+  return (
+    <Dialog title={t.jumpToDate} onClose={onClose} focusField={false}>
+      <div className="date-choices">
+        {choices.map(([text, since]) => (
+          <button key={text} type="button" className="button is-quiet" onClick={() => void find(since)}>{text}</button>
+        ))}
+      </div>
+      <form
+        className="date-form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          const since = new Date(`${value}T00:00`).getTime();
+          if (Number.isFinite(since)) void find(since);
+        }}
+      >
+        <input className="field" type="date" required aria-label={words().date} value={value} max={fieldValue(Date.now())} onChange={(event) => setValue(event.target.value)} />
+        <button type="submit" className="button">{words().go}</button>
+      </form>
+      {problem !== undefined && <p className="problem" role="alert">{problem}</p>}
+    </Dialog>
+  );
+}

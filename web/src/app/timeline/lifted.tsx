@@ -1,0 +1,49 @@
+/** On phones, the message whose menu is open stands above the veil. */
+import { useLayoutEffect, useRef } from "react";
+import { createPortal } from "react-dom";
+import { useHost } from "../host.ts";
+import type { Anchor } from "../parts/popover.tsx";
+import type { Group, Message } from "../sdk.ts";
+import { useBubbles } from "./bubbles.ts";
+import { MessageRow } from "./message.tsx";
+
+/** Distance to the menu and to the top of the screen. */
+const GAP_PX = 12;
+
+/** Put it into the menu. `anchor` is where the user has touched the message. */
+export function Lifted({ group, message, anchor }: { group: Group; message: Message; anchor: Anchor }) {
+  const { root, overlays } = useHost();
+  const bubbles = useBubbles(group);
+  const inMenu = useRef<HTMLSpanElement>(null);
+  const copy = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const [menu, lifted] = [inMenu.current?.closest<HTMLElement>(".popover"), copy.current];
+    if (!menu || !lifted) return;
+    // A first message is both in its thread and in the timeline below that.
+    const original = [...root.querySelectorAll(`.timeline-row > [data-seq="${message.seq}"]`)].at(-1);
+    const from = (original?.getBoundingClientRect().bottom ?? anchor.bottom) - lifted.offsetHeight;
+    const place = (): void => {
+      const room = innerHeight - menu.offsetHeight - GAP_PX;
+      lifted.style.maxHeight = `${Math.max(0, room - GAP_PX)}px`;
+      lifted.style.translate = `0 ${Math.max(GAP_PX, Math.min(from, room - lifted.offsetHeight)) - from}px`;
+    };
+    lifted.style.top = `${from}px`;
+    original?.setAttribute("data-lifted", "");
+    const sizes = new ResizeObserver(place);
+    for (const element of [menu, lifted]) sizes.observe(element);
+    return () => {
+      sizes.disconnect();
+      original?.removeAttribute("data-lifted");
+    };
+  }, [root, message.seq, anchor]);
+  return (
+    <span ref={inMenu} hidden>
+      {createPortal(
+        <div ref={copy} className={`lifted${bubbles}`} inert aria-hidden="true">
+          <MessageRow group={group} message={message} isContinued={false} quoted={undefined} inThread />
+        </div>,
+        overlays,
+      )}
+    </span>
+  );
+}

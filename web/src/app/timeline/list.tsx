@@ -1,0 +1,206 @@
+/** The scrolling rows of a group or a thread: only those on screen are elements. */
+import { useVirtualizer, type Virtualizer } from "@tanstack/react-virtual";
+import { type KeyboardEvent, type ReactNode, type RefObject, Suspense, useCallback, useMemo, useRef, useState } from "react";
+import { useMe } from "../names.ts";
+import { Icon } from "../parts/icon.tsx";
+import { day, isSameDay, t } from "../preferences.ts";
+import { badge, type Group, type Message } from "../sdk.ts";
+import { END_PX, useEnd } from "./end.ts";
+import { EventsRow, NoticeRow } from "./events.tsx";
+import { OutgoingRow, TentativeRow, WaitingRow } from "./pending.tsx";
+import { continues, type Row, sizeOf } from "./rows.ts";
+
+const MARKED_MS = 2_000;
+/** Rows move in if at most so many arrive at once, and only for this time: not again when the user scrolls back to them. */
+const ARRIVING_MOST = 5;
+const ARRIVING_MS = 500;
+
+export interface List {
+  readonly rows: readonly Row[];
+  readonly box: RefObject<HTMLDivElement | null>;
+  readonly virtualizer: Virtualizer<HTMLDivElement, Element>;
+  readonly isAtEnd: boolean;
+  /** The first and the last row on the screen. */
+  readonly top: Row | undefined;
+  readonly bottom: Row | undefined;
+  /** The seq of the message to which a jump has just led. */
+  readonly marked: number | undefined;
+  readonly toEnd: () => void;
+  /** Leaves the end, and puts the row with this index at the top. */
+  readonly show: (at: number) => void;
+  /** Puts a row in the middle, and marks this message for a moment. */
+  readonly mark: (at: number, seq: number) => void;
+}
+
+/** The list stays at its end while rows arrive, until the user scrolls up. */
+export function useList(rows: readonly Row[]): List {
+  const box = useRef<HTMLDivElement>(null);
+  const virtualizer = useVirtualizer({
+    count: rows.length,
+    getScrollElement: () => box.current,
+    getItemKey: useCallback((at: number) => rows[at]?.key ?? at, [rows]),
+    estimateSize: useCallback((at: number) => sizeOf(rows[at]), [rows]),
+    overscan: 6,
+    paddingStart: 12,
+    paddingEnd: 8,
+    anchorTo: "end",
+    followOnAppend: true,
+    scrollEndThreshold: END_PX,
+    directDomUpdates: true,
+  });
+  const { follows, toEnd } = useEnd(box, rows);
+  const [marked, setMarked] = useState<number>();
+  const moves = useMemo(() => {
+    const scroll = (at: number, align: "start" | "center"): void => {
+      follows.current = false;
+      virtualizer.scrollToIndex(at, { align });
+    };
+    const mark = (at: number, seq: number): void => {
+      scroll(at, "center");
+      setMarked(seq);
+      setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), MARKED_MS);
+    };
+    return { show: (at: number) => scroll(at, "start"), mark };
+  }, [follows, virtualizer]);
+  virtualizer.getVirtualItems(); // this updates `range`
+  const [top, bottom] = [rows[virtualizer.range?.startIndex ?? -1], rows[virtualizer.range?.endIndex ?? -1]];
+  const isAtEnd = follows.current || virtualizer.isAtEnd(END_PX);
+  return { rows, box, virtualizer, isAtEnd, top, bottom, marked, toEnd, ...moves };
+}
+
+/** Returns whether the row with a key has just arrived at the end. */
+function useArrivals(rows: readonly Row[]): (key: string) => boolean {
+  const arrivals = useRef({ last: undefined as string | undefined, keys: [] as string[], until: 0 }).current;
+  const last = rows.at(-1)?.key;
+  if (last !== arrivals.last) {
+    const keys = rows.slice(-ARRIVING_MOST - 1).map(({ key }) => key);
+    const known = keys.indexOf(arrivals.last ?? "");
+    Object.assign(arrivals, { last, keys: known < 0 ? [] : keys.slice(known + 1), until: Date.now() + ARRIVING_MS });
+  }
+  return (key) => arrivals.keys.includes(key) && Date.now() < arrivals.until;
+}
+
+interface RowListProps {
+  group: Group;
+  list: List;
+  className: string;
+  label: string;
+  /** The first row is the oldest one. */
+  isComplete: boolean;
+  /** The key of the row below the line "New". */
+  firstUnread: string | undefined;
+  /** The number on the button that leads to the end. */
+  unread: number;
+  /** Stands above the rows. */
+  children?: ReactNode;
+  message: (message: Message, isContinued: boolean) => ReactNode;
+  quoted: (seq: number | undefined) => Message | undefined;
+  /** Gives the composer the focus. */
+  onWrite: () => void;
+  /** The user has pressed a date. */
+  onDate?: ((time: number) => void) | undefined;
+}
+
+export function RowList(props: RowListProps) {
+  const { group, list, isComplete, firstUnread, unread, quoted, onWrite, onDate } = props;
+  const { rows, box, virtualizer, isAtEnd, top } = list;
+  const me = useMe();
+  const hasArrived = useArrivals(rows);
+  const keys = (event: KeyboardEvent): void => {
+    const row = (event.target as HTMLElement).closest<HTMLElement>("[data-index]");
+    if (event.target !== row?.lastElementChild && event.target !== box.current) return;
+    if (event.key === "Escape") return onWrite();
+    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    if (step === undefined) return;
+    event.preventDefault();
+    const next = Number(row?.getAttribute("data-index") ?? rows.length) + step;
+    if (next < 0) return;
+    if (next >= rows.length) return onWrite();
+    virtualizer.scrollToIndex(next);
+    requestAnimationFrame(() =>
+      box.current?.querySelector<HTMLElement>(`[data-index="${next}"] > :last-child`)?.focus({ preventScroll: true }),
+    );
+  };
+  const content = (row: Row, isContinued: boolean): ReactNode => {
+    const common = { group, isContinued };
+    switch (row.kind) {
+      case "message":
+        return props.message(row.message, isContinued);
+      case "events":
+        return <EventsRow group={group} messages={row.messages} />;
+      case "notice":
+        return <NoticeRow group={group} notice={row.notice} />;
+      case "tentative":
+        return <TentativeRow {...common} entry={row.entry} />;
+      case "outgoing":
+        return <OutgoingRow {...common} outgoing={row.outgoing} time={row.time} quoted={quoted(row.outgoing.replyTo)} />;
+      case "waiting":
+        return <WaitingRow {...common} waiting={row.waiting} quoted={quoted(row.waiting.post.replyTo)} />;
+      case "line":
+        return (
+          <div className="thread-count" tabIndex={-1}>
+            {row.text}
+          </div>
+        );
+    }
+  };
+  const date = (time: number, tabIndex?: number): ReactNode =>
+    onDate === undefined ? (
+      <span>{day(time)}</span>
+    ) : (
+      <button type="button" tabIndex={tabIndex} title={t.jumpToDate} onClick={() => onDate(time)}>
+        {day(time)}
+      </button>
+    );
+  // The first row shows its day itself, and the newest messages of today need none.
+  const isDateShown = top !== undefined && top !== rows[0] && !(isAtEnd && isSameDay(top.time, Date.now()));
+  return (
+    <>
+      {top !== undefined && <div className={isDateShown ? "floating-date is-shown" : "floating-date"}>{date(top.time)}</div>}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable with the keyboard */}
+      <section ref={box} className={props.className} aria-label={props.label} tabIndex={0} onKeyDown={keys}>
+        <Suspense>{props.children}</Suspense>
+        <div className="timeline-rows" ref={virtualizer.containerRef}>
+          {virtualizer.getVirtualItems().map(({ index, key }) => {
+            const [previous, row] = [rows[index - 1], rows[index]];
+            if (row === undefined) return null;
+            const isNewDay = row.kind !== "line" && (previous ? !isSameDay(previous.time, row.time) : isComplete);
+            const isFirstUnread = firstUnread === row.key;
+            const className = hasArrived(row.key) ? "timeline-row is-arriving" : "timeline-row";
+            return (
+              <div key={key} ref={virtualizer.measureElement} data-index={index} className={className}>
+                {isNewDay && <div className="day-divider">{date(row.time, -1)}</div>}
+                {isFirstUnread && (
+                  <div className="unread-divider">
+                    <span>{t.newMessages}</span>
+                  </div>
+                )}
+                {content(row, !isNewDay && !isFirstUnread && continues(row, previous, me))}
+              </div>
+            );
+          })}
+        </div>
+      </section>
+      {!isAtEnd && rows.length > 0 && (
+        <button type="button" className="jump-down" onClick={list.toEnd} aria-label={t.jumpDown} title={t.jumpDown}>
+          <Icon name="down" />
+          {unread > 0 && <span className="badge">{badge(unread)}</span>}
+        </button>
+      )}
+    </>
+  );
+}
+
+/** The outlines of messages that are still loading. */
+export function Outlines() {
+  return (
+    <div className="outlines" role="status" aria-label={t.loading}>
+      {[52, 34, 68, 44, 60].map((width) => (
+        <div key={width}>
+          <i className="skeleton" />
+          <i className="skeleton" style={{ width: `${width}%` }} />
+        </div>
+      ))}
+    </div>
+  );
+}

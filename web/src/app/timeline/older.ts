@@ -1,0 +1,37 @@
+/** Loads older messages while the user is near the top of the timeline. */
+import { useEffect, useState } from "react";
+import { useChat } from "../chat.ts";
+import type { Group } from "../sdk.ts";
+import { isInTimeline } from "./rows.ts";
+
+const PAGE = 200;
+/** After so many entries without a row, the user decides whether to go on. */
+const WITHOUT_ROWS_MOST = 5_000;
+const RETRY_MS = 2_000;
+
+/** `resume` is there while the timeline waits for the user. */
+export function useOlder(group: Group, isWanted: boolean): { isLoading: boolean; resume: (() => void) | undefined } {
+  const { client } = useChat();
+  const [isLoading, setLoading] = useState(false);
+  /** The first seq when the user last asked to go on. */
+  const [resumedAt, setResumedAt] = useState(Infinity);
+  const first = group.entries[0]?.seq;
+  const isMissing = isWanted && first !== undefined && !group.complete;
+  const firstRow = isMissing ? (group.view.messages.find(isInTimeline)?.seq ?? (group.tip?.seq ?? 0) + 1) : 0;
+  const isPaused = isMissing && Math.min(firstRow, resumedAt) - first >= WITHOUT_ROWS_MOST;
+  const mayLoad = isMissing && !isPaused && !isLoading;
+  useEffect(() => {
+    if (!mayLoad) return;
+    setLoading(true);
+    void (async () => {
+      const hasMore = await group.loadOlder(PAGE).catch(() => false);
+      // It has failed, or the store has no more and there is no connection.
+      if (!hasMore && !group.complete) await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      setLoading(false);
+    })();
+  }, [group, mayLoad]);
+  return {
+    isLoading: isLoading && !group.complete && client.state === "online",
+    resume: isPaused && !isLoading ? () => setResumedAt(first) : undefined,
+  };
+}

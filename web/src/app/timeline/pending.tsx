@@ -1,0 +1,144 @@
+/** Messages that are not in the log yet. */
+import { type ReactNode, Suspense, useState } from "react";
+import { useChat } from "../chat.ts";
+import { whyNotSent } from "../friends/blocked.tsx";
+import { TOUCH } from "../hooks.ts";
+import { Attachments, isSticker } from "../media/attachments.tsx";
+import { WaitingContent } from "../media/chosen.tsx";
+import type { Waiting } from "../media/uploads.ts";
+import { useMe, useNamesIn } from "../names.ts";
+import { Avatar } from "../parts/avatar.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { lazyPart } from "../parts/lazy.ts";
+import { type Anchor, anchorOf, pointOf } from "../parts/popover.tsx";
+import { PollCard } from "../polls/poll.tsx";
+import { t } from "../preferences.ts";
+import { type Entry, type Group, type Message, type Outgoing, pollOf, STICKER_KIND } from "../sdk.ts";
+import { Forwarded, Head, Quote, Side, Text, withTime } from "./parts.tsx";
+import { Status } from "./receipt.tsx";
+import { isOnContent } from "./touch.ts";
+
+const PendingMenu = lazyPart(() => import("./pending_menu.tsx"), "PendingMenu");
+
+interface RowProps {
+  group: Group;
+  isContinued: boolean;
+  quoted: Message | undefined;
+}
+
+/** A message of this user. Until a server has it, its menu can take it back. */
+function OwnRow({ group, isContinued, quoted, time, replyTo, unsent, status, children }: RowProps & {
+  time: number;
+  replyTo: number | undefined;
+  unsent: Outgoing | Waiting;
+  status: "sending" | "accepted" | "committed" | "failed";
+  children: ReactNode;
+}) {
+  const me = useMe() ?? "";
+  const nick = useNamesIn(group)(me, t.you);
+  const [menu, setMenu] = useState<Anchor>();
+  const isFailed = status === "failed";
+  return (
+    <>
+      {menu !== undefined && (
+        <Suspense>
+          <PendingMenu group={group} unsent={unsent} anchor={menu} onClose={() => setMenu(undefined)} />
+        </Suspense>
+      )}
+      <article
+        style={withTime(time)}
+        className={`message is-mine is-pending${isContinued ? " is-continued" : ""}${isFailed ? " is-failed" : ""}`}
+        tabIndex={-1}
+        aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}
+        onClick={(event) => !isOnContent(event) && matchMedia(TOUCH).matches && setMenu(pointOf(event))}
+        onContextMenu={(event) => {
+          if (isOnContent(event)) return;
+          event.preventDefault();
+          setMenu(pointOf(event));
+        }}
+        onKeyDown={(event) => {
+          if (event.key !== "Enter" || event.target !== event.currentTarget) return;
+          event.preventDefault();
+          setMenu(anchorOf(event.currentTarget));
+        }}
+      >
+        <Side isContinued={isContinued} time={time}>
+          <Avatar id={me} name={nick} />
+        </Side>
+        <div className="message-main">
+          {!isContinued && <Head id={me} name={nick} time={time} />}
+          {replyTo !== undefined && <Quote group={group} seq={replyTo} known={quoted} />}
+          {children}
+        </div>
+        {status === "sending" ? (
+          <button type="button" className="status" aria-label={t.waiting} title={t.waiting} aria-haspopup="menu" onClick={(event) => setMenu(anchorOf(event.currentTarget))}>
+            <Icon name="waiting" size={16} />
+            <span>{t.waiting} …</span>
+          </button>
+        ) : (
+          !isFailed && <Status icon="check" label={status === "accepted" ? t.accepted : t.sent} />
+        )}
+      </article>
+    </>
+  );
+}
+
+function Failure({ text, onRetry, onDiscard }: { text: string; onRetry: () => void; onDiscard: () => void }) {
+  return (
+    <p className="failure">
+      <Icon name="alert" size={16} />
+      {text}
+      <button type="button" className="link-button" onClick={onRetry}>{t.retry}</button>
+      <button type="button" className="link-button" onClick={onDiscard}>{t.discard}</button>
+    </p>
+  );
+}
+
+export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: Outgoing; time: number }) {
+  const { group } = row;
+  const { state, text, mentions, replyTo, attachments, forwarded, forwardedFrom, poll, error } = outgoing;
+  return (
+    <OwnRow {...row} time={time} replyTo={replyTo} unsent={outgoing} status={state}>
+      {forwarded > 0 && <Forwarded from={forwardedFrom} />}
+      <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
+      {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
+      {text !== "" && !isSticker(outgoing) && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
+      {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
+        <p className="failure" role="status"><Icon name="alert" size={16} />{t.shortOfDisk}</p>
+      )}
+      {state === "failed" && <Failure text={t.failedWhy(whyNotSent(group, error))} onRetry={() => group.retry(outgoing)} onDiscard={() => group.discard(outgoing)} />}
+    </OwnRow>
+  );
+}
+
+/** A message that waits for its files, or for those of an earlier one. */
+export function WaitingRow({ waiting, ...row }: RowProps & { waiting: Waiting }) {
+  const { group } = row;
+  const { uploads } = useChat();
+  const { post, time, isFailed, isKept } = waiting;
+  const { text = "", mentions = [], replyTo, kind } = post;
+  return (
+    <OwnRow {...row} time={time} replyTo={replyTo} unsent={waiting} status={isFailed ? "failed" : "sending"}>
+      <WaitingContent group={group} waiting={waiting} />
+      {text !== "" && kind !== STICKER_KIND && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
+      {isKept === false && !isFailed && <small role="status">{t.stayHere}</small>}
+      {isFailed && <Failure text={t.failed} onRetry={() => uploads.retry(waiting)} onDiscard={() => uploads.discard(waiting)} />}
+    </OwnRow>
+  );
+}
+
+/** A message of somebody else, while the group's home cannot be reached. */
+export function TentativeRow({ group, entry, isContinued }: { group: Group; entry: Entry; isContinued: boolean }) {
+  const { sender, text, time, mentions } = entry;
+  const nick = useNamesIn(group)(sender, entry.nick);
+  return (
+    <article style={withTime(time)} className={`message is-pending is-tentative${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${t.tentative}`}>
+      <Side isContinued={isContinued} time={time}><Avatar id={sender} name={nick} /></Side>
+      <div className="message-main">
+        {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
+        <div className="text"><Text group={group} text={text} mentions={mentions} /></div>
+      </div>
+      <Status icon="waiting" label={t.tentative} />
+    </article>
+  );
+}

@@ -1,0 +1,47 @@
+/** Tells the server what was on the screen. */
+import { type RefObject, useEffect, useRef } from "react";
+
+/** A message that was on screen for this time is read. */
+const SEEN_MS = 400;
+
+/** On phones, a panel covers the conversation. */
+const isCovered = (element: HTMLElement): boolean =>
+  element.closest("[inert]") !== null || getComputedStyle(element).visibility !== "visible";
+
+/**
+ * Calls `markRead` with `seen` while `isUnread` holds and `box` is visible: one call at a time, and at most one in
+ * `pauseMs`, except when the user leaves.
+ */
+export function useSeen(
+  box: RefObject<HTMLElement | null>,
+  seen: number,
+  isUnread: boolean,
+  markRead: (seq: number) => Promise<void>,
+  pauseMs = 0,
+): void {
+  const latest = useRef({ seen, markRead });
+  latest.current = { seen, markRead };
+  const state = useRef({ reported: 0, isBusy: false, nextTime: 0, openedTime: Date.now() }).current;
+  useEffect(() => {
+    const element = box.current;
+    if (!isUnread || element === null) return;
+    let isVisible = !isCovered(element);
+    const report = (): void => {
+      const { seen, markRead } = latest.current;
+      if (!isVisible || seen <= state.reported) return;
+      Object.assign(state, { reported: seen, isBusy: true, nextTime: Date.now() + pauseMs });
+      void markRead(seen)
+        .catch(() => {})
+        .finally(() => Object.assign(state, { isBusy: false }));
+    };
+    const timer = setInterval(() => {
+      isVisible = !isCovered(element);
+      if (!state.isBusy && Date.now() >= state.nextTime) report();
+    }, SEEN_MS);
+    return () => {
+      clearInterval(timer);
+      // A user who leaves has also seen what has just arrived.
+      if (Date.now() - state.openedTime > SEEN_MS) report();
+    };
+  }, [box, isUnread, pauseMs, state]);
+}

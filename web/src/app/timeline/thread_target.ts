@@ -1,0 +1,31 @@
+/** Tells a thread that is about to open, or is open, where to lead the user. */
+import { Emitter } from "../sdk.ts";
+
+export interface ThreadTarget {
+  readonly group: string;
+  readonly root: number;
+  /** The reply to show and mark. */
+  readonly seq?: number | undefined;
+  /** The composer gets the focus, even if that opens a keyboard. */
+  readonly isAnswering?: boolean;
+}
+
+class ThreadTargets extends Emitter<{ change: undefined }> {
+  #target: ThreadTarget | undefined;
+
+  /** Call it before you open the thread. */
+  set(target: ThreadTarget): void {
+    this.#target = target;
+    this.emit("change", undefined);
+  }
+
+  /** Returns the target of this thread once. */
+  consume(group: string, root: number): ThreadTarget | undefined {
+    const target = this.#target;
+    if (target?.group !== group || target.root !== root) return undefined;
+    this.#target = undefined;
+    return target;
+  }
+}
+
+export const threadTargets = new ThreadTargets();

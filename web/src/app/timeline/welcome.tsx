@@ -1,0 +1,41 @@
+/** What a conversation shows before its first message. */
+import { useChat, useConversation } from "../chat.ts";
+import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
+import { useHost } from "../host.ts";
+import { useMe, useNames } from "../names.ts";
+import { Avatar } from "../parts/avatar.tsx";
+import { Icon, type IconName } from "../parts/icon.tsx";
+import { t, usePreferences } from "../preferences.ts";
+import { type Group, Role } from "../sdk.ts";
+import { useTitle } from "../title.ts";
+import { words } from "./texts.ts";
+
+export function Welcome({ group }: { group: Group }) {
+  const { client, hasFiles } = useChat();
+  const { go, editProfile, enableNotifications } = useHost();
+  const conversation = useConversation(group.id);
+  const title = useTitle(conversation);
+  const settings = useSettings(group);
+  const role = useRole(group);
+  const lacksPicture = useNames().extras(useMe() ?? "").picture === undefined;
+  const { notifications } = usePreferences();
+  const peer = conversation?.peer;
+  const isPrivate = isOnlyForOwner(settings);
+  const hasRight = client.welcome?.rights?.may.includes("invite") ?? true;
+  const mayAdd = hasRight && settings?.direct === false && !settings.dissolved && (role >= Role.ADMIN || settings.rules.membersAdd);
+  const steps: [IconName, string, false | undefined | (() => void)][] = [
+    ["addPerson", words().addPeople, mayAdd && (() => go({ group: group.id, panel: "invite" }))],
+    ["camera", words().addPicture, hasFiles && lacksPicture && editProfile],
+    ["bell", words().turnOnNotifications, !notifications && enableNotifications],
+  ];
+  return (
+    <div className="timeline-welcome">
+      <Avatar id={peer ?? group.id} name={title} size={72} group={peer === undefined} picture={settings?.picture ?? conversation?.picture} />
+      <strong dir="auto">{title}</strong>
+      <p dir="auto">{isPrivate ? words().onlyForYou : settings?.topic || t.nothingYet}</p>
+      {!isPrivate && steps.map(([icon, text, run]) => run && (
+        <button key={icon} type="button" className="button is-quiet" onClick={() => run()}><Icon name={icon} />{text}</button>
+      ))}
+    </div>
+  );
+}
