@@ -53,7 +53,14 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
         object: copied(one.object),
         thumbnail: one.thumbnail && copied(one.thumbnail),
       }));
-      const extras = { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), preview, contentKind, data };
+      const extras = {
+        attachments,
+        forwarded: forwarded + 1,
+        poll: poll && pollAgain(poll),
+        preview,
+        contentKind,
+        data,
+      };
       return { group, text, extras: { ...extras, forwardedFrom } };
     }),
   );

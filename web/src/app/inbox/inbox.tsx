@@ -23,15 +23,27 @@ export function Inbox() {
   const unread = conversations.reduce((sum, { mentions, threads = 0 }) => sum + mentions + threads, 0);
   return (
     <div className={isOpen ? "inbox is-open" : "inbox"}>
-      <button type="button" className="inbox-head" aria-label={unread > 0 ? `${words().inbox}, ${t.unreadCount(badge(unread))}` : words().inbox} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        <span className="inbox-symbol"><Icon name={isOpen ? "back" : "inbox"} /></span>
+      <button
+        type="button"
+        className="inbox-head"
+        aria-label={unread > 0 ? `${words().inbox}, ${t.unreadCount(badge(unread))}` : words().inbox}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
+        <span className="inbox-symbol">
+          <Icon name={isOpen ? "back" : "inbox"} />
+        </span>
         <span className="two-lines">
           <strong>{words().inbox}</strong>
           <small>{words().about}</small>
         </span>
         {unread > 0 && <span className="badge">{badge(unread)}</span>}
       </button>
-      {isOpen && <Suspense><Items /></Suspense>}
+      {isOpen && (
+        <Suspense>
+          <Items />
+        </Suspense>
+      )}
       {isOpen && (group ?? page) === undefined && <BackCloses onClose={() => setOpen(false)} />}
     </div>
   );

@@ -25,13 +25,16 @@ function useInbox(conversations: readonly Conversation[]): { page?: InboxPage; p
   const { client } = useChat();
   useEvents(client, "state");
   const [state, setState] = useState<{ page?: InboxPage; problem?: string }>({});
-  const counts = conversations.map(({ group, mentions, threads, threadMentions }) => `${group} ${mentions} ${threads} ${threadMentions}`);
+  const counts = conversations.map(
+    ({ group, mentions, threads, threadMentions }) => `${group} ${mentions} ${threads} ${threadMentions}`,
+  );
   const version = useRef("");
   version.current = `${client.state} ${counts.sort()}`;
   useEffect(() => {
     const last = { version: "", time: 0, isBusy: false };
     const read = async (): Promise<void> => {
-      if (last.isBusy || (last.version === version.current && (document.hidden || Date.now() - last.time < REFRESH_MS))) return;
+      if (last.isBusy || (last.version === version.current && (document.hidden || Date.now() - last.time < REFRESH_MS)))
+        return;
       Object.assign(last, { version: version.current, time: Date.now(), isBusy: true });
       try {
         setState({ page: await client.inbox() });
@@ -55,31 +58,57 @@ export function Items() {
   useParser();
   const byId = new Map(conversations.map((one) => [one.group, one]));
   const items = (page?.items ?? [])
-    .filter(({ group, message, unread }) => byId.has(group) && (unread > 0 || !contacts.get(message?.sender ?? "").blocked))
+    .filter(
+      ({ group, message, unread }) => byId.has(group) && (unread > 0 || !contacts.get(message?.sender ?? "").blocked),
+    )
     .sort((a, b) => Number(b.unread > 0) - Number(a.unread > 0));
   const section = (title: string, isUnread: boolean) => {
     const own = items.slice(0, shown).filter(({ unread }) => unread > 0 === isUnread);
-    return own.length > 0 && (
-      <section aria-label={title}>
-        <h2>{title}</h2>
-        <ul>
-          {own.map((item) => <Item key={`${item.group} ${item.thread === undefined ? item.seq : `thread ${item.thread}`}`} item={item} conversation={byId.get(item.group)} />)}
-        </ul>
-      </section>
+    return (
+      own.length > 0 && (
+        <section aria-label={title}>
+          <h2>{title}</h2>
+          <ul>
+            {own.map((item) => (
+              <Item
+                key={`${item.group} ${item.thread === undefined ? item.seq : `thread ${item.thread}`}`}
+                item={item}
+                conversation={byId.get(item.group)}
+              />
+            ))}
+          </ul>
+        </section>
+      )
     );
   };
   const help = problem ?? (page?.unknown.length ? words().incomplete : undefined);
   return (
     <div className="inbox-items">
-      {help !== undefined && <p className="list-help" role="status">{help}</p>}
+      {help !== undefined && (
+        <p className="list-help" role="status">
+          {help}
+        </p>
+      )}
       {page === undefined && problem === undefined && (
-        <div role="status" aria-label={t.loading}>{[0, 1, 2].map((at) => <div key={at} className="skeleton" />)}</div>
+        <div role="status" aria-label={t.loading}>
+          {[0, 1, 2].map((at) => (
+            <div key={at} className="skeleton" />
+          ))}
+        </div>
       )}
       {section(words().unread, true)}
       {section(words().earlier, false)}
-      {items.length > shown && <button type="button" className="link-button" onClick={() => setShown(shown + SHOWN_AT_ONCE)}>{t.more}</button>}
+      {items.length > shown && (
+        <button type="button" className="link-button" onClick={() => setShown(shown + SHOWN_AT_ONCE)}>
+          {t.more}
+        </button>
+      )}
       {page !== undefined && items.length === 0 && help === undefined && (
-        <div className="empty"><Icon name="inbox" size={48} /><strong>{words().empty}</strong><p>{words().emptyHelp}</p></div>
+        <div className="empty">
+          <Icon name="inbox" size={48} />
+          <strong>{words().empty}</strong>
+          <p>{words().emptyHelp}</p>
+        </div>
       )}
     </div>
   );
@@ -94,12 +123,16 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
   // A reply that is also in the group is read there.
   const root = item.thread ?? (message?.alsoInGroup ? undefined : message?.thread);
   const open = (isAnswering: boolean): void => {
-    if (root === undefined) return go({ group, message: seq });
     // Without a mention, the thread opens at its first unread reply.
-    threadTargets.set({ group, root, seq: kind === "thread" ? undefined : seq, isAnswering });
-    go({ group, panel: "thread", thread: root });
+    if (root !== undefined) threadTargets.set({ group, root, seq: kind === "thread" ? undefined : seq, isAnswering });
+    go(root === undefined ? { group, message: seq } : { group, panel: "thread", thread: root });
   };
-  const place = root === undefined ? "" : first === undefined || first.recalled ? words().inSomeThread : words().inThread(isolated(excerptOf(first)));
+  const place =
+    root === undefined
+      ? ""
+      : first === undefined || first.recalled
+        ? words().inSomeThread
+        : words().inThread(isolated(excerptOf(first)));
   return (
     <li className={unread > 0 ? "inbox-item is-unread" : "inbox-item"}>
       <button type="button" className="found-item" onClick={() => open(false)}>
@@ -108,16 +141,37 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
           <span className="line">
             <strong>
               <bdi>{withBotLabel(sender, name)}</bdi>
-              {conversation?.peer === undefined && <span className="quiet"> · <bdi>{conversation?.name}</bdi></span>}
+              {conversation?.peer === undefined && (
+                <span className="quiet">
+                  {" "}
+                  · <bdi>{conversation?.name}</bdi>
+                </span>
+              )}
             </strong>
             {message !== undefined && <time>{short(message.time)}</time>}
           </span>
           <span className="line">
             <Icon name={kind === "mention" ? "at" : kind === "answer" ? "reply" : "thread"} size={14} />
-            <small className="last">{words()[kind]} {place}</small>
-            {unread > 0 && <span className={unread > 1 ? "badge" : "badge is-dot"} role="img" aria-label={t.unreadCount(badge(unread))}>{unread > 1 && badge(unread)}</span>}
+            <small className="last">
+              {words()[kind]} {place}
+            </small>
+            {unread > 0 && (
+              <span
+                className={unread > 1 ? "badge" : "badge is-dot"}
+                role="img"
+                aria-label={t.unreadCount(badge(unread))}
+              >
+                {unread > 1 && badge(unread)}
+              </span>
+            )}
           </span>
-          <span className="excerpt" dir="auto">{message === undefined ? t.originalGone : contacts.get(sender).blocked ? t.friends.collapsed : excerptOf(message)}</span>
+          <span className="excerpt" dir="auto">
+            {message === undefined
+              ? t.originalGone
+              : contacts.get(sender).blocked
+                ? t.friends.collapsed
+                : excerptOf(message)}
+          </span>
         </span>
       </button>
       {root !== undefined && <IconButton icon="reply" label={t.reply} onClick={() => open(true)} />}

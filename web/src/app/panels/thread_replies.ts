@@ -32,10 +32,14 @@ function useVersion(group: Group, fetched: readonly Message[] | undefined): numb
   const [version, setVersion] = useState(0);
   useEffect(() => {
     const outdate = (): void => setVersion((now) => now + 1);
-    const isFetched = (seq: number): boolean => !group.view.get(seq) && fetched?.some((one) => one.seq === seq) === true;
+    const isFetched = (seq: number): boolean =>
+      !group.view.get(seq) && fetched?.some((one) => one.seq === seq) === true;
     const ends = [
       group.on("entries", (entries) => entries.some(({ header }) => isFetched(Number(header.target))) && outdate()),
-      group.view.on("change", (changes) => changes.some(({ kind }) => ["hidden", "expired", "restarted"].includes(kind)) && outdate()),
+      group.view.on(
+        "change",
+        (changes) => changes.some(({ kind }) => ["hidden", "expired", "restarted"].includes(kind)) && outdate(),
+      ),
     ];
     return () => {
       for (const end of ends) end();
@@ -73,7 +77,10 @@ export function useReplies(group: Group, root: number, from: number): Replies {
       }
       return { messages, hasMore, from: Math.min(from, messages[0]?.seq ?? 0), version };
     };
-    load().then((loaded) => isWanted && setFetched(loaded), () => isWanted && setFailed(true));
+    load().then(
+      (loaded) => isWanted && setFetched(loaded),
+      () => isWanted && setFailed(true),
+    );
     return () => {
       isWanted = false;
     };

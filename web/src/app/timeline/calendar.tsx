@@ -9,7 +9,8 @@ import { words } from "./texts.ts";
 /** Entries after the first one of a day among which a message is looked for. */
 const REACH = 49;
 
-const daysAgo = (days: number): number => new Date(new Date().setHours(0, 0, 0, 0)).setDate(new Date().getDate() - days);
+const daysAgo = (days: number): number =>
+  new Date(new Date().setHours(0, 0, 0, 0)).setDate(new Date().getDate() - days);
 
 /** The value of a date field, in the user's time zone. */
 const fieldValue = (time: number): string =>
@@ -27,7 +28,17 @@ async function firstSince(group: Group, time: number): Promise<number | undefine
   return seq && ((await group.around(seq + REACH, REACH)).find(isWanted)?.seq ?? seq);
 }
 
-export function Calendar({ group, time, onFound, onClose }: { group: Group; time: number; onFound: (seq: number) => void; onClose: () => void }) {
+export function Calendar({
+  group,
+  time,
+  onFound,
+  onClose,
+}: {
+  group: Group;
+  time: number;
+  onFound: (seq: number) => void;
+  onClose: () => void;
+}) {
   const [value, setValue] = useState(fieldValue(time));
   const [problem, setProblem] = useState<string>();
   const find = async (since: number): Promise<void> => {
@@ -40,12 +51,19 @@ export function Calendar({ group, time, onFound, onClose }: { group: Group; time
       setProblem(reason(error));
     }
   };
-  const choices = [[t.yesterday, daysAgo(1)], [words().lastWeek, daysAgo(7)], [words().lastMonth, daysAgo(30)], [words().beginning, 0]] as const;
+  const choices = [
+    [t.yesterday, daysAgo(1)],
+    [words().lastWeek, daysAgo(7)],
+    [words().lastMonth, daysAgo(30)],
+    [words().beginning, 0],
+  ] as const;
   return (
     <Dialog title={t.jumpToDate} onClose={onClose} focusField={false}>
       <div className="date-choices">
         {choices.map(([text, since]) => (
-          <button key={text} type="button" className="button is-quiet" onClick={() => void find(since)}>{text}</button>
+          <button key={text} type="button" className="button is-quiet" onClick={() => void find(since)}>
+            {text}
+          </button>
         ))}
       </div>
       <form
@@ -56,10 +74,24 @@ export function Calendar({ group, time, onFound, onClose }: { group: Group; time
           if (Number.isFinite(since)) void find(since);
         }}
       >
-        <input className="field" type="date" required aria-label={words().date} value={value} max={fieldValue(Date.now())} onChange={(event) => setValue(event.target.value)} />
-        <button type="submit" className="button">{words().go}</button>
+        <input
+          className="field"
+          type="date"
+          required
+          aria-label={words().date}
+          value={value}
+          max={fieldValue(Date.now())}
+          onChange={(event) => setValue(event.target.value)}
+        />
+        <button type="submit" className="button">
+          {words().go}
+        </button>
       </form>
-      {problem !== undefined && <p className="problem" role="alert">{problem}</p>}
+      {problem !== undefined && (
+        <p className="problem" role="alert">
+          {problem}
+        </p>
+      )}
     </Dialog>
   );
 }

@@ -1,6 +1,15 @@
 /** The scrolling rows of a group or a thread: only those on screen are elements. */
-import { useVirtualizer, type Virtualizer } from "@tanstack/react-virtual";
-import { type KeyboardEvent, type ReactNode, type RefObject, Suspense, useCallback, useMemo, useRef, useState } from "react";
+import { useVirtualizer } from "@tanstack/react-virtual";
+import {
+  type KeyboardEvent,
+  type ReactNode,
+  type RefObject,
+  Suspense,
+  useCallback,
+  useMemo,
+  useRef,
+  useState,
+} from "react";
 import { useMe } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { day, isSameDay, t } from "../preferences.ts";
@@ -18,7 +27,7 @@ const ARRIVING_MS = 500;
 export interface List {
   readonly rows: readonly Row[];
   readonly box: RefObject<HTMLDivElement | null>;
-  readonly virtualizer: Virtualizer<HTMLDivElement, Element>;
+  readonly virtualizer: ReturnType<typeof useVirtualizer<HTMLDivElement, Element>>;
   readonly isAtEnd: boolean;
   /** The first and the last row on the screen. */
   readonly top: Row | undefined;
@@ -109,13 +118,13 @@ export function RowList(props: RowListProps) {
   const keys = (event: KeyboardEvent): void => {
     const row = (event.target as HTMLElement).closest<HTMLElement>("[data-index]");
     if (event.target !== row?.lastElementChild && event.target !== box.current) return;
-    if (event.key === "Escape") return onWrite();
+    if (event.key === "Escape") onWrite();
     const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
     if (step === undefined) return;
     event.preventDefault();
     const next = Number(row?.getAttribute("data-index") ?? rows.length) + step;
-    if (next < 0) return;
-    if (next >= rows.length) return onWrite();
+    if (next >= rows.length) onWrite();
+    if (next < 0 || next >= rows.length) return;
     virtualizer.scrollToIndex(next);
     requestAnimationFrame(() =>
       box.current?.querySelector<HTMLElement>(`[data-index="${next}"] > :last-child`)?.focus({ preventScroll: true }),
@@ -133,7 +142,9 @@ export function RowList(props: RowListProps) {
       case "tentative":
         return <TentativeRow {...common} entry={row.entry} />;
       case "outgoing":
-        return <OutgoingRow {...common} outgoing={row.outgoing} time={row.time} quoted={quoted(row.outgoing.replyTo)} />;
+        return (
+          <OutgoingRow {...common} outgoing={row.outgoing} time={row.time} quoted={quoted(row.outgoing.replyTo)} />
+        );
       case "waiting":
         return <WaitingRow {...common} waiting={row.waiting} quoted={quoted(row.waiting.post.replyTo)} />;
       case "line":
@@ -156,7 +167,9 @@ export function RowList(props: RowListProps) {
   const isDateShown = top !== undefined && top !== rows[0] && !(isAtEnd && isSameDay(top.time, Date.now()));
   return (
     <>
-      {top !== undefined && <div className={isDateShown ? "floating-date is-shown" : "floating-date"}>{date(top.time)}</div>}
+      {top !== undefined && (
+        <div className={isDateShown ? "floating-date is-shown" : "floating-date"}>{date(top.time)}</div>
+      )}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable with the keyboard */}
       <section ref={box} className={props.className} aria-label={props.label} tabIndex={0} onKeyDown={keys}>
         <Suspense>{props.children}</Suspense>

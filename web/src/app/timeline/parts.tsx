@@ -16,25 +16,43 @@ import { useActions } from "./actions.ts";
 export const withTime = (time: number): CSSProperties => ({ "--time": `"${clock(time)}"` }) as CSSProperties;
 
 export function Side({ isContinued, time, children }: { isContinued: boolean; time: number; children: ReactNode }) {
-  return <div className="message-side">{isContinued ? <time className="side-time">{clock(time)}</time> : children}</div>;
+  return (
+    <div className="message-side">{isContinued ? <time className="side-time">{clock(time)}</time> : children}</div>
+  );
 }
 
 export function Head({ id, name, time, isBot = false }: { id: string; name: string; time: number; isBot?: boolean }) {
   return (
     <header className="message-head">
-      <span className={`name ink-${colorOf(id)}`} dir="auto">{name}</span>
+      <span className={`name ink-${colorOf(id)}`} dir="auto">
+        {name}
+      </span>
       {isBot && <span className="bot-label">{t.bot}</span>}
-      <time dateTime={new Date(time).toISOString()} title={moment(time)}>{clock(time)}</time>
+      <time dateTime={new Date(time).toISOString()} title={moment(time)}>
+        {clock(time)}
+      </time>
     </header>
   );
 }
 
-export function Text({ group, text, mentions, mentionsAll = false }: { group: Group; text: string; mentions: readonly string[]; mentionsAll?: boolean }) {
+export function Text({
+  group,
+  text,
+  mentions,
+  mentionsAll = false,
+}: {
+  group: Group;
+  text: string;
+  mentions: readonly string[];
+  mentionsAll?: boolean;
+}) {
   const me = useMe();
   const known = useNames();
   const nameOf = useNamesIn(group);
   // People may have had another name when the message was written.
-  const names = mentions.flatMap((user) => [known.known(user) ?? nameOf(user), group.members.get(user)?.nick ?? ""]).filter((name) => name !== "");
+  const names = mentions
+    .flatMap((user) => [known.known(user) ?? nameOf(user), group.members.get(user)?.nick ?? ""])
+    .filter((name) => name !== "");
   const own = me !== undefined && mentions.includes(me) ? [nameOf(me), group.members.get(me)?.nick ?? ""] : [];
   if (mentionsAll) for (const list of [names, own]) list.push(...ALL_NAMES);
   return <Markdown group={group} text={text} names={names.join("\n")} own={own.join("\n")} />;
@@ -50,9 +68,18 @@ export function Quote({ group, seq, known }: { group: Group; seq: number; known:
   useParser();
   const message = useMessage(group, known === undefined ? seq : undefined) ?? known;
   return (
-    <button type="button" className={`quote ink-${colorOf(message?.sender ?? "")}`} onClick={() => actions.jump(seq)} title={t.original}>
-      <span className="quote-name" dir="auto">{message === undefined ? "…" : senderName(message)}</span>
-      <span className="quote-text" dir="auto">{message === undefined ? t.original : excerptOf(message)}</span>
+    <button
+      type="button"
+      className={`quote ink-${colorOf(message?.sender ?? "")}`}
+      onClick={() => actions.jump(seq)}
+      title={t.original}
+    >
+      <span className="quote-name" dir="auto">
+        {message === undefined ? "…" : senderName(message)}
+      </span>
+      <span className="quote-text" dir="auto">
+        {message === undefined ? t.original : excerptOf(message)}
+      </span>
     </button>
   );
 }

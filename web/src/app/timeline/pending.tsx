@@ -27,7 +27,16 @@ interface RowProps {
 }
 
 /** A message of this user. Until a server has it, its menu can take it back. */
-function OwnRow({ group, isContinued, quoted, time, replyTo, unsent, status, children }: RowProps & {
+function OwnRow({
+  group,
+  isContinued,
+  quoted,
+  time,
+  replyTo,
+  unsent,
+  status,
+  children,
+}: RowProps & {
   time: number;
   replyTo: number | undefined;
   unsent: Outgoing | Waiting;
@@ -71,7 +80,14 @@ function OwnRow({ group, isContinued, quoted, time, replyTo, unsent, status, chi
           {children}
         </div>
         {status === "sending" ? (
-          <button type="button" className="status" aria-label={t.waiting} title={t.waiting} aria-haspopup="menu" onClick={(event) => setMenu(anchorOf(event.currentTarget))}>
+          <button
+            type="button"
+            className="status"
+            aria-label={t.waiting}
+            title={t.waiting}
+            aria-haspopup="menu"
+            onClick={(event) => setMenu(anchorOf(event.currentTarget))}
+          >
             <Icon name="waiting" size={16} />
             <span>{t.waiting} …</span>
           </button>
@@ -88,8 +104,12 @@ function Failure({ text, onRetry, onDiscard }: { text: string; onRetry: () => vo
     <p className="failure">
       <Icon name="alert" size={16} />
       {text}
-      <button type="button" className="link-button" onClick={onRetry}>{t.retry}</button>
-      <button type="button" className="link-button" onClick={onDiscard}>{t.discard}</button>
+      <button type="button" className="link-button" onClick={onRetry}>
+        {t.retry}
+      </button>
+      <button type="button" className="link-button" onClick={onDiscard}>
+        {t.discard}
+      </button>
     </p>
   );
 }
@@ -102,11 +122,24 @@ export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: O
       {forwarded > 0 && <Forwarded from={forwardedFrom} />}
       <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
       {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
-      {text !== "" && !isSticker(outgoing) && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
-      {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
-        <p className="failure" role="status"><Icon name="alert" size={16} />{t.shortOfDisk}</p>
+      {text !== "" && !isSticker(outgoing) && (
+        <div className="text">
+          <Text group={group} text={text} mentions={mentions} />
+        </div>
       )}
-      {state === "failed" && <Failure text={t.failedWhy(whyNotSent(group, error))} onRetry={() => group.retry(outgoing)} onDiscard={() => group.discard(outgoing)} />}
+      {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
+        <p className="failure" role="status">
+          <Icon name="alert" size={16} />
+          {t.shortOfDisk}
+        </p>
+      )}
+      {state === "failed" && (
+        <Failure
+          text={t.failedWhy(whyNotSent(group, error))}
+          onRetry={() => group.retry(outgoing)}
+          onDiscard={() => group.discard(outgoing)}
+        />
+      )}
     </OwnRow>
   );
 }
@@ -120,9 +153,15 @@ export function WaitingRow({ waiting, ...row }: RowProps & { waiting: Waiting })
   return (
     <OwnRow {...row} time={time} replyTo={replyTo} unsent={waiting} status={isFailed ? "failed" : "sending"}>
       <WaitingContent group={group} waiting={waiting} />
-      {text !== "" && kind !== STICKER_KIND && <div className="text"><Text group={group} text={text} mentions={mentions} /></div>}
+      {text !== "" && kind !== STICKER_KIND && (
+        <div className="text">
+          <Text group={group} text={text} mentions={mentions} />
+        </div>
+      )}
       {isKept === false && !isFailed && <small role="status">{t.stayHere}</small>}
-      {isFailed && <Failure text={t.failed} onRetry={() => uploads.retry(waiting)} onDiscard={() => uploads.discard(waiting)} />}
+      {isFailed && (
+        <Failure text={t.failed} onRetry={() => uploads.retry(waiting)} onDiscard={() => uploads.discard(waiting)} />
+      )}
     </OwnRow>
   );
 }
@@ -132,11 +171,20 @@ export function TentativeRow({ group, entry, isContinued }: { group: Group; entr
   const { sender, text, time, mentions } = entry;
   const nick = useNamesIn(group)(sender, entry.nick);
   return (
-    <article style={withTime(time)} className={`message is-pending is-tentative${isContinued ? " is-continued" : ""}`} tabIndex={-1} aria-label={`${nick}, ${t.tentative}`}>
-      <Side isContinued={isContinued} time={time}><Avatar id={sender} name={nick} /></Side>
+    <article
+      style={withTime(time)}
+      className={`message is-pending is-tentative${isContinued ? " is-continued" : ""}`}
+      tabIndex={-1}
+      aria-label={`${nick}, ${t.tentative}`}
+    >
+      <Side isContinued={isContinued} time={time}>
+        <Avatar id={sender} name={nick} />
+      </Side>
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
-        <div className="text"><Text group={group} text={text} mentions={mentions} /></div>
+        <div className="text">
+          <Text group={group} text={text} mentions={mentions} />
+        </div>
       </div>
       <Status icon="waiting" label={t.tentative} />
     </article>

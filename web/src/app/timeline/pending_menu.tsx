@@ -11,7 +11,17 @@ function postOf({ text, action, mentions, replyTo, thread, alsoInGroup, keepFor 
   return { text, action, mentions, alsoInGroup, keepFor, ...(replyTo && { replyTo }), ...(thread && { thread }) };
 }
 
-export function PendingMenu({ group, unsent, anchor, onClose }: { group: Group; unsent: Outgoing | Waiting; anchor: Anchor; onClose: () => void }) {
+export function PendingMenu({
+  group,
+  unsent,
+  anchor,
+  onClose,
+}: {
+  group: Group;
+  unsent: Outgoing | Waiting;
+  anchor: Anchor;
+  onClose: () => void;
+}) {
   const { uploads } = useChat();
   const isWaiting = "post" in unsent;
   const post = isWaiting ? unsent.post : postOf(unsent);

@@ -22,7 +22,8 @@ export function Welcome({ group }: { group: Group }) {
   const peer = conversation?.peer;
   const isPrivate = isOnlyForOwner(settings);
   const hasRight = client.welcome?.rights?.may.includes("invite") ?? true;
-  const mayAdd = hasRight && settings?.direct === false && !settings.dissolved && (role >= Role.ADMIN || settings.rules.membersAdd);
+  const mayAdd =
+    hasRight && settings?.direct === false && !settings.dissolved && (role >= Role.ADMIN || settings.rules.membersAdd);
   const steps: [IconName, string, false | undefined | (() => void)][] = [
     ["addPerson", words().addPeople, mayAdd && (() => go({ group: group.id, panel: "invite" }))],
     ["camera", words().addPicture, hasFiles && lacksPicture && editProfile],
@@ -30,12 +31,25 @@ export function Welcome({ group }: { group: Group }) {
   ];
   return (
     <div className="timeline-welcome">
-      <Avatar id={peer ?? group.id} name={title} size={72} group={peer === undefined} picture={settings?.picture ?? conversation?.picture} />
+      <Avatar
+        id={peer ?? group.id}
+        name={title}
+        size={72}
+        group={peer === undefined}
+        picture={settings?.picture ?? conversation?.picture}
+      />
       <strong dir="auto">{title}</strong>
       <p dir="auto">{isPrivate ? words().onlyForYou : settings?.topic || t.nothingYet}</p>
-      {!isPrivate && steps.map(([icon, text, run]) => run && (
-        <button key={icon} type="button" className="button is-quiet" onClick={() => run()}><Icon name={icon} />{text}</button>
-      ))}
+      {!isPrivate &&
+        steps.map(
+          ([icon, text, run]) =>
+            run && (
+              <button key={icon} type="button" className="button is-quiet" onClick={() => run()}>
+                <Icon name={icon} />
+                {text}
+              </button>
+            ),
+        )}
     </div>
   );
 }
