@@ -1,5 +1,8 @@
 /** Hooks for the whole client. */
-import type { ClientState, Conversation, Conversations, Folkmoot, FolkmootError } from "@folkmoot/client";
+import {
+  watchInbox, type ClientState, type Conversation, type Conversations, type Folkmoot, type FolkmootError, type InboxState,
+} from "@folkmoot/client";
+import { useEffect, useState } from "react";
 import { useLive, type Watch } from "./live.ts";
 import { useClient } from "./provider.ts";
 
@@ -16,6 +19,16 @@ export function useConnection(): { readonly state: ClientState; readonly error: 
 export function useConversations(): readonly Conversation[] {
   const { conversations } = useClient();
   return useLive(conversations, watchList, () => conversations.list);
+}
+
+const LOADING: InboxState = {};
+
+/** The user's mentions, answers and followed threads in all groups. */
+export function useInbox(): InboxState {
+  const client = useClient();
+  const [latest, setLatest] = useState<{ client: Folkmoot; state: InboxState }>();
+  useEffect(() => watchInbox(client, (state) => setLatest({ client, state })), [client]);
+  return latest?.client === client ? latest.state : LOADING; // never that of the previous user
 }
 
 /** Tells an empty list of conversations from one that is still loading. */

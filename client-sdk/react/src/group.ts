@@ -1,5 +1,5 @@
 /** Hooks for one group. Each takes the group's id, and keeps the group open while its component is mounted. */
-import type { FolkmootError, Group, Member, Message, Outgoing } from "@folkmoot/client";
+import type { FolkmootError, FollowedThread, Group, Member, Message, Outgoing } from "@folkmoot/client";
 import { useCallback, useMemo, useReducer, useSyncExternalStore } from "react";
 import { useLive, type Watch } from "./live.ts";
 import { useOpenGroups } from "./provider.ts";
@@ -51,6 +51,14 @@ export function useTimeline(id: string): Timeline {
     lost: useLive(group, watchTimeline, () => group.lost),
     ...actions,
   };
+}
+
+const watchThreads: Watch<Group> = (group, changed) => [group.threads.on("change", changed)];
+
+/** The threads that the user follows, by the seq of their first message. `useGroup(id).threads` marks and follows them. */
+export function useThreads(id: string): ReadonlyMap<number, FollowedThread> {
+  const group = useGroup(id);
+  return useLive(group, watchThreads, () => group.threads.followed);
 }
 
 /** A group reports only the drafts of other devices. These listeners also learn those of other components. */

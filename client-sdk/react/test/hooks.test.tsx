@@ -7,7 +7,8 @@ import { act, create } from "react-test-renderer";
 import { eventually } from "../../web/test/support/harness.ts";
 import { RealNode, idOf } from "../../web/test/support/real_node.ts";
 import {
-  FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useMembers, useTimeline, type Timeline,
+  FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useInbox, useMembers, useThreads, useTimeline,
+  type Timeline,
 } from "../src/index.ts";
 import { OpenGroups } from "../src/open_groups.ts";
 
@@ -88,6 +89,18 @@ test("older messages load until the timeline is complete", async (t) => {
   await eventually(() => texts(screen.current) === "b,c" && !screen.current.complete, "the newest messages");
   await screen.current.loadOlder();
   await eventually(() => texts(screen.current) === "a,b,c" && screen.current.complete, "all messages");
+});
+
+test("a reply shows in the threads and in the inbox until it is read", async (t) => {
+  const [gus, hal] = [await node.connect("gus"), await node.connect("hal")];
+  const group = await gus.createGroup({ name: "threads", nick: "gus", open: true });
+  await eventually(() => group.set({ threadsApart: true }).then(async () => (await group.settings()).threadsApart === true, () => false), "the setting");
+  const root = await group.send("tea?").done;
+  const screen = await mount(t, gus, () => [useThreads(group.id).get(root)?.unread, useInbox().page?.items[0]?.unread].join());
+  await (await hal.joinGroup(group.id, "hal")).send("yes", { thread: root }).done;
+  await eventually(() => screen.current === "1,1", "the reply");
+  await group.threads.markAllRead();
+  await eventually(() => screen.current === "0,0", "the mark");
 });
 
 test("two components and another device share a draft", async (t) => {

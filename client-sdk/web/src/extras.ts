@@ -1,6 +1,7 @@
 /** The other public names. A bundler loads all that one file exports together, so the app imports these apart. */
 export { readBan, type Ban } from "./ban.ts";
 export { Directory, type Colleague, type DirectoryPage, type DirectoryQuery, type OpenGroup } from "./directory.ts";
+export { watchInbox, type InboxState } from "./inbox_watch.ts";
 export type { Automerge } from "./notes/automerge.ts";
 export type { Note, NoteEvents, NoteStatus } from "./notes/note.ts";
 export { Notebook, type NotebookEvents } from "./notes/notebook.ts";

@@ -162,6 +162,8 @@ export const INBOX_GROUPS = 50;
 export const INBOX_GROUPS_MAX = 200;
 /** Items of one group that stay in the inbox after the user has read them. */
 export const INBOX_READ_ITEMS = 10;
+/** Time after which a watched inbox is read again although no count has changed. */
+export const INBOX_REFRESH_MS = 30_000;
 /** Messages that one request can name. */
 export const MESSAGES_AT_ONCE = 100;
 /** Users who are shown as having replied in a thread. */

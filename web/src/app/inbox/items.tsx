@@ -1,7 +1,6 @@
 /** The mentions, answers and followed threads of the user: first the unread ones. */
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
-import { useEvents } from "../hooks.ts";
 import { useParser } from "../markup.ts";
 import { isolated, useNames, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
@@ -9,51 +8,21 @@ import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { reason, short, t } from "../preferences.ts";
 import { go } from "../route.ts";
-import { badge, type Conversation, type InboxItem, type InboxPage } from "../sdk.ts";
+import { badge, type Conversation, type InboxItem } from "../sdk.ts";
+import { type InboxState, watchInbox } from "../sdk_extras.ts";
 import { excerptOf } from "../timeline/parts.tsx";
 import { threadTargets } from "../timeline/thread_target.ts";
 import { words } from "./texts.ts";
 
 const SHOWN_AT_ONCE = 50;
-/** Time between two readings while counts keep changing. */
-const PAUSE_MS = 1_000;
-/** Edits and further replies change no count, and unreachable groups come back. */
-const REFRESH_MS = 30_000;
-
-/** Reads the inbox again when a count changes. The last page stays while that fails. */
-function useInbox(conversations: readonly Conversation[]): { page?: InboxPage; problem?: string } {
-  const { client } = useChat();
-  useEvents(client, "state");
-  const [state, setState] = useState<{ page?: InboxPage; problem?: string }>({});
-  const counts = conversations.map(
-    ({ group, mentions, threads, threadMentions }) => `${group} ${mentions} ${threads} ${threadMentions}`,
-  );
-  const version = useRef("");
-  version.current = `${client.state} ${counts.sort()}`;
-  useEffect(() => {
-    const last = { version: "", time: 0, isBusy: false };
-    const read = async (): Promise<void> => {
-      if (last.isBusy || (last.version === version.current && (document.hidden || Date.now() - last.time < REFRESH_MS)))
-        return;
-      Object.assign(last, { version: version.current, time: Date.now(), isBusy: true });
-      try {
-        setState({ page: await client.inbox() });
-      } catch (error) {
-        setState((before) => ({ ...before, problem: reason(error) }));
-      }
-      last.isBusy = false;
-    };
-    void read();
-    const timer = setInterval(read, PAUSE_MS);
-    return () => clearInterval(timer);
-  }, [client]);
-  return state;
-}
 
 export function Items() {
-  const { contacts } = useChat().client.people;
+  const { client } = useChat();
+  const { contacts } = client.people;
   const conversations = useConversations();
-  const { page, problem } = useInbox(conversations);
+  const [{ page, error }, setState] = useState<InboxState>({});
+  useEffect(() => watchInbox(client, setState), [client]);
+  const problem = error && reason(error);
   const [shown, setShown] = useState(SHOWN_AT_ONCE);
   useParser();
   const byId = new Map(conversations.map((one) => [one.group, one]));

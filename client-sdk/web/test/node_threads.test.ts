@@ -1,0 +1,142 @@
+/** Followed threads, answers and the inbox with a real node. */
+import assert from "node:assert/strict";
+import test, { after, before } from "node:test";
+import type { Folkmoot } from "../src/client.ts";
+import type { Group } from "../src/group.ts";
+import { type InboxState, watchInbox } from "../src/inbox_watch.ts";
+import { SqliteStore } from "../src/store/sqlite.ts";
+import { eventually } from "./support/harness.ts";
+import { Phone } from "./support/phone.ts";
+import { idOf, RealNode } from "./support/real_node.ts";
+
+let node: RealNode;
+before(async () => {
+  node = await RealNode.start();
+  const client = await node.connect("operator");
+  const group = await client.createGroup({ name: "first", nick: "operator" });
+  const isApart = async () => {
+    await group.set({ threadsApart: true });
+    return (await group.settings()).threadsApart === true;
+  };
+  await eventually(() => isApart().catch(() => false), "a node that counts threads apart");
+});
+after(() => node.stop());
+
+async function pair(name: string) {
+  const [ann, bob] = await Promise.all([node.connect(`ann of ${name}`), node.connect(`bob of ${name}`)]);
+  const anns = await ann.createGroup({ name, nick: "ann", open: true, threadsApart: true });
+  return { ann, bob, anns, bobs: await bob.joinGroup(anns.id, "bob") };
+}
+
+const unreadRoots = (group: Group): string =>
+  [...group.threads.followed.values()].flatMap(({ root, unread }) => (unread > 0 ? [root] : [])).join();
+
+/** Unread messages, threads, and mentions in threads. */
+function counts(client: Folkmoot, group: Group): string {
+  const { unread, threads, threadMentions } = client.conversations.list.find((one) => one.group === group.id) ?? {};
+  return [unread, threads, threadMentions].join();
+}
+
+test("all devices know which thread is read, a recall clears the other, and an unfollowed one stays silent", async () => {
+  const { bob, anns, bobs } = await pair("devices");
+  const phone = await node.connect("bob of devices");
+  const [first, second] = [await bobs.send("one").done, await bobs.send("two").done];
+  assert.equal(unreadRoots(bobs), "");
+  const reply = await anns.send("about one", { thread: first }).done;
+  await anns.send("about two", { thread: second, mentions: [idOf(bob)] }).done;
+  await eventually(() => counts(phone, bobs) === "0,2,1" && unreadRoots(bobs) === `${first},${second}`, "both threads");
+  assert.deepEqual(bobs.view.get(first)?.repliers, [anns.me]);
+
+  await bobs.threads.markRead(second);
+  await bobs.send("in the group").done;
+  await eventually(() => counts(phone, bobs) === "0,1,0", "only the other thread on the phone");
+  await anns.moderation.recall(reply);
+  await eventually(() => counts(phone, bobs) === "0,0,0" && unreadRoots(bobs) === "", "the recall");
+
+  await bobs.threads.follow(first, false);
+  await anns.send("more about one", { thread: first }).done;
+  await anns.send("more about two", { thread: second }).done;
+  await eventually(() => unreadRoots(bobs) === `${second}`, "only the followed thread");
+  await anns.send("for all", { thread: first, alsoInGroup: true }).done;
+  await eventually(() => counts(phone, bobs) === "1,1,0", "a reply that counts in the group");
+  await bobs.threads.markAllRead();
+  await eventually(() => counts(phone, bobs) === "1,0,0", "that all threads are read");
+});
+
+test("two devices mark different threads without a connection, and send the marks after a restart", async (t) => {
+  const { bob, anns, bobs } = await pair("offline");
+  const roots = [await bobs.send("one").done, await bobs.send("two").done, await bobs.send("three").done];
+  let last = 0;
+  for (const thread of roots) last = await anns.send("yes", { thread }).done;
+  await eventually(() => counts(bob, bobs) === "0,3,0", "three threads");
+  const phone = new Phone();
+  const ends: (() => Promise<void>)[] = [];
+  t.after(() => Promise.all(ends.map((end) => end())).then(() => phone.remove()));
+  const start = (file: string, token: () => Promise<string>) => {
+    const store = new SqliteStore(() => phone.expoSqlite(file));
+    const client = node.client({ store, token });
+    const end = async (): Promise<void> => {
+      client.close();
+      await store.close();
+    };
+    ends.push(end);
+    return { client, store, end };
+  };
+  for (const root of roots.slice(0, 2)) {
+    const { client, store, end } = start(`${root}.db`, () => Promise.reject(new Error("no network")));
+    const refused = assert.rejects(client.group(bobs.id).threads.markRead(root, last), { name: "closed" });
+    await eventually(async () => (await store.threadMarks()).length === 1, "the stored mark");
+    await end();
+    await refused;
+  }
+  const stores = roots.slice(0, 2).map((root) => start(`${root}.db`, () => node.token("bob of offline")).store);
+  await eventually(() => unreadRoots(bobs) === `${roots[2]}`, "both marks, although neither device has opened the group");
+  for (const store of stores) await eventually(async () => (await store.threadMarks()).length === 0, "an empty store");
+});
+
+test("the inbox has a mention, an answer and a thread, until each is read or the user leaves", async (t) => {
+  const { ann, bob, anns, bobs } = await pair("inbox");
+  const question = await anns.send("Friday?").done;
+  await bobs.send("hello", { mentions: [idOf(ann)] }).done;
+  const answer = await bobs.send("yes", { replyTo: question }).done;
+  const reply = await bobs.send("but", { thread: question }).done;
+  await anns.moderation.recall(question);
+  let state: InboxState = {};
+  t.after(watchInbox(ann, (now) => (state = now)));
+  const shown = () => state.page?.items.map(({ kind, message, unread }) => `${kind} ${message?.text} ${unread}`).join();
+  await eventually(() => shown() === "thread but 1,answer yes 1,mention hello 1", "three items");
+  assert.equal(state.page?.items[0]?.first?.recalled, true);
+  await anns.threads.markRead(question, reply);
+  await eventually(() => shown() === "thread but 0,answer yes 1,mention hello 1", "the read thread");
+  await anns.markRead(answer);
+  await eventually(() => shown() === "thread but 0,answer yes 0,mention hello 0", "the read messages");
+
+  const root = await bobs.send("mine").done;
+  await anns.send("before he leaves", { thread: root }).done;
+  await eventually(() => counts(bob, bobs) === "0,1,0", "his thread");
+  await bob.leaveGroup(bobs.id);
+  await eventually(async () => (await bob.inbox()).items.length === 0, "an empty inbox");
+  await anns.send("while he is away", { thread: root }).done;
+  const again = await bob.joinGroup(anns.id, "bob");
+  const newest = await anns.send("welcome back", { thread: root, mentions: [idOf(bob)] }).done;
+  await eventually(() => again.threads.followed.get(root)?.mention === newest, "the mention after his return");
+  await again.threads.markRead(root, newest);
+  await eventually(() => counts(bob, again) === "0,0,0", "that nothing stays unread");
+});
+
+test("a forwarded message keeps its first author, a mark as unread its message, and a time finds its entry", async () => {
+  const { bob, anns, bobs } = await pair("ways");
+  const seq = await anns.send("tea").done;
+  await eventually(() => bobs.view.get(seq) !== undefined, "the message");
+  const forward = async (message: Parameters<Group["forward"]>[0]) => {
+    const [copy] = await bobs.forward(message, bobs);
+    const at = (await copy?.done) ?? 0;
+    return { at, from: (await bobs.message(at))?.forwardedFrom };
+  };
+  const named = await forward({ seq, author: "Ann" });
+  const [again, unnamed] = [await forward({ seq: named.at, author: "Bob" }), await forward(named.at)];
+  assert.deepEqual([named.from, again.from, unnamed.from], ["Ann", "Ann", undefined]);
+  await bobs.setOwn({ markedUnread: true, unreadFrom: seq });
+  await eventually(() => bob.conversations.list[0]?.unreadFrom === seq, "the mark");
+  assert.deepEqual([await bobs.seqAt(0), await bobs.seqAt(Date.now() + 86_400_000)], [1, unnamed.at]);
+});

@@ -1,0 +1,115 @@
+// Threads, the inbox, waiting messages and the way through old messages, on a phone. FOLKMOOT is the path of the program.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { Browser } from "../browser.mjs";
+import { office, step, User } from "../user.mjs";
+
+/** Whether the last element with this text is on the screen. */
+const shows = (selector, text) =>
+  `(({ top, bottom } = {}) => top > 0 && bottom < innerHeight)([...document.querySelectorAll("${selector}")].findLast((one) => one.innerText.includes("${text}"))?.getBoundingClientRect())`;
+
+test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
+  const { server, api, ids } = await office(t);
+  const bob = await server.node.connect("bob");
+  const group = await bob.createGroup({ name: "Design", nick: "Bob" });
+  const { id } = group;
+  // A new node knows its newest rules after some seconds.
+  while (!(await group.settings()).threadsApart) {
+    await group.set({ threadsApart: true }).catch(() => new Promise((resolve) => setTimeout(resolve, 200)));
+  }
+  await group.moderation.add(ids.ann, "Ann");
+  const post = async (text, more = {}, sub = "bob") =>
+    (await api("POST", `groups/${id}/messages?as=sub:${sub}`, { text, ...more })).seq;
+  const ann = await User.start(t, Browser, `${server.url}#name=ann`, 390, 780);
+  const { browser } = ann;
+  const open = (path) => browser.value(`void (location.hash = "#/${path}")`);
+
+  await step("a new group shows its name", async () => {
+    await ann.choose(".entry", "Design");
+    await ann.reads("Design", ".timeline-welcome");
+    await ann.audit("a new group");
+    await open("");
+  });
+
+  const logo = await post("Review of the logo");
+  const mention = await post("@Ann which one?", { thread: logo, mentions: [ids.ann] });
+  for (let count = 1; count <= 60; count++) await post(`Remark ${count}`, { thread: logo });
+
+  await step("three taps answer a mention in a thread", async () => {
+    await ann.reload();
+    await ann.reads("1", ".inbox-head .badge");
+    await ann.click(".inbox-head");
+    await ann.reads("which one?", ".inbox-item.is-unread");
+    await ann.audit("the inbox");
+    await ann.press("Reply", ".inbox-item");
+    await ann.hasFocus(".panel textarea");
+    await ann.sees(shows(".thread .timeline-row:has(.unread-divider)", "which one?"), "the mention below the line");
+    await post("One more", { thread: logo });
+    await ann.reads("62 replies", ".thread-count");
+    assert.ok(await browser.value(shows(".thread .message", "which one?")), "a new reply does not move the reader");
+    await ann.audit("a thread");
+    await browser.insert("The green one");
+    await ann.press("Send", ".panel .composer");
+    await ann.sees(shows(".thread .message:not(.is-pending)", "The green one"), "the answer");
+    await ann.lacks(".inbox-head .badge, .unread-thread");
+  });
+
+  await step("the menu in a thread answers there, and an unfollowed thread stays silent", async () => {
+    await ann.menu(".thread .message", "One more");
+    await ann.reads("One more", ".lifted");
+    await ann.press("Reply", ".popover");
+    await ann.reads("One more", ".panel .about");
+    await ann.press("Unfollow", ".following");
+    await ann.reads("only if somebody mentions you", ".following");
+    await open(id);
+    await post("Unheard", { thread: logo });
+    await group.send("Decided: green", { thread: logo, alsoInGroup: true }).done;
+    await ann.reads("Review of the logo", ".timeline .thread-origin");
+    await ann.lacks(".unread-thread");
+    await open(`${id}/message/${mention}`);
+    await ann.sees(shows(".thread .message", "which one?"), "the reply of a link");
+    await open(id);
+  });
+
+  await step("a message that waits can be edited and cancelled, and a reaction shows at once", async () => {
+    await ann.say("Good");
+    await group.markRead(await post("Thanks"));
+    await ann.sees(`document.querySelectorAll(".timeline .status.is-good").length === 1`, "the receipt");
+    server.cut = true;
+    await ann.reload();
+    await ann.sees(`document.querySelector(".timeline .status.is-good")`, "the receipt without a connection");
+    await ann.menu(".message", "Thanks");
+    await ann.press("React 👍", ".popover");
+    await ann.reads("👍", ".timeline .reaction.is-own");
+    await ann.say("For somebody else");
+    await ann.say("Helo");
+    await ann.menu(".is-pending", "somebody else");
+    await ann.press("Cancel sending", ".popover");
+    await ann.menu(".is-pending", "Helo");
+    await ann.press("Edit", ".popover");
+    await ann.holds("Helo");
+    await ann.say("Hello");
+    server.cut = false;
+    await browser.value(`void dispatchEvent(new Event("online"))`);
+    await ann.reads("Hello", ".message:not(.is-pending)");
+    const { entries } = await api("GET", `groups/${id}/messages`);
+    assert.deepEqual(entries.map(({ text }) => text).filter((text) => /else|Hel/.test(text)), ["Hello"]);
+  });
+
+  await step("the date leads to the beginning, and a mark as unread back to its message", async () => {
+    for (let count = 1; count <= 30; count++) await post(`Line ${count}`);
+    await ann.reads("Line 30", ".message");
+    await browser.value(`void (document.querySelector(".timeline").scrollTop -= 300)`);
+    await ann.press("Today", ".floating-date.is-shown");
+    await ann.audit("the calendar");
+    await ann.press("The beginning", "dialog");
+    await ann.sees(shows(".timeline .thread-link", "replies"), "the first message");
+    await ann.menu(".message", "Thanks");
+    await ann.press("Mark as unread", ".popover");
+    await ann.sees(`document.querySelector(".shows-list .entry .is-dot")`, "the mark in the list");
+    await ann.reload();
+    await ann.choose(".entry", "Design");
+    await ann.sees(shows(".timeline-row:has(.unread-divider)", "Thanks"), "the marked message");
+  });
+  assert.deepEqual(ann.faults.filter((fault) => !fault.includes("Failed to")), []);
+});
