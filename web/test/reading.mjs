@@ -29,19 +29,18 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.sees(`!${hasUnread}`, "that all is read");
   });
 
-  await step("a reply is unread until its thread was open", async () => {
+  await step("a line points to a new reply, which does not keep the group unread", async () => {
     await post("At the gate", { thread: root });
     await ann.reads("Bob: At the gate", ".unread-thread");
     await ann.audit("a new reply");
     await ann.shot("unread-thread");
-    // The timeline reports what was read within a second.
-    await new Promise((resolve) => setTimeout(resolve, 1_500));
-    await ann.sees(hasUnread, "that the group is still unread");
+    await post("And bring a torch");
+    await ann.reads("a torch", ".message");
+    await ann.sees(`!${hasUnread}`, "that what was on the screen is read");
     await ann.click(".unread-thread .above-text");
     await ann.reads("At the gate", ".panel");
     await ann.press("Back", ".panel");
     await ann.lacks(".unread-thread");
-    await ann.sees(`!${hasUnread}`, "that all is read");
   });
 
   await step("an own message does not hide a reply", async () => {
@@ -49,7 +48,6 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.reads("Or at the door", ".unread-thread");
     await ann.say("Good morning");
     await ann.reads("Good morning", ".message:not(.is-pending)");
-    await ann.reload();
     await ann.reads("Or at the door", ".unread-thread");
     await ann.press("Mark all threads as read", ".unread-thread");
     await ann.lacks(".unread-thread");

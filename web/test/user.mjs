@@ -39,7 +39,9 @@ export class User {
   /** Presses the button with this text or label. */
   async press(text, part = "body") {
     const button = `[...document.querySelectorAll(${json(part)})].flatMap((one) => [...one.querySelectorAll("button, a")]).find((one) => one.offsetParent !== null && !one.disabled && (one.getAttribute("aria-label") === ${json(text)} || one.innerText.trim() === ${json(text)}))`;
-    await this.sees(button, `the button ${text}`);
+    // On phones, the menu of a message has its other commands behind "More".
+    const more = /popover|menu/.test(part) ? `[...document.querySelectorAll(".quick-reactions + * + [role=menu] > :last-child")].forEach((one) => one.click())` : "false";
+    await this.sees(`${button} ?? ${more}`, `the button ${text}`);
     await this.browser.value(`${button}.click()`);
   }
 

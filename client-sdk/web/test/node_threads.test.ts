@@ -90,7 +90,10 @@ test("two devices mark different threads without a connection, and send the mark
     await refused;
   }
   const stores = roots.slice(0, 2).map((root) => start(`${root}.db`, () => node.token("bob of offline")).store);
-  await eventually(() => unreadRoots(bobs) === `${roots[2]}`, "both marks, although neither device has opened the group");
+  await eventually(
+    () => unreadRoots(bobs) === `${roots[2]}`,
+    "both marks, although neither device has opened the group",
+  );
   for (const store of stores) await eventually(async () => (await store.threadMarks()).length === 0, "an empty store");
 });
 

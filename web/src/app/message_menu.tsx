@@ -11,6 +11,7 @@ import { IconButton } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Confirm, copy, Dialog, Menu, tell, type Anchor, type MenuItem } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
+import { useFeatures } from "./rights.ts";
 import { Role, type Group, type Message } from "./sdk.ts";
 import { useActions } from "./timeline/actions.ts";
 import { Lifted } from "./timeline/lifted.tsx";
@@ -37,6 +38,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const { messageAddress, go, ownsPage } = useHost();
   const isPhone = useMedia(PHONE);
   const settings = useSettings(group);
+  const isOn = useFeatures(group);
   const role = useRole(group);
   const { seq, sender, text, recalled, thread, entry, reactions, replies, poll, packet } = message;
   const hasMoney = packet !== undefined && (packet.state === "waiting" || (packet.state === "open" && packet.taken < packet.shares));
@@ -80,7 +82,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     case "recall": return <Confirm title={t.recallSure} action={t.recall} onClose={onClose} onConfirm={recall} />;
   }
   const hide = { icon: "eyeOff", text: t.deleteForMe, run: () => onOpen("hide"), danger: true } as const;
-  const hasThreads = !inThread && (replies > 0 || !settings?.off?.includes("threads"));
+  const hasThreads = !inThread && (replies > 0 || isOn("threads"));
   const openThread = hasThreads && { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) } as const;
   if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[replies > 0 && openThread, hide]} />;
   const mayEdit = isOwn && isInTime(message, role, settings?.rules.editWithin);

@@ -30,6 +30,7 @@ import { useSession } from "./session.ts";
 
 const FoundPeople = optionalPart(() => import("./people/found.tsx"), "FoundPeople");
 const Hits = lazyPart(() => import("./search/hits.tsx"), "Hits");
+const Inbox = optionalPart(() => import("./inbox/inbox.tsx"), "Inbox");
 const Ticks = optionalPart(() => import("./list_ticks.tsx"), "Ticks");
 const TeamLinks = optionalPart(() => import("./team/links.tsx"), "TeamLinks");
 const QuietMark = optionalPart(() => import("./alerts/quiet_mark.tsx"), "QuietMark");
@@ -115,6 +116,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
           />
         </div>
       </div>
+      {text.trim() === "" && conversations.length > 0 && <Suspense fallback={<div className="inbox" />}><Inbox /></Suspense>}
       {text.trim() === "" && filter.buttons}
       {text.trim() !== "" ? <Results text={text} onText={setText} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
         <div ref={box} className="conversation-list" onKeyDown={searchKeys}>

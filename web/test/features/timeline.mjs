@@ -93,7 +93,10 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await browser.value(`void dispatchEvent(new Event("online"))`);
     await ann.reads("Hello", ".message:not(.is-pending)");
     const { entries } = await api("GET", `groups/${id}/messages`);
-    assert.deepEqual(entries.map(({ text }) => text).filter((text) => /else|Hel/.test(text)), ["Hello"]);
+    assert.deepEqual(
+      entries.map(({ text }) => text).filter((text) => /else|Hel/.test(text)),
+      ["Hello"],
+    );
   });
 
   await step("the date leads to the beginning, and a mark as unread back to its message", async () => {
@@ -111,5 +114,8 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.choose(".entry", "Design");
     await ann.sees(shows(".timeline-row:has(.unread-divider)", "Thanks"), "the marked message");
   });
-  assert.deepEqual(ann.faults.filter((fault) => !fault.includes("Failed to")), []);
+  assert.deepEqual(
+    ann.faults.filter((fault) => !fault.includes("Failed to")),
+    [],
+  );
 });

@@ -5,22 +5,22 @@ import { useMessage } from "../group/messages.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
 import { useMe, useNamesIn, withBotLabel } from "../names.ts";
 import { NoteOrText } from "../notes/message_text.tsx";
-import { PacketCard } from "../packets/packet.tsx";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { optionalPart } from "../parts/lazy.ts";
 import { anchorOf } from "../parts/popover.tsx";
-import { PollCard } from "../polls/poll.tsx";
 import { clock, dayAndTime, short, t } from "../preferences.ts";
 import { badge, type Group, type Message } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
-import { excerptOf, Forwarded, Head, Quote, Side, Text, withTime } from "./parts.tsx";
+import { CardOutline, excerptOf, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { ReactionButton } from "./reaction.tsx";
 import { Receipt } from "./receipt.tsx";
+import { PACKET_PX } from "./rows.ts";
 import { threadTargets } from "./thread_target.ts";
 import { useTouches } from "./touch.ts";
 
+const PacketCard = optionalPart(() => import("../packets/packet.tsx"), "PacketCard");
 const LinkCard = optionalPart(() => import("../links/card.tsx"), "LinkCard");
 
 export const QUICK_REACTIONS = ["👍", "❤️", "😂"];
@@ -100,7 +100,7 @@ function ShownMessage(props: MessageProps) {
         {forwarded > 0 && <Forwarded from={message.forwardedFrom} />}
         <Attachments group={group} files={attachments} message={message} asSticker={isSticker(message)} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
-        {packet !== undefined && <PacketCard group={group} packet={packet} message={message} />}
+        {packet !== undefined && <Suspense fallback={<CardOutline height={PACKET_PX} />}><PacketCard group={group} packet={packet} message={message} /></Suspense>}
         {recalled ? <p className="is-recalled">{t.recalled}</p> : !isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
           <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
             {entry.kind === "action" && <span className="actor">{nick} </span>}

@@ -1,5 +1,5 @@
 /** What sent and unsent messages have in common. */
-import type { CSSProperties, ReactNode } from "react";
+import { type ComponentProps, type CSSProperties, type ReactNode, Suspense } from "react";
 import { ALL_NAMES } from "../composer/mentions.ts";
 import { useMessage } from "../group/messages.ts";
 import { Markdown } from "../markdown.tsx";
@@ -8,9 +8,26 @@ import { inWords } from "../media/files.ts";
 import { isolated, useMe, useNames, useNamesIn, useSenderNames } from "../names.ts";
 import { colorOf } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { optionalPart } from "../parts/lazy.ts";
 import { clock, moment, t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
 import { useActions } from "./actions.ts";
+import { pollHeight } from "./rows.ts";
+
+const LoadedPoll = optionalPart(() => import("../polls/poll.tsx"), "PollCard");
+
+/** Keeps the room of a card that is still loading. */
+export function CardOutline({ height }: { height: number }) {
+  return <div className="skeleton" style={{ height, width: 240, maxWidth: "100%" }} />;
+}
+
+export function PollCard(props: ComponentProps<typeof LoadedPoll>) {
+  return (
+    <Suspense fallback={<CardOutline height={pollHeight(props.poll)} />}>
+      <LoadedPoll {...props} />
+    </Suspense>
+  );
+}
 
 /** Bubbles show the time in their corner, and leave room for it in the last line. */
 export const withTime = (time: number): CSSProperties => ({ "--time": `"${clock(time)}"` }) as CSSProperties;

@@ -11,10 +11,9 @@ import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/popover.tsx";
-import { PollCard } from "../polls/poll.tsx";
 import { t } from "../preferences.ts";
 import { type Entry, type Group, type Message, type Outgoing, pollOf, STICKER_KIND } from "../sdk.ts";
-import { Forwarded, Head, Quote, Side, Text, withTime } from "./parts.tsx";
+import { Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { Status } from "./receipt.tsx";
 import { isOnContent } from "./touch.ts";
 

@@ -151,6 +151,9 @@ export function firstUnread(rows: readonly Row[], read: number, head: number, me
   return row?.key;
 }
 
+export const PACKET_PX = 90;
+export const pollHeight = ({ options }: { readonly options: readonly unknown[] }): number => 90 + 44 * options.length;
+
 export const sizeOf = (row: Row | undefined): number => {
   if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line") return 30;
   if (row.kind === "waiting") return 100;
@@ -161,5 +164,5 @@ export const sizeOf = (row: Row | undefined): number => {
   const columns = pictures.length === 2 || pictures.length === 4 ? 2 : 3;
   const high = first === undefined ? 0 : pictures.length === 1 ? sizeInTimeline(first).height : Math.ceil(pictures.length / columns) * (380 / columns);
   return 30 + 22 * Math.min(20, Math.floor(text.length / 70)) + high + 65 * (attachments.length - pictures.length)
-    + (poll === undefined ? 0 : 90 + 44 * poll.options.length) + (isPacket ? 90 : 0);
+    + (poll === undefined ? 0 : pollHeight(poll)) + (isPacket ? PACKET_PX : 0);
 };

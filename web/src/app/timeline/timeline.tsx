@@ -12,6 +12,7 @@ import { tell } from "../parts/popover.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";
+import { useOnline } from "../presence.ts";
 import type { Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
@@ -60,8 +61,9 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const { openThread } = useActions();
   const { go } = useHost();
   const me = useMe();
+  const online = useOnline();
   const senderName = useSenderNames(group);
-  useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "presence", "notices", "head");
+  useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "notices", "head");
   useEvents(group.view, "change");
   useEvents(client, "state");
   useEvents(uploads, "change");
@@ -210,7 +212,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
           message={(message, isContinued) => (
             <MessageRow
               group={group} message={message} isContinued={isContinued} isMarked={list.marked === message.seq} quoted={quoted(message.replyTo)}
-              isOnline={group.presence.people.has(message.sender)} hasReceipt={lastOwn?.kind === "message" && lastOwn.message === message}
+              isOnline={online.has(message.sender)} hasReceipt={lastOwn?.kind === "message" && lastOwn.message === message}
               newReplies={threads.get(message.seq)?.count} hasNewMention={threads.get(message.seq)?.hasMention}
             />
           )}

@@ -6,12 +6,13 @@ import { useMe, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { t, usePreferences } from "../preferences.ts";
+import { useRights } from "../rights.ts";
 import { type Group, Role } from "../sdk.ts";
 import { useTitle } from "../title.ts";
 import { words } from "./texts.ts";
 
 export function Welcome({ group }: { group: Group }) {
-  const { client, hasFiles } = useChat();
+  const { hasFiles } = useChat();
   const { go, editProfile, enableNotifications } = useHost();
   const conversation = useConversation(group.id);
   const title = useTitle(conversation);
@@ -21,7 +22,7 @@ export function Welcome({ group }: { group: Group }) {
   const { notifications } = usePreferences();
   const peer = conversation?.peer;
   const isPrivate = isOnlyForOwner(settings);
-  const hasRight = client.welcome?.rights?.may.includes("invite") ?? true;
+  const hasRight = useRights().may("invite");
   const mayAdd =
     hasRight && settings?.direct === false && !settings.dissolved && (role >= Role.ADMIN || settings.rules.membersAdd);
   const steps: [IconName, string, false | undefined | (() => void)][] = [
