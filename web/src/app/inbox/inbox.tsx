@@ -23,13 +23,7 @@ export function Inbox() {
   const unread = conversations.reduce((sum, { mentions, threads = 0 }) => sum + mentions + threads, 0);
   return (
     <div className={isOpen ? "inbox is-open" : "inbox"}>
-      <button
-        type="button"
-        className="inbox-head"
-        aria-label={unread > 0 ? `${words().inbox}, ${t.unreadCount(badge(unread))}` : words().inbox}
-        aria-expanded={isOpen}
-        onClick={() => setOpen(!isOpen)}
-      >
+      <button type="button" className="inbox-head" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         <span className="inbox-symbol">
           <Icon name={isOpen ? "back" : "inbox"} />
         </span>
@@ -37,7 +31,11 @@ export function Inbox() {
           <strong>{words().inbox}</strong>
           <small>{words().about}</small>
         </span>
-        {unread > 0 && <span className="badge">{badge(unread)}</span>}
+        {unread > 0 && (
+          <span className="badge" role="img" aria-label={t.unreadCount(badge(unread))}>
+            {badge(unread)}
+          </span>
+        )}
       </button>
       {isOpen && (
         <Suspense>

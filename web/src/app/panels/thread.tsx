@@ -107,7 +107,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   // Without a connection, the client may not know whether the user follows the thread.
   const mayBeUnread = !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
   const isUnread = useLooking(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
-  useSeen(list.box, seen, isUnread, async (seq) => markThreadRead(group, root, seq), MARK_PAUSE_MS);
+  useSeen(list.box, seen, isUnread, async (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
 
   const latest = useRef(replies);
   latest.current = replies;

@@ -37,7 +37,7 @@ export function Lifted({ group, message, anchor }: { group: Group; message: Mess
     };
   }, [root, message.seq, anchor]);
   return (
-    <span ref={inMenu} hidden>
+    <span ref={inMenu} className="lifts-message" hidden>
       {createPortal(
         <div ref={copy} className={`lifted${bubbles}`} inert aria-hidden="true">
           <MessageRow group={group} message={message} isContinued={false} quoted={undefined} inThread />

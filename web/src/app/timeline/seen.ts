@@ -10,14 +10,14 @@ const isCovered = (element: HTMLElement): boolean =>
 
 /**
  * Calls `markRead` with `seen` while `isUnread` holds and `box` is visible: one call at a time, and at most one in
- * `pauseMs`, except when the user leaves.
+ * `pauseMs`, except when the user leaves. Who leaves within `glanceMs` has read nothing.
  */
 export function useSeen(
   box: RefObject<HTMLElement | null>,
   seen: number,
   isUnread: boolean,
   markRead: (seq: number) => Promise<void>,
-  pauseMs = 0,
+  { pauseMs = 0, glanceMs = SEEN_MS } = {},
 ): void {
   const latest = useRef({ seen, markRead });
   latest.current = { seen, markRead };
@@ -41,7 +41,7 @@ export function useSeen(
     return () => {
       clearInterval(timer);
       // A user who leaves has also seen what has just arrived.
-      if (Date.now() - state.openedTime > SEEN_MS) report();
+      if (Date.now() - state.openedTime >= glanceMs) report();
     };
-  }, [box, isUnread, pauseMs, state]);
+  }, [box, isUnread, pauseMs, glanceMs, state]);
 }
