@@ -184,7 +184,7 @@ export class Browser extends Driver {
   }
 
   async screenshot(path, full = false) {
-    const { data } = await this.call("Page.captureScreenshot", { format: "png", captureBeyondViewport: full });
+    const { data } = await this.call("Page.captureScreenshot", { captureBeyondViewport: full, ...(path.endsWith(".webp") && { format: "webp", quality: 82 }) });
     writeFileSync(path, Buffer.from(data, "base64"));
   }
 }

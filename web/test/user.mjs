@@ -1,8 +1,10 @@
 // A user in front of the app, in Chromium or Firefox. If SCREENSHOTS is set, screenshots are written to that folder.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
 
@@ -178,6 +180,9 @@ export async function apiOf(server) {
   };
   return api;
 }
+
+/** Runs an operator's command at a node. */
+export const command = (node, ...words) => promisify(execFile)(process.env.FOLKMOOT, ["--at-admin", node.admin, ...words]);
 
 /** Starts a node with a group of Ann, Bob and these people, by their ids. `api` calls the HTTP API. */
 export async function office(t, others = {}, flags = []) {

@@ -1,14 +1,12 @@
-// A new user's first minutes on a phone, with a screenshot of each step.
-// FOLKMOOT=PROGRAM SCREENSHOTS=FOLDER npm run walk
+// A morning in a small team. It renews the pictures of README.md and web/README.md:
+// FOLKMOOT=PROGRAM npm run walk
+// With SCREENSHOTS=FOLDER, it also writes more screens there: light and dark, English and Chinese, phone and desk.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import test from "node:test";
+import { fileURLToPath } from "node:url";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
-import { apiOf, User } from "./user.mjs";
+import { apiOf, command, User } from "./user.mjs";
 
 /** Draws a landscape, and pastes it into the message. */
 const PASTE_PHOTO = `(async () => {
@@ -24,139 +22,147 @@ const PASTE_PHOTO = `(async () => {
   document.querySelector(".composer textarea").dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
 })()`;
 
-/** Imports a channel in which Ben wrote a week ago. Mia's device has never opened it. */
-function importLastWeek(t, node) {
-  const folder = mkdtempSync(join(tmpdir(), "folkmoot-walk-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const time = Math.floor(Date.now() / 1000) - 7 * 86_400;
-  const texts = ["The night train to Vienna takes bicycles.", "I have booked it."];
-  mkdirSync(join(folder, "travel"));
-  for (const [name, content] of Object.entries({
-    "users.json": [{ id: "U1", name: "mia" }, { id: "U2", name: "ben", real_name: "Ben Okafor" }],
-    "channels.json": [{ id: "C1", name: "travel", created: time - 60, creator: "U2", members: ["U1", "U2"] }],
-    "travel/2000-01-01.json": texts.map((text, at) => ({ type: "message", user: "U2", text, ts: `${time + at}.000100` })),
-  })) writeFileSync(join(folder, name), JSON.stringify(content));
-  writeFileSync(join(folder, "people.csv"), "U1,sub:Mia\nU2,sub:ben\n");
-  execFileSync(process.env.FOLKMOOT, ["--at-admin", node.admin, "import", "slack", folder, "--map", join(folder, "people.csv")]);
+const PEOPLE = { Mia: "Mia Lindqvist", ben: "Ben Okafor", zoe: "Zoë Müller", chen: "Chen Wei", layla: "Layla Haddad", tom: "Tom Rivera" };
+
+/** Makes the team with its groups and their talk. */
+async function makeTeam(server) {
+  const api = await apiOf(server);
+  const ids = {};
+  for (const [sub, name] of Object.entries(PEOPLE)) ids[sub] = (await api("POST", "users", { sub, name })).id;
+  await command(server.node, "team", "set", "--name", "Lakeside Studio", "--yes");
+  const [ben, zoe] = [await server.node.connect("ben"), await server.node.connect("zoe")];
+  await zoe.people.setStatus("In the workshop until noon");
+  const newGroup = async (name, subs) => {
+    const group = await ben.createGroup({ name, nick: PEOPLE.ben, open: true, threadsApart: true });
+    await api("POST", `groups/${group.id}/members`, { users: subs.map((sub) => `sub:${sub}`) });
+    return group;
+  };
+  const post = async ({ id }, sub, text, more = {}) => (await api("POST", `groups/${id}/messages?as=sub:${sub}`, { text, ...more })).seq;
+  await newGroup("Running club", ["zoe", "tom"]);
+  await newGroup("Book circle", ["layla"]);
+  await post(await newGroup("Lunch", ["Mia", "tom", "chen"]), "tom", "Dumplings at 12:30, anybody?");
+  const design = await newGroup("Design", ["Mia", "zoe", "chen"]);
+  await post(design, "chen", "The new icons are in the shared folder.");
+  await post(design, "zoe", "@Mia Lindqvist can you look at the poster before Friday?", { mentions: [ids.Mia] });
+  const direct = await zoe.openDirect(ids.Mia);
+  await post(direct, "zoe", "Do you still have the second tent?");
+  const offsite = await newGroup("Offsite", ["Mia", "zoe", "layla"]);
+  const train = await post(offsite, "ben", "The train leaves on Saturday at 8:12 from platform 4.");
+  await offsite.set({ topic: "Two days at the lake", pin: train });
+  return { ids, post, offsite, design, zoe };
 }
 
-test("a new user creates a group, invites two others, sends a photo, answers in a thread and finds last week's message", { timeout: 600_000 }, async (t) => {
+test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback"] });
   t.after(() => server.stop());
-  const api = await apiOf(server);
-  for (const [sub, name] of Object.entries({ ben: "Ben Okafor", layla: "ليلى حداد" })) await api("POST", "users", { sub, name });
-  const mia = await User.start(t, Browser, server.url, 390, 780);
+  const { ids, post, offsite, design, zoe } = await makeTeam(server);
+  const mia = await User.start(t, Browser, `${server.url}#name=Mia`, 390, 780);
   const { browser } = mia;
-  await browser.call("Emulation.setTouchEmulationEnabled", { enabled: true });
-  const shot = async (name) => {
-    await browser.value("Promise.allSettled(document.getAnimations().map(({ finished }) => finished)).then(() => new Promise((resolve) => setTimeout(resolve, 300)))");
+  const touch = (enabled) => browser.call("Emulation.setTouchEmulationEnabled", { enabled });
+  const open = (path) => browser.value(`void (location.hash = "#/${path}")`);
+  /** `file`: where a README has the picture. */
+  const shot = async (name, file) => {
+    await new Promise((resolve) => setTimeout(resolve, 700)); // names, faces and who is online arrive a moment later
+    await mia.settled();
     await mia.shot(name);
+    if (file !== undefined) await browser.screenshot(fileURLToPath(new URL(file, import.meta.url)));
   };
+  const picture = (name) => shot(name, `../screenshots/${name}.webp`);
 
-  await mia.write("Mia", ".sign-in .field");
-  await mia.press("Sign in");
-  await mia.reads("No conversations yet");
-  await shot("first");
-  await mia.press("New conversation", ".sidebar .empty");
-  await mia.reads("Saved messages", "dialog");
-  await shot("new");
-  await mia.press("New group", "dialog");
-  await mia.write("Hiking club", "dialog .field");
-  await shot("new-group");
-  await mia.press("Create", "dialog");
-  await mia.reads("Invite people", ".above");
-  await shot("empty-group");
-  const group = (await browser.value("location.hash")).slice(2);
-  await mia.press("Invite people", ".above");
-  await mia.sees("document.querySelector('.panel .button')", "the invitation");
-  await shot("invite");
-  for (const [sub, count] of [["ben", 2], ["layla", 3]]) {
-    await mia.write(sub, ".panel .inline-form .field");
-    await mia.press("Add", ".panel");
-    await mia.sees(`document.querySelector(".conversation-head").textContent.includes("${count} members")`, "the new member");
-  }
-  await mia.press("Back", ".panel");
-  await mia.click(".conversation-title");
-  await mia.reads("Ben", ".member-list");
-  await shot("members");
-  await mia.press("Back", ".panel");
+  await touch(true);
+  await mia.press("Find people");
+  await mia.reads("workshop", ".directory");
+  await picture("people");
+  await mia.press("Groups", ".page-tabs");
+  await mia.reads("Running club", ".directory");
+  await picture("groups");
+  await mia.press("Back", ".friends");
 
-  const post = async (sub, text, more = {}, into = group) => (await api("POST", `groups/${into}/messages?as=sub:${sub}`, { text, ...more })).seq;
-  await mia.say("Welcome! Who is in for Saturday?");
-  await mia.press("Not now", ".notes");
-  await post("ben", "Me! The train leaves at 8:12 from platform 4.");
-  const question = await post("ben", "Which route do we take?");
-  await post("layla", "سأصل الساعة 8:05 ومعي 3 خرائط");
-  await mia.reads("8:05", ".timeline");
-  server.cut = true;
+  await mia.choose(".entry", "Offsite");
+  await mia.reads("platform 4", ".timeline");
   await browser.value(PASTE_PHOTO);
-  await mia.reads("lake.jpg", ".composer .chosen");
+  await mia.sees("document.querySelector('.composer .chosen')", "the photo");
+  await shot("chosen");
   await mia.say("The lake, last year");
-  await mia.sees("document.querySelector('.is-pending .chosen img')", "the photo on its way");
-  await shot("offline");
-  server.cut = false;
   await mia.sees("document.querySelector('.message:not(.is-pending) .preview.is-sharp')", "the photo");
-  await mia.tap(".text", "Which route", 2);
+  await shot("question");
+  await mia.press("Not now", ".notes");
+  await post(offsite, "layla", "Beautiful! I bring the coffee ☕");
+  const route = await post(offsite, "ben", "Which route do we take?");
+  await post(offsite, "zoe", "Along the ridge, and down to the lake for lunch.", { thread: route });
+  await post(offsite, "ben", "That is 14 km. @Mia Lindqvist is that fine with your knee?", { thread: route, mentions: [ids.Mia] });
+  await zoe.group(offsite.id).react(route - 1, "❤️");
   await mia.reads("❤️", ".reaction");
-  await shot("conversation");
+  await mia.reads("2 replies", ".timeline");
+  await picture("conversation");
+  await post(design, "chen", "The printer needs the files by noon.");
+  await mia.reads("by noon", ".banner");
+  await shot("banner");
+  await mia.press("Close", ".banner");
   await mia.tap(".text", "Which route");
   await mia.reads("Reply in a thread", ".popover");
-  await shot("menu");
-  await mia.press("Reply in a thread", ".popover");
-  await mia.say("Along the ridge, and down to the lake for lunch.", ".panel textarea");
-  await mia.lacks(".is-pending");
-  await post("ben", "Good. That is 14 km, about five hours.", { thread: question });
-  await mia.reads("14 km", ".thread");
-  await shot("thread");
-  await mia.press("Back", ".panel");
-  await post("layla", "I bring the coffee ☕", { thread: question });
-  await mia.reads("coffee", ".unread-thread");
-  await browser.view(390, 780, true);
-  await shot("dark");
-  await mia.menu(".message", "platform 4");
-  await mia.press("Select", ".popover");
-  await mia.reads("1 selected");
-  await shot("selection");
-  await mia.press("Cancel", ".selection-bar");
-  await mia.click(".message .avatar-button[aria-label*='Ben']");
-  await mia.reads("Mute in this group", ".popover");
-  await shot("profile");
-  await mia.press("Mute in this group", ".popover");
-  await mia.write("Spoilers", "dialog input");
-  await shot("mute");
-  await mia.press("Close", "dialog");
+  await picture("menu");
+  await browser.press("Escape");
+  await mia.press("Info", ".conversation-head");
+  await mia.reads("Layla", ".member-list");
+  await picture("info");
+  await mia.press("Invite people", ".panel");
+  await mia.reads("Create link", ".panel");
+  await shot("invite");
 
-  await browser.view(1920, 1080, false);
-  await mia.press("Threads", ".conversation-head");
-  await mia.reads("coffee", ".thread-list");
-  await shot("desk");
-  await mia.click(".message .avatar-button[aria-label*='Ben']");
-  await mia.press("Send a message", ".popover");
-  await mia.reads("Ben", ".conversation-head");
-  const direct = (await browser.value("location.hash")).slice(2);
-  await mia.say("Can you bring the second tent?");
+  await open("");
+  await mia.reads("Browse groups", ".sidebar");
+  await picture("list");
+  await mia.click(".inbox-head");
+  await mia.reads("your knee", ".inbox-item");
+  await picture("inbox");
+  await mia.choose(".inbox-item .found-item", "your knee");
+  await mia.say("Yes, if we take the cable car back.", ".panel textarea");
   await mia.lacks(".is-pending");
-  await post("ben", "Sure. Shopping list:\n- gas\n- pegs", {}, direct);
-  await post("ben", "👍", {}, direct);
-  await mia.reads("👍", ".timeline");
+  await picture("thread");
+  await browser.click(".inbox-head");
+
+  await touch(false);
+  await browser.view(1280, 800, false);
+  await open(`${offsite.id}/thread/${route}`);
+  await mia.reads("cable car", ".thread");
+  await shot("desk", "../../docs/app.webp");
+  await browser.view(1920, 1080, true);
+  await mia.press("Close", ".panel");
+  await shot("wide-dark");
+  await browser.view(1280, 800, false);
+  await mia.choose(".entry", "Zoë");
+  await mia.say("Yes, I will bring it.");
+  await mia.lacks(".is-pending");
   await shot("desk-direct");
+  await mia.press("New conversation", ".sidebar-head");
+  await mia.reads("Chen", "dialog");
+  await shot("desk-new");
+  await mia.press("Saved messages", "dialog");
+  await mia.reads("Only you", ".conversation-head");
+  await shot("desk-saved");
+  await mia.press("People and groups");
+  await mia.reads("workshop", ".directory");
+  await shot("desk-people");
 
-  importLastWeek(t, server.node);
-  await browser.view(390, 780, false);
-  await browser.value(`void (location.hash = "#/")`);
-  await mia.menu(".entry", "Hiking club");
-  await mia.press("Move to a folder", ".popover");
-  await mia.write("Outdoors", "dialog .field");
-  await mia.press("Create", "dialog");
-  await mia.reads("Outdoors", ".list-filter");
-  await shot("list");
-  // The index finds a message after a few seconds.
-  while ((await api("GET", "search?as=sub:Mia&q=Vienna")).hits.length === 0) await new Promise((resolve) => setTimeout(resolve, 200));
+  await touch(true);
+  await browser.view(390, 780, true);
+  await open("");
   await mia.write("train", ".search-box input");
-  await mia.reads("platform 4", ".sidebar");
-  await mia.reads("Vienna", ".sidebar");
-  await shot("search");
-  await mia.choose(".sidebar .entry", "Vienna");
-  await mia.reads("Vienna", ".is-marked");
+  await mia.reads("platform 4", ".hit");
+  await picture("search");
+  await mia.write("", ".search-box input");
+  await mia.press("Settings", ".sidebar");
+  await mia.reads("Appearance", "dialog");
+  await shot("settings-dark");
+  await mia.press("中文", "dialog");
+  await mia.reads("浏览群组", ".sidebar");
+  await shot("list-dark");
+  await mia.choose(".entry", "Offsite");
+  await mia.reads("Which route", ".timeline");
+  await picture("dark");
+  await open(`${offsite.id}/settings`);
+  await mia.sees("document.querySelector('.group-settings')", "the settings");
+  await shot("group-settings-dark");
   assert.deepEqual(mia.faults, []);
 });

@@ -1,9 +1,10 @@
-// What surrounds the messages, on a phone: the history, banners, the bar, the search and the list.
+// What surrounds the messages, on a phone: the history, banners, the bar, the search, the list and the team.
 // FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { AppServer } from "../app_server.mjs";
 import { Browser } from "../browser.mjs";
-import { office, step, User } from "../user.mjs";
+import { command, office, step, User } from "../user.mjs";
 
 test("ann moves between conversations, and misses nothing", { timeout: 300_000 }, async (t) => {
   const { server, ids, group, newGroup, post } = await office(t);
@@ -56,6 +57,7 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
     await ann.reads("Café", ".conversation-head");
     await ann.say("Keep it for me");
     await ann.lacks(".is-pending");
+    await ann.press("Not now", ".notes");
     await ann.press("Back", ".conversation-head");
     await isAt("");
   });
@@ -118,4 +120,87 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
     await ann.shot("shell-banned");
   });
   assert.deepEqual(ann.faults, []);
+});
+
+test("a new colleague finds people and groups, and a guest finds nobody", { timeout: 300_000 }, async (t) => {
+  const server = await AppServer.start({ accounts: true });
+  t.after(() => server.stop());
+  const { node, url } = server;
+  const password = "a long enough password";
+  /** Returns the answer, with a client of that person. */
+  const signUp = async (route, body) => {
+    const headers = { origin: new URL(url).origin, "content-type": "application/json" };
+    const post = { method: "POST", headers, body: JSON.stringify({ password, ...body }) };
+    const answer = await (await fetch(`http://${node.local}/v1/sign-in/${route}`, post)).json();
+    assert.ok(answer.token, JSON.stringify(answer));
+    const client = node.client({ token: answer.token });
+    await client.ready;
+    return { ...answer, client };
+  };
+  const link = (await node.prints(/the owner's link: (\S+)/)).split("#owner=")[1];
+  const ada = await signUp("owner", { link, name: "Ada Lovelace", team: "Engine room" });
+  const { invites } = ada.client.group(ada.group);
+  await ada.client.createGroup({ name: "Running club", nick: "Ada", open: true });
+  await ada.client.createGroup({ name: "Salaries", nick: "Ada" });
+  const user = await User.start(t, Browser, `${url}#/${await invites.link()}`, 390, 780);
+  const join = async (address, name) => {
+    await user.browser.go("about:blank");
+    await user.browser.go(`${url}#/${address}`);
+    await user.write(name, "[name=name]");
+    await user.shot(`team-invitation-${name}`);
+    await user.write(password, "[name=password]");
+    await user.press("Create account and join");
+    await user.reads("Engine room", ".conversation-head");
+    await user.press("Back", ".conversation-head");
+  };
+
+  await step("two taps lead to a colleague, and two into a group", async () => {
+    await user.reads("for people who have an account", ".notice");
+    await join(await invites.link({ accounts: true }), "Bob");
+    await user.reads("Engine room", ".sidebar-title");
+    await user.press("Find people");
+    await user.reads("2 colleagues");
+    await user.reads("Online", ".friend");
+    await user.audit("the colleagues");
+    await user.shot("team-people");
+    await user.choose(".friend-name", "Ada");
+    await user.reads("Online", ".conversation .conversation-head");
+    await user.press("Back", ".conversation-head");
+    await user.press("Browse groups");
+    await user.reads("Running club", ".directory");
+    assert.ok(!(await user.browser.value("document.body.innerText")).includes("Salaries"));
+    await user.shot("team-groups");
+    await user.press("Join: Running club");
+    await user.say("Hello");
+    await user.press("Back", ".conversation-head");
+  });
+
+  await step("the server keeps the quiet time", async () => {
+    await user.press("Settings", ".sidebar");
+    await user.click("dialog [name=quiet]");
+    await user.holds("22:00", "dialog [name=from]");
+    await user.press("Do not disturb for an hour");
+    await user.reads("Silent until", "dialog");
+    await user.audit("the settings");
+    await user.shot("team-settings");
+    await user.browser.value(`void Object.keys(localStorage).filter((key) => key.startsWith("names")).forEach((key) => localStorage.removeItem(key))`);
+    await user.reload();
+    await user.press("Do not disturb is on");
+    await user.holds("07:00", "dialog [name=to]");
+    await user.press("Sign out", "dialog");
+    const loaded = new Promise((resolve) => user.browser.on("Page.domContentEventFired", resolve));
+    await user.click("dialog .is-danger");
+    await loaded;
+  });
+
+  await step("a guest has no directory, and is signed out when the time ends", async () => {
+    const accountUntil = Date.now() + 86_400_000;
+    await join(await invites.link({ accounts: true, accountKind: "guest", accountUntil }), "Gus");
+    await user.reads("You are a guest here until", ".sidebar");
+    await user.lacks(".sidebar-head .icon-button");
+    await user.shot("team-guest");
+    await command(node, "user", "kind", "Gus", "guest", "--for", "3s");
+    await user.reads("Your time as a guest has ended", ".notice");
+  });
+  assert.deepEqual(user.faults, []);
 });

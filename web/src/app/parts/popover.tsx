@@ -242,9 +242,9 @@ export function Notes() {
     listeners.add(changed);
     return () => listeners.delete(changed);
   }, () => notes);
-  return (
-    <div className="notes" role="status">
-      {all.map(({ key, text, action, otherwise }) => (
+  const list = (className: string, shown: readonly Note[]) => (
+    <div className={className} role="status">
+      {shown.map(({ key, text, action, otherwise }) => (
         <div key={key} className={otherwise === undefined ? "note" : "note is-question"}>
           {text}
           {action && <button onClick={() => { close(key); action.run(); }}>{action.text}</button>}
@@ -253,4 +253,5 @@ export function Notes() {
       ))}
     </div>
   );
+  return <>{list("notes questions", all.filter(({ otherwise }) => otherwise !== undefined))}{list("notes", all.filter(({ otherwise }) => otherwise === undefined))}</>;
 }
