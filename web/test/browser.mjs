@@ -120,8 +120,8 @@ export class Browser extends Driver {
     this.#heard.set(method, heard);
   }
 
-  async view(width, height, dark) {
-    await this.call("Emulation.setDeviceMetricsOverride", { width, height, deviceScaleFactor: 1, mobile: width < 600 });
+  async view(width, height, dark, deviceScaleFactor = 1) {
+    await this.call("Emulation.setDeviceMetricsOverride", { width, height, deviceScaleFactor, mobile: width < 600 });
     await this.call("Emulation.setEmulatedMedia", { features: [{ name: "prefers-color-scheme", value: dark ? "dark" : "light" }] });
   }
 
@@ -184,7 +184,7 @@ export class Browser extends Driver {
   }
 
   async screenshot(path, full = false) {
-    const { data } = await this.call("Page.captureScreenshot", { captureBeyondViewport: full, ...(path.endsWith(".webp") && { format: "webp", quality: 82 }) });
+    const { data } = await this.call("Page.captureScreenshot", { captureBeyondViewport: full, ...(path.endsWith(".webp") && { format: "webp", quality: 75 }) });
     writeFileSync(path, Buffer.from(data, "base64"));
   }
 }

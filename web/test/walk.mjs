@@ -22,6 +22,9 @@ const PASTE_PHOTO = `(async () => {
   document.querySelector(".composer textarea").dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
 })()`;
 
+/** Pixels of a picture for each pixel of the page. */
+const SHARPNESS = 1.5;
+
 const PEOPLE = { Mia: "Mia Lindqvist", ben: "Ben Okafor", zoe: "Zoë Müller", chen: "Chen Wei", layla: "Layla Haddad", tom: "Tom Rivera" };
 
 /** Makes the team with its groups and their talk. */
@@ -56,8 +59,12 @@ test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   const server = await AppServer.start({ flags: ["--sign-in-by-name", "loopback"] });
   t.after(() => server.stop());
   const { ids, post, offsite, design, zoe } = await makeTeam(server);
-  const mia = await User.start(t, Browser, `${server.url}#name=Mia`, 390, 780);
+  const mia = await User.start(t, Browser, "about:blank", 390, 780);
   const { browser } = mia;
+  // Where it is morning now. The names of these zones have the opposite sign.
+  const behind = ((new Date().getUTCHours() + 2) % 24) - 11;
+  await browser.call("Emulation.setTimezoneOverride", { timezoneId: `Etc/GMT${behind < 0 ? "" : "+"}${behind}` });
+  await browser.go(`${server.url}#name=Mia`);
   const touch = (enabled) => browser.call("Emulation.setTouchEmulationEnabled", { enabled });
   const open = (path) => browser.value(`void (location.hash = "#/${path}")`);
   /** `file`: where a README has the picture. */
@@ -69,6 +76,8 @@ test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   };
   const picture = (name) => shot(name, `../screenshots/${name}.webp`);
 
+  await browser.view(390, 780, false, SHARPNESS);
+  await browser.call("Emulation.setScrollbarsHidden", { hidden: true });
   await touch(true);
   await mia.press("Find people");
   await mia.reads("workshop", ".directory");
@@ -87,7 +96,7 @@ test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   await mia.sees("document.querySelector('.message:not(.is-pending) .preview.is-sharp')", "the photo");
   await shot("question");
   await mia.press("Not now", ".notes");
-  await post(offsite, "layla", "Beautiful! I bring the coffee ☕");
+  await post(offsite, "layla", "Beautiful! I bring the coffee.");
   const route = await post(offsite, "ben", "Which route do we take?");
   await post(offsite, "zoe", "Along the ridge, and down to the lake for lunch.", { thread: route });
   await post(offsite, "ben", "That is 14 km. @Mia Lindqvist is that fine with your knee?", { thread: route, mentions: [ids.Mia] });
@@ -123,7 +132,7 @@ test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   await browser.click(".inbox-head");
 
   await touch(false);
-  await browser.view(1280, 800, false);
+  await browser.view(1280, 800, false, SHARPNESS);
   await open(`${offsite.id}/thread/${route}`);
   await mia.reads("cable car", ".thread");
   await shot("desk", "../../docs/app.webp");
@@ -146,7 +155,7 @@ test("a new colleague's morning", { timeout: 900_000 }, async (t) => {
   await shot("desk-people");
 
   await touch(true);
-  await browser.view(390, 780, true);
+  await browser.view(390, 780, true, SHARPNESS);
   await open("");
   await mia.write("train", ".search-box input");
   await mia.reads("platform 4", ".hit");

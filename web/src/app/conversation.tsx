@@ -132,7 +132,7 @@ export function Conversation({ group, route, target, onReached }: {
               : isChannel ? <p className="composer-gone">{t.group.channel}</p> : (
               <Composer
                 key={`write ${id}`} ref={composer} group={group} about={about} onAbout={setAbout} lastOwn={lastOwn}
-                placeholder={title === "" ? t.write : t.writeTo(title)} onSent={() => timeline.current?.toEnd()}
+                placeholder={title === "" || isOnlyForOwner(settings) ? t.write : t.writeTo(title)} onSent={() => timeline.current?.toEnd()}
               />
             )}
           </>

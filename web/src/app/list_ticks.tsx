@@ -52,7 +52,7 @@ export function Ticks({ group: id, seq }: { group: string; seq: number }) {
   const showsRead = isRead && hasReceipts;
   return (
     <span className={showsRead ? "ticks is-read" : "ticks"} role="img" aria-label={showsRead ? t.read : t.sent}>
-      <Icon name={showsRead ? "checks" : "check"} size={16} />
+      <Icon name={showsRead ? "eye" : "check"} size={16} />
     </span>
   );
 }

@@ -77,6 +77,7 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
   const [name, setName] = useState("");
   const wanted = name.trim();
   const fitting = useKnownPeople(name);
+  const { hasDirectory } = useRights();
   const open = async (): Promise<void> => {
     if (wanted === subject) throw new Error(t.notYourself);
     onDone(await openDirect(client, (await meantBy(client, wanted, fitting)).user));
@@ -85,7 +86,7 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
   return (
     <Form action={t.openChat} isReady={wanted !== ""} work={open}>
       <label>{t.theirName}<input data-filter className="field" value={name} autoCapitalize="none" autoFocus={!hasScreenKeyboard()} onChange={(event) => setName(event.target.value)} /></label>
-      <p className="quiet">{words().findHelp}</p>
+      {!hasDirectory && <p className="quiet">{words().findHelp}</p>}
       <PeopleList people={fitting} onPick={pick} />
     </Form>
   );

@@ -25,17 +25,16 @@ export function useOnline(): Online {
 /** Watches members of a group. Without a group, it watches those of the users who are friends or colleagues. */
 export function useWatched(group: Group | undefined, part: string, users: readonly string[]): void {
   const chat = useChat();
-  const wanted = users.slice(0, WATCHED).sort().join();
+  const [wanted, few] = [users.slice(0, WATCHED).sort().join(), users.slice(0, WATCHED_ELSEWHERE)];
+  const others = chat.openGroups.filter((other) => other !== group && few.some((user) => other.members.has(user))).slice(-OTHER_GROUPS);
   useEffect(() => {
     const timer = setTimeout(() => {
       const all = wanted === "" ? [] : wanted.split(",");
-      const few = all.slice(0, WATCHED_ELSEWHERE);
-      const others = chat.openGroups.filter((other) => other !== group && few.some((user) => other.members.has(user))).slice(-OTHER_GROUPS);
       const places = new Map<Group | undefined, readonly string[]>([undefined, ...others].map((place) => [place, few]));
       chat.online.watch(part, places.set(group, all));
     }, PAUSE_MS);
     return () => clearTimeout(timer);
-  }, [chat, group, part, wanted]);
+  }, [chat, group, part, wanted, others.map(({ id }) => id).join()]);
   useEffect(() => () => chat.online.watch(part, new Map()), [chat, part]);
 }
 

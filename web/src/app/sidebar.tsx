@@ -153,6 +153,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
   useEvents(uploads, "change");
   const isOnline = useOnline().has(peer);
   const isSaved = isMarkedAsSaved(conversation);
+  const time = last?.time ?? conversation.changedAt;
   const mentions = mentionsIn(conversation);
   const files = uploads.waiting({ id: group });
   const unsent = files.some(({ isFailed }) => isFailed) ? "failed" : conversation.unsent ?? (files.length > 0 ? "waiting" : undefined);
@@ -178,7 +179,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
             {unsent !== undefined ? (
               <span className={`ticks is-${unsent}`} role="img" aria-label={t[unsent]} title={t[unsent]}><Icon name={unsent === "failed" ? "alert" : "waiting"} size={16} /></span>
             ) : last !== undefined && last.sender === me && !last.recalled && !isSaved && <Suspense><Ticks group={group} seq={last.seq} /></Suspense>}
-            {last !== undefined && <time>{short(last.time)}</time>}
+            {time !== undefined && <time>{short(time)}</time>}
           </span>
         </span>
         <span className="line">

@@ -1,6 +1,7 @@
 /** Finds a member of a common group, or a person by the name with which they sign in, and sends them a friend request. */
 import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
+import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { meantBy, useKnownPeople } from "../people/known.ts";
@@ -8,7 +9,7 @@ import { moveInList, PeopleList } from "../people/list.tsx";
 import { words } from "../people/texts.ts";
 import { reason, t } from "../preferences.ts";
 import type { FoundUser } from "../sdk.ts";
-import { AskForm, attempt, useWriteTo } from "./actions.tsx";
+import { AskForm, useWriteTo } from "./actions.tsx";
 import { useContact } from "./contacts.ts";
 
 export function FindPerson() {

@@ -3,7 +3,7 @@ import { useState } from "react";
 import { useChat } from "../chat.ts";
 import { t } from "../preferences.ts";
 import type { Card } from "../sdk.ts";
-import { attempt } from "./actions.tsx";
+import { attempt } from "../parts/attempt.ts";
 import { useContacts } from "./contacts.ts";
 
 export function Privacy() {

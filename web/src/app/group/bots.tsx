@@ -1,6 +1,6 @@
 /** URLs with which other programs write into a group, and the bots that answer there. For admins. */
 import { useReducer, useState, type FormEvent } from "react";
-import { attempt } from "../friends/actions.tsx";
+import { attempt } from "../parts/attempt.ts";
 import { useLoaded } from "../hooks.ts";
 import { useNamesIn } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";

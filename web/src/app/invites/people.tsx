@@ -1,7 +1,7 @@
 /** Brings people into a group: those who ask, those who get a link, and friends. */
 import { Suspense, useEffect, useReducer, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
-import { attempt } from "../friends/actions.tsx";
+import { attempt } from "../parts/attempt.ts";
 import { useRole, useSettings } from "../group/live.ts";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";

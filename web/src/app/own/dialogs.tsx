@@ -1,7 +1,7 @@
 /** Asks before messages are deleted for this user, and writes a private notice. They come with their own texts. */
 import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
-import { attempt } from "../friends/actions.tsx";
+import { attempt } from "../parts/attempt.ts";
 import { Confirm, Dialog, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";

@@ -1,7 +1,7 @@
 /** Puts a conversation into one of the user's folders, or into a new one. */
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
-import { attempt } from "../friends/actions.tsx";
+import { attempt } from "../parts/attempt.ts";
 import { hasScreenKeyboard } from "../hooks.ts";
 import { foldersOf } from "../list_filter.tsx";
 import { Icon } from "../parts/icon.tsx";

@@ -1,7 +1,7 @@
 /** Which messages of a group notify the user. It comes with its own texts. */
 import { useState } from "react";
 import { useChat } from "../chat.ts";
-import { attempt } from "../friends/actions.tsx";
+import { attempt } from "../parts/attempt.ts";
 import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { NOTIFY_ALL_DEFAULT_MAX, type Conversation, type NotifyAbout } from "../sdk.ts";

@@ -6,6 +6,8 @@ import { Icon, type IconName } from "./icon.tsx";
 
 const COLORS = 12;
 const ICON_COLOR = 3;
+/** Faces of this size overlap in a row, and have room for one letter. */
+const ONE_LETTER_PX = 22;
 
 export function colorOf(id: string): number {
   let sum = 7;
@@ -49,7 +51,7 @@ export const Avatar = memo(function Avatar({ id, name, size = 40, group = false,
 }) {
   return (
     <span
-      className={`avatar color-${icon === undefined ? colorOf(id) : ICON_COLOR}${group ? " is-group" : ""}`} aria-hidden="true" data-letters={icon === undefined ? initials(name) : undefined}
+      className={`avatar color-${icon === undefined ? colorOf(id) : ICON_COLOR}${group ? " is-group" : ""}`} aria-hidden="true" data-letters={icon === undefined ? [...initials(name)].slice(0, size <= ONE_LETTER_PX ? 1 : 2).join("") : undefined}
       style={{ width: size, height: size, fontSize: Math.round(size * 0.4) }}
     >
       {icon !== undefined && <Icon name={icon} size={Math.round(size / 2)} />}
