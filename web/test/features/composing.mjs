@@ -134,6 +134,9 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     }
     await ann.press("wave", ".popover");
     await ann.sees(`document.querySelector(".message:not(.is-pending) img.sticker")?.naturalWidth`, "the sticker");
+    await ann.menu(".message:not(.is-pending):has(.sticker)", "");
+    await ann.press("Add to my stickers", ".popover");
+    await ann.reads("Added to your stickers");
     await open("Kitchen");
     await openStickers();
     for (const text of [":stripes:", ":stripes::stripes:"]) {
@@ -145,6 +148,26 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await ann.hasFocus(WRITE);
     await browser.press("Enter");
     await ann.sees(`document.querySelector(".text img.own-emoji")?.naturalWidth`, "the emoji in the other group");
+  });
+
+  await step("a forwarded emoji comes along, and a group offers only what is on", async () => {
+    const garden = await newGroup("Garden", ["ann"]);
+    await ann.menu(".message:not(.is-pending):has(.own-emoji)", "");
+    await ann.press("Forward", ".popover");
+    await ann.choose("dialog .target", "Garden");
+    await ann.press("Forward", "dialog");
+    await open("Garden");
+    await ann.sees(`document.querySelector(".text img.own-emoji")?.naturalWidth`, "the forwarded emoji");
+    await api("PATCH", `groups/${garden}`, { off: ["files", "packets", "scheduling"] });
+    await ann.write("Soon");
+    await ann.lacks(".send-later");
+    await ann.press("Files and polls", ".composer");
+    await ann.sees(
+      `/^New poll\\s+Disappearing messages$/.test(document.querySelector("[role=menu]")?.innerText.trim())`,
+      "what is on",
+    );
+    await browser.press("Escape");
+    await open("Kitchen");
   });
 
   await step("without a connection and after a reload, a text stays behind its photo", async () => {

@@ -6,6 +6,7 @@ import { useMayWrite } from "../group/may_write.ts";
 import { isDirect, useMute } from "../group/muted.ts";
 import { lengthInWords, useSlowMode } from "../group/slow.ts";
 import { hasScreenKeyboard, TOUCH, useEvents, useMedia } from "../hooks.ts";
+import { useHost } from "../host.ts";
 import { isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
@@ -24,6 +25,7 @@ import { isInCodeBlock } from "./code_block.ts";
 import { compose, pickedAgain, type Composed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
 import { useField } from "./field.ts";
+import { focusComposer } from "./focus.ts";
 import type { Mark } from "./marks.ts";
 import { acceptReturned } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
@@ -65,6 +67,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const me = useMe();
   const senderName = useSenderNames(group);
   const chat = useChat();
+  const { root } = useHost();
   const { client, drafts, hasFiles, uploads } = chat;
   const allowed = useAllowed(group);
   const mute = useMute(group);
@@ -121,6 +124,10 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   }, [link === undefined, original?.id]);
 
   useImperativeHandle(ref, () => ({ focus: () => area.current?.focus() }), []);
+  useEffect(() => {
+    // A thread can load after its panel has opened. The reply must not go into the group's composer.
+    if (thread !== undefined) focusComposer(root);
+  }, [root, thread]);
   useEffect(() => {
     // An answer that the user began at an earlier visit must not open the keyboard of a phone.
     if (about !== undefined && !(about.isRestored && hasScreenKeyboard())) area.current?.focus();

@@ -31,7 +31,7 @@ function ChosenFile({ chosen, onRemove }: { chosen: Chosen; onRemove: ((one: Cho
       title={file.name}
     >
       {hasPicture ? (
-        <img src={picture} alt="" decoding="async" onError={() => setBroken(true)} />
+        <img src={picture} alt="" onError={() => setBroken(true)} />
       ) : (
         <span className="file-icon">
           <Icon name="file" />
