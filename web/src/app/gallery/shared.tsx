@@ -107,7 +107,7 @@ function useShow(group: Group): (seq: number) => void {
   const { go } = useHost();
   const actions = useActions();
   return (seq) => {
-    if (matchMedia(PHONE).matches) go({ group: group.id }, true);
+    if (matchMedia(PHONE).matches) go({ group: group.id });
     actions.jump(seq);
   };
 }
