@@ -195,8 +195,9 @@ export function RowList(props: RowListProps) {
         </div>
       </section>
       {!isAtEnd && rows.length > 0 && (
-        <button type="button" className="jump-down" onClick={list.toEnd} aria-label={t.jumpDown} title={t.jumpDown}>
+        <button type="button" className="jump-down" onClick={list.toEnd} title={t.jumpDown}>
           <Icon name="down" />
+          <span className="unseen">{t.jumpDown}</span>
           {unread > 0 && <span className="badge">{badge(unread)}</span>}
         </button>
       )}

@@ -1,10 +1,10 @@
 /** Stands in the place of the composer while the user selects messages, and does something with all of them. */
 import { useEffect, useState } from "react";
-import { attempt } from "../friends/actions.tsx";
 import { isInTime, useRole, useSettings } from "../group/live.ts";
 import { inWords } from "../media/files.ts";
 import { Forward } from "../media/forward.tsx";
 import { useMe, useSenderNames } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
 import { IconButton } from "../parts/button.tsx";
 import { copy, Dialog, useBackCloses } from "../parts/popover.tsx";
 import { dayAndTime, t } from "../preferences.ts";

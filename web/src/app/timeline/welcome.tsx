@@ -36,6 +36,7 @@ export function Welcome({ group }: { group: Group }) {
         id={peer ?? group.id}
         name={title}
         size={72}
+        icon={isPrivate ? "bookmark" : undefined}
         group={peer === undefined}
         picture={settings?.picture ?? conversation?.picture}
       />
