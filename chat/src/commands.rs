@@ -14,7 +14,7 @@ use crate::rules::{
     invites, joins, members, messages, packets, person, polls, private, push, reactions, records,
     roles, row_commands, settings, slow, timers, tombstones,
 };
-use crate::rules::{notes, scheduled, stickers};
+use crate::rules::{features, notes, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
@@ -106,6 +106,11 @@ commands! {
         SendScheduled:  scheduled::send,            APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
         ChangeSignIn:   credentials::change,        APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
         SetAccountInvite: invites::set_for_accounts, APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
+        SetGuestInvite: invites::set_for_guests,    APPLY_TEAMS, "not all nodes support guests yet: try again after the upgrade";
+        SetKind:        person::set_kind,           APPLY_TEAMS, "not all nodes support kinds of users yet: try again after the upgrade";
+        SetQuietTime:   person::set_quiet_time,     APPLY_TEAMS, "not all nodes support quiet times yet: try again after the upgrade";
+        SetOff:         features::set_off,          APPLY_TEAMS, "not all nodes can turn features off yet: try again after the upgrade";
+        SetThread:      threads::mark,              APPLY_THREADS, "not all nodes support followed threads yet: try again after the upgrade";
         SetAccess:      access::set,                APPLY_CHAT, "not all nodes support disabled users yet: try again after the upgrade";
         AddHistory:     history::add,               APPLY_IMPORTS, "not all nodes support imports yet: try again after the upgrade";
         AppendRecord:   records::append,            APPLY_RECORDS, "not all nodes support the audit log yet";
@@ -176,6 +181,7 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     if group.id().is_record() && group.supports(version::APPLY_RECORDS) {
         return Err(Code::NotFound.into());
     }
+    settings::take_version(group, &mut append)?;
     timers::take_kind(group, &mut append)?;
     let poll = polls::take_rules(group, &mut append)?;
     settings::take_kind(group, &mut append)?;

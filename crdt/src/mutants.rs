@@ -115,6 +115,7 @@ mod on {
         LostFileKept = "a backup keeps a file that its node has lost";
         EventsKept = "a position of a consumer waits for the events before it";
         SplitApplied = "a split is applied before its slots belong to another shard";
+        ThreadMarked = "a mark moves the position in a followed thread";
     }
 
     /// 0 if no safeguard is removed; otherwise the number of the safeguard plus 1.

@@ -31,6 +31,7 @@ mod signals;
 mod start;
 mod status;
 mod table;
+mod team;
 mod users;
 mod views;
 
@@ -166,6 +167,8 @@ fn command() -> Command {
         .subcommand(groups::command().subcommands([export::group_command(), import::group_command()]))
         .subcommand(import::command())
         .subcommand(users::command())
+        .subcommand(team::command())
+        .subcommand(team::kind_commands(listing("kind", "The kinds of users, and what each may do")))
         .subcommand(search::command())
         .subcommand(retention::command())
         .subcommand(retention::hold_commands(listing("hold", "Holds that stop the deletion of expired messages")))
@@ -329,6 +332,8 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         },
         Some(("import", args)) => import::run(&api, args).await,
         Some(("user", args)) => users::run(&api, args).await,
+        Some(("team", args)) => team::run(&api, args).await,
+        Some(("kind", args)) => team::run_kind(&api, args).await,
         Some(("hook", args)) => hooks::run(&api, args).await,
         Some(("retention", args)) => retention::run(&api, args).await,
         Some(("hold", args)) => retention::run_hold(&api, args).await,

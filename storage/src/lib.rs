@@ -33,7 +33,7 @@ pub use commit::{Commit, CommitOptions, Done, TaskCommit, ThreadCommit};
 pub use error::StoreError;
 pub use index::{
     DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, check_index, deleted_ranges,
-    find_readers, find_tombstones, is_withdrawn, member_counts, members, mentions, messages,
+    find_readers, find_tombstones, inbox, is_withdrawn, member_counts, members, mentions, messages,
     readers, recalled_entries, threads,
 };
 pub use journal::Journal;

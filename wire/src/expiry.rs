@@ -3,7 +3,7 @@
 use folkmoot_crdt::hlc::Hlc;
 use prost::Message;
 
-use crate::entry::{APPEND_EXPIRING, APPEND_SETTINGS};
+use crate::entry::{APPEND_EXPIRING, APPEND_NEW_SETTINGS, APPEND_SETTINGS};
 use crate::limits::retention::KEEP_MS;
 use crate::proto::{
     EntryHeader, Floor, GroupValue, Head, Kind, Retention, RetentionLimits, SealedEntry,
@@ -185,10 +185,11 @@ impl SettingsChange {
     /// The kind of the append with this change.
     #[must_use]
     pub fn append_kind(&self) -> i32 {
-        match self.sets_period() {
-            true => APPEND_SETTINGS | APPEND_EXPIRING,
-            false => APPEND_SETTINGS,
-        }
+        let bit = |is_set, bit| if is_set { bit } else { 0 };
+        let is_new = self.threads_apart || self.members_pin.is_some();
+        APPEND_SETTINGS
+            | bit(self.sets_period(), APPEND_EXPIRING)
+            | bit(is_new, APPEND_NEW_SETTINGS)
     }
 }
 

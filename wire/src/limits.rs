@@ -15,6 +15,8 @@ pub use writing::{
 };
 
 pub mod retention;
+pub mod team;
+pub mod threads;
 
 /// Maximum size of a frame of the client protocol, in bytes. Beyond it the session is
 /// closed with `frame_too_large` before the frame is read.

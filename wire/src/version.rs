@@ -82,6 +82,11 @@ pub const APPLY_CA_HOLDERS: u32 = 16;
 /// From this apply version on, accounts have identities at providers, sessions have refresh tokens,
 /// and the meta shard keeps the realms of providers and the roles from their groups.
 pub const APPLY_PROVIDER_PEOPLE: u32 = 16;
+/// From this apply version on, answers count as mentions, and groups can count their threads apart.
+pub const APPLY_THREADS: u32 = 16;
+/// From this apply version on, users have a kind, an end and a quiet time, applications turn features
+/// of groups off, and the meta shard keeps the team and the kinds.
+pub const APPLY_TEAMS: u32 = 16;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.
@@ -106,7 +111,10 @@ pub const FEATURES: &[&str] = &[
     CHAT,
     BUMP_LISTS,
     DEFLATE,
+    THREADS,
 ];
+/// The feature of clients that count followed threads apart from their groups.
+pub const THREADS: &str = "threads";
 /// The feature of clients that accept compressed answers.
 pub const DEFLATE: &str = "deflate";
 /// The feature of clients that accept the bumps of several groups in one frame.

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{CutLog, GroupValue, Head, PacketState, ReactionsValue
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, safeguard, version};
 
-use super::{group_list, late_imports, reactions, settings, timers};
+use super::{group_list, late_imports, reactions, settings, threads, timers};
 use crate::answer::{Answer, done, refuse};
 use crate::state::group::Group;
 
@@ -74,6 +74,7 @@ fn raise_floor(group: &mut Group, head: &Head, period: &Period, seq: u64) -> Ans
         }
         settings::unpin(group, &[&last.id[..], b"cut"].concat(), &(0..=seq))?;
         late_imports::forget(group, floor + 1..=seq)?;
+        threads::forget_up_to(group, seq, seq - floor)?;
         group.raise_floor(seq)?;
     }
     delete_responses(group, seq.max(floor))

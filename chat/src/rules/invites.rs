@@ -52,13 +52,26 @@ pub fn may_invite(group: &GroupValue, role: i32) -> bool {
 
 /// Adds an invitation, or removes it.
 pub(crate) fn set(group: &mut Group, set: SetInvite) -> Answer {
-    change(group, set, false)
+    change(group, without_kind(set), false)
 }
 
 /// Adds a link with which people can create accounts. The edge has checked that the cluster allows
 /// the sender this.
 pub(crate) fn set_for_accounts(group: &mut Group, set: SetInvite) -> Answer {
+    change(group, without_kind(set), true)
+}
+
+/// The same for accounts with a kind or an end.
+pub(crate) fn set_for_guests(group: &mut Group, set: SetInvite) -> Answer {
     change(group, set, true)
+}
+
+/// Older replicas do not know these fields.
+fn without_kind(mut set: SetInvite) -> SetInvite {
+    if let Some(invite) = &mut set.invite {
+        (invite.account_kind, invite.account_until_ms) = (String::new(), 0);
+    }
+    set
 }
 
 fn change(group: &mut Group, set: SetInvite, accounts: bool) -> Answer {

@@ -3,7 +3,7 @@
 use folkmoot_wire::proto::{EntryHeader, MemberAuthority, Role};
 use folkmoot_wire::{Code, version};
 
-use super::{packets, polls, posting, reactions, settings, slow};
+use super::{features, packets, polls, posting, reactions, settings, slow, threads};
 use crate::answer::{Answer, ApplyError, refuse};
 use crate::state::authority::Actor;
 use crate::state::group::Group;
@@ -17,8 +17,9 @@ pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
     if request.append.mentions_all && !actor.sender.is_admin() {
         return refuse(Code::Forbidden, "only admins can mention all members");
     }
+    features::check_entry(&actor.group, request)?;
     slow::check_interval(request, &actor)?;
-    let header = group.commit(request, actor.nick())?;
+    let header = threads::commit_message(group, request, &actor.group, actor.nick())?;
     update_sender(group, request, actor, &header)?;
     polls::open(group, request, header.seq)?;
     packets::add(group, request, header.seq)?;
@@ -57,6 +58,7 @@ fn update_sender(
 pub(crate) fn notice(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_role(request, Role::Admin)?;
     actor.sender.require_unmuted(group.next_hlc()?)?;
+    features::check_entry(&actor.group, request)?;
     committed(&group.commit(request, actor.nick())?)
 }
 
@@ -79,7 +81,8 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
         return refuse(Code::Forbidden, "you can only edit your own messages");
     }
     posting::check_deadline(request, &actor, &message)?;
-    committed(&group.commit(request, actor.nick())?)
+    features::check_entry(&actor.group, request)?;
+    threads::commit_edit(group, request, &message, actor.nick())
 }
 
 /// Recalls a message. Members recall their own messages, and admins all

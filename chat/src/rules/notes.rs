@@ -1,11 +1,11 @@
 //! Pages that members write together. Each note is one row, and a write makes no entry.
 
 use folkmoot_crdt::note::{self, Accepted, History, NoteError};
-use folkmoot_wire::proto::{EditNote, NoteValue, NoteWriter, RemoveNote, WriteNote};
+use folkmoot_wire::proto::{EditNote, GroupFeature, NoteValue, NoteWriter, RemoveNote, WriteNote};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, UserId, limits};
 
-use super::posting;
+use super::{features, posting};
 use crate::answer::{Answer, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 
@@ -30,6 +30,7 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
         return done();
     }
     posting::require_writer(group, user)?;
+    features::require(group, GroupFeature::Notes)?;
     let now_ms = group.now()?.millis();
     check_fits(&value, &write, now_ms)?;
     let accepted = note::accept(

@@ -1,7 +1,7 @@
 //! What other users see of a user: a row in the user's self group.
 
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson};
+use folkmoot_wire::proto::{PersonValue, QuietTime, SetDetails, SetKind, SetPerson, SetQuietTime};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, ObjectId, app_data, limits, text};
 
@@ -46,22 +46,54 @@ pub(crate) fn set_details(group: &mut Group, set: SetDetails) -> Answer {
     }
     text::check_length("status", set.status(), limits::STATUS_MAX)?;
     app_data::check_size("data", set.data(), limits::ROW_DATA_MAX)?;
-    group.check_timestamp(set.hlc, "change")?;
+    update(group, set.hlc, |person| change_details(person, set))
+}
+
+fn change_details(person: &mut PersonValue, set: SetDetails) {
+    if let Some(picture) = set.picture.filter(|_| set.hlc > person.picture_hlc) {
+        (person.picture, person.picture_hlc) = (picture, set.hlc);
+    }
+    if let Some(status) = set.status.filter(|_| set.hlc > person.status_hlc) {
+        (person.status, person.status_hlc) = (status, set.hlc);
+    }
+    if let Some(hides) = set.hides_receipts.filter(|_| set.hlc > person.receipts_hlc) {
+        (person.hides_receipts, person.receipts_hlc) = (hides, set.hlc);
+    }
+    if let Some(data) = set.data.filter(|_| set.hlc > person.data_hlc) {
+        (person.data, person.data_hlc) = (data, set.hlc);
+    }
+}
+
+/// Changes the kind or the end of the user of this self group. The caller has checked the kind.
+pub(crate) fn set_kind(group: &mut Group, set: SetKind) -> Answer {
+    update(group, set.hlc, |person| {
+        if set.hlc > person.kind_hlc {
+            if let Some(kind) = set.kind {
+                person.kind = kind;
+            }
+            person.until_ms = set.until_ms.unwrap_or(person.until_ms);
+            person.kind_hlc = set.hlc;
+        }
+    })
+}
+
+/// Changes when the user of this self group wants no notifications. The edge has checked the form.
+pub(crate) fn set_quiet_time(group: &mut Group, set: SetQuietTime) -> Answer {
+    update(group, set.hlc, |person| {
+        if set.hlc > person.quiet_hlc {
+            person.quiet_time = set.quiet_time.filter(|time| *time != QuietTime::default());
+            person.quiet_hlc = set.hlc;
+        }
+    })
+}
+
+/// Changes fields that have timestamps of their own. `hlc`: that of this change.
+fn update(group: &mut Group, hlc: u64, change: impl FnOnce(&mut PersonValue)) -> Answer {
+    group.check_timestamp(hlc, "change")?;
     group.require_self_group()?;
     let before: PersonValue = group.row_or_default(RowKey::Person)?;
     let mut person = before.clone();
-    if let Some(picture) = set.picture.filter(|_| set.hlc > before.picture_hlc) {
-        (person.picture, person.picture_hlc) = (picture, set.hlc);
-    }
-    if let Some(status) = set.status.filter(|_| set.hlc > before.status_hlc) {
-        (person.status, person.status_hlc) = (status, set.hlc);
-    }
-    if let Some(hides) = set.hides_receipts.filter(|_| set.hlc > before.receipts_hlc) {
-        (person.hides_receipts, person.receipts_hlc) = (hides, set.hlc);
-    }
-    if let Some(data) = set.data.filter(|_| set.hlc > before.data_hlc) {
-        (person.data, person.data_hlc) = (data, set.hlc);
-    }
+    change(&mut person);
     if person == before {
         return done();
     }

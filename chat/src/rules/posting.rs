@@ -4,7 +4,7 @@
 use folkmoot_wire::proto::{
     EntryHeader, GroupKind, GroupRules, GroupValue, Kind, Role, SettingsChange,
 };
-use folkmoot_wire::{Code, Fault, MessageId, UserId, limits};
+use folkmoot_wire::{Code, Fault, MessageId, UserId, limits, version};
 
 use crate::answer::{Checked, refuse};
 use crate::state::authority::{Actor, MemberState};
@@ -35,10 +35,12 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
         unpin: change.unpin,
         keep_ms: change.keep_ms.filter(|_| is_direct),
         keep_messages: change.keep_messages.filter(|_| is_direct),
+        threads_apart: change.threads_apart && is_direct,
         ..SettingsChange::default()
     };
     let least = match group.kind() {
         GroupKind::Group if needs_home(change) => Role::Owner,
+        GroupKind::Group if group.members_pin && *change == of_members => Role::Member,
         GroupKind::Group => Role::Admin,
         _ if *change == of_members => Role::Member,
         _ => {
@@ -67,6 +69,8 @@ pub fn needs_home(change: &SettingsChange) -> bool {
         || change.member_cap.is_some()
         || change.rules.is_some()
         || change.sets_period()
+        || change.threads_apart
+        || change.members_pin.is_some()
 }
 
 /// Whether a member with this role may add other users.
@@ -101,7 +105,8 @@ pub(super) fn check_post(group: &mut Group, request: &Request, actor: &Actor) ->
         0 => None,
         seq => group.visible_message(request.sender, seq)?,
     };
-    let answers = root.as_ref().is_some_and(begins_thread);
+    let is_for_group = request.append.also_in_group && group.supports(version::APPLY_THREADS);
+    let answers = root.as_ref().is_some_and(begins_thread) && !is_for_group;
     if !may_post(&actor.group, role, answers) {
         let detail = "only admins post in this group: answer in a thread";
         return refuse(Code::Forbidden, detail);

@@ -63,6 +63,11 @@ fn changed(group: &Group, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
         }
         own.marked_unread = set.marked_unread.unwrap_or(own.marked_unread);
     }
+    if let Some(is_marked) = set.marked_unread
+        && group.supports(version::APPLY_THREADS)
+    {
+        own.unread_from = if is_marked { set.unread_from } else { 0 };
+    }
     let for_folder = usize::from(!own.folder.is_empty()) * RANGES_OF_FOLDER;
     if own.hidden.len() + for_folder > limits::HIDDEN_RANGES {
         let detail = "too many deleted messages in this conversation: clear it to delete more";

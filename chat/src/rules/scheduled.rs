@@ -4,14 +4,14 @@
 //! command takes the message out of the row and posts it, so it is posted exactly once.
 
 use folkmoot_wire::proto::{
-    AddScheduled, Append, Kind, MoveScheduled, Role, ScheduledMessage, ScheduledValue,
-    SendScheduled,
+    AddScheduled, Append, GroupFeature, Kind, MoveScheduled, Role, ScheduledMessage,
+    ScheduledValue, SendScheduled,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, MessageId, NodeId, UserId, limits, version};
 use prost::Message;
 
-use super::messages;
+use super::{features, messages};
 use crate::answer::{Answer, ApplyError, Checked, Failure, done, invalid, refuse};
 use crate::state::dues::scheduled_task;
 use crate::state::group::Group;
@@ -23,10 +23,10 @@ pub(crate) fn add(group: &mut Group, add: AddScheduled) -> Answer {
     if group.active_member(user)?.rank() < Role::Member as i32 {
         return refuse(Code::Forbidden, "read-only members cannot post");
     }
-    let message = ScheduledMessage {
-        made_ms: 0,
-        ..add.message.unwrap_or_default()
-    };
+    features::require(group, GroupFeature::Scheduling)?;
+    let mut message = add.message.unwrap_or_default();
+    message.made_ms = 0;
+    message.also_in_group &= group.supports(version::APPLY_THREADS);
     let value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
     let mut waiting = value.messages.iter();
     if value.finished.contains(&message.id) || waiting.any(|held| held.id == message.id) {
@@ -108,6 +108,7 @@ fn post(group: &mut Group, user: UserId, message: &ScheduledMessage) -> Answer {
         mentions: message.mentions.clone(),
         mentions_all: message.mentions_all,
         thread: message.thread,
+        also_in_group: message.also_in_group,
         reply_to: message.reply_to,
         sender_name: message.sender_name.clone(),
         holds: message.holds,

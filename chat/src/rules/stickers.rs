@@ -1,10 +1,10 @@
 //! The own emoji and stickers of a group: one row. The edge has checked their names and files.
 
-use folkmoot_wire::proto::{SetSticker, Sticker, StickersValue};
+use folkmoot_wire::proto::{GroupFeature, SetSticker, Sticker, StickersValue};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, limits};
 
-use super::posting;
+use super::{features, posting};
 use crate::answer::{Answer, done, invalid, refuse};
 use crate::state::group::Group;
 
@@ -12,6 +12,9 @@ use crate::state::group::Group;
 pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
     let user = UserId::from_slice(&set.user).map_err(invalid)?;
     let member = posting::require_writer(group, user)?;
+    if !set.removed {
+        features::require(group, GroupFeature::Stickers)?;
+    }
     let sticker = set.sticker.unwrap_or_default();
     let mut value: StickersValue = group.row_or_default(RowKey::Stickers)?;
     let held = value.stickers.iter().find(|held| held.name == sticker.name);

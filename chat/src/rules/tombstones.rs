@@ -67,6 +67,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
             // A user who joins again starts like a new member.
             group.delete(RowKey::Cursor(user))?;
             group.delete(RowKey::Delivered(user))?;
+            group.delete(RowKey::Followed(user))?;
         }
     }
     done()

@@ -8,14 +8,16 @@ use folkmoot_wire::proto::{ProfileBody, SettingsChange};
 use prost::encoding::{DecodeContext, WireType, skip_field};
 use prost::{DecodeError, Message};
 
-/// The fields that bodies have gained since the releases have numbers from this one on.
-const FIRST_NEW_FIELD: u32 = 100;
+/// The fields that bodies have gained with apply version 15 have numbers from this one on...
+pub(crate) const SINCE_15: u32 = 100;
+/// ...and those of version 16 from this one.
+pub(crate) const SINCE_16: u32 = 240;
 
-/// A message without its new fields.
+/// A message without its fields from the number `NEW` on.
 #[derive(Debug, Default)]
-pub(crate) struct Released<M>(pub(crate) M);
+pub(crate) struct Released<M, const NEW: u32 = SINCE_15>(pub(crate) M);
 
-impl<M: Message> Message for Released<M> {
+impl<M: Message, const NEW: u32> Message for Released<M, NEW> {
     fn merge_field(
         &mut self,
         tag: u32,
@@ -23,7 +25,7 @@ impl<M: Message> Message for Released<M> {
         buf: &mut impl Buf,
         context: DecodeContext,
     ) -> Result<(), DecodeError> {
-        match tag < FIRST_NEW_FIELD {
+        match tag < NEW {
             true => self.0.merge_field(tag, wire_type, buf, context),
             false => skip_field(wire_type, tag, buf, context),
         }
@@ -44,15 +46,15 @@ impl<M: Message> Message for Released<M> {
 
 /// A [`ProfileBody`] whose settings lack their new fields.
 #[derive(Message)]
-pub(crate) struct ReleasedProfileBody {
+pub(crate) struct ReleasedProfileBody<const NEW: u32> {
     #[prost(bytes = "bytes", repeated, tag = "1")]
     changes: Vec<Bytes>,
     #[prost(message, optional, tag = "2")]
-    settings: Option<Released<SettingsChange>>,
+    settings: Option<Released<SettingsChange, NEW>>,
 }
 
-impl From<ReleasedProfileBody> for ProfileBody {
-    fn from(body: ReleasedProfileBody) -> Self {
+impl<const NEW: u32> From<ReleasedProfileBody<NEW>> for ProfileBody {
+    fn from(body: ReleasedProfileBody<NEW>) -> Self {
         Self {
             changes: body.changes,
             settings: body.settings.map(|settings| settings.0),

@@ -149,6 +149,7 @@ pub fn sender_name<'a>(append: &'a Append, nick: &'a str, unit: Unit) -> &'a str
 /// log.
 #[must_use]
 pub fn unplaced(append: &Append, nick: &str) -> EntryHeader {
+    let is_message = matches!(append.kind(), Kind::Message | Kind::Action);
     EntryHeader {
         id: append.id.clone(),
         kind: match append.kind {
@@ -159,7 +160,7 @@ pub fn unplaced(append: &Append, nick: &str) -> EntryHeader {
         nick: nick.to_owned(),
         device: append.device,
         client_msg_id: append.client_msg_id.clone(),
-        countable: matches!(append.kind(), Kind::Message | Kind::Action),
+        countable: is_message,
         mentions_all: append.mentions_all,
         mentions: append.mentions.clone(),
         thread: append.thread,
@@ -169,6 +170,7 @@ pub fn unplaced(append: &Append, nick: &str) -> EntryHeader {
         cipher: append.cipher,
         subject: append.subject.clone(),
         holds: append.holds,
+        also_in_group: append.also_in_group && is_message && append.thread > 0,
         ..EntryHeader::default()
     }
 }

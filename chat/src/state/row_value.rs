@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{
     DeliveredValue, DepartureValue, GroupValue, InvitesValue, ListedValue, MemberValue, OwnValue,
     PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
+use folkmoot_wire::proto::{FollowedValue, FollowersValue};
 use folkmoot_wire::proto::{LateImportValue, NoteValue, ScheduledValue, StickersValue};
 
 /// The content of one kind of row.
@@ -43,6 +44,8 @@ row_values! {
     Cursor(CursorValue),
     Delivered(DeliveredValue),
     Departure(DepartureValue),
+    Followed(FollowedValue),
+    Followers(FollowersValue),
     Group(GroupValue),
     Invites(InvitesValue),
     Listed(ListedValue),

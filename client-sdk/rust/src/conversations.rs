@@ -45,8 +45,12 @@ pub struct Conversation {
     pub data: Option<AppData>,
     /// The number of unread messages. [`badge`](crate::badge) formats it.
     pub unread: u64,
-    /// The number of unread messages that mention this user by name.
+    /// The number of unread messages that mention this user by name, or answer this user.
     pub mentions: u64,
+    /// The number of [followed threads](crate::Group::follow_thread) with unread replies.
+    pub threads: u32,
+    /// Those of them in which an unread reply mentions or answers this user.
+    pub thread_mentions: u32,
     /// The number of users who have asked to join, if this user is an admin:
     /// [`Group::applicants`](crate::Group::applicants).
     pub applicants: u32,
@@ -84,6 +88,8 @@ impl Conversation {
             data: app_data::parse(&summary.data),
             unread: summary.unread,
             mentions: summary.mentions,
+            threads: summary.threads,
+            thread_mentions: summary.thread_mentions,
             applicants: summary.applicants,
             last: summary.last.clone().filter(is_shown),
             muted: summary.muted,
@@ -282,6 +288,7 @@ impl Conversations {
             page,
             groups,
             last_messages: true,
+            threads: true,
             ..ListGroups::default()
         };
         match self.client.call(Request::ListGroups(request)).await? {

@@ -77,6 +77,7 @@ impl Client {
             history_from_join: group.history_from_join,
             open: group.open,
             nick: group.nick,
+            threads_apart: false,
         });
         self.group_made(request).await
     }
@@ -88,7 +89,7 @@ impl Client {
     pub async fn open_direct(&self, peer: UserId) -> Result<Group> {
         let request = Request::OpenDirect(OpenDirect {
             peer: peer.to_bytes(),
-            client_msg_id: Bytes::new(),
+            ..OpenDirect::default()
         });
         self.group_made(request).await
     }

@@ -11,7 +11,7 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     self, AnswerApplicant, ChangeInvite, GetInvites, JoinBy, PreviewGroup, UpdateContact,
 };
-use folkmoot_wire::{GroupId, UserId, id_text, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, id_text, limits};
 
 use crate::client::Client;
 use crate::contacts::Contact;
@@ -126,6 +126,14 @@ impl NewLink {
     pub fn accounts(mut self) -> Self {
         self.request.accounts = true;
         self
+    }
+
+    /// The same for accounts of guests, who see only the groups to which somebody adds them. They end
+    /// at `until_ms`, in milliseconds since 1970; 0: never.
+    pub fn guests(mut self, until_ms: u64) -> Self {
+        self.request.account_kind = "guest".to_owned();
+        self.request.account_until_ms = until_ms;
+        self.accounts()
     }
 }
 
@@ -274,11 +282,17 @@ impl Group {
     /// When this user is not allowed to, the group has 100 valid invitations, or no edge answered
     /// in time.
     pub async fn create_link(&self, link: NewLink) -> Result<Link> {
+        let kind = link.request.account_kind.clone();
         let made = self.change_invite(link.request).await?;
-        let made = made.invites.first().map(|made| made.secret.clone());
+        let made = made.invites.into_iter().next().unwrap_or_default();
+        if made.account_kind != kind {
+            // Nobody learns the secret of a link that would give all rights.
+            let detail = "this node cannot make links for guests: upgrade it";
+            return Err(Fault::new(Code::UnknownRequest, detail).into());
+        }
         Ok(Link {
             group: self.id,
-            secret: made.unwrap_or_default(),
+            secret: made.secret,
         })
     }
 

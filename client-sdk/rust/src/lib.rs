@@ -43,6 +43,7 @@ mod commands;
 mod contacts;
 mod conversations;
 pub mod core;
+mod directory;
 mod driver;
 mod engine;
 mod entry;
@@ -79,6 +80,7 @@ mod stickers;
 mod store;
 #[cfg(test)]
 mod tests;
+mod threads;
 mod token;
 mod unsent;
 mod view;
@@ -123,6 +125,7 @@ pub use store::SqliteStore;
 pub use store::{
     Archive, FileStore, Identity, LocalStore, MemoryStore, Record, Saved, SavedMessage, StoreError,
 };
+pub use threads::Inbox;
 pub use token::TokenProvider;
 pub use unsent::Unsent;
 pub use view::View;

@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
-use folkmoot_wire::UserId;
-use folkmoot_wire::proto::{JoinBody, Kind, MuteBody, Role, RoleBody, SlowBody};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Ban, GetBan, JoinBody, Kind, MuteBody, Role, RoleBody, SlowBody};
+use folkmoot_wire::{Code, UserId};
 use prost::Message;
 
-use crate::error::Result;
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::group::Group;
 use crate::message::SendOptions;
 use crate::receipt::Sent;
@@ -89,6 +91,20 @@ impl Group {
     /// When this user is not an admin, or the other user's role is not lower.
     pub async fn ban(&self, user: UserId) -> Result<Sent> {
         self.over(user, Kind::Ban, Vec::new()).await
+    }
+
+    /// Why this user is banned from the group, and until when. `None`: the user is not.
+    ///
+    /// # Errors
+    /// When no edge answered in time.
+    pub async fn own_ban(&self) -> Result<Option<Ban>> {
+        let group = self.id.to_bytes();
+        match self.client.call(Request::GetBan(GetBan { group })).await {
+            Ok(Body::Ban(ban)) => Ok(Some(ban)),
+            Ok(other) => Err(unexpected_answer(&other)),
+            Err(ClientError::Fault(fault)) if fault.code == Code::NotFound => Ok(None),
+            Err(error) => Err(error),
+        }
     }
 
     /// Lifts a ban. The user can then join an open group again, or an admin can

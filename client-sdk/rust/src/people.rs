@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Attachment, FindUser, GetDetails, GetPeople, SetCard, UpdateDetails};
+use folkmoot_wire::proto::{
+    Attachment, FindUser, GetDetails, GetPeople, QuietTime, SetCard, UpdateDetails,
+};
 use folkmoot_wire::{UserId, limits, text};
 
 use crate::app_data::{self, AppData};
@@ -54,6 +56,12 @@ pub struct Details {
     pub hides_receipts: bool,
     /// The user is disabled, and so reads no messages.
     pub disabled: bool,
+    /// The kind of the user, such as `guest`. Empty in a cluster without kinds.
+    pub kind: String,
+    /// When the user's time in the cluster ends, in milliseconds since 1970. 0: never.
+    pub until_ms: u64,
+    /// When the user wants no notifications. Users learn this only of themselves.
+    pub quiet_time: Option<QuietTime>,
 }
 
 /// The users of the cluster.
@@ -121,6 +129,9 @@ impl People {
                     status: person.status,
                     hides_receipts: person.hides_receipts,
                     disabled: person.disabled,
+                    kind: person.kind,
+                    until_ms: person.until_ms,
+                    quiet_time: person.quiet_time,
                     data: app_data::parse(&person.data),
                 };
                 Some((UserId::from_slice(&person.user).ok()?, details))
@@ -149,8 +160,7 @@ impl People {
         };
         let update = UpdateDetails {
             picture: Some(picture),
-            status: None,
-            hides_receipts: None,
+            ..UpdateDetails::default()
         };
         self.update(Request::UpdateDetails(update)).await
     }
@@ -161,9 +171,8 @@ impl People {
     /// When it is too long, or no edge answered in time.
     pub async fn set_status(&self, status: impl Into<String>) -> Result<()> {
         let update = UpdateDetails {
-            picture: None,
             status: Some(status.into()),
-            hides_receipts: None,
+            ..UpdateDetails::default()
         };
         text::check_length("status", update.status(), limits::STATUS_MAX)?;
         self.update(Request::UpdateDetails(update)).await
@@ -177,6 +186,18 @@ impl People {
     pub async fn set_receipts(&self, on: bool) -> Result<()> {
         let update = UpdateDetails {
             hides_receipts: Some(!on),
+            ..UpdateDetails::default()
+        };
+        self.update(Request::UpdateDetails(update)).await
+    }
+
+    /// Sets when this user gets no push notifications, on all devices. `None` removes that time.
+    ///
+    /// # Errors
+    /// When a minute is not one of a day, or no edge answered in time.
+    pub async fn set_quiet_time(&self, time: Option<QuietTime>) -> Result<()> {
+        let update = UpdateDetails {
+            quiet_time: Some(time.unwrap_or_default()),
             ..UpdateDetails::default()
         };
         self.update(Request::UpdateDetails(update)).await

@@ -131,16 +131,29 @@ impl Group {
         self.queue(send).await?.await
     }
 
+    /// Like [`Group::post`] for a reply in the thread that begins with `root`. The reply also shows in
+    /// the timeline, and is unread for all members.
+    ///
+    /// # Errors
+    /// As [`Group::send`].
+    pub async fn post_in_thread_and_group(&self, root: u64, post: Post) -> Result<Sent> {
+        let mut send = post.thread(root).request().request(self.id());
+        send.also_in_group = true;
+        self.queue(send).await?.await
+    }
+
     /// Replaces text, kind and data of this user's own message with those of `post`. Also replaces
-    /// the files, if `post` has any.
+    /// the files, if `post` has any. Users whom only `post` mentions learn of the message.
     ///
     /// # Errors
     /// As [`Group::edit`].
     pub async fn edit_with(&self, seq: u64, post: Post) -> Result<Sent> {
+        let SendOptions { body, mentions, .. } = post.request();
         let edit = SendOptions {
             kind: Kind::Edit,
             target: seq,
-            body: post.request().body,
+            body,
+            mentions,
             ..SendOptions::default()
         };
         self.send_with(edit).await

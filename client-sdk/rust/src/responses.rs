@@ -93,6 +93,23 @@ impl Group {
         Ok(self.messages(wanted).await?.messages.pop())
     }
 
+    /// The first entry at or after a time, in milliseconds since 1970, or else the newest one. `None`
+    /// if this user can see none.
+    ///
+    /// # Errors
+    /// When the group does not exist for this user.
+    pub async fn seq_at(&self, time_ms: u64) -> Result<Option<u64>> {
+        let request = Request::GetMessages(GetMessages {
+            group: self.id.to_bytes(),
+            at_ms: time_ms.max(1),
+            ..GetMessages::default()
+        });
+        match self.client.call(request).await? {
+            Body::Messages(found) => Ok(Some(found.seq_at_time).filter(|seq| *seq > 0)),
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
     async fn messages(&self, wanted: GetMessages) -> Result<Replies> {
         let request = Request::GetMessages(GetMessages {
             group: self.id.to_bytes(),

@@ -8,7 +8,8 @@ use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Attachment, ChangeSettings, GetSettings, GroupKind, GroupRules, SetGroupData, SettingsChange,
+    Attachment, ChangeSettings, GetSettings, GroupFeature, GroupKind, GroupRules, SetGroupData,
+    SettingsChange,
 };
 use folkmoot_wire::{Code, Fault, limits};
 
@@ -123,6 +124,12 @@ pub struct GroupSettings {
     pub dissolved: bool,
     /// Whether the group is a direct one, in which both members pin messages.
     pub direct: bool,
+    /// Whether replies are unread only for the [followers](Group::follow_thread) of their thread.
+    pub threads_apart: bool,
+    /// Whether members pin messages, and not only admins.
+    pub members_pin: bool,
+    /// What the application has turned off in this group.
+    pub off: Vec<GroupFeature>,
     version: Bytes,
 }
 
@@ -222,6 +229,18 @@ impl Settings {
         self
     }
 
+    /// From now on, replies are unread only for the followers of their thread. This cannot be undone.
+    pub fn threads_apart(mut self) -> Self {
+        self.change.threads_apart = true;
+        self
+    }
+
+    /// Decides whether members pin messages, and not only admins.
+    pub fn members_pin(mut self, allowed: bool) -> Self {
+        self.change.members_pin = Some(allowed);
+        self
+    }
+
     /// Sets what members may do.
     pub fn rules(mut self, rules: Rules) -> Self {
         self.change.rules = Some(rules.into());
@@ -246,6 +265,9 @@ impl Group {
         };
         let direct = value.kind() == GroupKind::Direct;
         Ok(GroupSettings {
+            off: value.off().collect(),
+            threads_apart: value.threads_apart,
+            members_pin: value.members_pin,
             name: match profile.name.is_empty() {
                 true => value.name,
                 false => profile.name,

@@ -24,6 +24,7 @@ const RUNNERS: &[(&str, Runner)] = &[
     ("hidden", view::run),
     ("outbox", session::run),
     ("gaps", session::run),
+    ("pages", rules::run_pages),
     ("conversations", rules::run_conversations),
     ("unread", rules::run_unread),
     ("drafts", rules::run_drafts),

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use folkmoot_wire::entry::chain_from;
+use folkmoot_wire::paging::{Pager, is_in_timeline};
 use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
@@ -18,7 +19,7 @@ use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
 use crate::unsent::{Unsent, UnsentView};
 
-/// Messages in a new view.
+/// Entries with which a new view begins.
 const FIRST_PAGE: u32 = 50;
 /// The maximum number of messages in a view. A full view forgets the oldest
 /// quarter.
@@ -73,6 +74,7 @@ impl Group {
     /// # Errors
     /// When the group does not exist for this user.
     pub async fn view(&self) -> Result<View> {
+        let mut pager = Pager::opening();
         let stored = self.stored(None, FIRST_PAGE).await;
         if let Some(last) = stored.last() {
             let end = Point {
@@ -80,6 +82,7 @@ impl Group {
                 chain: Some(last.chain),
             };
             let mut messages = Messages::new(self.id, end, MESSAGES_MAX);
+            count(&mut pager, &stored);
             messages.prepend_entries(stored);
             if let Some(archive) = self.client.archive() {
                 messages.react(&archive.responses(self.id).await);
@@ -87,6 +90,7 @@ impl Group {
             self.client.own().restored().await;
             let mut view = self.view_of(messages, end, false).await?;
             view.leave_out_hidden();
+            view.fill(pager, Source::Store).await?;
             view.drop_expired();
             view.ask_for_responses();
             return Ok(view);
@@ -111,7 +115,8 @@ impl Group {
         let messages = Messages::new(self.id, end, MESSAGES_MAX);
         let mut view = self.view_of(messages, end, true).await?;
         view.leave_out_hidden();
-        view.prepend(&page)?;
+        view.prepend(&page, &mut pager)?;
+        view.fill(pager, Source::StoreOrEdge).await?;
         view.drop_expired();
         view.ask_for_responses();
         Ok(view)
@@ -282,50 +287,77 @@ impl View {
             .ask(self.messages.first(), last, self.messages.moment);
     }
 
-    /// Adds up to `limit` older entries at the start. Returns whether there may
-    /// be more.
+    /// Adds `limit` older entries at the start, and more if these have few messages: edits, recalls
+    /// and replies do not count. Returns whether there may be more.
     ///
     /// # Errors
     /// When no edge answered in time, or the page does not fit.
     pub async fn load_older(&mut self, limit: u32) -> Result<bool> {
-        if self.complete || self.messages.is_cleared() {
+        if !self.has_older() {
             return Ok(false);
         }
         let before = self.messages.first();
-        self.load_before(before, limit).await?;
+        // A later page can fail, and the earlier ones stay.
+        let pager = Pager::older(if limit == 0 { FIRST_PAGE } else { limit });
+        let filled = self.fill(pager, Source::StoreOrEdge).await;
         self.drop_expired();
         if self.messages.first() < before {
             self.ask_up_to(before - 1);
         }
-        Ok(!self.complete && !self.messages.is_cleared())
+        filled.map(|()| self.has_older())
     }
 
-    async fn load_before(&mut self, before: u64, limit: u32) -> Result<()> {
-        let stored = self.group.stored(Some(before), limit.max(1)).await;
-        if self.messages.fits(&stored) {
-            self.messages.prepend_entries(stored);
-            self.complete = self.messages.first() == 1;
-        } else {
-            let older = Range {
-                before,
-                limit,
-                backward: true,
-                ..Range::default()
-            };
-            let page = self.group.history(older).await?;
-            self.prepend(&page)?;
+    fn has_older(&self) -> bool {
+        !self.complete && !self.messages.is_cleared()
+    }
+
+    /// Adds older entries until the page has enough messages.
+    async fn fill(&mut self, mut pager: Pager, source: Source) -> Result<()> {
+        while let Some(limit) = pager.next_fetch().filter(|_| self.has_older()) {
+            let before = self.messages.first();
+            let stored = self.group.stored(Some(before), limit).await;
+            if self.messages.fits(&stored) {
+                count(&mut pager, &stored);
+                self.messages.prepend_entries(stored);
+                self.complete = self.messages.first() == 1;
+            } else if source == Source::Store {
+                break;
+            } else {
+                let older = Range {
+                    before,
+                    limit,
+                    backward: true,
+                    ..Range::default()
+                };
+                let page = self.group.history(older).await?;
+                self.prepend(&page, &mut pager)?;
+            }
         }
         Ok(())
     }
 
     /// Adds the page before the first entry, and keeps it.
-    fn prepend(&mut self, page: &LogSlice) -> Result<()> {
+    fn prepend(&mut self, page: &LogSlice, pager: &mut Pager) -> Result<()> {
         let entries = self.messages.prepend(page);
         let entries = entries.map_err(|error| ClientError::Protocol(error.to_string()))?;
         self.complete = entries.is_empty() || page.gone || self.messages.first() == 1;
+        count(pager, &entries);
         if let Some(archive) = self.group.client.archive() {
             archive.keep(entries);
         }
         Ok(())
     }
+}
+
+/// Where older entries may come from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Source {
+    /// The caller must not wait for a connection.
+    Store,
+    StoreOrEdge,
+}
+
+fn count(pager: &mut Pager, entries: &[Entry]) {
+    let messages = entries.iter().filter(|entry| is_in_timeline(&entry.header));
+    pager.fetched(entries.len(), messages.count());
 }

@@ -38,6 +38,8 @@ const run = spawnSync(
     "--path", join(proto, "folkmoot/v1/own.proto"),
     "--path", join(proto, "folkmoot/v1/push.proto"),
     "--path", join(proto, "folkmoot/v1/search.proto"),
+    "--path", join(proto, "folkmoot/v1/team.proto"),
+    "--path", join(proto, "folkmoot/v1/threads.proto"),
   ],
   { cwd: root, stdio: "inherit" },
 );

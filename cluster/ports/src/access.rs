@@ -40,7 +40,6 @@ pub enum Credential<'a> {
         claim: SessionClaim,
         sessions: &'a SessionsValue,
         state: &'a MetaState,
-        now_ms: u64,
     },
     /// One of these without a session. `password_ms`: when the password last changed or ended.
     Dated { made_ms: u64, password_ms: u64 },
@@ -51,7 +50,7 @@ pub enum Credential<'a> {
 /// Why a credential is not valid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
-    /// Its person is disabled.
+    /// Its person is disabled, or their time has ended.
     Disabled,
     /// It is from before its person was disabled or signed out, or its session is over.
     Outlived,
@@ -69,12 +68,12 @@ impl From<End> for Fault {
     }
 }
 
-/// Whether a credential of this person is valid.
+/// Whether a credential of this person is valid at the time `now_ms`.
 ///
 /// # Errors
 /// Why it is not.
-pub fn judge(credential: Credential<'_>, person: &PersonValue) -> Result<(), End> {
-    if person.disabled {
+pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> Result<(), End> {
+    if person.disabled || (1..=now_ms).contains(&person.until_ms) {
         return Err(End::Disabled);
     }
     let is_current = match credential {
@@ -85,7 +84,6 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue) -> Result<(), End
             claim,
             sessions,
             state,
-            now_ms,
         } => match sessions.sessions.iter().find(|held| held.id == claim.id) {
             Some(session) => is_live(user, session, state, now_ms),
             None => !claim.has_ended(sessions),
@@ -135,6 +133,8 @@ pub fn judge_by_role(
             password_ms,
         },
         &person,
+        // The marks on a role have no end by time.
+        made_ms,
     )
 }
 
@@ -196,6 +196,7 @@ pub(crate) async fn outlasts(
             could_make_now,
         },
         &person,
+        cluster_port.wall_ms(),
     )
     .is_ok())
 }
@@ -229,10 +230,9 @@ pub async fn notified_devices(
                 claim: SessionClaim { id, seen: 0 },
                 sessions: &sessions,
                 state: placement.state(),
-                now_ms,
             },
         };
-        judge(credential, &person).is_ok()
+        judge(credential, &person, now_ms).is_ok()
     });
     Ok(devices)
 }

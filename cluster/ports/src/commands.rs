@@ -20,6 +20,10 @@ pub struct NewGroup<'a> {
     pub history_from_join: bool,
     /// Every user can join.
     pub open: bool,
+    /// Replies count only for the followers of their thread.
+    pub threads_apart: bool,
+    /// It belongs to a team: threads count apart, and members add others and pin.
+    pub in_team: bool,
 }
 
 /// Operators and applications must name their groups. Clients and imports need not.
@@ -52,13 +56,17 @@ pub fn create_group(new: NewGroup) -> Result<Append, Fault> {
         history_from_join: new.history_from_join,
         nick,
         open: new.open,
+        threads_apart: new.threads_apart || new.in_team,
+        members_pin: new.in_team,
+        members_add: new.in_team,
     }))
 }
 
 /// The first entry of the direct group of the sender and `peer`.
 #[must_use]
-pub fn create_direct(peer: UserId) -> Append {
+pub fn create_direct(peer: UserId, threads_apart: bool) -> Append {
     let body = CreateBody {
+        threads_apart,
         kind: GroupKind::Direct as i32,
         ..CreateBody::default()
     };

@@ -8,6 +8,7 @@ pub mod commands;
 mod edge_port;
 mod entrance;
 pub mod events;
+pub mod kinds;
 pub mod ledger;
 pub mod media;
 pub mod meetings;
@@ -22,6 +23,7 @@ pub mod restored;
 pub mod row_digests;
 pub mod search;
 pub mod spans;
+pub mod team;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -34,9 +36,9 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    CursorValue, EntryHeader, GetMessages, Head, MediaRequest, MemberPage, MemberStatus,
-    MemberValue, Messages, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit,
-    Visited, command, media_reply, meta_command, row,
+    CursorValue, EntryHeader, GetMessages, GroupInbox, Head, MediaRequest, MemberPage,
+    MemberStatus, MemberValue, Messages, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry,
+    ThreadState, Threads, Visit, Visited, command, media_reply, meta_command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, without};
@@ -222,6 +224,8 @@ pub struct ReadState<H = Head> {
     pub cursor: Option<CursorValue>,
     /// Entries after the cursor that mention the user by name.
     pub mentions: u64,
+    /// Only from [`ClusterPort::inboxes`]. `None`: it is empty, or the user is no member.
+    pub inbox: Option<Box<GroupInbox>>,
 }
 
 impl<H: HeadCounters> ReadState<H> {
@@ -251,6 +255,12 @@ impl<H: HeadCounters> ReadState<H> {
         self.head.as_ref().map_or(0, unread)
     }
 
+    /// The followed threads with unread replies.
+    pub fn unread_threads(&self) -> impl Iterator<Item = &ThreadState> {
+        let threads = self.inbox.iter().flat_map(|inbox| &inbox.threads);
+        threads.filter(|thread| thread.unread > 0)
+    }
+
     /// Raises the cursor to this running count. The edge of a user knows it before the home.
     pub fn raise_cursor(&mut self, count: u64) {
         if count <= self.cursor.as_ref().map_or(0, |cursor| cursor.count) {
@@ -273,6 +283,7 @@ impl From<ReadState> for ReadState<Counts> {
             head: state.head.map(Counts::from),
             cursor: state.cursor,
             mentions: state.mentions,
+            inbox: state.inbox,
         }
     }
 }
@@ -507,6 +518,11 @@ pub trait ClusterPort: Send + Sync + 'static {
         read_states
             .map(|known| known.map(ReadState::from))
             .collect()
+    }
+
+    /// As [`ClusterPort::read_states`], with the inboxes, and with the mentions of edits.
+    async fn inboxes(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>> {
+        self.read_states(user, groups).await
     }
 
     /// Reads one row.

@@ -19,6 +19,7 @@ mod removed_nodes;
 mod retention;
 mod roles;
 mod splits;
+mod team;
 #[cfg(test)]
 mod tests;
 mod voter_changes;
@@ -37,6 +38,7 @@ pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
 pub use makers::{OWNER, role_of_maker};
 pub use roles::{check_mark, is_disabling, role_record};
+pub use team::{ALL_KINDS, APPLICANT, BUILT_IN_KINDS, GUEST, MEMBER, NEARBY, PACKETS, UserRight};
 
 /// Most nodes of a cluster. Removed nodes do not count.
 pub const NODES_MAX: usize = 1_000;
@@ -92,6 +94,8 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::RemoveProvider(name)) => providers::remove(state, now, &name),
         Some(meta_command::Op::ClaimRole(claim)) => provider_roles::claim(state, now, claim),
         Some(meta_command::Op::SetChallenge(challenge)) => challenges::set(state, now, challenge),
+        Some(meta_command::Op::SetTeam(team)) => team::set_team(state, team),
+        Some(meta_command::Op::SetKinds(kinds)) => team::set_kinds(state, kinds),
         Some(meta_command::Op::RaiseApplyVersion(version)) => {
             state.apply_version = state.apply_version.max(version);
             Ok(0)

@@ -13,19 +13,34 @@ use crate::view::IndexedGroups;
 /// Most requests at the same time.
 const AT_ONCE: usize = 32;
 
+/// Whose states to read.
+#[derive(Clone, Copy)]
+pub(crate) struct Asker {
+    pub(crate) user: UserId,
+    pub(crate) with_inbox: bool,
+}
+
 /// The states that were found, each with the group's position in the request.
 type Found<H> = Vec<(usize, ReadState<H>)>;
+
+/// Most groups in one request to a shard.
+pub(crate) fn at_once(with_inbox: bool) -> usize {
+    match with_inbox {
+        true => limits::threads::INBOX_GROUPS,
+        false => limits::STANDINGS,
+    }
+}
 
 impl NodePort {
     pub(crate) async fn read_states_of<H: HeadCounters>(
         &self,
-        user: UserId,
+        asker: Asker,
         groups: &[GroupId],
     ) -> Vec<Option<ReadState<H>>> {
         let shards = self.view.homes_of(groups);
         let parts = shards.iter().flat_map(|(shard, asked)| {
-            let parts = asked.chunks(limits::STANDINGS);
-            parts.map(move |asked| self.of_shard::<H>(shard, user, asked))
+            let parts = asked.chunks(at_once(asker.with_inbox));
+            parts.map(move |asked| self.of_shard::<H>(shard, asker, asked))
         });
         let parts: Vec<_> = parts.collect();
         let mut known = vec![None; groups.len()];
@@ -34,7 +49,8 @@ impl NodePort {
             for (at, standing) in found {
                 known[at] = Some(standing);
             }
-            let one = |(at, group)| async move { (at, self.read_one::<H>(user, group).await.ok()) };
+            let one =
+                |(at, group)| async move { (at, self.read_one::<H>(asker, group).await.ok()) };
             let mut ones = stream::iter(moved.into_iter().map(one)).buffer_unordered(AT_ONCE);
             while let Some((at, standing)) = ones.next().await {
                 known[at] = standing;
@@ -48,14 +64,14 @@ impl NodePort {
     async fn of_shard<H: HeadCounters>(
         &self,
         shard: &Shard,
-        user: UserId,
+        asker: Asker,
         asked: &[(usize, GroupId)],
     ) -> (Found<H>, IndexedGroups) {
         let (mut known, mut moved) = (Found::new(), IndexedGroups::new());
         // A voter has the complete state of every group, so there is no need to check each
         // copy.
         if self.read_router.may_answer_for_all(shard.id) {
-            self.read(shard, user, asked, (&mut known, &mut moved));
+            self.read(shard, asker, asked, (&mut known, &mut moved));
             return (known, moved);
         }
         let (here, elsewhere) = Self::partition(asked, &mut moved, |group| {
@@ -63,11 +79,11 @@ impl NodePort {
             Ok(self.read_router.is_up_to_date(shard, group)?
                 && self.read_router.has_all_entries(shard, group)?)
         });
-        self.read(shard, user, &here, (&mut known, &mut moved));
+        self.read(shard, asker, &here, (&mut known, &mut moved));
         if elsewhere.is_empty() {
             return (known, moved);
         }
-        match self.ask_home(shard, user, &elsewhere).await {
+        match self.ask_home(shard, asker, &elsewhere).await {
             Ok(standings) => {
                 for ((at, group), standing) in elsewhere.into_iter().zip(standings) {
                     match standing.moved {
@@ -78,6 +94,7 @@ impl NodePort {
                                 head: standing.head.map(H::from),
                                 cursor: standing.cursor,
                                 mentions: standing.mentions,
+                                inbox: standing.inbox.map(Box::new),
                             },
                         )),
                     }
@@ -88,7 +105,7 @@ impl NodePort {
                 let (held, _) = Self::partition(&elsewhere, &mut moved, |group| {
                     self.read_router.has_usable_copy(shard, group)
                 });
-                self.read(shard, user, &held, (&mut known, &mut moved));
+                self.read(shard, asker, &held, (&mut known, &mut moved));
             }
         }
         (known, moved)
@@ -116,14 +133,16 @@ impl NodePort {
     fn read<H: HeadCounters>(
         &self,
         shard: &Shard,
-        user: UserId,
+        asker: Asker,
         asked: &[(usize, GroupId)],
         (known, moved): (&mut Found<H>, &mut IndexedGroups),
     ) {
         let read_router = &self.read_router;
         let groups: Vec<GroupId> = asked.iter().map(|(_, group)| *group).collect();
         let standings = read_router.read_many_locally(shard, &groups, |groups| {
-            read_router.reads.read_states(shard, &user, groups)
+            read_router
+                .reads
+                .read_states(shard, &asker.user, groups, asker.with_inbox)
         });
         for ((at, group), standing) in asked.iter().zip(standings) {
             match standing {
@@ -137,13 +156,14 @@ impl NodePort {
     async fn ask_home(
         &self,
         shard: &Shard,
-        user: UserId,
+        asker: Asker,
         groups: &[(usize, GroupId)],
     ) -> Result<Vec<proto::Standing>, Fault> {
         let request = node_request::Request::FetchStandings(FetchStandings {
             shard: shard.id.0,
             as_voter: true,
-            user: user.to_bytes(),
+            user: asker.user.to_bytes(),
+            inbox: asker.with_inbox,
             groups: groups.iter().map(|(_, group)| group.to_bytes()).collect(),
         });
         match self.read_router.ask_shard(shard, request).await? {
@@ -157,13 +177,13 @@ impl NodePort {
     /// Reads the state of one group, wherever its home is.
     async fn read_one<H: HeadCounters>(
         &self,
-        user: UserId,
+        asker: Asker,
         group: GroupId,
     ) -> Result<ReadState<H>, Fault> {
         // The request for a single group also finds its new home.
         self.head(group).await?;
         let shard = self.view.home_of(&group).ok_or(Code::NotFound)?;
-        let (known, _) = self.of_shard::<H>(&shard, user, &[(0, group)]).await;
+        let (known, _) = self.of_shard::<H>(&shard, asker, &[(0, group)]).await;
         let (_, standing) = known.into_iter().next().ok_or(Code::Unavailable)?;
         Ok(standing)
     }

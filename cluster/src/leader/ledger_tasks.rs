@@ -155,7 +155,8 @@ impl LedgerTasks {
     async fn work_on(&self, task: &StoredDue) -> Result<(), Fault> {
         if let Some(send) = &task.scheduled {
             let (router, read_router) = (&self.router, &self.read_router);
-            return scheduled_messages::send(router, read_router, &task.group, send).await;
+            let now_ms = self.stamps.wall_ms();
+            return scheduled_messages::send(router, read_router, &task.group, send, now_ms).await;
         }
         let Some(payment) = &task.payment else {
             return Ok(());

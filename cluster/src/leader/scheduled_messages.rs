@@ -20,6 +20,7 @@ pub(super) async fn send(
     read_router: &ReadRouter,
     group: &[u8],
     task: &SendScheduled,
+    now_ms: u64,
 ) -> Result<(), Fault> {
     let (Ok(group), Ok(user)) = (GroupId::from_slice(group), UserId::from_slice(&task.user)) else {
         return Err(Fault::new(Code::Internal, "the task is damaged"));
@@ -29,7 +30,7 @@ pub(super) async fn send(
         disabled: has_ended(
             read_router.view.placement().state(),
             user,
-            task.made_ms,
+            (task.made_ms, now_ms),
             author,
         )?,
         ..task.clone()
@@ -56,7 +57,7 @@ async fn person(read_router: &ReadRouter, user: UserId) -> Result<Option<Row>, F
 fn has_ended(
     state: &MetaState,
     user: UserId,
-    made_ms: u64,
+    (made_ms, now_ms): (u64, u64),
     answer: Result<Option<Row>, Fault>,
 ) -> Result<bool, Fault> {
     // The group checks the rights of the author when it posts.
@@ -64,7 +65,7 @@ fn has_ended(
         made_ms,
         could_make_now: true,
     };
-    Ok(judge(message, &with_mark(state, user, person_of(answer?))).is_err())
+    Ok(judge(message, &with_mark(state, user, person_of(answer?)), now_ms).is_err())
 }
 
 #[cfg(test)]
@@ -77,12 +78,18 @@ mod tests {
     fn only_an_answer_says_that_the_author_is_not_disabled() {
         let user = UserId::new(RegionId(1), Slot(2), [3; 11]);
         let mut state = MetaState::default();
-        assert!(matches!(has_ended(&state, user, 1, Ok(None)), Ok(false)));
+        assert!(matches!(
+            has_ended(&state, user, (1, 2), Ok(None)),
+            Ok(false)
+        ));
         for code in [Code::NotFound, Code::Unavailable, Code::Internal] {
-            assert!(has_ended(&state, user, 1, Err(code.into())).is_err());
+            assert!(has_ended(&state, user, (1, 2), Err(code.into())).is_err());
         }
         // The home is back, and has missed the disabling.
         state.disabling.push(user.to_bytes());
-        assert!(matches!(has_ended(&state, user, 1, Ok(None)), Ok(true)));
+        assert!(matches!(
+            has_ended(&state, user, (1, 2), Ok(None)),
+            Ok(true)
+        ));
     }
 }

@@ -15,7 +15,7 @@ use folkmoot_replication::reconcile::{self, RowSums, SHAPE};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{
     Direction, Keyspace, Place, Read, ReadersOf, Sorted, Store, StoreError, Table, find_readers,
-    keys, log, member_counts, members, mentions, readers, value,
+    inbox, keys, log, member_counts, members, mentions, readers, value,
 };
 use folkmoot_wire::proto::find_members::By;
 use folkmoot_wire::proto::{
@@ -478,6 +478,7 @@ impl LocalReads {
         shard: &Shard,
         user: &UserId,
         groups: &[GroupId],
+        with_inbox: bool,
     ) -> Vec<Result<ReadState<H>, Fault>> {
         let keyspace = Keyspace::new(&*self.store as &dyn Read, shard.region);
         // The heads are read first. If the user reads on in the meantime, the cursor may be
@@ -491,11 +492,32 @@ impl LocalReads {
                 head: head?.map(H::for_others),
                 cursor: row?.and_then(|row| row.cursor),
                 mentions: 0,
+                inbox: None,
             })
         });
         let mut standings: Vec<Result<ReadState<H>, Fault>> = standings.collect();
-        self.count_mentions(shard, user, groups, &mut standings);
-        standings
+        if !with_inbox {
+            self.count_mentions(shard, user, groups, &mut standings);
+            return standings;
+        }
+        let states = standings.into_iter().zip(groups);
+        let states =
+            states.map(|(state, group)| self.add_inbox(&shard.place(*group), user, state?));
+        states.collect()
+    }
+
+    fn add_inbox<H: HeadCounters>(
+        &self,
+        place: &Place,
+        user: &UserId,
+        mut state: ReadState<H>,
+    ) -> Result<ReadState<H>, Fault> {
+        let read_to = state.cursor.map_or(0, |cursor| cursor.seq);
+        let found = inbox(&*self.store, place, *user, read_to).map_err(storage)?;
+        let mentions = found.as_ref().map_or(0, |inbox| inbox.unread_mentions);
+        state.mentions = u64::from(mentions).min(state.unread());
+        state.inbox = found.map(Box::new);
+        Ok(state)
     }
 
     fn count_mentions<H: HeadCounters>(

@@ -504,7 +504,7 @@ impl RpcServer {
     }
 
     fn standings(&self, fetch: &FetchStandings) -> Reply {
-        if fetch.groups.len() > limits::STANDINGS {
+        if fetch.groups.len() > crate::cluster_port::read_states::at_once(fetch.inbox) {
             return Err(Code::TooLarge.into());
         }
         let shard = self.shard(ShardId(fetch.shard))?;
@@ -516,7 +516,10 @@ impl RpcServer {
             .collect::<Result<_, _>>()
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         let mut standings = Vec::with_capacity(groups.len());
-        let read = self.shared.reads.read_states(&shard, &user, &groups);
+        let read = self
+            .shared
+            .reads
+            .read_states(&shard, &user, &groups, fetch.inbox);
         // As in `unless_moved`: one check after all reads is enough.
         let keeps = self.shared.local_replicas.kept(shard.id);
         for (group, read) in groups.iter().zip(read) {
@@ -531,6 +534,7 @@ impl RpcServer {
                     cursor: read.cursor,
                     moved: false,
                     mentions: read.mentions,
+                    inbox: read.inbox.map(|inbox| *inbox),
                 },
             });
         }

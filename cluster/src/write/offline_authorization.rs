@@ -76,7 +76,7 @@ impl StoreAndForward {
         };
         if message.speaks()
             && !may_post(&group, authority.role, false)
-            && !self.answers(message, authority)?
+            && (message.append.also_in_group || !self.answers(message, authority)?)
         {
             return Ok(true);
         }

@@ -113,6 +113,9 @@ record! {
         outsider: bool,
         /// The source let this person into some of its public groups only.
         guest: bool,
+        /// The kind that the person has in a Folkmoot cluster, and when their time there ends.
+        kind: String,
+        until_ms: u64,
         /// An administrator of the source.
         admin: bool,
         /// The user to whom the operator has mapped this person, if any.
@@ -147,6 +150,10 @@ record! {
         keep_ms: u64,
         keep_messages: u64,
         data: String,
+        threads_apart: bool,
+        members_pin: bool,
+        /// The features that are off, by their numbers in the protocol.
+        off: Vec<i32>,
     }
 }
 
@@ -232,6 +239,9 @@ record! {
         responses: Vec<Response>,
         pinned: bool,
         forwarded: u32,
+        forwarded_from: String,
+        /// A reply that also shows in the timeline.
+        also_in_group: bool,
         app_kind: String,
         app_data: String,
     }

@@ -82,7 +82,7 @@ pub(super) fn hold_commands(hold: Command) -> Command {
     )
 }
 
-fn seconds_or_off(text: &str) -> Result<u64, String> {
+pub(super) fn seconds_or_off(text: &str) -> Result<u64, String> {
     match (text, views::seconds(text)) {
         ("off", _) => Ok(0),
         (_, Ok(0)) => Err("use a longer time, or `off`".to_owned()),

@@ -1,14 +1,17 @@
-//! `user ls`, `user show`, `user disable`, `user enable` and `user email`.
+//! `user ls`, `user show`, `user disable`, `user enable`, `user email` and `user kind`.
+
+use std::time::Duration;
 
 use anyhow::{Context, bail};
 use clap::{Arg, ArgMatches, Command};
 use folkmoot_ops::AdminClient;
+use folkmoot_wire::duration::rounded;
 use serde_json::{Value, json};
 
-use super::export;
 use super::output::{json_lines, out};
 use super::table::{self, Column};
 use super::views::{self, text};
+use super::{export, retention};
 
 const PEOPLE: &[Column] = &[
     ("id", "id"),
@@ -16,6 +19,7 @@ const PEOPLE: &[Column] = &[
     ("sign-in name", "sign_in_name"),
     ("e-mail", "email"),
     ("role", "role"),
+    ("kind", "kind"),
     ("disabled", "disabled"),
     ("region", "region"),
 ];
@@ -58,6 +62,21 @@ pub(super) fn command() -> Command {
                 .about("Change the e-mail address of an account")
                 .arg(views::person())
                 .arg(Arg::new("address").required(true).help("'' removes it")),
+            Command::new("kind")
+                .about("Set the kind of a person, such as guest, and when their access ends")
+                .arg(views::person())
+                .arg(
+                    Arg::new("kind")
+                        .required(true)
+                        .help("One of `folkmoot kind ls`; '' for the default kind"),
+                )
+                .arg(
+                    Arg::new("for")
+                        .long("for")
+                        .value_name("TIME")
+                        .value_parser(retention::seconds_or_off)
+                        .help("The access ends after this time, such as 30d [default: never]"),
+                ),
             export::user_command(),
         ])
 }
@@ -69,6 +88,7 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("disable", args)) => set_disabled(api, args, true).await,
         Some(("enable", args)) => set_disabled(api, args, false).await,
         Some(("email", args)) => set_email(api, args).await,
+        Some(("kind", args)) => set_kind(api, args).await,
         Some(("export", args)) => export::user(api, args).await,
         _ => bail!("unknown command"),
     }
@@ -138,6 +158,29 @@ async fn set_email(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
         "" => out!("{person} ({id}) has no address now, except those from providers"),
         address => out!("{person} ({id}) has the address {address} now"),
     }
+}
+
+async fn set_kind(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let seconds = args.get_one::<u64>("for").filter(|seconds| **seconds > 0);
+    let body = json!({ "kind": text(args, "kind"), "seconds": seconds });
+    let path = format!("{}/kind", views::person_path(args));
+    let answer = api.post(&path, &body).await?;
+    if api.json {
+        return json_lines(&answer);
+    }
+    let kind = match text(args, "kind") {
+        "" => "the default kind".to_owned(),
+        kind => format!("the kind {kind}"),
+    };
+    let end = match seconds {
+        Some(seconds) => format!(
+            "loses all access in {}",
+            rounded(Duration::from_secs(*seconds))
+        ),
+        None => "keeps their access".to_owned(),
+    };
+    let (person, id) = (text(args, "person"), table::text(&answer["id"]));
+    out!("{person} ({id}) has {kind}, and {end}")
 }
 
 async fn set_disabled(api: &AdminClient, args: &ArgMatches, disabled: bool) -> anyhow::Result<()> {

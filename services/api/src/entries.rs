@@ -7,6 +7,7 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use folkmoot_ports::{LogRange, all_messages};
 use folkmoot_wire::entry::chosen_nick;
+use folkmoot_wire::paging::{Pager, is_in_timeline};
 use folkmoot_wire::proto::{
     Cipher, Content, EntryHeader, JoinBody, Kind, LogSlice, RenameBody, SealedEntry,
 };
@@ -72,6 +73,8 @@ pub(crate) struct Entry {
     reply_to: Option<u64>,
     /// The message with which the thread begins.
     thread: Option<u64>,
+    /// The reply also shows in the group itself.
+    also_in_group: bool,
     /// The ids of the mentioned users.
     mentions: Vec<String>,
     /// The `sub` of each of them, in the same order.
@@ -94,9 +97,11 @@ pub(crate) struct EntriesQuery {
     before: Option<u64>,
     /// Only entries after this one, the oldest ones. Not together with `before`.
     after: Option<u64>,
-    /// Number of entries, at most 100. Edits and recalls count, but are not in the list. Missing: 50.
+    /// Number of entries, at most 100. Missing: 50. A page can have fewer although more follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
+    /// False: without the replies in threads, as the app shows the group. Missing: true.
+    replies: Option<bool>,
 }
 
 /// List the messages and events of a group
@@ -123,29 +128,9 @@ async fn list_entries(
     if api.logged_reads.take(reader, Instant::now()).is_ok() {
         tracing::info!(key = application.name, %group, "an application reads the log of a group");
     }
-    let range = LogRange {
-        after: query.after.unwrap_or_default(),
-        before: query.before.unwrap_or_default(),
-        limit,
-        max_bytes: limits::PAGE_BYTES,
-        backward: query.after.is_none(),
-        reader: None,
-    };
-    let page = match query.before {
-        Some(0 | 1) => LogSlice::default(),
-        _ => api.page(group, range).await?,
-    };
-    let seqs: Vec<u64> = headers(&page.entries)
-        .map(|(header, _)| header.seq)
-        .collect();
-    let (head, floor) = (page.head).map_or((0, 0), |head| (head.seq, head.floor_seq()));
-    let next = match (query.after, seqs.first(), seqs.last()) {
-        (Some(_), _, Some(last)) if *last < head => Some(*last),
-        (None, Some(first), _) if *first > floor + 1 => Some(*first),
-        _ => None,
-    };
-    let changes = api.changes(group, &page.entries).await?;
-    let users = headers(&page.entries)
+    let (entries, next) = api.listed_entries(group, &query, limit).await?;
+    let changes = api.changes(group, &entries).await?;
+    let users = headers(&entries)
         .flat_map(|(header, _)| {
             [header.sender, header.subject]
                 .into_iter()
@@ -153,16 +138,13 @@ async fn list_entries(
         })
         .collect();
     let subs = api.subs(users).await;
-    let hidden = [Kind::Edit, Kind::Recall];
     // A recalled message has a recall. An erased one without it has expired a moment ago.
     let now_ms = api.cluster_port.wall_ms();
     let has_expired = |header: &EntryHeader, sealed: &SealedEntry| {
         sealed.erase_at_ms().is_some_and(|ms| ms <= now_ms)
             || (sealed.is_erased() && !changes.contains_key(&header.seq))
     };
-    let shown = headers(&page.entries).filter(|(header, sealed)| {
-        !hidden.contains(&header.kind()) && !has_expired(header, sealed)
-    });
+    let shown = headers(&entries).filter(|(header, sealed)| !has_expired(header, sealed));
     let entries =
         shown.map(|(header, sealed)| entry(&header, sealed, changes.get(&header.seq), &subs));
     Ok(Json(EntryList {
@@ -248,6 +230,7 @@ pub(crate) fn entry(
         disappears_ms: some(header.erase_at_ms),
         reply_to: some(header.reply_to),
         thread: some(header.thread),
+        also_in_group: header.also_in_group,
         mentions: header
             .mentions
             .iter()
@@ -257,6 +240,65 @@ pub(crate) fn entry(
 }
 
 impl Api {
+    /// Reads until it has `limit` entries for the list, which has no edits and recalls. Also returns
+    /// the last seq that it has examined, if more follow.
+    async fn listed_entries(
+        &self,
+        group: GroupId,
+        query: &EntriesQuery,
+        limit: u32,
+    ) -> Result<(Vec<SealedEntry>, Option<u64>), Fault> {
+        let backward = query.after.is_none();
+        let is_listed = |header: &EntryHeader| match query.replies {
+            Some(false) => is_in_timeline(header),
+            _ => !matches!(header.kind(), Kind::Edit | Kind::Recall),
+        };
+        let (mut pager, mut listed) = (Pager::for_messages(limit), Vec::new());
+        let (mut next, mut bytes) = (query.after.or(query.before), 0);
+        if matches!(query.before, Some(0 | 1)) {
+            return Ok((listed, None));
+        }
+        while let Some(size) = pager.next_fetch().filter(|_| bytes < limits::PAGE_BYTES) {
+            let from = next.unwrap_or_default();
+            let range = LogRange {
+                after: if backward { 0 } else { from },
+                before: if backward { from } else { 0 },
+                limit: size,
+                max_bytes: limits::PAGE_BYTES,
+                backward,
+                reader: None,
+            };
+            let mut page = self.page(group, range).await?;
+            if backward {
+                page.entries.reverse();
+            }
+            let (before, mut examined) = (listed.len(), None);
+            for (header, sealed) in headers(&page.entries) {
+                if listed.len() == limit as usize {
+                    break;
+                }
+                examined = Some(header.seq);
+                if is_listed(&header) {
+                    bytes += sealed.body.len();
+                    listed.push(sealed.clone());
+                }
+            }
+            pager.fetched(page.entries.len(), listed.len() - before);
+            let head = page.head.unwrap_or_default();
+            next = examined.filter(|seq| match backward {
+                true => *seq > head.floor_seq() + 1,
+                false => *seq < head.seq,
+            });
+            if next.is_none() {
+                break;
+            }
+        }
+        if backward {
+            listed.reverse();
+        }
+        Ok((listed, next))
+    }
+
     async fn page(&self, group: GroupId, range: LogRange) -> Result<LogSlice, Fault> {
         match self.cluster_port.log(group, range).await {
             Ok(page) => Ok(LogSlice::from(page)),

@@ -9,7 +9,8 @@ use folkmoot_crdt::profile::Profile;
 use folkmoot_ports::commands;
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
-    Append, GroupDataBody, GroupRules, GroupValue, Kind, ProfileBody, SettingsChange, SlowBody, row,
+    Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, ProfileBody, SetOff,
+    SettingsChange, SlowBody, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
@@ -29,6 +30,33 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
         .routes(routes!(create_group))
         .routes(routes!(get_group, change_group, dissolve_group))
+}
+
+/// Something that a group can lack.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Feature {
+    Polls = GroupFeature::Polls as isize,
+    Packets = GroupFeature::Packets as isize,
+    Notes = GroupFeature::Notes as isize,
+    Stickers = GroupFeature::Stickers as isize,
+    Timers = GroupFeature::Timers as isize,
+    Threads = GroupFeature::Threads as isize,
+    Scheduling = GroupFeature::Scheduling as isize,
+    Files = GroupFeature::Files as isize,
+}
+
+impl Feature {
+    const ALL: [Self; 8] = [
+        Self::Polls,
+        Self::Packets,
+        Self::Notes,
+        Self::Stickers,
+        Self::Timers,
+        Self::Threads,
+        Self::Scheduling,
+        Self::Files,
+    ];
 }
 
 /// A group.
@@ -57,6 +85,12 @@ pub(crate) struct Group {
     admins_post: bool,
     /// Members add other users, and not only admins.
     members_add: bool,
+    /// Members pin messages, and not only admins.
+    members_pin: bool,
+    /// Replies count as unread only for the followers of their thread.
+    threads_apart: bool,
+    /// What members cannot use.
+    off: Vec<Feature>,
     /// How long members can edit their messages. 0: at any time.
     edit_within_seconds: u64,
     /// How long members can recall their messages. 0: at any time.
@@ -93,6 +127,10 @@ pub(crate) struct NewGroup {
     /// New members do not see earlier messages.
     #[serde(default)]
     history_from_join: bool,
+    /// Replies count as unread only for the followers of their thread. Clients from before
+    /// followed threads then show no unread replies.
+    #[serde(default)]
+    threads_apart: bool,
     /// The largest number of members, at most 1,000,000. Missing: 500. In groups for more than
     /// 2,000, members do not see who joins.
     member_cap: Option<u32>,
@@ -121,6 +159,12 @@ pub(crate) struct GroupChange {
     admins_post: Option<bool>,
     /// Members add other users, and not only admins.
     members_add: Option<bool>,
+    /// Members pin messages, and not only admins.
+    members_pin: Option<bool>,
+    /// Replies count as unread only for the followers of their thread. It cannot be turned off again.
+    threads_apart: Option<bool>,
+    /// Replaces what members cannot use. Applications still can.
+    off: Option<Vec<Feature>>,
     /// How long members can edit their messages. 0: at any time.
     #[schema(value_type = Option<u64>)]
     edit_within_seconds: Option<u32>,
@@ -177,6 +221,8 @@ async fn create_group(
         member_cap: new.member_cap.unwrap_or_default(),
         history_from_join: new.history_from_join,
         open: new.open,
+        threads_apart: new.threads_apart,
+        in_team: false,
     })?;
     create.subject = owner.map(|owner| owner.to_bytes()).unwrap_or_default();
     api.act(&attempt, group, create).await?;
@@ -213,7 +259,17 @@ async fn change_group(
     let slow = change.slow_mode_seconds;
     let data = change.data.checked()?;
     let held = api.group_value(group).await?;
-    // First, so that a cluster that cannot store data yet changes nothing.
+    if change.threads_apart == Some(false) && held.threads_apart {
+        return Err(Failure::invalid(
+            "threads_apart: cannot be turned off again",
+        ));
+    }
+    if let Some(off) = &change.off {
+        let off = off.iter().map(|feature| *feature as i32).collect();
+        api.propose(group, command::Op::SetOff(SetOff { off }))
+            .await?;
+    }
+    // Early, so that a cluster that cannot store data yet changes nothing.
     if data.is_some() {
         let change = Append {
             kind: APPEND_GROUP_DATA,
@@ -312,6 +368,8 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
         rules: (rules != held).then_some(rules),
         keep_ms: ms(change.keep_seconds),
         keep_messages: change.keep_messages.map(u64::from),
+        threads_apart: change.threads_apart.unwrap_or_default(),
+        members_pin: change.members_pin,
         ..SettingsChange::default()
     }
 }
@@ -382,6 +440,12 @@ impl Api {
             history_from_join: value.history_from_join,
             admins_post: rules.admins_post,
             members_add: rules.members_add,
+            members_pin: value.members_pin,
+            threads_apart: value.threads_apart,
+            off: Feature::ALL
+                .into_iter()
+                .filter(|one| value.off.contains(&(*one as i32)))
+                .collect(),
             edit_within_seconds: rules.edit_within_ms / 1_000,
             recall_within_seconds: rules.recall_within_ms / 1_000,
             slow_mode_seconds: value.slow_ms / 1_000,

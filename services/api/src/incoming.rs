@@ -118,7 +118,7 @@ async fn check_creator(
     // Alerts must arrive while the home of the creator is unreachable. Users can connect then too.
     let person = person.ok().and_then(Result::ok).flatten();
     let person = with_mark(cluster_port.placement().state(), creator, person_of(person));
-    judge(Credential::Standing, &person).map_err(|_| ToolError::PROHIBITED)
+    judge(Credential::Standing, &person, cluster_port.wall_ms()).map_err(|_| ToolError::PROHIBITED)
 }
 
 /// The beginning of a body, and whether more followed. Discards the rest, because many clients

@@ -377,7 +377,7 @@ impl Api {
         })?;
         let person = self.person(user).await?;
         let person = with_mark(self.cluster_port.placement().state(), user, person);
-        judge(Credential::Standing, &person).map_err(Fault::from)?;
+        judge(Credential::Standing, &person, self.cluster_port.wall_ms()).map_err(Fault::from)?;
         Ok((user, person.name))
     }
 

@@ -7,7 +7,7 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_ports::access::Change;
-use folkmoot_ports::commands;
+use folkmoot_ports::{commands, kinds};
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, ObjectId, UserId, limits, text};
@@ -65,6 +65,12 @@ pub(crate) struct User {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
+    /// Decides what the user may do. Missing: the default kind.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kind: Option<String>,
+    /// When the user loses all access, in milliseconds since 1970. Missing: never.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until_ms: Option<u64>,
 }
 
 impl User {
@@ -79,6 +85,8 @@ impl User {
             picture: picture.map(|picture| picture.to_string()),
             status: (!person.status.is_empty()).then_some(person.status),
             data: app_data::parse(&person.data),
+            kind: (!person.kind.is_empty()).then_some(person.kind),
+            until_ms: (person.until_ms > 0).then_some(person.until_ms),
         }
     }
 }
@@ -92,6 +100,10 @@ pub(crate) struct NewUser {
     /// The name that others see, if the user has none yet. At most 64 characters.
     #[schema(max_length = 64)]
     name: Option<String>,
+    /// One of `folkmoot kind ls`, which replaces the one that the user has.
+    kind: Option<String>,
+    /// When the user loses all access, in milliseconds since 1970. 0: never.
+    until_ms: Option<u64>,
 }
 
 /// Missing fields stay as they are.
@@ -111,6 +123,10 @@ pub(crate) struct UserChange {
     #[serde(default)]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: DataChange,
+    /// One of `folkmoot kind ls`. Empty: the default kind.
+    kind: Option<String>,
+    /// When the user loses all access, in milliseconds since 1970. 0: never.
+    until_ms: Option<u64>,
 }
 
 /// Create a user, or find it
@@ -125,12 +141,16 @@ async fn create_user(
 ) -> Result<Json<User>, Failure> {
     let set_sub = commands::set_sub(&new.sub)?;
     let name = new.name.as_deref().map(clean_name).transpose()?;
+    let set_kind = api.kind_change(new.kind, new.until_ms)?;
     let user = api.cluster_port.resolve_user(&application.realm, &new.sub);
     let user = user.await?;
     let claim = api
         .cluster_port
         .user_claim(&application.realm, &new.sub, user);
     api.wait_for(user).await?;
+    if let Some(set_kind) = set_kind {
+        api.propose(user.self_group(), set_kind).await?;
+    }
     let person = api.person(user).await?;
     if person.sub.is_empty() {
         api.propose(user.self_group(), set_sub).await?;
@@ -162,7 +182,7 @@ async fn get_user(
     api.describe(user).await
 }
 
-/// Change name, status or data of a user, disable it, or enable it again
+/// Change name, status, data or kind of a user, disable it, or enable it again
 #[utoipa::path(
     patch, path = "/v1/users/{user}", request_body = UserChange,
     params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
@@ -180,10 +200,14 @@ async fn change_user(
         data: change.data.checked()?,
         ..SetDetails::default()
     };
+    let set_kind = api.kind_change(change.kind, change.until_ms)?;
     let user = api.user(&application, &user).await?;
     // First, so that a refusal changes nothing.
     if details != SetDetails::default() {
         api.set_details(user, details).await?;
+    }
+    if let Some(set_kind) = set_kind {
+        api.propose(user.self_group(), set_kind).await?;
     }
     if let Some(name) = name {
         let person = api.person(user).await?;
@@ -234,6 +258,17 @@ fn clean_name(name: &str) -> Result<String, Failure> {
 impl Api {
     async fn describe(&self, user: UserId) -> Result<Json<User>, Failure> {
         Ok(Json(User::new(user, self.person(user).await?)))
+    }
+
+    /// The command for a new kind or end. `None`: the request has neither.
+    fn kind_change(
+        &self,
+        kind: Option<String>,
+        until_ms: Option<u64>,
+    ) -> Result<Option<command::Op>, Fault> {
+        let changes = kind.is_some() || until_ms.is_some();
+        let change = || kinds::change(&*self.cluster_port, kind, until_ms);
+        changes.then(change).transpose()
     }
 
     /// Changes picture, status or data of a user.

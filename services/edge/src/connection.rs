@@ -20,9 +20,10 @@ use folkmoot_transport::{Connection, FrameRecv, FrameSend, FramedStream, finish_
 use folkmoot_wire::proto::{Closing, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::frames::{encode, push};
+use crate::outbound::recipient::Recipient;
 use crate::requests::edges::other_edges;
 use crate::session::{Greeting, Session};
 use crate::state::Core;
@@ -172,7 +173,7 @@ async fn run(
     );
     let writer = tokio::spawn(writer);
     core.add(&session.recipient, &greeting.hello);
-    let token_expires = token_expires(&core, greeting.token_ends_ms);
+    let time_ends = time_ends(&core, &session.recipient, greeting.token_ends_ms);
     let end = tokio::select! {
         biased;
         code = outbound.failed() => match code {
@@ -183,7 +184,7 @@ async fn run(
             End::Close(session.retry_within(move_spread(&core), Code::Draining))
         }
         () = core.sent_away() => End::Close(session.retry_within(MOVE_SPREAD, Code::ClockDrift)),
-        () = token_expires => End::Close(Code::TokenExpired.into()),
+        code = time_ends => End::Close(code.into()),
         end = session.read(greeting, &mut rx) => end,
     };
     Box::pin(session.finish(&connection, end, writer)).await;
@@ -196,13 +197,19 @@ fn move_spread(core: &Core) -> Duration {
     Duration::from_millis(sessions as u64).min(MOVE_SPREAD)
 }
 
-/// Waits until the time `ends_ms`, in milliseconds since 1970.
-async fn token_expires(core: &Core, ends_ms: u64) {
+/// Waits until the token or the time of the user ends, and returns the reason. `token_ends_ms`: in
+/// milliseconds since 1970.
+async fn time_ends(core: &Core, recipient: &Recipient, token_ends_ms: u64) -> Code {
     loop {
-        match ends_ms.saturating_sub(core.cluster_port.wall_ms()) {
-            0 => return,
-            left => sleep(Duration::from_millis(left).min(TOKEN_CHECK)).await,
-        }
+        let (ends_ms, code) = match recipient.until_ms.load(Ordering::Relaxed) {
+            until_ms if (1..=token_ends_ms).contains(&until_ms) => (until_ms, Code::UserDisabled),
+            _ => (token_ends_ms, Code::TokenExpired),
+        };
+        let left = match ends_ms.saturating_sub(core.cluster_port.wall_ms()) {
+            0 => return code,
+            left => Duration::from_millis(left).min(TOKEN_CHECK),
+        };
+        let _ = timeout(left, recipient.until_changed.notified()).await;
     }
 }
 

@@ -17,10 +17,12 @@
 //! - `overload`: admission, quotas and memory budgets
 //! - `options`: settings
 //! - [`outbound`]: data that waits to be written to one client
-//! - [`auth`], `frames`, `group_subscriptions`, `stats`, `timings`: small modules that the others share
+//! - [`auth`], `directory`, `frames`, `group_subscriptions`, `stats`, `timings`: small modules that the
+//!   others share
 
 pub mod auth;
 mod connection;
+mod directory;
 mod fanout;
 mod frames;
 mod group_subscriptions;
@@ -195,7 +197,8 @@ impl Edge {
             made_ms,
             password_ms: 0,
         };
-        judge(address, &self.core.known_person(user).await)?;
+        let known = self.core.known_person(user).await;
+        judge(address, &known.person, self.core.cluster_port.wall_ms())?;
         Ok(())
     }
 

@@ -7,11 +7,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_ports::access::{
-    Credential, End, SessionClaim, judge, person_of, sessions_of, with_mark,
+use folkmoot_ports::access::{Credential, End, SessionClaim, judge, sessions_of, with_mark};
+use folkmoot_ports::{kinds, member_of, team};
+use folkmoot_wire::proto::{
+    ContactValue, Head, MemberValue, PersonValue, Rights, SessionsValue, row,
 };
-use folkmoot_ports::member_of;
-use folkmoot_wire::proto::{ContactValue, Head, MemberValue, PersonValue, SessionsValue, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
@@ -30,20 +30,22 @@ const ACCESS_WAIT: Duration = Duration::from_secs(1);
 const SESSIONS_PAUSE: Duration = Duration::from_secs(2);
 
 /// What a session must know of its user from the first request on.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Access {
     /// As [`Recipient::signed_out_ms`].
     pub(crate) signed_out_ms: u64,
     pub(crate) hides_receipts: bool,
+    /// As [`Recipient::until_ms`].
+    pub(crate) until_ms: u64,
+    /// As in `Welcome`.
+    pub(crate) rights: Option<Rights>,
 }
 
-impl Access {
-    fn of(person: &PersonValue) -> Self {
-        Self {
-            signed_out_ms: person.signed_out_ms,
-            hides_receipts: person.hides_receipts,
-        }
-    }
+/// The row of a user, as far as this node knows it.
+pub(crate) struct KnownPerson {
+    pub(crate) person: PersonValue,
+    /// False: no copy has answered.
+    has_answer: bool,
 }
 
 /// What a user allows another one.
@@ -70,11 +72,16 @@ impl Core {
         if let Some(claim) = identity.session {
             return self.check_session(user, claim).await;
         }
-        let person = self.known_person(user).await;
+        let known = self.known_person(user).await;
         // A token that does not say when it was issued may be as old as any.
         let issued_ms = identity.issued_ms.unwrap_or(0);
-        match judge(Credential::ApplicationToken { issued_ms }, &person) {
-            Ok(()) => Ok(Access::of(&person)),
+        let now_ms = self.cluster_port.wall_ms();
+        match judge(
+            Credential::ApplicationToken { issued_ms },
+            &known.person,
+            now_ms,
+        ) {
+            Ok(()) => Ok(self.access(&known)),
             Err(End::Outlived) => {
                 let detail = "the application has ended the sessions of this user: \
                               a token needs a later `iat`";
@@ -91,7 +98,7 @@ impl Core {
         claim: SessionClaim,
     ) -> Result<Access, Fault> {
         let sessions = timeout(ACCESS_WAIT, self.account_sessions(user));
-        let (person, sessions) = tokio::join!(biased; self.known_person(user), sessions);
+        let (known, sessions) = tokio::join!(biased; self.known_person(user), sessions);
         let placement = self.cluster_port.placement();
         let credential = match &sessions {
             Ok(Ok(sessions)) => Credential::Session {
@@ -99,12 +106,22 @@ impl Core {
                 claim,
                 sessions,
                 state: placement.state(),
-                now_ms: self.cluster_port.wall_ms(),
             },
             _ => Credential::Standing,
         };
-        judge(credential, &person)?;
-        Ok(Access::of(&person))
+        judge(credential, &known.person, self.cluster_port.wall_ms())?;
+        Ok(self.access(&known))
+    }
+
+    fn access(&self, KnownPerson { person, has_answer }: &KnownPerson) -> Access {
+        let placement = self.cluster_port.placement();
+        let has_rights = *has_answer && kinds::are_in_use(placement.state());
+        Access {
+            signed_out_ms: person.signed_out_ms,
+            hides_receipts: person.hides_receipts,
+            until_ms: person.until_ms,
+            rights: has_rights.then(|| kinds::rights(placement.state(), person)),
+        }
     }
 
     /// Call this once this node follows the user's self group: the session of the account may have
@@ -125,11 +142,14 @@ impl Core {
 
     /// While the home of a user is unreachable, the user can connect: the session ends when this
     /// node learns more.
-    pub(crate) async fn known_person(&self, user: UserId) -> PersonValue {
-        let row = self.cluster_port.row(user.self_group(), RowKey::Person);
-        let row = timeout(ACCESS_WAIT, row).await.ok();
-        let person = person_of(row.and_then(Result::ok).flatten());
-        with_mark(self.cluster_port.placement().state(), user, person)
+    pub(crate) async fn known_person(&self, user: UserId) -> KnownPerson {
+        let read = timeout(ACCESS_WAIT, kinds::person(&*self.cluster_port, user)).await;
+        let read = read.ok().and_then(Result::ok);
+        let placement = self.cluster_port.placement();
+        KnownPerson {
+            has_answer: read.is_some(),
+            person: with_mark(placement.state(), user, read.unwrap_or_default()),
+        }
     }
 
     /// Ends the sessions of people whose disabling waits for their home, which cannot announce it.
@@ -151,22 +171,48 @@ impl Core {
     }
 
     /// Whether a user shows its presence in a group: a user whom others have added does not,
-    /// until the user sends something. In a self group, friends show their presence. Returns
-    /// `None` if the user is not a member or friend. Uses the
+    /// until the user sends something. In a self group, friends show their presence. Colleagues
+    /// show it to a colleague in both. Returns `None` if the user is none of these. Uses the
     /// nearest copy, because a question about many members would otherwise cause as many
     /// requests to the home.
     pub(crate) async fn shows_presence(
         &self,
         group: GroupId,
         user: UserId,
+        colleague: Option<UserId>,
     ) -> Result<Option<bool>, Fault> {
         if group.self_user().is_some() {
-            let contact = self.contact(group, user).await?;
-            return Ok(contact.filter(is_friend).map(|_| true));
+            let shows = self
+                .contact(group, user)
+                .await?
+                .as_ref()
+                .is_some_and(is_friend)
+                || self.shows_to_colleague(user, colleague).await;
+            return Ok(shows.then_some(true));
         }
         let row = self.cluster_port.row(group, RowKey::Member(user)).await?;
-        let shows = |member: MemberValue| !member.authority.unwrap_or_default().only_added;
-        Ok(member_of(row).ok().map(shows))
+        let Ok(member) = member_of(row) else {
+            return Ok(None);
+        };
+        let takes_part = !member.authority.unwrap_or_default().only_added;
+        Ok(Some(
+            takes_part || self.shows_to_colleague(user, colleague).await,
+        ))
+    }
+
+    /// Whether a user is a colleague whom another one could find and write to. Without an answer,
+    /// the user stays hidden.
+    async fn shows_to_colleague(&self, user: UserId, colleague: Option<UserId>) -> bool {
+        let Some(colleague) = colleague else {
+            return false;
+        };
+        let person = kinds::person(&*self.cluster_port, user);
+        let reads = async { tokio::join!(biased; person, self.consent(user, colleague)) };
+        let Ok((Ok(person), Ok(consent))) = timeout(ACCESS_WAIT, reads).await else {
+            return false;
+        };
+        let is_colleague = team::is_colleague(self.cluster_port.placement().state(), &person);
+        is_colleague && !person.unlisted && consent != Consent::Refused
     }
 
     async fn contact(&self, own: GroupId, user: UserId) -> Result<Option<ContactValue>, Fault> {

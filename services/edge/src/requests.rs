@@ -3,6 +3,7 @@
 pub(crate) mod activation;
 mod answer;
 mod arguments;
+mod bans;
 mod bots;
 mod changed_since;
 mod commands;
@@ -11,6 +12,7 @@ pub(crate) mod cost;
 mod create;
 mod cursors;
 mod digest;
+pub(crate) mod directory;
 pub(crate) mod edges;
 mod files;
 pub(crate) mod groups;
@@ -37,6 +39,7 @@ mod send;
 mod settings;
 mod stickers;
 pub(crate) mod table;
+mod threads;
 
 use folkmoot_wire::proto::{Ok as Done, Outcome, outcome, server_frame};
 use folkmoot_wire::{Code, Fault};

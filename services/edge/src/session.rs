@@ -5,6 +5,7 @@ pub(crate) mod additions;
 pub(crate) mod files;
 mod group_reads;
 pub(crate) mod pending_request;
+pub(crate) mod rights;
 pub(crate) mod send_queue;
 
 use std::sync::{Arc, OnceLock};
@@ -126,12 +127,15 @@ impl Session {
             bumps: has("bumps"),
             tentative: has("tentative"),
             chat: has(version::CHAT),
+            threads: has(version::THREADS),
             own_version: 0.into(),
             groups: parking_lot::Mutex::new(SessionGroups::default()),
             name: parking_lot::Mutex::new(greeting.nick.clone()),
             hides_receipts: greeting.access.hides_receipts.into(),
             signed_out_ms: greeting.access.signed_out_ms,
             account_session: greeting.account_session,
+            until_ms: greeting.access.until_ms.into(),
+            until_changed: tokio::sync::Notify::new(),
         });
         recipient.outbound.cork();
         if has(version::BUMP_LISTS) {

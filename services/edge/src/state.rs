@@ -16,6 +16,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::auth::Auth;
+use crate::directory::Directory;
 use crate::fanout::{Fanout, FanoutWork, Lookups};
 use crate::group_subscriptions::GroupSubscriptions;
 use crate::names::Names;
@@ -45,6 +46,7 @@ pub(crate) struct Core {
     pub(crate) timings: Arc<Timings>,
     pub(crate) quotas: UserQuotas,
     pub(crate) names: Names,
+    pub(crate) directory: Directory,
     pub(crate) history_budget: HistoryBudget,
     pub(crate) compression: CompressionBudget,
     /// Clients between `Hello` and `Welcome`.
@@ -112,6 +114,7 @@ impl Core {
             refusals: WaiterLimit::new(limits::TURNED_AWAY),
             quotas: UserQuotas::new(options.user_limits),
             names: Names::default(),
+            directory: Directory::default(),
             options,
             fanout,
             presence,

@@ -1,6 +1,8 @@
 //! Decides which members learn of a message.
 
-use folkmoot_wire::proto::{GroupValue, MemberSelf, MemberValue, NewMessage, NotifyAbout};
+use folkmoot_wire::proto::{
+    FollowedValue, GroupValue, MemberSelf, MemberValue, NewMessage, NotifyAbout,
+};
 use folkmoot_wire::{UserId, limits};
 
 use crate::gathered::Message;
@@ -28,11 +30,12 @@ pub fn notifies_about(group: &GroupValue, own: &MemberSelf) -> NotifyAbout {
     }
 }
 
-/// The messages of which a member should learn, as positions in `messages`.
+/// The messages of which a member should learn, as positions in `messages`. With `followed`: as a
+/// follower of their threads. Without it: as a reader of the timeline.
 pub(crate) fn wanted(
     group: &GroupValue,
     user: &UserId,
-    member: &MemberValue,
+    (member, followed): (&MemberValue, Option<&FollowedValue>),
     messages: &[Message],
 ) -> Vec<usize> {
     let visible_from = member.authority.as_ref().map_or(0, |a| a.visible_from);
@@ -46,7 +49,10 @@ pub(crate) fn wanted(
         let is_reminder = message.is_scheduled && group.member_count == 1;
         (is_reminder || message.sender.as_ref() != Some(user))
             && message.seq >= visible_from
-            && wants(&own, needs_mention, user, message)
+            && match followed {
+                Some(followed) => awaits(followed, user, message),
+                None => !message.in_thread && wants(&own, needs_mention, user, message),
+            }
     };
     let messages = messages.iter().enumerate();
     messages
@@ -60,7 +66,21 @@ fn wants(own: &MemberSelf, needs_mention: bool, user: &UserId, message: &Message
     if message.mentions.contains(user) {
         return true;
     }
-    !own.muted && (message.mentions_all || !needs_mention)
+    !own.muted && !message.is_edited && (message.mentions_all || !needs_mention)
+}
+
+/// Whether a follower has not read a reply. This notifies in a muted conversation too.
+fn awaits(followed: &FollowedValue, user: &UserId, reply: &Message) -> bool {
+    let is_named = reply.mentions.contains(user);
+    match followed
+        .threads
+        .iter()
+        .find(|held| held.root == reply.thread)
+    {
+        Some(thread) => !thread.off && thread.read < reply.seq && (is_named || !reply.is_edited),
+        // Other threads have taken its place in the row.
+        None => is_named && reply.in_thread,
+    }
 }
 
 /// What a user has chosen in private. Only the user's home knows it, so it has the last word.
@@ -73,7 +93,8 @@ pub(crate) struct OwnChoices {
 impl OwnChoices {
     pub fn allow(&self, user: &UserId, message: &NewMessage) -> bool {
         let is_named = message.mentions.contains(&user.to_bytes());
-        !self.blocks_sender && (is_named || !self.mutes_for_now)
+        // Only the followers of its thread get a reply that does not count in the group.
+        !self.blocks_sender && (is_named || message.in_thread || !self.mutes_for_now)
     }
 }
 

@@ -1,10 +1,11 @@
-//! The number on the icon of an app: the user's unread messages, without muted conversations.
+//! The number on the icon of an app: the user's unread messages, of muted conversations only the
+//! mentions, and the followed threads with unread replies.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::{Counts, ReadState};
+use folkmoot_ports::ReadState;
 use folkmoot_wire::proto::{OwnValue, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, hiding, limits};
@@ -22,7 +23,8 @@ const AT_ONCE: usize = 32;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Unread {
     pub badge: u64,
-    /// The seq up to which the user has read each listed group that may have unread messages.
+    /// The seq up to which the user has read all of each listed group that may have unread messages,
+    /// with its followed threads.
     pub cursors: BTreeMap<GroupId, u64>,
 }
 
@@ -34,7 +36,7 @@ impl Unread {
 }
 
 impl Push {
-    /// Counts as `GetUnread` does. Nothing is kept for the next time: this node does not learn when
+    /// Counts as `ListGroups` does. Nothing is kept for the next time: this node does not learn when
     /// the user reads, or when a message notifies nobody.
     pub(crate) async fn unread(&self, user: UserId) -> Result<Unread, Fault> {
         let counted = timeout(HOMES_WAIT, self.count_unread(user)).await;
@@ -43,11 +45,13 @@ impl Push {
 
     async fn count_unread(&self, user: UserId) -> Result<Unread, Fault> {
         let groups = self.listed_groups(user).await?;
-        let states = self.cluster_port.counts(user, &groups).await;
+        let states = self.cluster_port.inboxes(user, &groups).await;
         let (mut unread, mut with_unread) = (Unread::default(), Vec::new());
         for (group, state) in groups.into_iter().zip(states) {
             match state.filter(|state| state.head.is_some()) {
-                Some(state) if state.unread() > 0 => with_unread.push((group, state)),
+                Some(state) if state.unread() > 0 || state.unread_threads().next().is_some() => {
+                    with_unread.push((group, state))
+                }
                 Some(_) => {}
                 // Its home is unreachable: it adds nothing to the number, but its notification stays.
                 None => _ = unread.cursors.insert(group, 0),
@@ -59,13 +63,17 @@ impl Push {
                 .map(|(group, state)| self.count_in(user, *group, state));
             for ((group, state), (count, is_muted)) in part.iter().zip(try_join_all(counts).await?)
             {
-                if count > 0 {
-                    let read = state.cursor.as_ref().map_or(0, |cursor| cursor.seq);
+                let cursor = state.cursor.as_ref().map_or(0, |cursor| cursor.seq);
+                let threads = state.unread_threads().map(|thread| thread.read);
+                if let Some(read) = threads.chain((count > 0).then_some(cursor)).min() {
                     unread.cursors.insert(*group, read);
                 }
-                if !is_muted {
-                    unread.badge += count;
-                }
+                unread.badge += state.unread_threads().count() as u64;
+                unread.badge += if is_muted {
+                    state.mentions.min(count)
+                } else {
+                    count
+                };
             }
         }
         Ok(unread)
@@ -98,7 +106,7 @@ impl Push {
         &self,
         user: UserId,
         group: GroupId,
-        state: &ReadState<Counts>,
+        state: &ReadState,
     ) -> Result<(u64, bool), Fault> {
         let own = self.own_value(user, group).await?;
         let deleted = hiding::unread(&own.hidden, state.read_count());

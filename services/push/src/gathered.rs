@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use folkmoot_wire::proto::{EntryHeader, Kind};
-use folkmoot_wire::{GroupId, UserId};
+use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::time::{Duration, Instant};
 
 /// How long the first message of a group waits.
@@ -13,27 +13,38 @@ pub(crate) const GATHER: Duration = Duration::from_secs(4);
 const GROUPS: usize = 50_000;
 /// Messages of a group that can wait. A further one replaces the oldest without a mention.
 const MESSAGES: usize = 100;
+/// Users whom a waiting message and its edits can mention. Further ones get no notification.
+const EDITED_MENTIONS: usize = 4 * limits::MENTIONS_MAX;
 
 /// The part of a message that decides which members it notifies.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Message {
     pub seq: u64,
     pub sender: Option<UserId>,
     pub mentions: Vec<UserId>,
     pub mentions_all: bool,
     pub is_scheduled: bool,
+    /// These two: as in `EntryHeader`.
+    pub thread: u64,
+    pub in_thread: bool,
+    /// An edit has added `mentions`, and notifies nobody else.
+    pub is_edited: bool,
 }
 
 impl Message {
     /// The message of an entry; `None` if the entry is none that notifies.
     pub fn of(header: &EntryHeader) -> Option<Self> {
         let is_message = matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice);
-        if !is_message || !header.countable {
+        let is_news = is_message && (header.countable || header.in_thread);
+        if !is_news && !header.adds_mentions {
             return None;
         }
-        let mentions = header.mentions.iter();
+        let mentions = header.named();
         Some(Self {
-            seq: header.seq,
+            seq: if is_news { header.seq } else { header.target },
+            thread: header.thread,
+            in_thread: header.in_thread,
+            is_edited: !is_news,
             sender: UserId::from_slice(&header.sender).ok(),
             mentions: mentions
                 .filter_map(|user| UserId::from_slice(user).ok())
@@ -59,11 +70,18 @@ pub(crate) struct Gathered {
 impl Gathered {
     pub fn add(&mut self, group: GroupId, message: Message, now: Instant) {
         if let Some(waiting) = self.groups.get_mut(&group) {
+            if let Some(edited) = waiting.iter_mut().find(|one| one.seq == message.seq) {
+                let mut mentions = message.mentions;
+                mentions.retain(|user| !edited.mentions.contains(user));
+                mentions.truncate(EDITED_MENTIONS.saturating_sub(edited.mentions.len()));
+                return edited.mentions.extend(mentions);
+            }
             if waiting.len() >= MESSAGES {
                 let oldest = waiting.iter().position(|one| !one.mentions_somebody());
                 waiting.remove(oldest.unwrap_or(0));
             }
-            waiting.push(message);
+            let at = waiting.partition_point(|one| one.seq < message.seq);
+            waiting.insert(at, message);
         } else if self.groups.len() < GROUPS {
             self.groups.insert(group, vec![message]);
             self.ends.push_back((now + GATHER, group));

@@ -14,6 +14,7 @@ mod notification;
 mod notify;
 mod outcomes;
 mod phones;
+mod quiet;
 mod sealed;
 mod services;
 mod shown;

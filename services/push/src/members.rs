@@ -7,8 +7,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_ports::{ReadersOf, ReadersWanted, all_messages, is_member};
 use folkmoot_wire::proto::{
-    AbsentNews, Content, EntryHeader, GroupKind, GroupValue, Kind, MemberValue, NewMessage, Row,
-    SealedEntry, row,
+    AbsentNews, Content, EntryHeader, FollowedValue, GroupKind, GroupValue, Kind, MemberValue,
+    NewMessage, Row, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits, retry};
@@ -56,15 +56,25 @@ impl Push {
             return Ok(());
         };
         if needs_mention(&value) {
-            messages.retain(Message::mentions_somebody);
+            messages
+                .retain(|one| one.mentions_somebody() || (value.threads_apart && one.thread > 0));
         }
         let seqs = messages.iter().map(|message| message.seq).collect();
         let contents = self.contents(group, seqs).await?;
         messages.retain(|message| contents.contains_key(&message.seq));
-        let Some(newest) = messages.last().map(|message| message.seq) else {
-            return Ok(());
-        };
-        let is_for_all = !needs_mention(&value) || messages.iter().any(|one| one.mentions_all);
+        // An edit does not say where its message is.
+        for (message, content) in messages.iter_mut().zip(contents.values()) {
+            (message.thread, message.in_thread) = (content.thread, content.in_thread);
+        }
+        let for_readers = messages
+            .iter()
+            .filter(|one| !one.in_thread && !one.is_edited);
+        let mut for_all = for_readers.filter(|one| one.mentions_all || !needs_mention(&value));
+        let is_for_all = for_all.next().is_some();
+        let newest = messages
+            .iter()
+            .rfind(|one| !one.in_thread)
+            .map_or(0, |one| one.seq);
         let mut news = News {
             group,
             value,
@@ -76,6 +86,9 @@ impl Push {
         match is_for_all {
             true => self.find_all(&mut news, newest).await?,
             false => self.find_mentioned(&mut news).await?,
+        }
+        if news.value.threads_apart {
+            self.find_followers(&mut news).await?;
         }
         self.send(&mut news);
         Ok(())
@@ -91,14 +104,19 @@ impl Push {
         let decoded = |entry: &SealedEntry| Some((entry.decode_header().ok()?, entry.body.clone()));
         let changes = found.changes.iter().filter_map(decoded);
         let changes: BTreeMap<u64, _> = changes
-            .map(|(header, body)| (header.target, (header.kind(), body)))
+            .map(|(header, body)| (header.target, (header, body)))
             .collect();
         let entries = found.entries.iter().filter(|entry| !entry.is_erased());
         let mut contents = BTreeMap::new();
-        for (header, body) in entries.filter_map(decoded) {
+        for (mut header, body) in entries.filter_map(decoded) {
             let body = match changes.get(&header.seq) {
-                Some((Kind::Recall, _)) => continue,
-                Some((_, edited)) => edited.clone(),
+                Some((change, _)) if change.kind() == Kind::Recall => continue,
+                Some((edit, edited)) => {
+                    if edit.adds_mentions {
+                        header.mentions.extend_from_slice(&edit.mentions);
+                    }
+                    edited.clone()
+                }
                 None => body,
             };
             contents.insert(header.seq, content(&header, body));
@@ -121,7 +139,7 @@ impl Push {
             let page = self.cluster_port.find_readers(news.group, &wanted).await?;
             for row in page.rows {
                 if let Some((user, member)) = member_of(row) {
-                    self.add(news, user, &member);
+                    self.add(news, user, (&member, None));
                 }
             }
             if news.count >= USERS {
@@ -139,7 +157,8 @@ impl Push {
     /// Finds the mentioned members who have not read the messages: the size of the group does not
     /// matter.
     async fn find_mentioned(&self, news: &mut News) -> Result<(), Fault> {
-        let mentions = news.messages.iter().flat_map(|message| &message.mentions);
+        let in_timeline = news.messages.iter().filter(|message| !message.in_thread);
+        let mentions = in_timeline.flat_map(|message| &message.mentions);
         let mentions: BTreeSet<UserId> = mentions.copied().collect();
         for user in mentions {
             let row = self
@@ -154,19 +173,52 @@ impl Push {
                 Some(row::Value::Cursor(cursor)) => cursor.seq,
                 _ => 0,
             };
-            let is_unread =
-                |message: &Message| message.mentions.contains(&user) && message.seq > read;
+            let is_unread = |message: &Message| {
+                !message.in_thread && message.mentions.contains(&user) && message.seq > read
+            };
             if let Some((_, member)) = row.and_then(member_of)
                 && is_member(&member)
                 && news.messages.iter().any(is_unread)
             {
-                self.add(news, user, &member);
+                self.add(news, user, (&member, None));
             }
         }
         Ok(())
     }
 
-    fn add(&self, news: &mut News, user: UserId, member: &MemberValue) {
+    /// Finds the members who follow the threads of the replies. The row of a thread is only a hint,
+    /// and that of the member decides.
+    async fn find_followers(&self, news: &mut News) -> Result<(), Fault> {
+        let group = news.group;
+        let value = |key| async move {
+            let row = self.cluster_port.row(group, key).await?;
+            Ok::<_, Fault>(row.and_then(|row| row.value))
+        };
+        let replies = || news.messages.iter().filter(|message| message.thread > 0);
+        let mut users: BTreeSet<UserId> =
+            replies().flat_map(|one| &one.mentions).copied().collect();
+        let roots: BTreeSet<u64> = replies().map(|reply| reply.thread).collect();
+        for root in roots {
+            if let Some(row::Value::Followers(row)) = value(RowKey::Followers(root)).await? {
+                users.extend(
+                    row.users
+                        .iter()
+                        .filter_map(|id| UserId::from_slice(id).ok()),
+                );
+            }
+        }
+        for user in users {
+            if let Some(row::Value::Followed(followed)) = value(RowKey::Followed(user)).await?
+                && let Some(row::Value::Member(member)) = value(RowKey::Member(user)).await?
+                && is_member(&member)
+            {
+                self.add(news, user, (&member, Some(&followed)));
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&self, news: &mut News, user: UserId, member: (&MemberValue, Option<&FollowedValue>)) {
         let wanted = wanted(&news.value, &user, member, &news.messages);
         let placement = self.cluster_port.placement();
         let home = placement.shard_of_slot(user.region(), user.slot());
@@ -248,6 +300,8 @@ fn content(header: &EntryHeader, body: Bytes) -> NewMessage {
         sender: header.sender.clone(),
         nick: header.nick.clone(),
         text,
-        mentions: header.mentions.clone(),
+        mentions: header.named().cloned().collect(),
+        thread: header.thread,
+        in_thread: header.in_thread,
     }
 }

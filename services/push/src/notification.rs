@@ -20,6 +20,8 @@ pub(crate) struct Notification {
     pub body: String,
     /// The conversation to open; `None`: there are several.
     pub group: Option<GroupId>,
+    /// The thread to open there; 0: none.
+    pub thread: u64,
     pub messages: usize,
     pub conversations: usize,
 }
@@ -27,13 +29,17 @@ pub(crate) struct Notification {
 impl Notification {
     /// The form for programs: browsers and the application's own push service.
     pub fn to_json(&self) -> Value {
-        json!({
+        let mut json = json!({
             "title": self.title,
             "body": self.body,
             "group": self.group.map(|group| group.to_string()),
             "messages": self.messages,
             "conversations": self.conversations,
-        })
+        });
+        if self.thread > 0 {
+            json["thread"] = self.thread.into();
+        }
+        json
     }
 }
 
@@ -76,6 +82,7 @@ pub(crate) fn test_notification(language: &str) -> Notification {
         title: "Folkmoot".to_owned(),
         body: words(language).test.to_owned(),
         group: None,
+        thread: 0,
         messages: 0,
         conversations: 0,
     }
@@ -109,6 +116,7 @@ pub(crate) fn describe_newest(
         title,
         body: printable(text),
         group: Some(group),
+        thread: thread_of(conversation),
         messages: conversation.messages.len(),
         conversations: 1,
     })
@@ -134,6 +142,7 @@ pub(crate) fn describe(
             title: (words.of_many)(&count, conversations),
             body: names[..names.len().min(NAMES)].join(words.between),
             group: None,
+            thread: 0,
             messages,
             conversations,
         });
@@ -145,9 +154,17 @@ pub(crate) fn describe(
         title: name(first).unwrap_or_else(|| words.message.to_owned()),
         body: (words.messages)(&count),
         group: Some(*group),
+        thread: thread_of(first),
         messages,
         conversations,
     })
+}
+
+/// The thread of the newest message, if only that shows it.
+fn thread_of(conversation: &Conversation) -> u64 {
+    let last = conversation.messages.values().next_back();
+    last.filter(|last| last.in_thread)
+        .map_or(0, |last| last.thread)
 }
 
 /// The name of a conversation. A direct one has that of the other user.

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use folkmoot_ports::member_of;
 use folkmoot_ports::push::Connected;
-use folkmoot_wire::proto::{ContactValue, PushDevice, row};
+use folkmoot_ports::{ReadState, kinds, member_of};
+use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId, retry};
 use futures_util::future::join_all;
@@ -16,12 +16,15 @@ use crate::audience::OwnChoices;
 use crate::badge::HOMES_WAIT;
 use crate::notification::describe;
 use crate::phones::has_key;
+use crate::quiet;
 use crate::sealed::Payload;
 use crate::services::Sent;
 use crate::unseen::{Conversation, Failure, KEEP, Unseen};
 
 /// How often to check whether the user is still connected.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
+/// How often to check whether a quiet time still lasts: the user may end it early.
+const QUIET_CHECK: Duration = Duration::from_mins(5);
 /// News that arrived within this time come from the home of the group, which knows that the user
 /// has not read them.
 const FRESH: Duration = Duration::from_secs(3);
@@ -67,6 +70,16 @@ impl Push {
         let devices = self.devices(user).await?;
         if devices.is_empty() {
             return Ok(None);
+        }
+        let person = kinds::person(&*self.cluster_port, user).await?;
+        let now_ms = self.cluster_port.wall_ms();
+        if let Some(left) = person
+            .quiet_time
+            .and_then(|time| quiet::remaining(&time, now_ms))
+        {
+            let now = Instant::now();
+            unseen.held_since.get_or_insert(now);
+            return Ok(Some(now + left.min(QUIET_CHECK)));
         }
         let has_read = self.forget_read(user, unseen).await;
         if is_connected && has_read && !unseen.conversations.is_empty() {
@@ -175,13 +188,20 @@ impl Push {
             return false;
         }
         let mut has_read = false;
-        let states = self.cluster_port.read_states(user, &groups).await;
-        for (group, state) in groups.iter().zip(states) {
-            let cursor = state.and_then(|state| state.cursor);
-            let read = cursor.map_or(0, |cursor| cursor.seq);
-            if let Some(conversation) = unseen.conversations.get_mut(group) {
-                has_read |= conversation.messages.keys().any(|seq| *seq <= read);
-                conversation.messages.retain(|seq, _| *seq > read);
+        let mut all = unseen
+            .conversations
+            .values()
+            .flat_map(|one| one.messages.values());
+        let states = match all.any(|message| message.thread > 0) {
+            true => self.cluster_port.inboxes(user, &groups),
+            false => self.cluster_port.read_states(user, &groups),
+        };
+        for (group, state) in groups.iter().zip(states.await) {
+            if let (Some(conversation), Some(state)) = (unseen.conversations.get_mut(group), state)
+            {
+                let before = conversation.messages.len();
+                conversation.messages.retain(|_, one| !is_read(one, &state));
+                has_read |= conversation.messages.len() < before;
             }
         }
         unseen.forget_empty();
@@ -262,6 +282,20 @@ impl Push {
             self.forget_device(user, device).await;
         }
         sent
+    }
+}
+
+/// Whether the user has read a message. The cursor says nothing about a reply that counts apart.
+fn is_read(message: &NewMessage, state: &ReadState) -> bool {
+    let mut threads = state.inbox.iter().flat_map(|inbox| &inbox.threads);
+    let thread = threads.find(|thread| thread.root == message.thread);
+    if thread.is_some_and(|thread| thread.read >= message.seq) {
+        return true;
+    }
+    match message.in_thread {
+        // An older copy may have missed that this reply makes the user follow again.
+        true => thread.is_some_and(|thread| thread.off && thread.last >= message.seq),
+        false => state.cursor.is_some_and(|cursor| cursor.seq >= message.seq),
     }
 }
 

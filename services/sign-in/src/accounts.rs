@@ -179,7 +179,12 @@ impl SignIn {
         let hash = account.credentials.password;
         let is_right = self.hasher.verify(password, &hash).await?;
         let user = user.filter(|_| is_right).ok_or(Refusal::WrongPassword)?;
-        judge(Credential::Standing, &account.person).map_err(Fault::from)?;
+        judge(
+            Credential::Standing,
+            &account.person,
+            self.cluster_port.wall_ms(),
+        )
+        .map_err(Fault::from)?;
         Ok((user, hash))
     }
 

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use bytes::Bytes;
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
 use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_ports::{entrance, invite_holds, invites_of};
+use folkmoot_ports::{entrance, invite_holds, invites_of, kinds};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{Append, AskToJoin, Invite, JoinBody, Kind, SetInvite, command, row};
 use folkmoot_wire::row::RowKey;
@@ -27,6 +27,10 @@ pub struct Invitation {
     pub members: u32,
     /// An admin decides who joins.
     pub approval: bool,
+    /// The kind of the account; empty: the default one.
+    pub kind: String,
+    /// When the account ends, in milliseconds since 1970; 0: never.
+    pub until_ms: u64,
     secret: Bytes,
     is_used_up: bool,
 }
@@ -69,7 +73,8 @@ impl SignIn {
         let invite = invites_of(invites).invites.into_iter().find(|invite| {
             // These hashes are compared in constant time.
             let has_secret = blake3::hash(&invite.secret) == blake3::hash(&secret);
-            has_secret && invite.accounts && invite.until_ms > now_ms
+            let has_time = !(1..=now_ms).contains(&invite.account_until_ms);
+            has_secret && has_time && invite.until_ms > now_ms
         });
         let (Some(row::Value::Group(value)), Some(invite)) =
             (value.and_then(|row| row.value), invite)
@@ -78,17 +83,26 @@ impl SignIn {
         };
         let may = UserId::from_slice(&invite.by).is_ok_and(|by| self.may_invite_accounts(by));
         if value.dissolved
-            || !may
+            || (invite.accounts && !may)
             || !invite_holds(&*self.cluster_port, group, &value, &invite).await?
         {
             return Err(Refusal::LinkEnded);
         }
+        let is_used_up = invite.uses > 0 && invite.used >= invite.uses;
+        if !invite.accounts {
+            return Err(match is_used_up {
+                true => Refusal::LinkEnded,
+                false => Refusal::LinkForAccounts,
+            });
+        }
         Ok(Invitation {
+            kind: invite.account_kind,
+            until_ms: invite.account_until_ms,
             group,
             name: value.name,
             members: value.member_count,
             approval: invite.approval && !value.open,
-            is_used_up: invite.uses > 0 && invite.used >= invite.uses,
+            is_used_up,
             secret: invite.secret,
         })
     }
@@ -129,7 +143,8 @@ impl SignIn {
             });
         }
         let hash = self.hash(&new.password).await?;
-        // The join comes first, because it counts the use of the link.
+        self.give_kind(&invitation, user).await?;
+        // The join comes before the account, because it counts the use of the link.
         let joined = self.join(&invitation, user, &new.nick).await;
         let asked = joined.map_err(Refusal::LinkEnded.instead_of(Code::NotFound))?;
         Ok(Entered {
@@ -138,6 +153,25 @@ impl SignIn {
             group: invitation.group,
             asked,
         })
+    }
+
+    /// Gives the future account its kind and its end, so that it never has more rights than these.
+    async fn give_kind(&self, invitation: &Invitation, user: UserId) -> Result<(), Fault> {
+        let cluster_port = &*self.cluster_port;
+        if !kinds::are_in_use(cluster_port.placement().state()) {
+            return Ok(());
+        }
+        // A colleague would enter the groups of the team without waiting for the admin.
+        let kind = match invitation.kind.as_str() {
+            "" if invitation.approval => kinds::APPLICANT,
+            kind => kind,
+        };
+        let op = kinds::change(
+            cluster_port,
+            Some(kind.to_owned()),
+            Some(invitation.until_ms),
+        )?;
+        cluster_port.propose(user.self_group(), op).await.map(drop)
     }
 
     /// Returns whether the user has to wait for an admin.
@@ -202,6 +236,7 @@ impl SignIn {
         let first = commands::create_group(NewGroup {
             name: &name,
             nick: &account.nick,
+            in_team: true,
             ..NewGroup::default()
         })?;
         let create = command::Op::Append(self.append(owner, &account.nick, first)?);

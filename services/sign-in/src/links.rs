@@ -161,7 +161,7 @@ impl SignIn {
         let held = credentials.link.filter(fits).ok_or(Refusal::LinkEnded)?;
         let person = with_mark(self.cluster_port.placement().state(), user, account.person);
         // Disabling has removed the link from before.
-        judge(Credential::Standing, &person).map_err(Fault::from)?;
+        judge(Credential::Standing, &person, now_ms).map_err(Fault::from)?;
         self.check_maker(held.by.as_ref(), Deed::PasswordLink(user))
             .await?;
         Ok((user, secret, credentials.name))

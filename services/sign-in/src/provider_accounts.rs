@@ -127,7 +127,12 @@ impl SignIn {
         self.adopt_by_sub(provider, person).await?;
         self.check_former_accounts(provider, person).await?;
         let (user, account) = self.find_or_create(&identity.realm, &identity.sub).await?;
-        judge(Credential::Standing, &account.person).map_err(Fault::from)?;
+        judge(
+            Credential::Standing,
+            &account.person,
+            self.cluster_port.wall_ms(),
+        )
+        .map_err(Fault::from)?;
         let held = providers::identity(&account.credentials, &identity.realm);
         held.as_ref().map(check_not_paused).transpose()?;
         let (is_new, nick) = (!account.exists(), identity.name.clone());
@@ -167,7 +172,7 @@ impl SignIn {
         for user in former {
             let held = self.account(user, Source::Home).await?.person;
             let held = with_mark(port.placement().state(), user, held);
-            judge(Credential::Standing, &held)?;
+            judge(Credential::Standing, &held, port.wall_ms())?;
         }
         Ok(())
     }
@@ -258,7 +263,8 @@ impl SignIn {
     pub async fn check_may_release(&self, user: UserId, provider: &Provider) -> Result<(), Fault> {
         let account = self.account(user, Source::Home).await?;
         let person = with_mark(self.cluster_port.placement().state(), user, account.person);
-        let is_kept_out = judge(Credential::Standing, &person).is_err();
+        let is_kept_out =
+            judge(Credential::Standing, &person, self.cluster_port.wall_ms()).is_err();
         if is_kept_out && is_attached(&account.credentials, provider) {
             let detail = format!(
                 "{user} is disabled, and only that account keeps its person out at {}. To let \

@@ -15,6 +15,10 @@ pub enum Refusal {
     SignedOut,
     #[error("this link is wrong, was used or has expired: ask for a new one")]
     LinkEnded,
+    #[error(
+        "this link is only for people who have an account: sign in, or ask for a link that creates one"
+    )]
+    LinkForAccounts,
     #[error("somebody has this name already: choose another one")]
     NameTaken,
     #[error("{0}")]
@@ -47,6 +51,7 @@ impl Refusal {
             Self::WrongPassword => "wrong_password",
             Self::SignedOut => "signed_out",
             Self::LinkEnded => "link_ended",
+            Self::LinkForAccounts => "link_for_accounts",
             Self::NameTaken => "name_taken",
             Self::BadName(_) => "bad_name",
             Self::BadPassword(_) => "bad_password",
@@ -68,7 +73,9 @@ impl Refusal {
             | Self::Passkey(_)
             | Self::Provider(OidcError::Refused(_) | OidcError::Ended(_)) => Code::TokenSignature,
             Self::SignedOut => Code::TokenMissing,
-            Self::LinkEnded | Self::Provider(OidcError::Unknown) => Code::NotFound,
+            Self::LinkEnded | Self::LinkForAccounts | Self::Provider(OidcError::Unknown) => {
+                Code::NotFound
+            }
             Self::NameTaken => Code::AlreadyExists,
             Self::BadName(_) | Self::BadPassword(_) | Self::Provider(OidcError::Stale) => {
                 Code::Invalid

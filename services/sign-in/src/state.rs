@@ -142,6 +142,7 @@ impl SignIn {
                 password_ms,
             },
             &account.person,
+            self.cluster_port.wall_ms(),
         ))
     }
 
@@ -157,10 +158,9 @@ impl SignIn {
             claim,
             sessions: &account.sessions,
             state: placement.state(),
-            now_ms: self.cluster_port.wall_ms(),
         };
         let person = with_mark(placement.state(), user, account.person.clone());
-        judge(session, &person)
+        judge(session, &person, self.cluster_port.wall_ms())
     }
 
     /// Changes an account at its home.

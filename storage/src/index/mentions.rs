@@ -1,5 +1,5 @@
-//! Mentions: for each user and group the last entries that mention the user. Every write
-//! of an entry updates them, so a count of mentions is a single read, however long the
+//! Mentions: for each user and group the last entries that mention or answer the user. Every
+//! write of an entry updates them, so a count of mentions is a single read, however long the
 //! log is.
 
 mod check;
@@ -43,6 +43,12 @@ pub fn mentions(
     records.into_iter().zip(behind).map(count).collect()
 }
 
+/// The seqs of the last entries that mention or answer a user and are not recalled, ascending.
+pub(super) fn seqs(read: &dyn Read, place: &Place, user: &UserId) -> Result<Vec<u64>, StoreError> {
+    let record = Record::read(read, &keys::mentions::key(&place.key(), user))?;
+    Ok(record.present().collect())
+}
+
 /// What an entry changes in the mentions.
 enum Said {
     Mentions {
@@ -64,10 +70,10 @@ impl Said {
         if header.kind() == Kind::Recall {
             return (header.target > 0).then_some(Self::Recalls(header.target));
         }
-        if !header.countable || header.mentions.is_empty() {
+        if !header.countable || header.named().next().is_none() {
             return None;
         }
-        let users = header.mentions.iter();
+        let users = header.named();
         Some(Self::Mentions {
             users: users.filter_map(|u| UserId::from_slice(u).ok()).collect(),
             erased,
@@ -78,7 +84,7 @@ impl Said {
 /// Whether an entry changes the mentions.
 pub(super) fn concerns(outline: &Outline) -> bool {
     let header = &outline.header;
-    header.kind() == Kind::Recall || (header.countable && !header.mentions.is_empty())
+    header.kind() == Kind::Recall || (header.countable && header.named().next().is_some())
 }
 
 /// The changes that a batch makes to the mentions.

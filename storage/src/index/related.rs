@@ -11,6 +11,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use bytes::Bytes;
+use folkmoot_wire::limits::threads::{REPLIERS, REPLIERS_SEARCHED};
 use folkmoot_wire::proto::{Head, Kind, StoredThread, Thread};
 use folkmoot_wire::{limits, without};
 
@@ -46,14 +47,33 @@ pub fn threads(
             continue;
         };
         let StoredThread { replies } = value::decode_value(stored)?;
-        let (latest, _) = self::replies(read, place, seq, 0, 1)?;
+        let (latest, _) = self::replies(read, place, seq, 0, REPLIERS_SEARCHED)?;
         threads.push(Thread {
             seq,
             replies,
-            last: latest.first().copied().unwrap_or_default(),
+            last: latest.last().copied().unwrap_or_default(),
+            repliers: repliers(read, &at, &latest)?,
         });
     }
     Ok(threads)
+}
+
+/// The last users who have sent these replies, the latest first.
+fn repliers(read: &dyn Read, place: &[u8], replies: &[u64]) -> Result<Vec<Bytes>, StoreError> {
+    let mut users = Vec::new();
+    for seq in replies.iter().rev() {
+        if users.len() == REPLIERS {
+            break;
+        }
+        let stored = read.get(Table::Log, &[place, &seq.to_be_bytes()].concat())?;
+        if let Some(Outline { header, .. }) = stored.as_ref().and_then(Outline::of)
+            && !header.sender.is_empty()
+            && !users.contains(&header.sender)
+        {
+            users.push(header.sender);
+        }
+    }
+    Ok(users)
 }
 
 /// The seqs of the last replies in a thread before the entry `before` (0: of all), in order,

@@ -108,7 +108,7 @@ fn counts(disk: &dyn Read, home: &Home, user: UserId, hidden: &[HiddenRange]) ->
     let recalls = headers.iter().filter(|h| h.kind() == Kind::Recall);
     let recalled: BTreeSet<u64> = recalls.map(|header| header.target).collect();
     let named =
-        |header: &&EntryHeader| header.countable && header.mentions.contains(&user.to_bytes());
+        |header: &&EntryHeader| header.countable && header.named().any(|id| *id == user.to_bytes());
     let named = headers.iter().rev().filter(named);
     let stand = |header: &&EntryHeader| header.seq > cursor.seq && !recalled.contains(&header.seq);
     let mentions = named.take(limits::MENTIONS_KEPT).filter(stand).count();

@@ -57,6 +57,7 @@ pub mod sometimes;
 pub mod suffering;
 pub mod talk;
 pub mod texts;
+mod threads;
 pub mod topics;
 pub mod trace;
 pub mod weather;

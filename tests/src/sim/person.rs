@@ -27,6 +27,7 @@ use super::net::{client_ip, raw_ip};
 use super::own;
 use super::reader;
 use super::sometimes::{Sometimes, State};
+use super::threads;
 
 /// Pause between two attempts.
 const AGAIN: Duration = Duration::from_secs(1);
@@ -221,6 +222,7 @@ impl Person {
             links::visit(client, &self.book, message);
         }
         if let Some(handle) = self.group(group) {
+            threads::take_part(handle.clone(), message);
             own::keep(self.id, handle, &self.book, message);
         }
         self.share(group, message);

@@ -24,6 +24,7 @@ use super::machine::Machine;
 use super::person::Person;
 use super::present;
 use super::shown;
+use super::threads;
 use super::world::World;
 
 /// After the faults, everything works again within this time: enough to notice a dead
@@ -55,10 +56,13 @@ pub async fn reach(world: &World, people: &[Person], book: &Book) -> Result<(), 
             None if !moved => {
                 let since = *still_since.get_or_insert_with(Instant::now);
                 if since.elapsed() >= STILL {
-                    let wrong = match counted::wrong(world, people, book, &heads).await {
-                        None => shown::wrong(world, people, book, &heads).await,
-                        wrong => wrong,
-                    };
+                    let mut wrong = threads::wrong(world, people, &heads).await;
+                    if wrong.is_none() {
+                        wrong = counted::wrong(world, people, book, &heads).await;
+                    }
+                    if wrong.is_none() {
+                        wrong = shown::wrong(world, people, book, &heads).await;
+                    }
                     match wrong {
                         None => return Ok(()),
                         Some(what) if Instant::now() > end => {

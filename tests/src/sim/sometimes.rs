@@ -87,6 +87,8 @@ states! {
     GapFetched = "gap closed by fetch";
     /// An unread entry mentions the user.
     Mentioned = "an unread entry mentions the user";
+    /// A followed thread has an unread reply.
+    UnreadReply = "a followed thread has an unread reply";
     /// A client resumed from its position.
     Resumed = "resume after overlap";
     /// A client's position is not in this history, or not visible to it.

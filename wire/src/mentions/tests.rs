@@ -47,3 +47,36 @@ fn own_messages_and_seen_entries_are_no_mentions() {
     };
     assert!(both.include(&user(1)) && both.include(&user(4)));
 }
+
+#[test]
+fn answers_replies_and_edits_that_add_mentions_name_users() {
+    let named = |header: EntryHeader| {
+        let header = EntryHeader {
+            seq: 1,
+            sender: user(1).to_bytes(),
+            ..header
+        };
+        let push = GroupPush {
+            entries: vec![SealedEntry {
+                header: header.encode_to_vec().into(),
+                ..SealedEntry::default()
+            }],
+            ..GroupPush::default()
+        };
+        push.mentions_after(0).unwrap_or_default().named
+    };
+    let bob = vec![user(2).to_bytes()];
+    let answer = EntryHeader {
+        answers: user(2).to_bytes(),
+        in_thread: true,
+        ..EntryHeader::default()
+    };
+    assert_eq!(named(answer), bob);
+    let mut edit = EntryHeader {
+        mentions: bob.clone(),
+        ..EntryHeader::default()
+    };
+    assert!(named(edit.clone()).is_empty());
+    edit.adds_mentions = true;
+    assert_eq!(named(edit), bob);
+}

@@ -52,6 +52,8 @@ fn keys() -> Vec<RowKey> {
         RowKey::Stickers,
         RowKey::Scheduled(user(1)),
         RowKey::Departure(user(1).self_group()),
+        RowKey::Followed(user(1)),
+        RowKey::Followers(7),
     ]
 }
 
@@ -156,6 +158,11 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     receipts_hlc: other,
                     data: mask.to_string(),
                     data_hlc: other,
+                    kind: mask.to_string(),
+                    until_ms: other,
+                    kind_hlc: other,
+                    quiet_time: flags[1].then(Default::default),
+                    quiet_hlc: seq,
                 }),
                 RowKey::Contact(_) => Value::Contact(ContactValue {
                     changed: seq,
@@ -249,6 +256,19 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     change: seq,
                     messages: Vec::new(),
                     finished: vec![other],
+                }),
+                RowKey::Followed(_) => Value::Followed(crate::proto::FollowedValue {
+                    changed: seq,
+                    threads: vec![crate::proto::FollowedThread {
+                        root: other,
+                        off: flags[0],
+                        ..Default::default()
+                    }],
+                    edit_mentions: vec![other],
+                }),
+                RowKey::Followers(_) => Value::Followers(crate::proto::FollowersValue {
+                    changed: seq,
+                    users: vec![user(mask).to_bytes()],
                 }),
                 RowKey::Bots => Value::Bots(BotsValue {
                     change: seq,

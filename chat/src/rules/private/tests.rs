@@ -282,6 +282,7 @@ fn a_page_of_full_rows_fits_into_a_frame() {
         muted_hlc: 1,
         folder: String::new(),
         marked_unread: true,
+        unread_from: seq,
     };
     let rows = limits::PAGE_ROWS as usize;
     assert!(full.encoded_len() * rows < limits::NODE_FRAME_MAX);

@@ -46,6 +46,8 @@ pub struct Message {
     pub packet: Option<RedPacket>,
     /// How many times the message was forwarded.
     pub forwarded: u32,
+    /// The name of its first author, as the sender claims it.
+    pub forwarded_from: Option<String>,
     /// The seq of the latest edit.
     pub edited: Option<u64>,
     /// Whether the message was recalled.
@@ -82,6 +84,7 @@ impl Message {
             attachments: content.attachments,
             preview: content.preview.filter(is_of_page),
             forwarded: content.forwarded,
+            forwarded_from: Some(content.forwarded_from).filter(|name| !name.is_empty()),
             edited: None,
             recalled: entry.erased,
             reactions: Vec::new(),

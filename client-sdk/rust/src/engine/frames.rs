@@ -151,6 +151,10 @@ impl Engine {
                 // An error means that nobody has a list.
                 let _ = self.contacts.send(push);
             }
+            Body::ThreadsChanged(push) => {
+                // An error means that nobody has a list of conversations.
+                let _ = self.changed.send(group(&push.group)?);
+            }
             Body::OwnChanged(push) => self.own.take(push),
             Body::Tentative(push) => {
                 let group = group(&push.group)?;

@@ -1,7 +1,8 @@
 //! Runs the cases that need neither a log nor an edge.
 
+use folkmoot_wire::paging::{Pager, is_in_timeline};
 use folkmoot_wire::proto::{
-    Attachment, Content, GroupSummary, Head, LastMessage, OwnState, OwnValue,
+    Attachment, Content, EntryHeader, GroupSummary, Head, Kind, LastMessage, OwnState, OwnValue,
 };
 use folkmoot_wire::{GroupId, RegionId, Slot, hiding};
 use prost::Message as _;
@@ -21,6 +22,36 @@ fn own_state(value: OwnValue) -> OwnState {
     OwnState {
         group: group(1).to_bytes(),
         value: Some(value),
+    }
+}
+
+/// A view asks its pager how much to fetch.
+pub(super) fn run_pages(mut case: Fields) {
+    let mut log = Vec::new();
+    for mut run in case.objects("log") {
+        let kind = run.optional("kind").unwrap_or("message".to_owned());
+        let kind = Kind::from_str_name(&format!("KIND_{}", kind.to_uppercase())).expect("a kind");
+        let header = EntryHeader {
+            kind: kind as i32,
+            target: run.get("target"),
+            thread: run.get("thread"),
+            ..EntryHeader::default()
+        };
+        log.extend(std::iter::repeat_n(
+            is_in_timeline(&header),
+            run.get("count"),
+        ));
+    }
+    for (number, mut step) in (1..).zip(case.objects("steps")) {
+        let older = step.optional("older");
+        let (mut pager, mut pages) = (older.map_or_else(Pager::opening, Pager::older), Vec::new());
+        while let Some(limit) = pager.next_fetch().filter(|_| !log.is_empty()) {
+            let page = log.split_off(log.len().saturating_sub(limit as usize));
+            pager.fetched(page.len(), page.iter().filter(|counts| **counts).count());
+            pages.push(limit);
+        }
+        let expected = (step.get("pages"), step.get("first"));
+        assert_eq!((pages, log.len() + 1), expected, "step {number}");
     }
 }
 

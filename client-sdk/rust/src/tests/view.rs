@@ -106,6 +106,7 @@ fn entry(mut entry: Fields) -> (EntryHeader, Content, bool) {
             shares: packet.get("shares"),
             equal: packet.get("equal"),
         }),
+        ..Content::default()
     };
     (header, content, entry.get("erased"))
 }
@@ -122,6 +123,7 @@ fn read_responses(mut responses: Fields) -> Responses {
         }),
         replies: message.get("replies"),
         last_reply: message.get("lastReply"),
+        repliers: Vec::new(),
     };
     let messages = responses.objects("messages");
     Responses {

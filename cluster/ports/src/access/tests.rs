@@ -51,7 +51,6 @@ impl Facts {
             claim: CLAIM,
             sessions: &self.sessions,
             state: &self.state,
-            now_ms: self.now_ms,
         };
         let (password_ms, could_make_now) = (self.password_ms, self.could_make_now);
         let all = [
@@ -75,7 +74,7 @@ impl Facts {
         ];
         let valid = all
             .into_iter()
-            .filter(|(_, one)| judge(*one, &self.person).is_ok());
+            .filter(|(_, one)| judge(*one, &self.person, self.now_ms).is_ok());
         valid.map(|(name, _)| name).collect::<Vec<_>>().join(" ")
     }
 }
@@ -84,6 +83,13 @@ fn valid_after(end: impl Fn(&mut Facts)) -> String {
     let mut facts = Facts::new();
     end(&mut facts);
     facts.valid(MADE)
+}
+
+#[test]
+fn nothing_of_a_guest_is_valid_from_the_end_of_their_time_on() {
+    let all = valid_after(|_| {});
+    assert_eq!(valid_after(|facts| facts.person.until_ms = THEN + 1), all);
+    assert_eq!(valid_after(|facts| facts.person.until_ms = THEN), "");
 }
 
 #[test]

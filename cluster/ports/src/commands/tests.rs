@@ -9,6 +9,8 @@ fn created(name: &str, nick: &str, member_cap: u32) -> Result<CreateBody, Code> 
         member_cap,
         open: true,
         history_from_join: false,
+        threads_apart: false,
+        in_team: false,
     };
     let append = create_group(new).map_err(|fault| fault.code)?;
     assert_eq!(append.kind(), Kind::Create);
@@ -23,7 +25,7 @@ fn a_new_group_has_a_clean_name_and_nick() {
         nick: "ann".into(),
         member_cap: 7,
         open: true,
-        history_from_join: false,
+        ..CreateBody::default()
     };
     assert_eq!(created(" green\ntea\u{7}", "a\u{202e}nn", 7), Ok(wanted));
 }
@@ -52,7 +54,7 @@ fn a_group_needs_a_name_only_where_it_is_required() {
 #[test]
 fn a_direct_group_names_the_peer() {
     let peer = UserId::new(RegionId(1), Slot(1), [1; 11]);
-    let append = create_direct(peer);
+    let append = create_direct(peer, false);
     assert_eq!(append.subject, peer.to_bytes());
     assert_eq!(
         CreateBody::decode(append.body).unwrap().kind(),

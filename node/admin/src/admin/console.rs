@@ -14,3 +14,4 @@ mod plans;
 pub(super) mod previews;
 mod search;
 pub(super) mod storage;
+pub(super) mod team;

@@ -170,17 +170,19 @@ pub(super) async fn create(
     Json(request): Json<CreateRequest>,
 ) -> Result<Json<Value>, Refusal> {
     commands::require_name(&request.name)?;
+    let running = &admin.running;
+    let cluster_port = &running.node.cluster.cluster_port;
+    let placement = cluster_port.placement();
     let new = NewGroup {
         name: &request.name,
         nick: &request.nick,
         member_cap: request.member_cap,
         open: request.open,
         history_from_join: false,
+        threads_apart: false,
+        in_team: folkmoot_ports::team::of(placement.state()).is_some(),
     };
     let mut first = commands::create_group(new)?;
-    let running = &admin.running;
-    let cluster_port = &running.node.cluster.cluster_port;
-    let placement = cluster_port.placement();
     let region = match request.region.as_str() {
         "" => &running.identity.region,
         region => region,

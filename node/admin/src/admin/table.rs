@@ -1,6 +1,6 @@
 //! All routes of the admin API, with the right that each demands and its action in the audit log.
 
-use super::console::{self, connections, map, now, people, person_access, previews, storage};
+use super::console::{self, connections, map, now, people, person_access, previews, storage, team};
 use super::route::Route;
 use super::{
     audit, backup, console_passkeys, doctor, groups, holders, homes, hooks, keys, laptops, nodes,
@@ -15,6 +15,7 @@ pub(super) fn routes() -> Vec<Route> {
         of_groups(),
         pages(),
         access(),
+        of_team(),
         sign_in(),
     ];
     parts.into_iter().flatten().collect()
@@ -99,6 +100,7 @@ fn pages() -> Vec<Route> {
         Route::change("/people/{user}/disable", Right::ManagePeople, "person.disable", "Disables a person, or enables them again", person_access::disable).body(&["disabled"]),
         Route::change("/people/{user}/password-link", Right::MakePasswordLinks, "person.password_link", "Makes a link with which a person sets a new password", person_access::password_link),
         Route::change("/people/{user}/email", Right::ManageAccess, "person.email", "Changes or removes the e-mail address of an account", person_access::set_email).body(&["email"]).hiding(&["email"]),
+        Route::change("/people/{user}/kind", Right::ManageAccess, "person.kind", "Sets the kind of a person, and when their access ends", person_access::set_kind).body(&["kind", "seconds"]),
         Route::change("/people/{user}/push-test", Right::ManagePeople, "person.push_test", "Sends the devices of a person a test notification", people::test_push),
         Route::read("/groups/search", Right::SeeGroups, "Finds groups by a part of their name or id", console::groups::search).query(&["search", "page"]),
         Route::read("/groups/{group}/details", Right::SeeGroups, "Shows the owner, traffic, webhooks and settings of a group", console::groups::details),
@@ -129,6 +131,22 @@ fn access() -> Vec<Route> {
         Route::change("/client-token", Right::ManageAccess, "person.token", "Signs a client token", views::client_token).body(&["subject", "seconds"]).hiding(&["subject"]),
         Route::read("/audit", Right::SignedIn, "Lists actions, the newest first. Operators and moderators get their own", audit::list).query(&["person", "key", "action", "target", "since_ms", "until_ms", "limit", "from"]),
         Route::audited_read("/audit/export", Right::ReadWholeAudit, "audit.export", "Reads the audit log of a region with its proof", audit::export).query(&["region", "after"]),
+    ]
+}
+
+#[rustfmt::skip]
+fn of_team() -> Vec<Route> {
+    vec![
+        Route::read("/team", Right::ManageAccess, "Shows the team, and the groups that colleagues join by themselves", team::show),
+        Route::read("/team/preview", Right::ManageAccess, "Lists the open groups, which a team shows to all colleagues", team::preview),
+        Route::change("/team", Right::ManageAccess, "team.set", "Turns the team on, or changes its name and what it has turned off", team::set).body(&["name", "off"]),
+        Route::change("/team/off", Right::ManageAccess, "team.off", "Turns the team off", team::turn_off),
+        Route::change("/team/groups", Right::ManageAccess, "team.add_group", "Lets colleagues join a group by themselves", team::add_group).body(&["group", "provider_group"]),
+        Route::change("/team/groups/{group}/remove", Right::ManageAccess, "team.remove_group", "Lets no further colleagues join a group by themselves", team::remove_group),
+        Route::read("/kinds", Right::ManageAccess, "Lists the kinds of users, and what each may do", team::list_kinds),
+        Route::change("/kinds/{kind}", Right::ManageAccess, "kind.set", "Adds or changes a kind of users", team::set_kind).body(&["reach", "may"]),
+        Route::change("/kinds/{kind}/default", Right::ManageAccess, "kind.default", "Gives this kind to all users who have none", team::set_default_kind),
+        Route::change("/kinds/{kind}/remove", Right::ManageAccess, "kind.remove", "Removes a kind: its users may do nothing", team::remove_kind),
     ]
 }
 

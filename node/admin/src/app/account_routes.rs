@@ -13,15 +13,16 @@ use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, has_owner};
 use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
-use folkmoot_wire::proto::AccountSession;
-use folkmoot_wire::{Code, Fault};
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{AccountSession, Team, TeamGroup};
+use folkmoot_wire::{Code, Fault, GroupId, version};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::accounts::{
     Body, Leaving, NO_STORE, Refused, begin, check_origin, client_address, signed, signed_in,
 };
-use crate::access::{check_upgraded, set_role};
+use crate::access::{change, check_upgraded, set_role};
 
 /// Largest request, in bytes: two passwords, in which JSON may escape every character.
 const REQUEST_MAX: usize = 16 * 1024;
@@ -222,12 +223,37 @@ async fn claim_ownership(
     set_role(&running, user, Some(Role::Owner), None).await?;
     let mut extra = json!({ "group": null, "invitation": null });
     if let Some(team) = team {
-        match sign_in.create_team(user, &account, team).await {
-            Ok((group, link)) => extra = json!({ "group": group.to_string(), "invitation": link }),
+        match sign_in.create_team(user, &account, team.clone()).await {
+            Ok((group, link)) => {
+                extra = json!({ "group": group.to_string(), "invitation": link });
+                if let Err(fault) = found_team(&running, team, group).await {
+                    tracing::warn!(%fault, "the team is not on: run `folkmoot team set`");
+                }
+            }
             Err(fault) => tracing::warn!(%fault, "the new owner begins without a group"),
         }
     }
     begin(&running, &headers, user, proof, extra).await
+}
+
+/// Turns the team on, with its first group. A cluster that has had owners or a team keeps its
+/// settings: its open groups must not become visible without a question.
+async fn found_team(running: &Running, name: String, first: GroupId) -> Result<(), Fault> {
+    let placement = running.node.cluster.view.placement();
+    if placement.state().team.is_some() || placement.state().roles.len() > 1 {
+        return Ok(());
+    }
+    let groups = vec![TeamGroup {
+        group: first.to_bytes(),
+        provider_group: String::new(),
+    }];
+    let off = Vec::new();
+    running
+        .node
+        .cluster
+        .check_meta_voters(version::APPLY_TEAMS)
+        .await?;
+    change(running, Op::SetTeam(Team { name, groups, off })).await
 }
 
 async fn check_invitation(State(running): Node, Body(form): Body<OnlyLink>) -> Answer {
@@ -237,6 +263,8 @@ async fn check_invitation(State(running): Node, Body(form): Body<OnlyLink>) -> A
         "name": invitation.name,
         "members": invitation.members,
         "approval": invitation.approval,
+        "kind": (!invitation.kind.is_empty()).then_some(&invitation.kind),
+        "untilAt": (invitation.until_ms > 0).then_some(invitation.until_ms),
     })))
 }
 

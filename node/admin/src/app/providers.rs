@@ -12,9 +12,9 @@ use axum::routing::{get, post};
 use axum::{Form, Json, Router};
 use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
-use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::{MediaService, NewFile, picture_id};
-use folkmoot_sign_in::oidc::{Callback, Pending};
+use folkmoot_ports::{ClusterPort, team};
+use folkmoot_sign_in::oidc::{Callback, Groups, Pending};
 use folkmoot_sign_in::{Arrival, Vouched, identity_at};
 use folkmoot_wire::proto::{SetDetails, command, row};
 use folkmoot_wire::row::RowKey;
@@ -197,6 +197,12 @@ async fn finish(
     let extra = json!({ "signOutUrl": vouched.sign_out_url });
     let answer = begin(&running, &headers, user, vouched.proof(), extra).await?;
     tokio::spawn(async move {
+        if let Groups::Listed(groups) = &vouched.person.groups
+            && let cluster_port = &*running.node.cluster.cluster_port
+            && let Err(fault) = team::join_groups(cluster_port, user, "", groups).await
+        {
+            tracing::info!(%fault, %user, "a colleague joins a group of the team only at the next sign-in");
+        }
         if let Err(error) = copy_picture(&running, &vouched).await {
             let (user, why) = (vouched.user, format!("{error:#}"));
             tracing::info!(%user, why, "cannot copy a person's picture from the provider");

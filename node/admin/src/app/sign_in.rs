@@ -14,6 +14,7 @@ use axum::{Json, Router};
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_edge::{Grant, SigningKey, issue};
 use folkmoot_node_core::boot::CLUSTER_KEY;
+use folkmoot_ports::team;
 use folkmoot_wire::limits;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -51,7 +52,10 @@ async fn settings(State((app, reach)): State<(Arc<App>, Reach)>) -> impl IntoRes
         Some(url) => json!({ "by": "url", "url": url }),
         None => Value::Null,
     };
-    let settings = json!({ "title": app.title, "signIn": sign_in });
+    let placement = app.running.node.cluster.view.placement();
+    let team =
+        team::of(placement.state()).map(|team| json!({ "name": team.name, "off": team.off }));
+    let settings = json!({ "title": app.title, "signIn": sign_in, "team": team });
     ([(header::CACHE_CONTROL, "no-store")], Json(settings))
 }
 

@@ -24,7 +24,7 @@ pub struct Limits {
     pub kept_since_ms: u64,
 }
 
-/// What becomes of guests. Folkmoot has none: every user can join every open group.
+/// What becomes of guests. In a cluster without kinds of users, everybody can join every open group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Guests {
     /// They stay in their groups, and all groups are closed.
@@ -161,7 +161,12 @@ impl Draft {
     /// Applies the operator's decision about guests.
     pub fn decide(&mut self, guests: Guests) {
         match guests {
-            Guests::Keep if self.totals().guests > 0 => self.confine_guests(),
+            Guests::Keep if self.totals().guests > 0 => {
+                self.confine_guests();
+                for person in self.people.values_mut().filter(|person| person.guest) {
+                    person.kind = folkmoot_ports::kinds::GUEST.to_owned();
+                }
+            }
             Guests::Keep | Guests::Promote => {}
             Guests::Disable => {
                 for person in self.people.values_mut() {

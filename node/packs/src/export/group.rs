@@ -91,6 +91,9 @@ fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
         keep_ms: value.keep_ms,
         keep_messages: value.keep_messages,
         data: value.data,
+        threads_apart: value.threads_apart,
+        members_pin: value.members_pin,
+        off: value.off,
         ..Group::default()
     }
 }
@@ -228,6 +231,7 @@ async fn person(services: &Services, user: UserId) -> Result<Person, Fault> {
         services.read_row(user.self_group(), RowKey::Person).await?
     {
         (person.name, person.sub, person.disabled) = (value.name, value.sub, value.disabled);
+        (person.kind, person.until_ms) = (value.kind, value.until_ms);
     }
     let credentials = services
         .read_row(user.self_group(), RowKey::Credentials)

@@ -78,6 +78,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
             kind,
             author: user_text(&header.sender),
             name: header.nick.clone(),
+            also_in_group: header.also_in_group,
             mentions: header.mentions.iter().map(|user| user_text(user)).collect(),
             ..self.content(group, content)?
         }))
@@ -108,6 +109,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
                 closed: false,
             }),
             forwarded: content.forwarded,
+            forwarded_from: content.forwarded_from,
             app_kind: content.kind,
             app_data: content.data,
             ..Message::default()

@@ -180,6 +180,13 @@ impl Writer<'_, '_> {
             profile["status"] = person.status.into();
             profile["sub"] = person.sub.into();
             profile["data"] = person.data.into();
+            if !person.kind.is_empty() || person.until_ms > 0 {
+                profile["kind"] = person.kind.into();
+                profile["until_ms"] = person.until_ms.into();
+            }
+            if let Some(time) = person.quiet_time {
+                profile["quiet_time"] = json!({ "from_minute": time.from_minute, "to_minute": time.to_minute, "zone": time.zone, "until_ms": time.until_ms });
+            }
         }
         if let Some(row::Value::Credentials(account)) = services.row(own, RowKey::Credentials)? {
             let identities = account.identities.into_iter().map(|held| {

@@ -115,6 +115,7 @@ impl<'a> Contents<'a> {
         let mut content = Content {
             text: message.text.clone(),
             forwarded: message.forwarded,
+            forwarded_from: text::cut(&message.forwarded_from, limits::NAME_MAX).to_owned(),
             ..Content::default()
         };
         if message.app_kind.len() <= limits::CONTENT_KIND_MAX

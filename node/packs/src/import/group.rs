@@ -4,7 +4,10 @@
 use std::collections::BTreeSet;
 
 use folkmoot_ports::commands::{self, NewGroup};
-use folkmoot_wire::proto::{Append, GroupDataBody, GroupRules, Kind, SettingsChange, SlowBody};
+use folkmoot_ports::team;
+use folkmoot_wire::proto::{
+    Append, GroupDataBody, GroupRules, Kind, SetOff, SettingsChange, SlowBody, command,
+};
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, limits, text};
 
 use super::access::{self, Members, Step, add_members, may_own, nick_of};
@@ -16,6 +19,7 @@ use super::{Import, kept_since_ms, twins};
 use crate::format::{self, Group, Member, Message, Role, Rules};
 use crate::json;
 use crate::report::GroupReport;
+use crate::services::{patiently, wait};
 
 pub(super) const DISSOLVED: &str = "group that was dissolved after its import";
 pub(super) const TAKEN: &str = "group whose id another group has";
@@ -64,7 +68,11 @@ pub(super) fn import<'a>(
     }
     let mut log = Log::read(import.services, id)?;
     if log.last == 0 {
-        log.change("creation", group.created_ms, creation(group, &members)?)?;
+        log.change(
+            "creation",
+            group.created_ms,
+            creation(import, group, &members)?,
+        )?;
         note_owner(import, group, &members);
     }
     if let Some(value) = existing.as_ref().filter(|_| !group.direct) {
@@ -214,7 +222,9 @@ fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
 }
 
 /// The first member who may own the group creates it.
-fn creation(group: &Group, members: &Members) -> Result<Append, Fault> {
+fn creation(import: &Import, group: &Group, members: &Members) -> Result<Append, Fault> {
+    let placement = import.services.cluster_port.placement();
+    let threads_apart = group.threads_apart || team::of(placement.state()).is_some();
     let creator = members.iter().find(|pair| group.direct || may_own(pair));
     let name = text::clean_name(&group.name);
     let room = (2 * members.len() as u32).max(limits::MEMBER_CAP_DEFAULT);
@@ -225,7 +235,7 @@ fn creation(group: &Group, members: &Members) -> Result<Append, Fault> {
     };
     let creator_nick = creator.map(nick_of).unwrap_or_default();
     let first = match members.last().filter(|_| group.direct) {
-        Some((_, peer)) => commands::create_direct(peer.user),
+        Some((_, peer)) => commands::create_direct(peer.user, threads_apart),
         // An import shortens what others would refuse.
         None => commands::create_group(NewGroup {
             name: text::cut(&name, limits::NAME_MAX),
@@ -233,6 +243,9 @@ fn creation(group: &Group, members: &Members) -> Result<Append, Fault> {
             member_cap: member_cap.min(limits::MEMBER_CAP_MAX),
             history_from_join: group.history_from_join,
             open: group.open,
+            threads_apart,
+            // The source says what members may do.
+            in_team: false,
         })?,
     };
     Ok(Append {
@@ -278,6 +291,7 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
     let mut change = SettingsChange {
         topic: filled(text::cut(&group.topic, limits::TOPIC_MAX)),
         announcement: filled(&group.announcement),
+        members_pin: group.members_pin.then_some(true),
         rules: (*rules != Rules::default()).then_some(GroupRules {
             admins_post: rules.admins_post,
             members_add: rules.members_add,
@@ -294,6 +308,14 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
         change.picture = Contents::new(import, log.group).attachment(picture)?;
     }
     let time_ms = group.created_ms;
+    // This makes no entry, so it happens only before the first change that does.
+    if !group.off.is_empty() && log.seq_of_change("settings").is_none() {
+        let op = command::Op::SetOff(SetOff {
+            off: group.off.clone(),
+        });
+        let cluster_port = &import.services.cluster_port;
+        wait(patiently(|| cluster_port.propose(log.group, op.clone())))?;
+    }
     if change != SettingsChange::default() {
         try_change(import, log, "settings", time_ms, settings(change))?;
     }

@@ -251,6 +251,7 @@ impl<'a, 'l> Messages<'a, 'l> {
                 .map(|user| user.to_bytes())
                 .collect(),
             holds: content::holds(content),
+            also_in_group: message.also_in_group,
             // An import has no device, so this field names the beginning that a reply stands for.
             device: match (thread, target) {
                 (None, None) => key_if_any(&message.thread).unwrap_or(0),

@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use folkmoot_ports::people::{Asker, PersonName, find_person};
-use folkmoot_ports::{GroupsWanted, commands};
+use folkmoot_ports::{GroupsWanted, commands, kinds};
 use folkmoot_sign_in::sign_in_name;
-use folkmoot_wire::proto::row;
+use folkmoot_wire::proto::{SetKind, command, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text, version};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use crate::format::Person;
@@ -95,6 +95,7 @@ pub(super) async fn plan(
     });
     let plans: Vec<Plan> = plans.buffered(AT_ONCE).try_collect().await?;
     check_distinct(&plans)?;
+    check_kinds(services, &plans)?;
     check_renamed(&plans, accounts)?;
     Ok(plans)
 }
@@ -214,6 +215,24 @@ fn check_renamed(plans: &[Plan], accounts: &Accounts) -> anyhow::Result<()> {
         );
     }
     Ok(())
+}
+
+/// Without kinds, a guest of the source would have all rights here.
+fn check_kinds(services: &Services, plans: &[Plan]) -> anyhow::Result<()> {
+    // For the guests of other products, the import has closed all groups.
+    let is_limited = |plan: &&Plan| {
+        !plan.person.guest && !["", kinds::MEMBER].contains(&plan.person.kind.as_str())
+    };
+    let limited = plans.iter().filter(|plan| plan.is_new).find(is_limited);
+    match limited {
+        Some(plan) if !kinds::are_in_use(services.cluster_port.placement().state()) => bail!(
+            "nothing has changed: person {} has the kind {:?}, and users have no kinds here. Run \
+             `folkmoot team set` or `folkmoot kind set` first",
+            plan.person.id,
+            text::cut(&plan.person.kind, limits::team::KIND_NAME_MAX)
+        ),
+        _ => Ok(()),
+    }
 }
 
 /// A user who is enabled here, although the source has deleted the person.
@@ -465,8 +484,28 @@ impl Plan {
                 .propose(user.self_group(), set)
                 .await?;
         }
+        self.give_kind(services, user).await?;
         sign_in.name_if_nameless(user, &nick).await?;
         Ok(user)
+    }
+
+    /// A guest of the source is no colleague here, also if the team is turned on later.
+    async fn give_kind(&self, services: &Services, user: UserId) -> Result<(), Fault> {
+        let (cluster_port, person) = (&*services.cluster_port, &self.person);
+        let kind = text::cut(&person.kind, limits::team::KIND_NAME_MAX);
+        let is_imported = self.is_new || self.holder == Holder::ThisPerson;
+        let is_supported = cluster_port.placement().state().apply_version >= version::APPLY_TEAMS;
+        if !is_imported || !is_supported || (kind.is_empty() && person.until_ms == 0) {
+            return Ok(());
+        }
+        let set = SetKind {
+            // Each decision of an operator is later, and so stays.
+            hlc: 1,
+            kind: Some(kind.to_owned()),
+            until_ms: Some(person.until_ms),
+        };
+        let proposed = cluster_port.propose(user.self_group(), command::Op::SetKind(set));
+        proposed.await.map(drop)
     }
 
     fn signs_in_as(&self) -> String {

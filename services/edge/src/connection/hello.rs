@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_ports::team;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Welcome, server_frame};
 use folkmoot_wire::version::{self, Range};
@@ -13,7 +14,7 @@ use tokio::time::Instant;
 use crate::auth::{Identity, accounts};
 use crate::frames::{encode, push};
 use crate::requests::edges::best_edges;
-use crate::requests::{activation, groups, people};
+use crate::requests::{activation, directory, groups, people};
 use crate::session::{Greeting, Session};
 use crate::state::Core;
 use crate::stats::Counters;
@@ -143,6 +144,8 @@ impl Session {
             max_frame: limits::CLIENT_FRAME_MAX as u32,
             cluster: cluster_port.cluster(),
             edges,
+            team: team::info(cluster_port.placement().state()),
+            rights: greeting.access.rights.clone(),
         };
         // `Welcome` is the first frame, because the new session delays all pushes.
         let outbound = &self.recipient.outbound;
@@ -157,7 +160,7 @@ impl Session {
         frames.extend(rest.into_iter().map(activated));
         frames.extend(tentative);
         outbound.uncork(frames);
-        let session = Arc::clone(self);
+        let (session, is_visit) = (Arc::clone(self), greeting.hello.visit);
         self.spawn(async move {
             groups::follow_own_list(&session).await;
             tokio::join!(
@@ -165,6 +168,11 @@ impl Session {
                 session.core.check_session_again(&session.recipient),
                 people::learn_name(&session),
                 people::store_sub(&session),
+                async {
+                    if !is_visit && session.is_in_team() {
+                        Box::pin(directory::join_team_groups(&session)).await;
+                    }
+                },
             );
         });
     }

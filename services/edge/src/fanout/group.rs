@@ -102,7 +102,9 @@ impl Passive {
             return false;
         };
         let unread = head.count.saturating_sub(count.max(head.deleted().count));
-        let mentioned = std::mem::take(&mut self.mentioned) && unread > 0;
+        // A reply in a thread can mention the user without being unread in the group.
+        let may_be_unread = unread > 0 || self.recipient.threads;
+        let mentioned = std::mem::take(&mut self.mentioned) && may_be_unread;
         let outbound = &self.recipient.outbound;
         outbound.bump(group, head, unread, mentioned);
         true

@@ -2,7 +2,9 @@
 
 use std::sync::atomic::Ordering;
 
-use folkmoot_wire::proto::{GroupPush, OwnState, OwnStates, OwnValue, row, server_frame};
+use folkmoot_wire::proto::{
+    GroupPush, OwnState, OwnStates, OwnValue, Row, ThreadsChanged, row, server_frame,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId};
 
@@ -10,6 +12,29 @@ use super::Fanout;
 use crate::frames::push;
 
 impl Fanout {
+    /// Tells the members whose followed threads are among these changed rows.
+    pub(super) fn update_followed(&self, group: GroupId, rows: &[Row]) {
+        for row in rows {
+            if let Some(row::Value::Followed(_)) = &row.value
+                && let Ok(RowKey::Followed(user)) = RowKey::from_slice(&row.key)
+            {
+                self.threads_changed(&user, &group);
+            }
+        }
+    }
+
+    /// Tells the sessions of a user to ask for their threads in a group again. A session without
+    /// room gets a bump or a gap for the group, and asks then.
+    pub(super) fn threads_changed(&self, user: &UserId, group: &GroupId) {
+        for recipient in self.sessions_of(user).iter().filter(|one| one.threads) {
+            let changed = ThreadsChanged {
+                group: group.to_bytes(),
+            };
+            let frame = push(server_frame::Body::ThreadsChanged(changed));
+            recipient.outbound.push_optional(group, frame);
+        }
+    }
+
     pub(super) fn update_own(&self, user: UserId, changes: &GroupPush) {
         let head = changes.head.clone().unwrap_or_default();
         for recipient in self.sessions_of(&user) {
@@ -21,7 +46,7 @@ impl Fanout {
         for row in &changes.rows {
             if let Some(row::Value::Person(person)) = &row.value {
                 for recipient in self.sessions_of(&user) {
-                    recipient.update(person);
+                    recipient.update(person, self.cluster_port.wall_ms());
                 }
             }
         }

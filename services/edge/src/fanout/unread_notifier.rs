@@ -116,8 +116,11 @@ impl Fanout {
     }
 
     /// The user has read up to an entry with this running count, or has changed a setting
-    /// (`None`). Tells the sessions that have the group passive.
+    /// or marked a thread (`None`). Tells the sessions that have the group passive.
     pub(crate) fn own_state_changed(&self, user: &UserId, group: &GroupId, count: Option<u64>) {
+        if count.is_none() {
+            self.threads_changed(user, group);
+        }
         for recipient in self.sessions_of(user) {
             let stripe = &mut *self.stripe(group).lock();
             let Some(GroupState {

@@ -8,6 +8,7 @@ use folkmoot_ports::access::{Credential, SessionClaim, judge};
 use folkmoot_wire::proto::{PersonValue, SessionsValue};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, without};
 use parking_lot::Mutex;
+use tokio::sync::Notify;
 
 use super::Outbound;
 
@@ -27,6 +28,8 @@ pub(crate) struct Recipient {
     pub(crate) tentative: bool,
     /// Whether the client requested changed reactions.
     pub(crate) chat: bool,
+    /// Whether the client counts followed threads.
+    pub(crate) threads: bool,
     pub(crate) groups: Mutex<SessionGroups>,
     /// The version up to which the session has the changes of the user's self group.
     pub(crate) own_version: AtomicU64,
@@ -39,6 +42,9 @@ pub(crate) struct Recipient {
     pub(crate) signed_out_ms: u64,
     /// The session of the account whose token the client has. `None`: the application signed it.
     pub(crate) account_session: Option<SessionClaim>,
+    /// When the time of the user ends, in milliseconds since 1970; 0: never.
+    pub(crate) until_ms: AtomicU64,
+    pub(crate) until_changed: Notify,
 }
 
 impl Recipient {
@@ -49,15 +55,18 @@ impl Recipient {
 
     /// Takes a new name and the setting for receipts, and ends the session if the application has
     /// disabled the user or ended the user's sessions.
-    pub(crate) fn update(&self, person: &PersonValue) {
+    pub(crate) fn update(&self, person: &PersonValue, now_ms: u64) {
         self.hides_receipts
             .store(person.hides_receipts, Ordering::Relaxed);
         if person.chosen {
             self.name.lock().clone_from(&person.name);
         }
         without!(SessionEnds => { return });
+        if self.until_ms.swap(person.until_ms, Ordering::Relaxed) != person.until_ms {
+            self.until_changed.notify_one();
+        }
         let issued_ms = self.signed_out_ms;
-        if let Err(end) = judge(Credential::ApplicationToken { issued_ms }, person) {
+        if let Err(end) = judge(Credential::ApplicationToken { issued_ms }, person, now_ms) {
             self.outbound.end(Fault::from(end).code);
         }
     }

@@ -21,6 +21,7 @@ use super::ok_or_refusal;
 use super::people::person;
 use crate::fanout::{contact, is_friend};
 use crate::session::Session;
+use crate::session::rights::no_such_user;
 
 /// Most contacts in one reply, and the bytes after which it ends, so that it fits into a frame.
 const PAGE_CONTACTS: u32 = 300;
@@ -52,7 +53,7 @@ pub(super) async fn update(
         .region_name(user.region())
         .is_none()
     {
-        return Err(Fault::new(Code::NotFound, "there is no such user"));
+        return Err(no_such_user());
     }
     if request.friend == Some(true) {
         may_ask(session, user).await?;
@@ -124,8 +125,9 @@ async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
             return Err(Fault::from(Code::TooManyRequests).retry_after(after));
         }
         if !exists(&**cluster_port, user).await? {
-            return Err(Fault::new(Code::NotFound, "there is no such user"));
+            return Err(no_such_user());
         }
+        session.require_reach(user).await?;
     }
     let (mut friends, mut asked) = (0, 0);
     let (mut after, now) = (Bytes::new(), cluster_port.wall_ms());

@@ -17,6 +17,7 @@ use super::send::{check_id, new_append};
 use crate::reauthorization::Consent;
 use crate::session::Session;
 use crate::session::additions::unwanted;
+use crate::session::rights::no_such_user;
 
 /// Pauses before a missing user is looked up again.
 const NEW_USER: [Duration; 3] = [
@@ -32,7 +33,9 @@ pub(super) async fn create_group(
     check_id(&request.client_msg_id)?;
     let first = commands::create_group(NewGroup {
         name: &request.name,
-        nick: &request.nick,
+        nick: &session.allowed_nick(request.nick).await?,
+        threads_apart: request.threads_apart,
+        in_team: session.is_in_team(),
         member_cap: request.member_cap,
         history_from_join: request.history_from_join,
         open: request.open,
@@ -152,16 +155,17 @@ pub(super) async fn open_direct(
         return Err(invalid("a direct group needs two members"));
     }
     let cluster_port = &session.core.cluster_port;
-    if !exists(&**cluster_port, peer).await? {
-        return Err(Fault::new(Code::NotFound, "there is no such user"));
-    }
     let group = GroupId::direct(&session.user, &peer);
-    // Members of an existing group can still read it.
+    // Members of an existing group can still use it.
+    let is_hidden = !session.reaches(peer).await? && session.member(group).await.is_err();
+    if !exists(&**cluster_port, peer).await? || is_hidden {
+        return Err(no_such_user());
+    }
     let consent = session.core.consent(peer, session.user).await?;
     if consent == Consent::Refused && session.member(group).await.is_err() {
         return Err(unwanted());
     }
-    let first = commands::create_direct(peer);
+    let first = commands::create_direct(peer, request.threads_apart || session.is_in_team());
     match create(session, group, request.client_msg_id.clone(), first).await {
         Err(fault) if fault.code == Code::AlreadyExists => {
             Ok(server_frame::Body::GroupCreated(GroupCreated {

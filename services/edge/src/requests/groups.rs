@@ -9,8 +9,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_ports::{HeadCounters, ReadState};
 use folkmoot_wire::proto::{
-    GetUnread, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue, Row, Unread,
-    UnreadCount, row, server_frame,
+    GetUnread, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue, Row,
+    ThreadState, Unread, UnreadCount, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits};
@@ -46,12 +46,15 @@ struct ListedGroup {
 impl ListedGroup {
     fn summary(self) -> GroupSummary {
         let unread = self.standing.unread().saturating_sub(self.deleted);
+        let is_named = |thread: &&ThreadState| thread.named > thread.read;
         GroupSummary {
             group: self.group.to_bytes(),
             name: self.listed.name,
             unread,
             at_all: self.standing.unread_at_all().min(unread),
             mentions: self.standing.mentions.min(unread),
+            threads: self.standing.unread_threads().count() as u32,
+            thread_mentions: self.standing.unread_threads().filter(is_named).count() as u32,
             head: self.standing.head,
             cursor: self.standing.cursor,
             listed: self.listed.listed,
@@ -124,14 +127,16 @@ async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, b
 async fn with_standings(
     session: &Session,
     groups: Vec<(GroupId, ListedValue)>,
+    with_threads: bool,
 ) -> Vec<ListedGroup> {
     let listed = groups.iter().filter(|(_, listed)| listed.listed);
     let wanted: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
     let cluster_port = &session.core.cluster_port;
-    let mut standings = cluster_port
-        .read_states(session.user, &wanted)
-        .await
-        .into_iter();
+    let standings = match with_threads {
+        true => cluster_port.inboxes(session.user, &wanted),
+        false => cluster_port.read_states(session.user, &wanted),
+    };
+    let mut standings = standings.await.into_iter();
     let with_standing = |(group, listed): (GroupId, ListedValue)| {
         let standing = match listed.listed {
             true => newest(
@@ -161,7 +166,7 @@ async fn with_standings(
 /// Moves the cursor of a state to where this edge knows it to be. Another device may have
 /// read the group, and the home stores cursors a moment later: without this, a client
 /// that asks because of the new count would get the old one.
-fn newest<H: HeadCounters>(
+pub(super) fn newest<H: HeadCounters>(
     session: &Session,
     group: &GroupId,
     mut state: ReadState<H>,
@@ -253,7 +258,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         Err(fault) => return Err(fault),
     };
     let (groups, has_more) = whole_list(session).await?;
-    let mut groups = with_standings(session, groups).await;
+    let mut groups = with_standings(session, groups, false).await;
     let shards = read_versions(session, &mut groups).await;
     for one in groups.iter().filter(|one| one.listed.listed) {
         let cursor = one.standing.cursor.as_ref();
@@ -498,7 +503,7 @@ pub(super) async fn list_groups(
         .into_iter()
         .filter(|(_, value)| value.listed)
         .collect();
-    let groups = with_standings(session, listed).await;
+    let groups = with_standings(session, listed, request.threads).await;
     let mut groups: Vec<GroupSummary> = groups.into_iter().map(ListedGroup::summary).collect();
     if request.last_messages {
         add_last_messages(session, &mut groups).await;

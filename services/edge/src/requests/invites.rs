@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_chat::is_valid;
+use folkmoot_ports::access::person_of;
+use folkmoot_ports::kinds::{self, UserRight};
 use folkmoot_ports::{applicant_of, entrance, invite_holds, invites_of};
 use folkmoot_wire::proto::{
     AnswerApplicant, Append, Applicant, AskToJoin, ChangeInvite, GetInvites, GroupPreview, Invite,
@@ -12,7 +14,7 @@ use folkmoot_wire::proto::{
     TurnDown, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, limits};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, limits};
 use futures_util::future::join_all;
 use prost::Message;
 use tokio::time::{Instant, timeout};
@@ -23,6 +25,7 @@ use super::create::exists;
 use super::ok_or_refusal;
 use super::send::new_append;
 use crate::session::Session;
+use crate::session::rights::no_such_user;
 use crate::session::send_queue::reply_to;
 
 /// Most applicants in one reply, so that they fit into a frame.
@@ -42,6 +45,9 @@ pub(super) async fn preview(
         &request.secret,
     )
     .await?;
+    session
+        .check_entrance(group, &request.secret, &found)
+        .await?;
     Ok(server_frame::Body::GroupPreview(GroupPreview {
         group: group.to_bytes(),
         name: found.group.name,
@@ -58,7 +64,7 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
     let reason = text("reason", &request.reason, limits::GREETING_MAX)?;
     let nick = match text_line("nick", &request.nick)? {
         nick if nick.is_empty() => session.recipient.name.lock().clone(),
-        nick => nick,
+        nick => session.allowed_nick(nick).await?,
     };
     let found = entrance(
         &*session.core.cluster_port,
@@ -67,6 +73,9 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
         &request.secret,
     )
     .await?;
+    session
+        .check_entrance(group, &request.secret, &found)
+        .await?;
     let asks = found.approval && !found.member;
     let mut seq = 0;
     if asks {
@@ -129,6 +138,9 @@ pub(super) async fn change(
         }
         ms => ms,
     };
+    if !request.withdraw {
+        session.require(UserRight::Invite).await?;
+    }
     let is_link = !request.secret.is_empty();
     if is_link && request.secret.len() != limits::SECRET_LEN {
         return Err(invalid(format!(
@@ -149,8 +161,9 @@ pub(super) async fn change(
                 .region_name(user.region())
                 .is_some();
             if !region || !exists(&**cluster_port, user).await? {
-                return Err(Fault::new(Code::NotFound, "there is no such user"));
+                return Err(no_such_user());
             }
+            session.require_reach(user).await?;
         }
     }
     let invite = Invite {
@@ -163,13 +176,20 @@ pub(super) async fn change(
         approval: request.approval,
         accounts: request.accounts && !request.withdraw,
         made_ms: 0,
+        account_kind: request.account_kind,
+        account_until_ms: request.account_until_ms,
     };
+    let is_for_guests = !invite.account_kind.is_empty() || invite.account_until_ms > 0;
+    if is_for_guests && !request.withdraw {
+        check_for_guests(session, &invite)?;
+    }
     let may_invite_accounts = session.core.options.may_invite_accounts;
     if invite.accounts && !may_invite_accounts(cluster_port.placement().state(), session.user) {
         let detail = "only owners and operators of the server make links that create accounts";
         return Err(Fault::new(Code::Forbidden, detail));
     }
     let op = match invite.accounts {
+        true if is_for_guests => command::Op::SetGuestInvite,
         true => command::Op::SetAccountInvite,
         false => command::Op::SetInvite,
     };
@@ -187,6 +207,20 @@ pub(super) async fn change(
         },
         ..Invites::default()
     }))
+}
+
+/// Checks the kind and the end of the accounts that a link creates.
+fn check_for_guests(session: &Session, invite: &Invite) -> Result<(), Fault> {
+    let cluster_port = &session.core.cluster_port;
+    if !invite.accounts {
+        return Err(invalid(
+            "account_kind: only for a link that creates accounts",
+        ));
+    }
+    if (1..=cluster_port.wall_ms()).contains(&invite.account_until_ms) {
+        return Err(invalid("account_until_ms: must be in the future"));
+    }
+    kinds::check(cluster_port.placement().state(), &invite.account_kind)
 }
 
 pub(super) async fn list(
@@ -292,6 +326,8 @@ pub(super) async fn answer(
         .row_at_home(group, RowKey::Applicant(user))
         .await?;
     if let Some(applicant) = asked.and_then(applicant_of) {
+        // First: if this fails, the user still waits, and the admin can answer again.
+        admit_account(session, user).await?;
         let subject = request.user;
         // The user wants to be added, whatever its settings say about invitations.
         let add = add(session, group, applicant.name, |append| Append {
@@ -301,4 +337,16 @@ pub(super) async fn answer(
         add.await?;
     }
     Ok(server_frame::Body::Ok(Done {}))
+}
+
+/// Gives the default kind to an account that has waited for this answer.
+async fn admit_account(session: &Session, user: UserId) -> Result<(), Fault> {
+    let (cluster_port, own) = (&*session.core.cluster_port, user.self_group());
+    if kinds::are_in_use(cluster_port.placement().state())
+        && person_of(cluster_port.row_at_home(own, RowKey::Person).await?).kind == kinds::APPLICANT
+    {
+        let op = kinds::change(cluster_port, Some(String::new()), None)?;
+        ok_or_refusal(cluster_port.propose(own, op).await?)?;
+    }
+    Ok(())
 }

@@ -9,12 +9,13 @@ use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::id::Class;
+use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{
     Cipher, Content, EntryHeader, GroupSummary, GroupValue, HiddenRange, History, Kind,
-    LastMessage, MemberSelf, Role, SealedEntry, row,
+    LastMessage, LogSlice, MemberSelf, Role, SealedEntry, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{GroupId, UserId, limits};
+use folkmoot_wire::{Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt};
 use prost::Message;
 
@@ -24,9 +25,6 @@ use super::people::names;
 use super::private::hidden_in;
 use crate::session::Session;
 
-/// How many of the newest entries are searched for a message. Joins, edits and other entries
-/// can follow it.
-const LOOK_BACK: u32 = 20;
 /// Longest text, in bytes. Lists show one line.
 const TEXT_MAX: usize = 200;
 /// Most groups that are read at the same time.
@@ -95,16 +93,10 @@ async fn read(session: &Session, group: Bytes) -> Details {
     let Ok(id) = GroupId::from_slice(&group) else {
         return Details::default();
     };
-    let newest = History {
-        group,
-        limit: LOOK_BACK,
-        backward: true,
-        ..History::default()
-    };
     let is_direct = id.class() == Class::Direct;
     // Without the home, the client keeps what it has.
-    let (page, hidden, member, name, value, peer) = tokio::join!(
-        history(session, &newest), // checks what the user can see
+    let (newest, hidden, member, name, value, peer) = tokio::join!(
+        newest_entries(session, group),
         hidden_in(session, id),
         session.member(id),
         async {
@@ -123,16 +115,16 @@ async fn read(session: &Session, group: Bytes) -> Details {
             }
         },
     );
-    let page = page.unwrap_or_default();
-    let entries: Vec<&SealedEntry> = page.entries().collect();
+    let newest = newest.unwrap_or_default();
+    let entries: Vec<&SealedEntry> = newest.entries.iter().collect();
     let member = member.unwrap_or_default();
     let role = member.authority.unwrap_or_default().role;
     let value = value.unwrap_or_default();
-    let period = session.period(id, &value, &page.slice.head.clone().unwrap_or_default());
+    let period = session.period(id, &value, &newest.head.clone().unwrap_or_default());
     let now_ms = session.core.cluster_port.wall_ms();
     let last = last_message(entries.iter().rev().copied(), &hidden, &period, now_ms);
     Details {
-        last: last.or_else(|| expired_message(&entries, page.slice.gone, &period)),
+        last: last.or_else(|| expired_message(&entries, newest.gone, &period)),
         own: member.self_.unwrap_or_default(),
         members: value.member_count,
         name,
@@ -144,6 +136,42 @@ async fn read(session: &Session, group: Bytes) -> Details {
         },
         peer,
     }
+}
+
+/// The end of the log, back to the newest message that a list can show. Joins, edits and replies can
+/// follow it.
+async fn newest_entries(session: &Session, group: Bytes) -> Result<LogSlice, Fault> {
+    let (mut pager, mut newest) = (Pager::newest(), LogSlice::default());
+    let mut wanted = History {
+        group,
+        backward: true,
+        ..History::default()
+    };
+    while let Some(limit) = pager.next_fetch() {
+        wanted.limit = limit;
+        // This checks what the user can see.
+        let mut page = LogSlice::from(history(session, &wanted).await?);
+        let headers = page
+            .entries
+            .iter()
+            .filter_map(|entry| entry.decode_header().ok());
+        pager.fetched(page.entries.len(), headers.filter(is_shown).count());
+        wanted.before = page.covers.map_or(0, |covers| covers.from);
+        page.entries.append(&mut newest.entries);
+        newest = LogSlice {
+            head: newest.head.or(page.head),
+            ..page
+        };
+        if newest.gone || wanted.before <= 1 {
+            break;
+        }
+    }
+    Ok(newest)
+}
+
+/// Whether an entry can be the last message. Where replies are unread in the group, they can too.
+fn is_shown(header: &EntryHeader) -> bool {
+    matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) && !header.in_thread
 }
 
 async fn group_value(session: &Session, group: GroupId) -> Option<GroupValue> {
@@ -211,7 +239,7 @@ fn last_message<'a>(
                 changed.entry(header.target).or_insert(Some(text));
             }
             _ if is_hidden(hidden, header.seq) || erase_at_ms.is_some_and(|ms| ms <= now_ms) => {}
-            Kind::Message | Kind::Action | Kind::Notice => {
+            _ if is_shown(&header) => {
                 let recalled = entry.is_erased() || changed.get(&header.seq) == Some(&None);
                 let edited = changed.remove(&header.seq).flatten();
                 let text = edited.unwrap_or_else(|| text(&header, entry));

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_ports::commands::{self, NewGroup};
+use folkmoot_ports::kinds::UserRight;
 use folkmoot_ports::meetings::check;
+use folkmoot_ports::team;
 use folkmoot_wire::proto::{
     ChangeInvite, Door, EnterMeeting, GroupCreated, JoinBy, LeaveMeeting, Meet, Meeting,
     Ok as Done, Place, Visit, VisitKind, Visited, server_frame,
@@ -59,6 +61,7 @@ pub(super) async fn enter(
     let first = commands::create_group(NewGroup {
         name: &group_name(session, &visited.meeting.unwrap_or_default()),
         member_cap: limits::MEETING_PEOPLE,
+        in_team: session.is_in_team(),
         ..NewGroup::default()
     })?;
     let id = ClientMsgId::new(session.core.cluster_port.stamp()?, session.core.random());
@@ -138,6 +141,10 @@ async fn visit(
 ) -> Result<Visited, Fault> {
     let place = check(digits, place)?;
     if kind != VisitKind::Leave {
+        team::require_on(session.core.cluster_port.placement().state(), team::NEARBY)?;
+        // Nobody knows yet who will create the group with its link, and who will join.
+        session.require(UserRight::Invite).await?;
+        session.require(UserRight::Join).await?;
         count_meeting(session, digits, place)?;
     }
     let mut secret = [0; limits::SECRET_LEN];

@@ -1,6 +1,7 @@
 //! Red packets: sends them, and takes shares out of them.
 
 use bytes::Bytes;
+use folkmoot_ports::team;
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::proto::{
     Append, Balance, Content, Packet, PacketRules, Payment, PaymentStep, SendPacket, Take,
@@ -25,6 +26,7 @@ pub(super) async fn send(
     let group = group_id(&request.group)?;
     check_id(&request.client_msg_id)?;
     check(&request)?;
+    team::require_on(session.core.cluster_port.placement().state(), team::PACKETS)?;
     // Fails for users who are not members.
     session.visible_from(group).await?;
     let payment = payment(session, &request);

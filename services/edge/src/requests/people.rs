@@ -6,11 +6,12 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ports::kinds::{self, UserRight};
 use folkmoot_ports::media::picture_id;
 use folkmoot_ports::{ClusterPort, commands};
 use folkmoot_wire::proto::{
-    Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, SetCard, SetDetails,
-    SetPerson, UpdateDetails, command, row, server_frame,
+    Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, QuietTime, SetCard,
+    SetDetails, SetPerson, SetQuietTime, UpdateDetails, command, row, server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, text};
@@ -75,17 +76,36 @@ pub(super) async fn get_details(
     session: &Session,
     request: &GetDetails,
 ) -> Result<server_frame::Body, Fault> {
+    let (placement, own) = (
+        session.core.cluster_port.placement(),
+        session.own_person().await,
+    );
+    let (state, own) = (placement.state(), own.as_ref());
     let read = |user: UserId| async move {
         let value = person(&*session.core.cluster_port, user).await.ok()?;
         let value = value.unwrap_or_default();
-        Some(Person {
+        let (kind, is_own) = (kinds::kind_of(state, &value), user == session.user);
+        let is_reached = is_own || own.is_ok_and(|own| kinds::reaches(state, own, Some(kind)));
+        let kind = kinds::are_in_use(state).then(|| kind.to_owned());
+        // Those who share a group see each other's names and pictures anyway.
+        let face = Person {
             user: user.to_bytes(),
             name: value.name,
             picture: value.picture,
+            ..Person::default()
+        };
+        if !is_reached {
+            return Some(face);
+        }
+        Some(Person {
             status: value.status,
             data: value.data,
             disabled: value.disabled,
-            hides_receipts: value.hides_receipts && user == session.user,
+            kind: kind.unwrap_or_default(),
+            until_ms: value.until_ms,
+            hides_receipts: value.hides_receipts && is_own,
+            quiet_time: value.quiet_time.filter(|_| is_own),
+            ..face
         })
     };
     let reads = stream::iter(user_ids(&request.users)?.into_iter().map(read));
@@ -139,6 +159,9 @@ pub(super) async fn find_user(
     let Some(user) = found.await? else {
         return nobody();
     };
+    if !session.reaches(user).await? {
+        return nobody();
+    }
     match person(&*core.cluster_port, user).await? {
         Some(person) if person.unlisted && user != session.user => nobody(),
         person => {
@@ -158,17 +181,26 @@ pub(super) async fn set_card(
         return Err(invalid("name: control characters are not allowed"));
     }
     let name = text::clean_name(name);
+    let may_rename = session.may(UserRight::Rename).await?;
     let held = match (request.unlisted, request.friends_only) {
-        (Some(_), Some(_)) => None,
+        (Some(_), Some(_)) if may_rename => None,
         _ => person(&*session.core.cluster_port, session.user).await?,
     };
     let held = held.unwrap_or_default();
+    // Without a name, the card returns to that of the token.
+    let keeps_name = match name.is_empty() {
+        true => !held.chosen,
+        false => name == held.name,
+    };
+    if !may_rename && !keeps_name {
+        session.require(UserRight::Rename).await?;
+    }
     let card = PersonValue {
         name: match name.as_str() {
             "" => session.token_nick.clone(),
             name => name.to_owned(),
         },
-        chosen: !name.is_empty(),
+        chosen: !name.is_empty() && (may_rename || held.chosen),
         unlisted: request.unlisted.unwrap_or(held.unlisted),
         friends_only: request.friends_only.unwrap_or(held.friends_only),
         ..PersonValue::default()
@@ -184,6 +216,17 @@ pub(super) async fn update_details(
     // Before the picture is checked, which takes time: a later request must get a later timestamp.
     let hlc = cluster_port.stamp()?.as_u64();
     text::check_length("status", request.status(), limits::STATUS_MAX)?;
+    if let Some(quiet_time) = request.quiet_time {
+        check_quiet_time(&quiet_time)?;
+        let quiet_time = Some(quiet_time);
+        let op = command::Op::SetQuietTime(SetQuietTime { hlc, quiet_time });
+        unavailable_for_new_user(
+            cluster_port
+                .propose(self_group, op)
+                .await
+                .and_then(ok_or_refusal),
+        )?;
+    }
     let picture = match request.picture {
         None => None,
         Some(picture) if picture.object.is_empty() => Some(Bytes::new()),
@@ -216,6 +259,19 @@ pub(super) async fn update_details(
             .store(hides, Ordering::Relaxed);
     }
     Ok(answer)
+}
+
+fn check_quiet_time(time: &QuietTime) -> Result<(), Fault> {
+    const DAY_MINUTES: u32 = 24 * 60;
+    if time.from_minute.max(time.to_minute) >= DAY_MINUTES {
+        return Err(invalid("quiet_time: a minute of the day is 0 to 1439"));
+    }
+    if time.zone.len() > limits::team::ZONE_MAX
+        || time.utc_offset_minutes.unsigned_abs() >= DAY_MINUTES
+    {
+        return Err(invalid("quiet_time: this is no time zone"));
+    }
+    Ok(())
 }
 
 fn unavailable_for_new_user<T>(answer: Result<T, Fault>) -> Result<T, Fault> {
@@ -279,7 +335,9 @@ pub(crate) async fn learn_name(session: &Arc<Session>) {
         let held = person(&*session.core.cluster_port, session.user).await;
         if let Ok(Some(held)) = &held {
             // The application may have disabled the user before this node followed the row.
-            session.recipient.update(held);
+            session
+                .recipient
+                .update(held, session.core.cluster_port.wall_ms());
         }
         match held {
             Ok(Some(held)) if held.chosen || held.name == session.token_nick => {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use folkmoot_ports::kinds::UserRight;
 use folkmoot_wire::proto::{Ok as Done, Presences, Typing, WatchPresence, server_frame};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
@@ -28,7 +29,7 @@ pub(super) async fn watch(
 ) -> Result<server_frame::Body, Fault> {
     let own = session.user.self_group();
     let group = match group_id(&request.group)? {
-        group if group == own => group, // to watch friends
+        group if group == own => group, // to watch friends and colleagues
         _ => active_group(session, &request.group)?,
     };
     let max = limits::WATCHED_USERS;
@@ -70,9 +71,12 @@ async fn members_among(
     group: GroupId,
     users: BTreeSet<UserId>,
 ) -> Result<BTreeMap<UserId, bool>, Fault> {
+    let is_colleague = session.is_in_team() && session.may(UserRight::Directory).await == Ok(true);
     let members: Vec<Option<(UserId, bool)>> = stream::iter(users)
         .map(|user| async move {
-            let shows = session.core.shows_presence(group, user).await?;
+            let is_reached = is_colleague && session.reaches(user).await == Ok(true);
+            let colleague = is_reached.then_some(session.user);
+            let shows = session.core.shows_presence(group, user, colleague).await?;
             Ok::<_, Fault>(shows.map(|shows| (user, shows)))
         })
         .buffer_unordered(AT_ONCE)

@@ -70,6 +70,7 @@ pub(super) async fn update(
         hlc: cluster_port.stamp()?.as_u64(),
         folder: request.folder,
         marked_unread: request.marked_unread,
+        unread_from: request.unread_from,
     });
     match cluster_port.propose(own, set).await.and_then(ok_or_refusal) {
         // The self group is created a moment after its user.

@@ -69,6 +69,7 @@ pub(super) async fn get_responses(
         for thread in threads.threads {
             let message = messages.entry(thread.seq).or_default();
             (message.replies, message.last_reply) = (thread.replies, thread.last);
+            message.repliers = thread.repliers;
         }
         answer.counted_to = threads.counted_to;
         answer.messages = messages

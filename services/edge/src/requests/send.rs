@@ -8,6 +8,8 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_ports::entrance;
+use folkmoot_ports::kinds::{self, UserRight};
 use folkmoot_wire::content::holds;
 use folkmoot_wire::entry::{APPEND_POLL, APPEND_SETTINGS, SALT_LEN};
 use folkmoot_wire::expiry::kind_with_timer;
@@ -23,6 +25,7 @@ use super::arguments::{check_json, group_id, invalid, user_id};
 use super::files::check_form;
 use super::{commands, polls};
 use crate::session::files::FileUse;
+use crate::session::rights::no_such_user;
 use crate::session::{PendingRequest, QueuedCommand, Session};
 
 /// `Content` with unchecked text. Prost also rejects invalid UTF-8, but its error does not
@@ -58,6 +61,12 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         Ok(checked) => checked,
         Err(fault) => return request.reply_first(Err(fault)).await,
     };
+    if matches!(send.kind(), Kind::Join | Kind::Rename)
+        && kinds::are_in_use(session.core.cluster_port.placement().state())
+        && let Err(fault) = Box::pin(check_rights(session, group, &mut send)).await
+    {
+        return request.reply_first(Err(fault)).await;
+    }
     let has_more = !content.attachments.is_empty()
         || content.poll.is_some()
         || !content.kind.is_empty()
@@ -89,6 +98,7 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         mentions_all: send.mentions_all,
         mentions: send.mentions,
         thread: send.thread,
+        also_in_group: send.also_in_group,
         target: send.target,
         reply_to: send.reply_to,
         expires_at_ms: send.expires_at_ms,
@@ -100,6 +110,35 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     let op = command::Op::Append(append);
     let command = QueuedCommand { request, op, files };
     session.submit(group, command).await;
+}
+
+/// Checks what the kind of the user allows of a join or a new nick.
+async fn check_rights(session: &Session, group: GroupId, send: &mut Send) -> Result<(), Fault> {
+    if send.kind() == Kind::Rename {
+        return session.require(UserRight::Rename).await;
+    }
+    let mut join: JoinBody = decode(&send.body)?;
+    match user_id(&send.subject)
+        .ok()
+        .filter(|user| *user != session.user)
+    {
+        Some(other) => {
+            session.require(UserRight::Invite).await?;
+            session.require_reach(other).await?;
+            if !session.may(UserRight::Rename).await? {
+                join.nick.clear();
+            }
+        }
+        None => {
+            if !session.may(UserRight::Join).await? {
+                let found = entrance(&*session.core.cluster_port, group, session.user, &[]).await?;
+                session.check_entrance(group, &[], &found).await?;
+            }
+            join.nick = session.allowed_nick(join.nick).await?;
+        }
+    }
+    send.body = join.encode_to_vec().into();
+    Ok(())
 }
 
 /// The body of an entry with its names cleaned. `None`: it has no name that needs this.
@@ -203,7 +242,7 @@ fn check_subject(session: &Session, subject: &[u8]) -> Result<(), Fault> {
     let placement = session.core.cluster_port.placement();
     match placement.region_name(user.region()) {
         Some(_) => Ok(()),
-        None => Err(Fault::new(Code::NotFound, "there is no such user")),
+        None => Err(no_such_user()),
     }
 }
 
@@ -268,6 +307,7 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
                 link_preview::check_content(&content)?;
                 app_data::check_content(&content)?;
                 check_json(&content.data)?;
+                check_length("forwarded_from", &content.forwarded_from, limits::NAME_MAX)?;
                 if let Some(poll) = &content.poll {
                     polls::check(kind, poll)?;
                 }

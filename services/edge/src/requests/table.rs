@@ -4,6 +4,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use folkmoot_ports::kinds::UserRight;
 use folkmoot_wire::limits::{CREATE_SENDS, NOTE_SENDS, PROFILE_SENDS};
 use folkmoot_wire::proto::client_frame::Request;
 
@@ -15,103 +16,119 @@ use super::{
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
     profile, push, receipts, responses, send, settings,
 };
-use super::{notes, scheduled, stickers};
+use super::{bans, directory, notes, scheduled, stickers, threads};
 use crate::session::{PendingRequest, Session};
+
+/// Users of all kinds may send the request.
+const ALL: Option<UserRight> = None;
+/// The handler checks, because the right or the reach depends on what the request names.
+const BY_CONTENT: Option<UserRight> = None;
+const CREATE: Option<UserRight> = Some(UserRight::Create);
+const INVITE: Option<UserRight> = Some(UserRight::Invite);
+const DIRECTORY: Option<UserRight> = Some(UserRight::Directory);
 
 requests! {
     session, pending;
 
     // These run at the same time and in any order. The handler is an `async fn` that returns the
-    // reply. Each line has: the `Cost`, the memory of the lists, the `ReplySize`, the handler.
+    // reply. Each line has: the right of the user's kind, the `Cost`, the memory of the lists, the
+    // `ReplySize`, the handler.
     answered {
         // Groups
-        CreateGroup(r): adds(CREATE_SENDS, r), 0, Small, create::create_group(session, r);
-        OpenDirect(r): adds(1, r), 0, Small, create::open_direct(session, &r);
-        GetGroup(r): FREE, 0, Small, groups::get_group(session, &r.group);
-        ListGroups(r): FREE, list(&r.groups), Large, groups::list_groups(session, &r);
-        GetUnread(r): FREE, 0, Large, groups::get_unread(session, &r);
-        GetProfile(r): FREE, 0, Large, profile::get_profile(session, &r.group);
-        GetSettings(r): FREE, 0, Large, settings::get_settings(session, &r.group);
-        DigestRows(r): FREE, 0, Small, digest::digest_rows(session, &r.group);
+        CreateGroup(r): CREATE, adds(CREATE_SENDS, r), 0, Small, create::create_group(session, r);
+        OpenDirect(r): BY_CONTENT, adds(1, r), 0, Small, create::open_direct(session, &r);
+        GetGroup(r): ALL, FREE, 0, Small, groups::get_group(session, &r.group);
+        ListGroups(r): ALL, FREE, list(&r.groups), Large, groups::list_groups(session, &r);
+        GetUnread(r): ALL, FREE, 0, Large, groups::get_unread(session, &r);
+        GetProfile(r): ALL, FREE, 0, Large, profile::get_profile(session, &r.group);
+        GetSettings(r): ALL, FREE, 0, Large, settings::get_settings(session, &r.group);
+        DigestRows(r): ALL, FREE, 0, Small, digest::digest_rows(session, &r.group);
 
         // Members
-        GetMembers(r): FREE, 0, Large, members::get_members(session, &r);
-        UpdateSelf(r): replaces(1), 0, Small, profile::update_self(session, r);
-        WatchPresence(r): FREE, list(&r.users), Small, presence::watch(session, &r);
-        Typing(r): FREE, 0, Small, presence::typing(session, &r);
+        GetMembers(r): ALL, FREE, 0, Large, members::get_members(session, &r);
+        GetBan(r): ALL, FREE, 0, Small, bans::get(session, &r);
+        UpdateSelf(r): ALL, replaces(1), 0, Small, profile::update_self(session, r);
+        WatchPresence(r): BY_CONTENT, FREE, list(&r.users), Small, presence::watch(session, &r);
+        Typing(r): ALL, FREE, 0, Small, presence::typing(session, &r);
 
         // Read cursors. `MarkRead` is free because the edge commits those of all users together.
-        MarkRead(r): FREE, 0, Small, cursors::mark_read(session, &r);
-        GetCursors(r): FREE, list(&r.users), Large, cursors::get_cursors(session, &r);
-        GetReceipts(r): FREE, list(&r.seqs), Small, receipts::get_receipts(session, &r);
-        GetReaders(r): FREE, 0, Large, receipts::get_readers(session, &r);
+        MarkRead(r): ALL, FREE, 0, Small, cursors::mark_read(session, &r);
+        GetCursors(r): ALL, FREE, list(&r.users), Large, cursors::get_cursors(session, &r);
+        GetReceipts(r): ALL, FREE, list(&r.seqs), Small, receipts::get_receipts(session, &r);
+        GetReaders(r): ALL, FREE, 0, Large, receipts::get_readers(session, &r);
+
+        // Threads and the inbox
+        MarkThread(r): ALL, replaces(1), 0, Small, threads::mark(session, &r);
+        GetInbox(r): ALL, FREE, list(&r.groups), Large, threads::get_inbox(session, &r);
 
         // Messages, reactions and polls
-        GetMessages(r): FREE, list(&r.seqs), Large, messages::get_messages(session, r);
-        PreviewLink(r): FREE, 0, Small, previews::preview_link(session, &r);
-        Search(r): FREE, 0, Large, messages::search(session, r);
-        ReactTo(r): adds(1, r), 0, Small, responses::react(session, r);
-        GetResponses(r): FREE, 0, Large, responses::get_responses(session, &r);
-        GetReactors(r): FREE, 0, Large, responses::get_reactors(session, &r);
-        VoteIn(r): adds(1, r), list(&r.choices), Small, polls::vote(session, r);
-        EndPoll(r): replaces(1), 0, Small, polls::end(session, &r);
+        GetMessages(r): ALL, FREE, list(&r.seqs), Large, messages::get_messages(session, r);
+        PreviewLink(r): ALL, FREE, 0, Small, previews::preview_link(session, &r);
+        Search(r): ALL, FREE, 0, Large, messages::search(session, r);
+        ReactTo(r): ALL, adds(1, r), 0, Small, responses::react(session, r);
+        GetResponses(r): ALL, FREE, 0, Large, responses::get_responses(session, &r);
+        GetReactors(r): ALL, FREE, 0, Large, responses::get_reactors(session, &r);
+        VoteIn(r): ALL, adds(1, r), list(&r.choices), Small, polls::vote(session, r);
+        EndPoll(r): ALL, replaces(1), 0, Small, polls::end(session, &r);
 
         // Notes, stickers and scheduled messages
-        GetNotes(r): FREE, 0, Large, notes::list(session, &r);
-        GetNote(r): FREE, 0, Large, notes::get(session, &r);
-        WriteNote(r): replaces(NOTE_SENDS), list(&r.changes), Small, notes::write(session, r);
-        DeleteNote(r): replaces(1), 0, Small, notes::delete(session, &r);
-        GetStickers(r): FREE, 0, Large, stickers::get(session, &r);
-        AddSticker(r): replaces(NOTE_SENDS), 0, Small, stickers::add(session, r);
-        RemoveSticker(r): replaces(1), 0, Small, stickers::remove(session, r);
-        GetScheduled(r): FREE, 0, Large, scheduled::get(session, &r);
-        Schedule(r): adds(NOTE_SENDS, r), r.message.as_ref().map_or(0, |m| list(&m.mentions)),
+        GetNotes(r): ALL, FREE, 0, Large, notes::list(session, &r);
+        GetNote(r): ALL, FREE, 0, Large, notes::get(session, &r);
+        WriteNote(r): ALL, replaces(NOTE_SENDS), list(&r.changes), Small, notes::write(session, r);
+        DeleteNote(r): ALL, replaces(1), 0, Small, notes::delete(session, &r);
+        GetStickers(r): ALL, FREE, 0, Large, stickers::get(session, &r);
+        AddSticker(r): ALL, replaces(NOTE_SENDS), 0, Small, stickers::add(session, r);
+        RemoveSticker(r): ALL, replaces(1), 0, Small, stickers::remove(session, r);
+        GetScheduled(r): ALL, FREE, 0, Large, scheduled::get(session, &r);
+        Schedule(r): ALL, adds(NOTE_SENDS, r), r.message.as_ref().map_or(0, |m| list(&m.mentions)),
             Small, scheduled::add(session, r);
-        Reschedule(r): replaces(NOTE_SENDS), 0, Small, scheduled::reschedule(session, &r);
+        Reschedule(r): ALL, replaces(NOTE_SENDS), 0, Small, scheduled::reschedule(session, &r);
 
         // Red packets
-        SendPacket(r): adds(1, r), 0, Small, packets::send(session, r);
-        TakeShare(r): adds(1, r), 0, Small, packets::take(session, &r);
-        GetBalance(_): FREE, 0, Small, packets::balance(session);
+        SendPacket(r): ALL, adds(1, r), 0, Small, packets::send(session, r);
+        TakeShare(r): ALL, adds(1, r), 0, Small, packets::take(session, &r);
+        GetBalance(_): ALL, FREE, 0, Small, packets::balance(session);
 
         // People and contacts
-        GetPeople(r): FREE, list(&r.users), Small, people::get_people(session, &r);
-        GetDetails(r): FREE, list(&r.users), Large, people::get_details(session, &r);
-        UpdateDetails(r): replaces(1), 0, Small, people::update_details(session, r);
-        FindUser(r): FREE, 0, Small, people::find_user(session, &r);
-        SetCard(r): replaces(1), 0, Small, people::set_card(session, r);
-        UpdateContact(r): replaces(1), 0, Small, contacts::update(session, r);
-        GetContacts(r): FREE, 0, Large, contacts::get_contacts(session, &r);
+        GetPeople(r): ALL, FREE, list(&r.users), Small, people::get_people(session, &r);
+        GetDetails(r): BY_CONTENT, FREE, list(&r.users), Large, people::get_details(session, &r);
+        UpdateDetails(r): ALL, replaces(1), 0, Small, people::update_details(session, r);
+        FindUser(r): BY_CONTENT, FREE, 0, Small, people::find_user(session, &r);
+        SetCard(r): BY_CONTENT, replaces(1), 0, Small, people::set_card(session, r);
+        UpdateContact(r): BY_CONTENT, replaces(1), 0, Small, contacts::update(session, r);
+        GetDirectory(r): DIRECTORY, FREE, 0, Large, directory::get(session, &r);
+        GetContacts(r): ALL, FREE, 0, Large, contacts::get_contacts(session, &r);
 
         // Invitations and meetings
-        PreviewGroup(r): FREE, 0, Small, invites::preview(session, &r);
-        JoinBy(r): adds(1, r), 0, Small, invites::join(session, r);
-        ChangeInvite(r): replaces(1), 0, Small, invites::change(session, r);
-        GetInvites(r): FREE, 0, Large, invites::list(session, &r);
-        AnswerApplicant(r): adds(1, r), 0, Small, invites::answer(session, r);
-        Meet(r): FREE, 0, Small, meetings::meet(session, &r);
-        EnterMeeting(r): adds(CREATE_SENDS, r), 0, Small, meetings::enter(session, &r);
-        LeaveMeeting(r): FREE, 0, Small, meetings::leave(session, &r);
+        PreviewGroup(r): BY_CONTENT, FREE, 0, Small, invites::preview(session, &r);
+        JoinBy(r): BY_CONTENT, adds(1, r), 0, Small, invites::join(session, r);
+        ChangeInvite(r): BY_CONTENT, replaces(1), 0, Small, invites::change(session, r);
+        GetInvites(r): ALL, FREE, 0, Large, invites::list(session, &r);
+        AnswerApplicant(r): INVITE, adds(1, r), 0, Small, invites::answer(session, r);
+        Meet(r): CREATE, FREE, 0, Small, meetings::meet(session, &r);
+        EnterMeeting(r): CREATE, adds(CREATE_SENDS, r), 0, Small, meetings::enter(session, &r);
+        LeaveMeeting(r): ALL, FREE, 0, Small, meetings::leave(session, &r);
 
         // What only one user sees
-        UpdateOwn(r): replaces(draft_sends(r)), list(&r.hide), Small, private::update(session, r);
-        GetOwn(r): FREE, 0, Large, private::get(session, &r);
-        TellMember(r): replaces(1), 0, Small, private::tell(session, r);
-        GetPush(_): FREE, 0, Small, push::get(session);
-        SetPush(r): replaces(1), 0, Small, push::set(session, r);
+        UpdateOwn(r): ALL, replaces(draft_sends(r)), list(&r.hide), Small, private::update(session, r);
+        GetOwn(r): ALL, FREE, 0, Large, private::get(session, &r);
+        TellMember(r): ALL, replaces(1), 0, Small, private::tell(session, r);
+        GetPush(_): ALL, FREE, 0, Small, push::get(session);
+        SetPush(r): ALL, replaces(1), 0, Small, push::set(session, r);
 
         // Bots
-        GetBots(r): FREE, 0, Small, bots::get(session, &r);
-        CreateWebhook(r): replaces(1), 0, Small, bots::create_webhook(session, r);
-        RevokeWebhook(r): replaces(1), 0, Small, bots::revoke_webhook(session, r);
+        GetBots(r): ALL, FREE, 0, Small, bots::get(session, &r);
+        CreateWebhook(r): ALL, replaces(1), 0, Small, bots::create_webhook(session, r);
+        RevokeWebhook(r): ALL, replaces(1), 0, Small, bots::revoke_webhook(session, r);
 
         // The connection
-        FindEdges(r): FREE, list(&r.round_trips), Small, edges::find_edges(session, &r);
+        FindEdges(r): ALL, FREE, list(&r.round_trips), Small, edges::find_edges(session, &r);
     }
 
     // These start in the order of their arrival: the session reads nothing until the handler
     // returns. So the handler replies to `pending` at once, or passes it to a queue or a task.
-    // Each line has: the `Cost`, the memory of the lists, the handler.
+    // Each line has: the `Cost`, the memory of the lists, the handler. They are open to all kinds
+    // of users, except for the entries that `send` checks.
     in_order {
         Send(r): adds(message_sends(r), r), list(&r.mentions),
             send::send(session, pending, r).await;
@@ -142,7 +159,9 @@ pub(crate) struct Needs {
 macro_rules! requests {
     (
         $session:ident, $pending:ident;
-        answered { $($name:ident($r:pat): $cost:expr, $lists:expr, $size:ident, $handler:expr;)+ }
+        answered {
+            $($name:ident($r:pat): $right:expr, $cost:expr, $lists:expr, $size:ident, $handler:expr;)+
+        }
         in_order { $($o_name:ident($o_r:pat): $o_cost:expr, $o_lists:expr, $o_handler:expr;)+ }
     ) => {
         #[allow(unused_variables, reason = "a line may need the request only for its handler")]
@@ -166,6 +185,9 @@ macro_rules! requests {
                     let $session = Arc::clone($session);
                     let handler = async move {
                         let $session = &$session;
+                        if let Some(right) = $right {
+                            Box::pin($session.require(right)).await?;
+                        }
                         $handler.await
                     };
                     (ReplySize::$size, Box::pin(handler))

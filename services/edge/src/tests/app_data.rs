@@ -118,6 +118,7 @@ async fn others_see_the_status_of_a_user() {
     let (_world, mut ann, mut bob) = ann_and_bob().await;
     let update = |status: String| {
         Request::UpdateDetails(UpdateDetails {
+            quiet_time: None,
             picture: None,
             status: Some(status),
             hides_receipts: None,

@@ -149,6 +149,7 @@ async fn blocked_users_and_strangers_are_kept_away() {
     let open = |bob: &mut Client, peer: Bytes| {
         let client_msg_id = bob.new_id();
         Request::OpenDirect(OpenDirect {
+            threads_apart: false,
             peer,
             client_msg_id,
         })

@@ -90,6 +90,7 @@ async fn only_new_groups_count() {
     let (world, ann, mut eve) = limited(|limits| limits.daily.groups = 2).await;
     let open = |eve: &mut Client, peer: &Client| {
         Request::OpenDirect(OpenDirect {
+            threads_apart: false,
             peer: peer.user(),
             client_msg_id: eve.new_id(),
         })

@@ -137,6 +137,7 @@ async fn written_to(world: &Arc<World>) -> (GroupId, Client, Client) {
     let mut bob = Client::connect(world, "bob").await;
     raise_apply_version(world, &ann).await;
     let open = OpenDirect {
+        threads_apart: false,
         peer: bob.user(),
         client_msg_id: ann.new_id(),
     };

@@ -15,7 +15,8 @@ use folkmoot_ports::presence::{BOUNDS, Home};
 use folkmoot_replication::placement::Placement;
 use folkmoot_storage::{Batch, Indexed, MemStore, Read, Store, Table, keys, value};
 use folkmoot_wire::proto::{
-    Command, CommandBatch, GroupPush, Head, OutboxAck, Outcome, SealedEntry, command,
+    Command, CommandBatch, GroupPush, Head, OutboxAck, Outcome, PersonValue, ResolveUser,
+    SealedEntry, SetPerson, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserId};
@@ -178,6 +179,28 @@ impl World {
             self.held_pushes.lock().extend(pushes);
         } else if let Some(edge) = self.edge.get() {
             edge.publish(&pushes);
+        }
+    }
+
+    /// Creates a user with a name and without a session.
+    pub(super) fn add_person(&self, slot: u16, name: &str) {
+        let user = UserId::new(RegionId(1), Slot(slot), [0; 11]);
+        let resolve = command::Op::ResolveUser(ResolveUser {
+            realm: "many".into(),
+            subject: slot.to_string(),
+            candidate: user.to_bytes(),
+        });
+        let set = command::Op::SetPerson(SetPerson {
+            by_token: false,
+            person: Some(PersonValue {
+                name: name.into(),
+                hlc: self.stamp().unwrap().as_u64(),
+                ..PersonValue::default()
+            }),
+        });
+        for (group, op) in [(Bytes::new(), resolve), (user.self_group().to_bytes(), set)] {
+            let op = Some(op);
+            self.apply(vec![Command { group, op }]);
         }
     }
 

@@ -1,4 +1,4 @@
-use folkmoot_wire::proto::MemberAuthority;
+use folkmoot_wire::proto::{FollowedThread, MemberAuthority};
 use folkmoot_wire::{RegionId, Slot, limits};
 use serde_json::Value;
 
@@ -15,7 +15,7 @@ fn messages() -> Vec<Message> {
         sender: Some(user(1)),
         mentions,
         mentions_all,
-        is_scheduled: false,
+        ..Message::default()
     };
     vec![
         message(5, Vec::new(), false),
@@ -36,7 +36,7 @@ fn wanted_with(members: u32, who: u8, own: MemberSelf, visible_from: u64) -> Vec
         }),
         self_: Some(own),
     };
-    wanted(&group, &user(who), &member, &messages())
+    wanted(&group, &user(who), (&member, None), &messages())
 }
 
 #[test]
@@ -90,22 +90,41 @@ fn notifies(case: &Value, usual: &Value, mutes_for_now: bool) -> bool {
             ..MemberSelf::default()
         }),
     };
+    let (thread, follows) = match text("thread") {
+        "none" => (0, false),
+        "followed" => (1, true),
+        "other" => (1, false),
+        other => panic!("thread: {other}"),
+    };
+    let followed = FollowedValue {
+        threads: Vec::from_iter(follows.then(|| FollowedThread {
+            root: thread,
+            ..FollowedThread::default()
+        })),
+        ..FollowedValue::default()
+    };
+    let in_thread = thread > 0;
     let content = NewMessage {
+        in_thread,
         mentions: mentions.iter().map(|user| user.to_bytes()).collect(),
         ..NewMessage::default()
     };
     let message = Message {
-        seq: 1,
+        seq: 2,
+        thread,
+        in_thread,
         sender: Some(sender),
         mentions,
         mentions_all,
-        is_scheduled: false,
+        ..Message::default()
     };
     let choices = OwnChoices {
         mutes_for_now: is_muted && mutes_for_now,
         blocks_sender,
     };
-    wanted(&group, &user(2), &member, &[message]) == [0] && choices.allow(&user(2), &content)
+    let messages = [message];
+    let is_wanted = |followed| wanted(&group, &user(2), (&member, followed), &messages) == [0];
+    (is_wanted(None) || is_wanted(Some(&followed))) && choices.allow(&user(2), &content)
 }
 
 #[test]
@@ -120,4 +139,31 @@ fn the_server_notifies_as_the_web_client_does() {
             assert_eq!(case["notifies"], notifies, "{}", case["name"]);
         }
     }
+}
+
+#[test]
+fn a_follower_learns_nothing_of_a_reply_that_they_have_read_or_unfollowed() {
+    let reply = [Message {
+        seq: 9,
+        thread: 4,
+        in_thread: true,
+        ..Message::default()
+    }];
+    let notifies = |read, off| {
+        let followed = FollowedValue {
+            threads: vec![FollowedThread {
+                root: 4,
+                read,
+                off,
+                ..FollowedThread::default()
+            }],
+            ..FollowedValue::default()
+        };
+        let member = (&MemberValue::default(), Some(&followed));
+        !wanted(&GroupValue::default(), &user(2), member, &reply).is_empty()
+    };
+    assert_eq!(
+        [notifies(8, false), notifies(9, false), notifies(8, true)],
+        [true, false, false]
+    );
 }

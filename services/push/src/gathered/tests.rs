@@ -12,7 +12,7 @@ fn message(seq: u64, mentions_all: bool) -> Message {
         sender: None,
         mentions: Vec::new(),
         mentions_all,
-        is_scheduled: false,
+        ..Message::default()
     }
 }
 
@@ -55,4 +55,30 @@ fn only_messages_notify() {
     assert!(Message::of(&header(Kind::Message, true)).is_some());
     assert!(Message::of(&header(Kind::Edit, true)).is_none());
     assert!(Message::of(&header(Kind::Join, false)).is_none());
+}
+
+#[test]
+fn an_edit_that_adds_a_mention_stands_for_its_message() {
+    let bob = UserId::new(RegionId(1), Slot(1), [2; 11]);
+    let edit = |target| {
+        Message::of(&EntryHeader {
+            seq: 9,
+            kind: Kind::Edit as i32,
+            target,
+            mentions: vec![bob.to_bytes()],
+            adds_mentions: true,
+            ..EntryHeader::default()
+        })
+    };
+    let (mut gathered, start) = (Gathered::default(), Instant::now());
+    gathered.add(group(1), message(5, false), start);
+    for target in [5, 3] {
+        gathered.add(group(1), edit(target).expect("news"), start);
+    }
+    let (_, messages) = gathered.take(start + GATHER).expect("a group");
+    let facts = messages
+        .iter()
+        .map(|one| (one.seq, one.is_edited, &one.mentions[..]));
+    let bob = &[bob][..];
+    assert_eq!(facts.collect::<Vec<_>>(), [(3, true, bob), (5, false, bob)]);
 }

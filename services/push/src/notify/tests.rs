@@ -25,3 +25,36 @@ fn a_service_decides_about_the_pause() {
     assert_eq!(failed(&Sent::Done, Some(failure), now, 7), None);
     assert_eq!(failed(&Sent::Ended, None, now, 7), None);
 }
+
+#[test]
+fn a_reply_is_read_in_its_thread_and_not_by_the_cursor() {
+    use folkmoot_wire::proto::{CursorValue, GroupInbox, ThreadState};
+    let state = |cursor, read, off| ReadState {
+        cursor: Some(CursorValue {
+            seq: cursor,
+            ..CursorValue::default()
+        }),
+        inbox: Some(Box::new(GroupInbox {
+            threads: vec![ThreadState {
+                root: 4,
+                read,
+                off,
+                last: 9,
+                ..ThreadState::default()
+            }],
+            ..GroupInbox::default()
+        })),
+        ..ReadState::default()
+    };
+    let reply = |in_thread| NewMessage {
+        seq: 9,
+        thread: 4,
+        in_thread,
+        ..NewMessage::default()
+    };
+    assert!(!is_read(&reply(true), &state(20, 8, false)));
+    assert!(is_read(&reply(true), &state(1, 9, false)));
+    assert!(is_read(&reply(true), &state(1, 8, true)));
+    assert!(is_read(&reply(false), &state(20, 8, false)));
+    assert!(!is_read(&reply(false), &state(1, 8, true)));
+}

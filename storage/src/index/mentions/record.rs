@@ -64,6 +64,12 @@ impl Record {
         before != self.0.len()
     }
 
+    /// The entries that are not recalled, ascending.
+    pub(super) fn present(&self) -> impl Iterator<Item = u64> {
+        let kept = self.0.iter().filter(|(_, withdrawn)| !**withdrawn);
+        kept.map(|(seq, _)| *seq)
+    }
+
     /// The number of entries after `seq` that are not recalled.
     pub(super) fn count_after(&self, seq: u64) -> u64 {
         let behind = self.0.range(seq.saturating_add(1)..);

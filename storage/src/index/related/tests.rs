@@ -69,6 +69,7 @@ fn a_thread_has_its_replies_without_the_recalled_ones() {
         seq: root,
         replies,
         last,
+        repliers: Vec::new(),
     };
     assert_eq!(log.threads(), [thread(3, third)]);
     assert_eq!(log.replies(root, 0, 2), (vec![second, third], true));

@@ -4,18 +4,15 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
-use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_node_core::audit::Notes;
-use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, member_of};
-use folkmoot_wire::entry::SALT_LEN;
+use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, member_of, team};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
-    Append, BotsValue, ForApplication, GroupValue, HomePhase, Kind, MemberValue, Role, RoleBody,
-    Row, command, row,
+    Append, BotsValue, GroupValue, HomePhase, Kind, MemberValue, Role, RoleBody, Row, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::join_all;
 use prost::Message;
 use serde::Deserialize;
@@ -45,7 +42,7 @@ pub(in crate::admin) async fn search(
 }
 
 /// Reads the id of a group that has a page.
-fn ordinary(text: &str) -> Result<GroupId, Fault> {
+pub(super) fn ordinary(text: &str) -> Result<GroupId, Fault> {
     let group = parse(text)?;
     if group.class() != Class::Group || group.is_record() {
         let detail = "there is no such group: direct chats have no page";
@@ -226,23 +223,7 @@ pub(in crate::admin) async fn dissolve(
 }
 
 /// Appends an entry with the rights of an application, which are those of an owner.
-async fn act(lookup: &Lookup<'_>, group: GroupId, append: Append) -> Result<(), Fault> {
-    let cluster_port = &lookup.cluster.cluster_port;
-    let (hlc, node) = (cluster_port.stamp()?, cluster_port.node());
-    let (mut salt, mut unique) = ([0; SALT_LEN], [0; 8]);
-    cluster_port.random(&mut salt);
-    cluster_port.random(&mut unique);
-    let append = Append {
-        id: MessageId { hlc, node }.to_bytes(),
-        client_msg_id: ClientMsgId::new(hlc, u64::from_be_bytes(unique)).to_bytes(),
-        salt: Bytes::copy_from_slice(&salt),
-        sender_name: OPERATOR.to_owned(),
-        ..append
-    };
-    let op = command::Op::ForApplication(ForApplication {
-        append: Some(append),
-        key_name: OPERATOR.to_owned(),
-        ..ForApplication::default()
-    });
+pub(super) async fn act(lookup: &Lookup<'_>, group: GroupId, append: Append) -> Result<(), Fault> {
+    let op = team::as_application(&*lookup.cluster.cluster_port, OPERATOR, append)?;
     lookup.change(group, op).await
 }

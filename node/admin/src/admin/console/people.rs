@@ -9,6 +9,7 @@ use bytes::Bytes;
 use folkmoot_node_core::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::access::notified_devices;
+use folkmoot_ports::kinds;
 use folkmoot_push::{notifies_about, service_of};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::push_target::Service;
@@ -71,7 +72,8 @@ fn person_json(
 ) -> Value {
     // Without an account, the `sub` is the name under which the application knows the person.
     let sign_in_name = credentials.map_or(&person.sub, |credentials| &credentials.name);
-    let role = access::role_of(lookup.placement.state(), user);
+    let state = lookup.placement.state();
+    let role = access::role_of(state, user);
     json!({
         "id": user.to_string(),
         "name": person.name,
@@ -81,6 +83,8 @@ fn person_json(
         "identities": credentials.map(|account| identities_json(lookup, account)).unwrap_or_default(),
         "role": role.map(access::Role::name),
         "disabled": person.disabled,
+        "kind": kinds::are_in_use(state).then(|| kinds::kind_of(state, person)),
+        "until_ms": (person.until_ms > 0).then_some(person.until_ms),
         "region": lookup.region_name(user.region()),
     })
 }

@@ -1,11 +1,12 @@
-//! Disables and enables a person, ends their sessions, makes their password links, and corrects
-//! their address.
+//! Disables and enables a person, ends their sessions, makes their password links, and changes
+//! their address and their kind.
 
 use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
 use folkmoot_ports::access::{Change, change};
+use folkmoot_ports::kinds;
 use folkmoot_ports::people::check_only;
 use folkmoot_wire::{Code, Fault, UserId};
 use serde::Deserialize;
@@ -74,6 +75,36 @@ pub(in crate::admin) async fn disable(
     }
     let wanted = Change::to_disabled(disabled);
     change(&*cluster.cluster_port, user, wanted, caller.by()).await?;
+    Ok(Json(answer))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::admin) struct NewKind {
+    /// Empty: the default kind.
+    kind: String,
+    /// How long the person keeps their access from now on. Missing: without an end.
+    seconds: Option<u64>,
+}
+
+pub(in crate::admin) async fn set_kind(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+    Json(NewKind { kind, seconds }): Json<NewKind>,
+) -> Result<Json<Value>, Refusal> {
+    let (user, lookup) = (target(&admin, &caller, &id).await?, Lookup::new(&admin));
+    // The marks on a role know no end, and the last owner must not lose their access by waiting.
+    if seconds.is_some() && role_of(lookup.placement.state(), user).is_some() {
+        let detail = "a person with a role cannot have an end: remove the role first";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
+    let now_ms = lookup.cluster.wall_ms();
+    let until_ms = seconds.map(|seconds| now_ms.saturating_add(seconds.saturating_mul(1_000)));
+    let answer = json!({ "id": user.to_string(), "kind": kind, "until_ms": until_ms });
+    let cluster_port = &*lookup.cluster.cluster_port;
+    let op = kinds::change(cluster_port, Some(kind), Some(until_ms.unwrap_or(0)))?;
+    lookup.change(user.self_group(), op).await?;
     Ok(Json(answer))
 }
 

@@ -9,13 +9,14 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{
-    Direction, Place, Table, find_readers, keys, log, member_counts, members, mentions, messages,
-    readers, threads, value,
+    Direction, Place, Table, find_readers, inbox, keys, log, member_counts, members, mentions,
+    messages, readers, threads, value,
 };
+use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
     Command, Covers, CursorBatch, GetMessages, Head, LogSlice, Messages, Outcome, ResolveUser, Row,
-    SealedEntry, Threads, Visit, Visited, command, outcome, row,
+    ScannedGroup, ScannedGroups, SealedEntry, Threads, Visit, Visited, command, outcome, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserId, entry};
@@ -23,8 +24,8 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserI
 use super::super::fixtures::EPOCH_MS;
 use super::{CLUSTER, World};
 use folkmoot_ports::{
-    ClusterPort, EdgePort, FoundMembers, LogRange, MembersWanted, Progress, ReadState, Readers,
-    ReadersWanted,
+    ClusterPort, EdgePort, FoundMembers, GroupsWanted, LogRange, MembersWanted, Progress,
+    ReadState, Readers, ReadersWanted,
 };
 
 #[async_trait]
@@ -162,10 +163,24 @@ impl ClusterPort for World {
                 head,
                 cursor,
                 mentions: *counted[0].as_ref().unwrap(),
+                inbox: None,
             }));
         }
         self.wait().await;
         standings
+    }
+
+    async fn inboxes(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>> {
+        let mut states = self.read_states(user, groups).await;
+        for (state, group) in states.iter_mut().flatten().zip(groups) {
+            let read = state.cursor.as_ref().map_or(0, |cursor| cursor.seq);
+            let found = inbox(&*self.store, &Place::of_origin(*group), user, read).unwrap();
+            state.mentions = found
+                .as_ref()
+                .map_or(0, |inbox| inbox.unread_mentions.into());
+            state.inbox = found.map(Box::new);
+        }
+        states
     }
 
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
@@ -260,6 +275,29 @@ impl ClusterPort for World {
     ) -> Result<Messages, Fault> {
         let place = Place::of_origin(group);
         Ok(messages(&*self.store, &place, &wanted, visible_from).unwrap())
+    }
+
+    async fn scan_groups(&self, wanted: &GroupsWanted) -> Result<ScannedGroups, Fault> {
+        let mut groups = Vec::new();
+        for (Place { group, .. }, _) in log::read_heads(&*self.store, None, usize::MAX).unwrap() {
+            let value = |key| log::read_row(&*self.store, &group, &key).unwrap()?.value;
+            let mut found = ScannedGroup {
+                group: group.to_bytes(),
+                ..ScannedGroup::default()
+            };
+            match (group.class(), value(RowKey::Group), value(RowKey::Person)) {
+                (Class::Group, Some(row::Value::Group(value)), _) if !wanted.users => {
+                    found.value = Some(value);
+                }
+                (Class::SelfGroup, _, Some(row::Value::Person(person))) if wanted.users => {
+                    found.person = Some(person);
+                }
+                _ => continue,
+            }
+            groups.push(found);
+        }
+        let next = Bytes::new();
+        Ok(ScannedGroups { groups, next })
     }
 
     async fn threads(&self, group: GroupId, from: u64, to: u64) -> Result<Threads, Fault> {

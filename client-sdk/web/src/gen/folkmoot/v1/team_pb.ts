@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/team.proto.
  */
 export const file_folkmoot_v1_team: GenFile = /*@__PURE__*/
-  fileDesc("ChZmb2xrbW9vdC92MS90ZWFtLnByb3RvEgtmb2xrbW9vdC52MSIlCghUZWFtSW5mbxIMCgRuYW1lGAEgASgJEgsKA29mZhgCIAMoCSJECgZSaWdodHMSDAoEa2luZBgBIAEoCRILCgNtYXkYAiADKAkSDQoFcmVhY2gYAyADKAkSEAoIdW50aWxfbXMYBCABKAQiSwoMR2V0RGlyZWN0b3J5Eg4KBmdyb3VwcxgBIAEoCBIOCgZzZWFyY2gYAiABKAkSDAoEcGFnZRgDIAEoDBINCgVsaW1pdBgEIAEoDSJWCglEaXJlY3RvcnkSLAoHZW50cmllcxgBIAMoCzIbLmZvbGttb290LnYxLkRpcmVjdG9yeUVudHJ5EgwKBG5leHQYAiABKAwSDQoFdG90YWwYAyABKA0iXAoORGlyZWN0b3J5RW50cnkSCgoCaWQYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg4KBnN0YXR1cxgEIAEoCRIPCgdtZW1iZXJzGAUgASgNYgZwcm90bzM");
+  fileDesc("ChZmb2xrbW9vdC92MS90ZWFtLnByb3RvEgtmb2xrbW9vdC52MSIlCghUZWFtSW5mbxIMCgRuYW1lGAEgASgJEgsKA29mZhgCIAMoCSJECgZSaWdodHMSDAoEa2luZBgBIAEoCRILCgNtYXkYAiADKAkSDQoFcmVhY2gYAyADKAkSEAoIdW50aWxfbXMYBCABKAQiSwoMR2V0RGlyZWN0b3J5Eg4KBmdyb3VwcxgBIAEoCBIOCgZzZWFyY2gYAiABKAkSDAoEcGFnZRgDIAEoDBINCgVsaW1pdBgEIAEoDSJWCglEaXJlY3RvcnkSLAoHZW50cmllcxgBIAMoCzIbLmZvbGttb290LnYxLkRpcmVjdG9yeUVudHJ5EgwKBG5leHQYAiABKAwSDQoFdG90YWwYAyABKA0iawoORGlyZWN0b3J5RW50cnkSCgoCaWQYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg4KBnN0YXR1cxgEIAEoCRIPCgdtZW1iZXJzGAUgASgNEg0KBXRvcGljGAYgASgJYgZwcm90bzM");
 
 /**
  * @generated from message folkmoot.v1.TeamInfo
@@ -188,6 +188,13 @@ export type DirectoryEntry = Message<"folkmoot.v1.DirectoryEntry"> & {
    * @generated from field: uint32 members = 5;
    */
   members: number;
+
+  /**
+   * of a group: its beginning
+   *
+   * @generated from field: string topic = 6;
+   */
+  topic: string;
 };
 
 /**

@@ -149,6 +149,8 @@ export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
   root: bigint;
 
   /**
+   * never before the member's history
+   *
    * @generated from field: uint64 read = 2;
    */
   read: bigint;

@@ -1,0 +1,76 @@
+//! Followed threads, and the inbox.
+
+use std::collections::BTreeMap;
+
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GetInbox, GroupInbox, MarkThread};
+use folkmoot_wire::{GroupId, limits};
+
+use crate::client::Client;
+use crate::error::{Result, unexpected_answer};
+use crate::group::Group;
+
+/// What concerns the user in some groups, from [`Client::inbox`].
+#[derive(Debug, Clone, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Inbox {
+    /// The mentions, answers and followed threads. Groups without any are missing.
+    pub groups: BTreeMap<GroupId, GroupInbox>,
+    /// The groups whose home is unreachable.
+    pub unknown: Vec<GroupId>,
+}
+
+impl Client {
+    /// The messages that mention or answer this user in these groups, and the threads that the user
+    /// follows there.
+    ///
+    /// # Errors
+    /// When no edge answered in time.
+    pub async fn inbox(&self, groups: &[GroupId]) -> Result<Inbox> {
+        let mut inbox = Inbox::default();
+        for groups in groups.chunks(limits::threads::INBOX_GROUPS) {
+            let groups = groups.iter().map(GroupId::to_bytes).collect();
+            let answer = match self.call(Request::GetInbox(GetInbox { groups })).await? {
+                Body::Inbox(answer) => answer,
+                other => return Err(unexpected_answer(&other)),
+            };
+            let with_id = |one: GroupInbox| Some((GroupId::from_slice(&one.group).ok()?, one));
+            (inbox.groups).extend(answer.groups.into_iter().filter_map(with_id));
+            let unknown = answer.unknown.iter();
+            (inbox.unknown).extend(unknown.filter_map(|id| GroupId::from_slice(id).ok()));
+        }
+        Ok(inbox)
+    }
+}
+
+/// In a group with [`threads_apart`](crate::GroupSettings::threads_apart), a reply is unread only for
+/// the followers of its thread. Users follow a thread once they write or are mentioned in it.
+impl Group {
+    /// Says that this user has read the thread that begins with `root` up to the entry `seq`, on all
+    /// devices. `root` 0: all threads of the group.
+    ///
+    /// # Errors
+    /// When the group has no such entry yet, or no edge answered in time.
+    pub async fn mark_thread_read(&self, root: u64, seq: u64) -> Result<()> {
+        self.mark_thread(root, seq, None).await
+    }
+
+    /// Follows the thread that begins with `root` from now on, or stops following it.
+    ///
+    /// # Errors
+    /// When this user cannot see the message, or threads do not count apart in this group.
+    pub async fn follow_thread(&self, root: u64, follow: bool) -> Result<()> {
+        self.mark_thread(root, 0, Some(follow)).await
+    }
+
+    async fn mark_thread(&self, root: u64, read: u64, follow: Option<bool>) -> Result<()> {
+        let request = Request::MarkThread(MarkThread {
+            group: self.id.to_bytes(),
+            root,
+            read,
+            follow,
+        });
+        self.client.call(request).await.map(drop)
+    }
+}

@@ -1,0 +1,199 @@
+//! The team, and what each kind of user may do.
+
+use folkmoot_wire::limits::team::{KIND_NAME_MAX, KINDS, TEAM_GROUPS};
+use folkmoot_wire::proto::{MetaState, Team, UserKinds};
+use folkmoot_wire::{Code, Fault, GroupId, limits, text, version};
+
+use super::checks::{invalid, supports};
+
+/// The kind that may do everything, unless the settings say otherwise.
+pub const MEMBER: &str = "member";
+/// A kind that may do nothing beyond taking part in its groups.
+pub const GUEST: &str = "guest";
+/// The same, for an account whose request to join no admin has accepted yet.
+pub const APPLICANT: &str = "applicant";
+/// The kinds that exist without a setting.
+pub const BUILT_IN_KINDS: [&str; 3] = [MEMBER, GUEST, APPLICANT];
+/// In `reach`: every kind.
+pub const ALL_KINDS: &str = "*";
+/// In `Team.off`: red packets.
+pub const PACKETS: &str = "packets";
+/// In `Team.off`: groups that people make face to face.
+pub const NEARBY: &str = "nearby";
+
+/// What a kind of user can be allowed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum UserRight {
+    /// Creates groups.
+    Create,
+    /// Joins groups without an invitation of their own.
+    Join,
+    /// Invites and adds others.
+    Invite,
+    /// Chooses their name, and their nicks.
+    Rename,
+    /// Is a colleague in the team.
+    Directory,
+}
+
+impl UserRight {
+    /// All rights.
+    pub const ALL: [Self; 5] = [
+        Self::Create,
+        Self::Join,
+        Self::Invite,
+        Self::Rename,
+        Self::Directory,
+    ];
+
+    /// Its name in `may`.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Create => "create",
+            Self::Join => "join",
+            Self::Invite => "invite",
+            Self::Rename => "rename",
+            Self::Directory => "directory",
+        }
+    }
+}
+
+fn check_supported(state: &MetaState) -> Result<(), Fault> {
+    match supports(state, version::APPLY_TEAMS) {
+        true => Ok(()),
+        false => Err(Fault::new(Code::UnknownRequest, "upgrade all nodes first")),
+    }
+}
+
+/// Requires that each name is one of `known`, and occurs once.
+fn check_names(field: &str, names: &[String], known: &[&str]) -> Result<(), Fault> {
+    for (at, name) in names.iter().enumerate() {
+        if !known.contains(&name.as_str()) {
+            let (name, known) = (text::cut(name, KIND_NAME_MAX), known.join(", "));
+            return Err(invalid(format!("{field}: {name:?} is not one of {known}")));
+        }
+        if names[..at].contains(name) {
+            return Err(invalid(format!("{field}: {name:?} occurs twice")));
+        }
+    }
+    Ok(())
+}
+
+/// Replaces the team.
+pub(super) fn set_team(state: &mut MetaState, team: Team) -> Result<u32, Fault> {
+    check_supported(state)?;
+    text::check_length("name", &team.name, limits::NAME_MAX)?;
+    check_names("off", &team.off, &[PACKETS, NEARBY])?;
+    if team.groups.len() > TEAM_GROUPS {
+        let detail = format!("colleagues can join {TEAM_GROUPS} groups by themselves: remove one");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    for held in &team.groups {
+        GroupId::from_slice(&held.group).map_err(|error| invalid(error.to_string()))?;
+        text::check_length("provider_group", &held.provider_group, limits::NAME_MAX)?;
+    }
+    state.team = Some(team);
+    Ok(0)
+}
+
+/// Replaces the kinds.
+pub(super) fn set_kinds(state: &mut MetaState, all: UserKinds) -> Result<u32, Fault> {
+    check_supported(state)?;
+    if all.kinds.len() > KINDS {
+        let detail = format!("a cluster can have {KINDS} kinds of users");
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    let mut names = Vec::from(BUILT_IN_KINDS);
+    for (at, kind) in all.kinds.iter().enumerate() {
+        let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "-_".contains(c);
+        if !(1..=KIND_NAME_MAX).contains(&kind.name.len()) || !kind.name.chars().all(is_plain) {
+            return Err(invalid(format!(
+                "the name of a kind has 1 to {KIND_NAME_MAX} lowercase letters, digits, - or _"
+            )));
+        }
+        if all.kinds[..at].iter().any(|other| other.name == kind.name) {
+            return Err(invalid(format!("the kind {} occurs twice", kind.name)));
+        }
+        if !BUILT_IN_KINDS.contains(&kind.name.as_str()) {
+            names.push(&kind.name);
+        }
+    }
+    if !all.default.is_empty() {
+        check_names("default", std::slice::from_ref(&all.default), &names)?;
+    }
+    names.push(ALL_KINDS);
+    for kind in &all.kinds {
+        check_names(&format!("reach of {}", kind.name), &kind.reach, &names)?;
+        check_names("may", &kind.may, &UserRight::ALL.map(UserRight::name))?;
+    }
+    state.kinds = Some(all);
+    Ok(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::proto::{TeamGroup, UserKind};
+
+    use super::*;
+
+    fn upgraded() -> MetaState {
+        MetaState {
+            apply_version: version::APPLY_TEAMS,
+            ..MetaState::default()
+        }
+    }
+
+    fn kind(name: &str, reach: &[&str], may: &[&str]) -> UserKind {
+        UserKind {
+            name: name.into(),
+            reach: reach.iter().map(|&name| name.into()).collect(),
+            may: may.iter().map(|&name| name.into()).collect(),
+        }
+    }
+
+    #[test]
+    fn kinds_name_only_kinds_and_rights_that_exist() {
+        let set = |default: &str, kinds: Vec<UserKind>| {
+            let (state, default) = (&mut upgraded(), default.into());
+            let answer = set_kinds(state, UserKinds { default, kinds });
+            assert_eq!(state.kinds.is_some(), answer.is_ok());
+            answer.map_err(|fault| fault.code)
+        };
+        let agent = || kind("agent", &["*"], &["create", "directory"]);
+        let customer = || kind("customer", &["agent", "guest"], &[]);
+        assert_eq!(set("customer", vec![customer(), agent()]), Ok(0));
+        assert_eq!(set("guest", Vec::new()), Ok(0));
+        for (default, kinds) in [
+            ("", vec![customer()]),
+            ("nobody", vec![agent()]),
+            ("", vec![agent(), agent()]),
+            ("", vec![kind("Agent", &[], &[])]),
+            ("", vec![kind("", &[], &[])]),
+            ("", vec![kind("agent", &[], &["fly"])]),
+            ("", vec![kind("agent", &[], &["join", "join"])]),
+        ] {
+            assert_eq!(set(default, kinds), Err(Code::Invalid));
+        }
+        assert_eq!(set("", vec![agent(); KINDS + 1]), Err(Code::TooLarge));
+    }
+
+    #[test]
+    fn a_team_needs_upgraded_voters_and_has_limits() {
+        let team = |groups: usize, off: &str| Team {
+            name: "Acme".into(),
+            groups: vec![TeamGroup::default(); groups],
+            off: vec![off.into()],
+        };
+        let code = |state: &mut MetaState, team| set_team(state, team).map_err(|fault| fault.code);
+        let old = &mut MetaState::default();
+        assert_eq!(code(old, team(0, PACKETS)), Err(Code::UnknownRequest));
+        let state = &mut upgraded();
+        assert_eq!(code(state, team(0, "polls")), Err(Code::Invalid));
+        assert_eq!(code(state, team(1, NEARBY)), Err(Code::Invalid));
+        let many = team(TEAM_GROUPS + 1, NEARBY);
+        assert_eq!(code(state, many), Err(Code::TooLarge));
+        assert_eq!(state.team, None);
+        assert_eq!(code(state, team(0, NEARBY)), Ok(0));
+    }
+}

@@ -1,0 +1,247 @@
+//! The team, the groups that colleagues join by themselves, and the kinds of users.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, Path, State};
+use bytes::Bytes;
+use folkmoot_node_core::audit::Notes;
+use folkmoot_ports::{ClusterPort, GroupsWanted, kinds, team};
+use folkmoot_wire::proto::meta_command::Op;
+use folkmoot_wire::proto::{
+    Append, MetaState, ProfileBody, SettingsChange, Team, TeamGroup, UserKind, UserKinds,
+};
+use folkmoot_wire::{Code, Fault, GroupId, limits, text, version};
+use prost::Message;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::groups::{act, ordinary};
+use super::lookup::Lookup;
+use crate::access::change;
+use crate::admin::state::{Admin, Refusal};
+
+/// Most open groups that a preview names, and most pages of groups that it reads for them.
+const PREVIEW: (usize, usize) = (200, 400);
+
+type Answer = Result<Json<Value>, Refusal>;
+
+fn state_of(admin: &Admin) -> Arc<MetaState> {
+    Arc::clone(admin.running.node.cluster.view.placement().state())
+}
+
+async fn commit(admin: &Admin, op: Op) -> Result<(), Fault> {
+    let cluster = &admin.running.node.cluster;
+    cluster.check_meta_voters(version::APPLY_TEAMS).await?;
+    change(&admin.running, op).await
+}
+
+fn require_team(admin: &Admin) -> Result<Team, Fault> {
+    let detail = "there is no team: turn it on with `folkmoot team set --name NAME`";
+    let held = team::of(&state_of(admin)).cloned();
+    held.ok_or_else(|| Fault::new(Code::Invalid, detail))
+}
+
+pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Answer {
+    let (lookup, state) = (Lookup::new(&admin), state_of(&admin));
+    let held = state.team.clone().unwrap_or_default();
+    let mut groups = Vec::new();
+    for one in &held.groups {
+        if let Ok(group) = GroupId::from_slice(&one.group) {
+            let only = (!one.provider_group.is_empty()).then_some(&one.provider_group);
+            let fields = json!({ "provider_group": only });
+            groups.extend(lookup.named_group(&group.to_string(), fields).await);
+        }
+    }
+    let name = team::of(&state).map(|team| &team.name);
+    Ok(lookup.answer(json!({ "name": name, "off": held.off, "groups": groups })))
+}
+
+/// Lists the open groups, which a team shows to all colleagues.
+pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer {
+    let lookup = Lookup::new(&admin);
+    let mut wanted = GroupsWanted {
+        users: false,
+        search: String::new(),
+        from: Bytes::new(),
+        limit: limits::PAGE_ROWS,
+    };
+    let mut open = Vec::new();
+    for _ in 0..PREVIEW.1 {
+        let page = lookup.cluster.cluster_port.scan_groups(&wanted).await?;
+        for found in page.groups {
+            let value = found.value.filter(|value| value.open && !value.dissolved);
+            if let (Ok(group), Some(value)) = (GroupId::from_slice(&found.group), value) {
+                open.push(lookup.group_json(group, Some(&value)));
+            }
+        }
+        wanted.from = page.next;
+        if wanted.from.is_empty() || open.len() > PREVIEW.0 {
+            break;
+        }
+        tokio::task::yield_now().await;
+    }
+    let has_more = !wanted.from.is_empty() || open.len() > PREVIEW.0;
+    open.truncate(PREVIEW.0);
+    Ok(Json(json!({ "open_groups": open, "more": has_more })))
+}
+
+/// Missing fields stay as they are.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::admin) struct TeamChange {
+    name: Option<String>,
+    off: Option<Vec<String>>,
+}
+
+pub(in crate::admin) async fn set(
+    State(admin): State<Arc<Admin>>,
+    Json(wanted): Json<TeamChange>,
+) -> Answer {
+    let mut held = state_of(&admin).team.clone().unwrap_or_default();
+    held.name = wanted.name.as_deref().map_or(held.name, text::clean_name);
+    held.off = wanted.off.unwrap_or(held.off);
+    if held.name.is_empty() {
+        return Err(Fault::new(Code::Invalid, "name: a team needs one").into());
+    }
+    commit(&admin, Op::SetTeam(held)).await?;
+    show(State(admin)).await
+}
+
+/// The other settings stay for the next time, and guests stay guests.
+pub(in crate::admin) async fn turn_off(State(admin): State<Arc<Admin>>) -> Answer {
+    if let Some(mut held) = team::of(&state_of(&admin)).cloned() {
+        held.name.clear();
+        commit(&admin, Op::SetTeam(held)).await?;
+    }
+    show(State(admin)).await
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::admin) struct NewTeamGroup {
+    group: String,
+    #[serde(default)]
+    provider_group: String,
+}
+
+pub(in crate::admin) async fn add_group(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Json(new): Json<NewTeamGroup>,
+) -> Answer {
+    let (group, lookup) = (ordinary(&new.group)?, Lookup::new(&admin));
+    let value = lookup.group(group).await?;
+    if value.dissolved {
+        return Err(Code::Dissolved.into());
+    }
+    notes.target(group.to_string());
+    let mut held = require_team(&admin)?;
+    held.groups.retain(|one| one.group != group.to_bytes());
+    held.groups.push(TeamGroup {
+        group: group.to_bytes(),
+        provider_group: new.provider_group,
+    });
+    commit(&admin, Op::SetTeam(held)).await?;
+    if !value.threads_apart {
+        let change = SettingsChange {
+            threads_apart: true,
+            ..SettingsChange::default()
+        };
+        let kind = change.append_kind();
+        let body = ProfileBody {
+            changes: Vec::new(),
+            settings: Some(change),
+        };
+        let append = Append {
+            kind,
+            body: body.encode_to_vec().into(),
+            ..Append::default()
+        };
+        act(&lookup, group, append).await?;
+    }
+    show(State(Arc::clone(&admin))).await
+}
+
+/// Its members stay.
+pub(in crate::admin) async fn remove_group(
+    State(admin): State<Arc<Admin>>,
+    Path(group): Path<String>,
+) -> Answer {
+    let group = ordinary(&group)?.to_bytes();
+    let mut held = state_of(&admin).team.clone().unwrap_or_default();
+    let Some(at) = held.groups.iter().position(|one| one.group == group) else {
+        let detail = "colleagues do not join this group: see `folkmoot team show`";
+        return Err(Fault::new(Code::NotFound, detail).into());
+    };
+    held.groups.remove(at);
+    commit(&admin, Op::SetTeam(held)).await?;
+    show(State(admin)).await
+}
+
+pub(in crate::admin) async fn list_kinds(State(admin): State<Arc<Admin>>) -> Answer {
+    let state = state_of(&admin);
+    let nobody = Default::default();
+    let default = kinds::kind_of(&state, &nobody);
+    let describe = |name: &str| {
+        let UserKind { reach, may, .. } = kinds::describe(&state, name);
+        json!({ "kind": name, "default": name == default, "reach": reach, "may": may })
+    };
+    let all: Vec<Value> = kinds::names(&state).into_iter().map(describe).collect();
+    Ok(Json(
+        json!({ "kinds": all, "in_use": kinds::are_in_use(&state) }),
+    ))
+}
+
+/// Missing fields stay as they are. A new kind has nothing.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::admin) struct KindChange {
+    reach: Option<Vec<String>>,
+    may: Option<Vec<String>>,
+}
+
+pub(in crate::admin) async fn set_kind(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+    Json(wanted): Json<KindChange>,
+) -> Answer {
+    let mut kind = kinds::describe(&state_of(&admin), &name);
+    kind.reach = wanted.reach.unwrap_or(kind.reach);
+    kind.may = wanted.may.unwrap_or(kind.may);
+    change_kinds(admin, |all| {
+        match all.kinds.iter_mut().find(|held| held.name == name) {
+            Some(held) => *held = kind,
+            None => all.kinds.push(kind),
+        }
+    })
+    .await
+}
+
+pub(in crate::admin) async fn set_default_kind(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+) -> Answer {
+    change_kinds(admin, |all| all.default = name).await
+}
+
+/// The users of the kind may do nothing afterwards. A built-in kind gets its usual rights back.
+pub(in crate::admin) async fn remove_kind(
+    State(admin): State<Arc<Admin>>,
+    Path(name): Path<String>,
+) -> Answer {
+    let state = state_of(&admin);
+    let mut configured = state.kinds.iter().flat_map(|all| &all.kinds);
+    if !configured.any(|held| held.name == name) {
+        let detail = "there is no such kind, or it has its built-in rights: see `folkmoot kind ls`";
+        return Err(Fault::new(Code::NotFound, detail).into());
+    }
+    change_kinds(admin, |all| all.kinds.retain(|held| held.name != name)).await
+}
+
+async fn change_kinds(admin: Arc<Admin>, change: impl FnOnce(&mut UserKinds)) -> Answer {
+    let mut all = state_of(&admin).kinds.clone().unwrap_or_default();
+    change(&mut all);
+    commit(&admin, Op::SetKinds(all)).await?;
+    list_kinds(State(admin)).await
+}

@@ -1,0 +1,134 @@
+//! The colleagues and the open groups of the team. No index has them, so a node walks through all
+//! shards, and keeps the result for a while.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_ports::access::{Credential, judge, with_mark};
+use folkmoot_ports::{ClusterPort, GroupsWanted, kinds, team};
+use folkmoot_wire::limits::team::DIRECTORY;
+use folkmoot_wire::proto::{DirectoryEntry, MetaState, ScannedGroup};
+use folkmoot_wire::words::search_form;
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+/// A list is kept this long for each user or group that its walk has met, within these bounds. A
+/// small team thus sees a newcomer at once.
+const KEPT_PER_ITEM: Duration = Duration::from_millis(6);
+const KEPT: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
+/// Most users or groups that a walk meets, with those that it leaves out.
+const WALKED_MAX: usize = 20 * DIRECTORY;
+
+/// A colleague or an open group.
+pub(crate) struct Item {
+    /// The name in the form of searches. Lists are ordered by it, and then by id.
+    pub(crate) key: String,
+    /// Of a user.
+    pub(crate) kind: String,
+    pub(crate) entry: DirectoryEntry,
+}
+
+type List = Result<Arc<[Item]>, Fault>;
+
+/// The two lists, each with the time until which it is kept.
+#[derive(Default)]
+pub(crate) struct Directory {
+    people: Mutex<Option<(Instant, List)>>,
+    groups: Mutex<Option<(Instant, List)>>,
+}
+
+impl Directory {
+    /// The colleagues, or the open groups. Requests that arrive during a walk wait for it.
+    ///
+    /// # Errors
+    /// `too_large` beyond the limit, or when a shard does not answer.
+    pub(crate) async fn list(&self, cluster_port: &dyn ClusterPort, of_groups: bool) -> List {
+        let kept = if of_groups {
+            &self.groups
+        } else {
+            &self.people
+        };
+        let mut kept = kept.lock().await;
+        if let Some((until, list)) = &*kept
+            && Instant::now() < *until
+        {
+            return list.clone();
+        }
+        let mut walked = 0;
+        let list = walk(cluster_port, of_groups, &mut walked).await;
+        let time = match &list {
+            Err(fault) if fault.code.temporary() => KEPT.0,
+            _ => (KEPT_PER_ITEM * walked as u32).clamp(KEPT.0, KEPT.1),
+        };
+        *kept = Some((Instant::now() + time, list.clone()));
+        list
+    }
+}
+
+async fn walk(cluster_port: &dyn ClusterPort, of_groups: bool, walked: &mut usize) -> List {
+    let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
+    let mut wanted = GroupsWanted {
+        users: !of_groups,
+        search: String::new(),
+        from: Bytes::new(),
+        limit: limits::PAGE_ROWS,
+    };
+    let mut items = Vec::new();
+    loop {
+        let page = cluster_port.scan_groups(&wanted).await?;
+        *walked += page.groups.len().max(1);
+        items.extend(page.groups.into_iter().filter_map(|found| match of_groups {
+            true => open_group(found),
+            false => colleague(placement.state(), found, now_ms),
+        }));
+        if items.len() > DIRECTORY || *walked > WALKED_MAX {
+            let what = if of_groups { "open groups" } else { "people" };
+            let detail =
+                format!("the team is too large for a directory, which has {DIRECTORY} {what}");
+            return Err(Fault::new(Code::TooLarge, detail));
+        }
+        if page.next.is_empty() {
+            items.sort_by(|a: &Item, b| (&a.key, &a.entry.id).cmp(&(&b.key, &b.entry.id)));
+            return Ok(items.into());
+        }
+        wanted.from = page.next;
+        // A local scan does not wait for anything, and must let the messages of the node pass.
+        tokio::task::yield_now().await;
+    }
+}
+
+fn open_group(found: ScannedGroup) -> Option<Item> {
+    let value = found.value.filter(|value| value.open && !value.dissolved)?;
+    Some(Item {
+        key: search_form(&value.name),
+        kind: String::new(),
+        entry: DirectoryEntry {
+            id: found.group,
+            name: value.name,
+            picture: value.picture,
+            members: value.member_count,
+            ..DirectoryEntry::default()
+        },
+    })
+}
+
+fn colleague(state: &MetaState, found: ScannedGroup, now_ms: u64) -> Option<Item> {
+    let user = GroupId::from_slice(&found.group).ok()?.self_user()?;
+    let person = with_mark(state, user, found.person?);
+    judge(Credential::Standing, &person, now_ms).ok()?;
+    let is_shown =
+        team::is_colleague(state, &person) && !person.unlisted && !person.name.is_empty();
+    is_shown.then(|| Item {
+        key: search_form(&person.name),
+        kind: kinds::kind_of(state, &person).to_owned(),
+        entry: DirectoryEntry {
+            id: user.to_bytes(),
+            name: person.name,
+            picture: person.picture,
+            status: person.status,
+            ..DirectoryEntry::default()
+        },
+    })
+}

@@ -1,0 +1,116 @@
+//! Checks what the kind of a session's user allows. The row of the user is read at each use, and
+//! without an answer the request fails.
+
+use folkmoot_chat::invitation;
+use folkmoot_ports::kinds::{self, UserRight};
+use folkmoot_ports::{Entrance, invite_holds, invites_of, team};
+use folkmoot_wire::proto::PersonValue;
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+
+use super::Session;
+
+/// The answer about a user who does not exist, or is out of reach.
+pub(crate) fn no_such_user() -> Fault {
+    Fault::new(Code::NotFound, "there is no such user")
+}
+
+fn refusal(right: UserRight) -> Fault {
+    let what = match right {
+        UserRight::Create => "create groups",
+        UserRight::Join => "join groups without an invitation of your own",
+        UserRight::Invite => "invite or add other users",
+        UserRight::Rename => "change your name",
+        UserRight::Directory => "see the directory",
+    };
+    Fault::new(Code::Forbidden, format!("your account cannot {what}"))
+}
+
+impl Session {
+    /// The row of the user, as far as rights depend on it.
+    pub(crate) async fn own_person(&self) -> Result<PersonValue, Fault> {
+        let cluster_port = &*self.core.cluster_port;
+        match kinds::are_in_use(cluster_port.placement().state()) {
+            true => kinds::person(cluster_port, self.user).await,
+            false => Ok(PersonValue::default()),
+        }
+    }
+
+    pub(crate) async fn may(&self, right: UserRight) -> Result<bool, Fault> {
+        let person = self.own_person().await?;
+        let placement = self.core.cluster_port.placement();
+        Ok(kinds::may(placement.state(), &person, right))
+    }
+
+    /// # Errors
+    /// `forbidden` without the right.
+    pub(crate) async fn require(&self, right: UserRight) -> Result<(), Fault> {
+        match self.may(right).await? {
+            true => Ok(()),
+            false => Err(refusal(right)),
+        }
+    }
+
+    /// Whether the user can find, write to, add and befriend another one.
+    pub(crate) async fn reaches(&self, other: UserId) -> Result<bool, Fault> {
+        let (cluster_port, own) = (&*self.core.cluster_port, self.own_person().await?);
+        let placement = cluster_port.placement();
+        let state = placement.state();
+        if other == self.user || kinds::reaches(state, &own, None) {
+            return Ok(true);
+        }
+        let other = kinds::person(cluster_port, other).await?;
+        Ok(kinds::reaches(
+            state,
+            &own,
+            Some(kinds::kind_of(state, &other)),
+        ))
+    }
+
+    /// # Errors
+    /// As for a missing user, if this one is out of reach.
+    pub(crate) async fn require_reach(&self, other: UserId) -> Result<(), Fault> {
+        match self.reaches(other).await? {
+            true => Ok(()),
+            false => Err(no_such_user()),
+        }
+    }
+
+    /// Whether the groups that the user creates belong to a team.
+    pub(crate) fn is_in_team(&self) -> bool {
+        team::of(self.core.cluster_port.placement().state()).is_some()
+    }
+
+    /// The nick with which the user enters a group. Without the right to choose one, it is their name:
+    /// clients must give a nick, so a refusal would keep them out.
+    pub(crate) async fn allowed_nick(&self, wanted: String) -> Result<String, Fault> {
+        Ok(match self.may(UserRight::Rename).await? {
+            true => wanted,
+            false => self.recipient.name.lock().clone(),
+        })
+    }
+
+    /// Checks that the user may enter a group that would admit them. Without the right to join, an
+    /// invitation must be meant for them: it names them, or it is a link for their kind.
+    pub(crate) async fn check_entrance(
+        &self,
+        group: GroupId,
+        secret: &[u8],
+        found: &Entrance,
+    ) -> Result<(), Fault> {
+        if found.member || found.asked || self.may(UserRight::Join).await? {
+            return Ok(());
+        }
+        let (cluster_port, person) = (&*self.core.cluster_port, self.own_person().await?);
+        let invites = invites_of(cluster_port.row_at_home(group, RowKey::Invites).await?);
+        let placement = cluster_port.placement();
+        let own_kind = kinds::kind_of(placement.state(), &person);
+        let invite = invitation(&invites, secret, &self.user, cluster_port.wall_ms());
+        match invite.filter(|invite| secret.is_empty() || invite.account_kind == own_kind) {
+            Some(invite) if invite_holds(cluster_port, group, &found.group, invite).await? => {
+                Ok(())
+            }
+            _ => Err(refusal(UserRight::Join)),
+        }
+    }
+}

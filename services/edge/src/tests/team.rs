@@ -1,0 +1,286 @@
+//! Colleagues, guests and other kinds of users.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_ports::{ClusterPort, kinds};
+use folkmoot_replication::placement::Placement;
+use folkmoot_wire::limits::team::{DIRECTORY, DIRECTORY_PAGE_MAX};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    ChangeInvite, CreateGroup, Directory, FindUser, GetDirectory, JoinBody, JoinBy, Kind,
+    ListGroups, Meet, MetaState, OpenDirect, PersonValue, RenameBody, SetCard, SetPerson, Team,
+    TeamGroup, UpdateContact, UserKind, UserKinds, command,
+};
+use folkmoot_wire::{Code, GroupId};
+use prost::Message;
+use tokio::time::sleep;
+
+use super::client::{Client, error, hello};
+use super::receipts::raise_apply_version;
+use super::world::World;
+
+/// Longer than a small directory is kept.
+const MOMENT: Duration = Duration::from_secs(2);
+
+fn change_state(world: &World, change: impl FnOnce(&mut MetaState)) {
+    let mut state = MetaState::clone(world.placement().state());
+    change(&mut state);
+    *world.placement.lock() = Arc::new(Placement::new(Arc::new(state)));
+}
+
+fn turn_on(world: &World, groups: &[GroupId]) {
+    let held = |group: &GroupId| TeamGroup {
+        group: group.to_bytes(),
+        provider_group: String::new(),
+    };
+    let team = Team {
+        name: "Acme".into(),
+        groups: groups.iter().map(held).collect(),
+        off: vec!["nearby".into()],
+    };
+    change_state(world, |state| state.team = Some(team));
+}
+
+async fn name(world: &World, subject: &str) -> GroupId {
+    let own = world.resolve_user("", subject).await.unwrap().self_group();
+    let set = SetPerson {
+        by_token: false,
+        person: Some(PersonValue {
+            name: subject.into(),
+            hlc: world.stamp().unwrap().as_u64(),
+            ..PersonValue::default()
+        }),
+    };
+    let set = command::Op::SetPerson(set);
+    world.propose(own, set).await.unwrap();
+    own
+}
+
+async fn give_kind(world: &World, subject: &str, kind: &str, until_ms: u64) {
+    let own = name(world, subject).await;
+    let change = kinds::change(world, Some(kind.into()), Some(until_ms)).unwrap();
+    world.propose(own, change).await.unwrap();
+}
+
+/// A cluster in which Ann has an open group.
+async fn cluster() -> (Arc<World>, Client, GroupId) {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    raise_apply_version(&world, &ann).await;
+    name(&world, "ann").await;
+    let group = ann.create("general", |_| {}).await;
+    (world, ann, group)
+}
+
+async fn ask(client: &mut Client, groups: bool, search: &str, page: Bytes) -> Body {
+    let request = Request::GetDirectory(GetDirectory {
+        groups,
+        search: search.into(),
+        page,
+        limit: u32::MAX,
+    });
+    client.call(request).await
+}
+
+fn directory(answer: Body) -> Directory {
+    match answer {
+        Body::Directory(directory) => directory,
+        other => panic!("no directory: {other:?}"),
+    }
+}
+
+async fn names(client: &mut Client, groups: bool, search: &str) -> Vec<String> {
+    let found = directory(ask(client, groups, search, Bytes::new()).await);
+    found.entries.into_iter().map(|entry| entry.name).collect()
+}
+
+async fn own_groups(client: &mut Client) -> usize {
+    sleep(MOMENT).await;
+    let request = Request::ListGroups(ListGroups::default());
+    match client.call(request).await {
+        Body::Groups(list) => list.groups.len(),
+        other => panic!("no list: {other:?}"),
+    }
+}
+
+fn open_direct(client: &mut Client, peer: &Client) -> Request {
+    Request::OpenDirect(OpenDirect {
+        peer: peer.user.unwrap().to_bytes(),
+        client_msg_id: client.new_id(),
+        ..OpenDirect::default()
+    })
+}
+
+fn add(client: &mut Client, group: GroupId, other: &Client) -> Request {
+    let body = JoinBody::default().encode_to_vec();
+    let mut join = client.entry(group, Kind::Join, body.into());
+    join.subject = other.user.unwrap().to_bytes();
+    Request::Send(join)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_newcomer_finds_colleagues_and_groups_and_who_leaves_stays_out() {
+    let (world, mut ann, general) = cluster().await;
+    let refused = ask(&mut ann, false, "", Bytes::new()).await;
+    assert_eq!(error(refused).0, Code::Forbidden, "there is no team");
+    let closed = ann.create("staff", |new| new.open = false).await;
+    ann.create("secret", |new| new.open = false).await;
+    let random = ann.create("random", |_| {}).await;
+    turn_on(&world, &[general, closed, random]);
+    name(&world, "Zoë").await;
+    give_kind(&world, "gus", kinds::GUEST, 0).await;
+
+    let (mut zoe, welcome) = Client::hello(&world, hello("Zoë")).await;
+    assert_eq!(welcome.team.unwrap().name, "Acme");
+    assert_eq!(own_groups(&mut zoe).await, 3);
+    assert_eq!(names(&mut zoe, false, "").await, ["ann", "Zoë"]);
+    assert_eq!(names(&mut zoe, false, "OE").await, ["Zoë"]);
+    assert_eq!(names(&mut zoe, true, "").await, ["general", "random"]);
+    let refused = ask(&mut zoe, false, "", Bytes::from_static(b"x")).await;
+    assert_eq!(error(refused).0, Code::Invalid);
+    let meet = Request::Meet(Meet {
+        digits: "4711".into(),
+        place: Some(Default::default()),
+    });
+    assert_eq!(error(zoe.call(meet).await).0, Code::Forbidden);
+
+    let leave = zoe.entry(random, Kind::Leave, Bytes::new());
+    zoe.send(leave).await;
+    ann.ban(closed, zoe.user.unwrap().to_bytes()).await;
+    assert_eq!(
+        own_groups(&mut Client::connect(&world, "Zoë").await).await,
+        1
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_guest_finds_nobody_and_enters_only_where_somebody_adds_them() {
+    let (world, mut ann, general) = cluster().await;
+    turn_on(&world, &[general]);
+    give_kind(&world, "gus", kinds::GUEST, 0).await;
+    let (mut gus, welcome) = Client::hello(&world, hello("gus")).await;
+    assert_eq!(welcome.rights.unwrap().may, [""; 0]);
+    assert_eq!(own_groups(&mut gus).await, 0);
+    let project = ann.create("project", |new| new.open = false).await;
+    let added = add(&mut ann, project, &gus);
+    assert!(matches!(ann.call(added).await, Body::Sent(_)));
+    gus.say(project, "hello").await;
+
+    let rename = RenameBody {
+        from: String::new(),
+        to: "ann".into(),
+    };
+    let forbidden = [
+        Request::GetDirectory(GetDirectory::default()),
+        Request::CreateGroup(CreateGroup {
+            client_msg_id: gus.new_id(),
+            ..CreateGroup::default()
+        }),
+        Request::Send(gus.entry(general, Kind::Join, Bytes::new())),
+        Request::JoinBy(JoinBy {
+            group: general.to_bytes(),
+            ..JoinBy::default()
+        }),
+        add(&mut gus, project, &ann),
+        Request::ChangeInvite(ChangeInvite {
+            group: project.to_bytes(),
+            ..ChangeInvite::default()
+        }),
+        Request::Send(gus.entry(project, Kind::Rename, rename.encode_to_vec().into())),
+        Request::SetCard(SetCard {
+            name: "ann".into(),
+            ..SetCard::default()
+        }),
+    ];
+    let missing = [
+        open_direct(&mut gus, &ann),
+        Request::UpdateContact(UpdateContact {
+            user: ann.user.unwrap().to_bytes(),
+            friend: Some(true),
+            ..UpdateContact::default()
+        }),
+    ];
+    for (requests, code) in [
+        (&forbidden[..], Code::Forbidden),
+        (&missing, Code::NotFound),
+    ] {
+        for request in requests {
+            sleep(MOMENT).await;
+            let answer = gus.call(request.clone()).await;
+            assert_eq!(error(answer).0, code, "{request:?}");
+        }
+    }
+    let subject = "ann".into();
+    let found = gus.call(Request::FindUser(FindUser { subject })).await;
+    assert_eq!(found, Body::People(Default::default()));
+
+    // A chat that a colleague has begun works in both directions.
+    let open = open_direct(&mut ann, &gus);
+    assert!(matches!(ann.call(open).await, Body::GroupCreated(_)));
+    let open = open_direct(&mut gus, &ann);
+    assert!(matches!(gus.call(open).await, Body::GroupCreated(_)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn customers_reach_agents_and_not_each_other_from_the_next_request_on() {
+    let (world, _ann, _) = cluster().await;
+    let mut cyd = Client::connect(&world, "cyd").await;
+    let dan = Client::connect(&world, "dan").await;
+    let kind = |name: &str, reach: &str| UserKind {
+        name: name.into(),
+        reach: vec![reach.into()],
+        may: Vec::new(),
+    };
+    let all = UserKinds {
+        default: "customer".into(),
+        kinds: vec![kind("customer", "agent"), kind("agent", "*")],
+    };
+    change_state(&world, |state| state.kinds = Some(all));
+    let open = open_direct(&mut cyd, &dan);
+    assert_eq!(error(cyd.call(open).await).0, Code::NotFound);
+    give_kind(&world, "dan", "agent", 0).await;
+    let open = open_direct(&mut cyd, &dan);
+    assert!(matches!(cyd.call(open).await, Body::GroupCreated(_)));
+    assert!(kinds::change(&*world, Some("king".into()), None).is_err());
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_session_of_a_guest_ends_with_their_time() {
+    let (world, _ann, _) = cluster().await;
+    turn_on(&world, &[]);
+    give_kind(&world, "gus", kinds::GUEST, world.wall_ms() + 5_000).await;
+    let mut gus = Client::connect(&world, "gus").await;
+    sleep(MOMENT).await;
+    let later_ms = world.wall_ms() + 60_000;
+    give_kind(&world, "gus", kinds::GUEST, later_ms).await;
+    assert_eq!(gus.closing().await, Code::UserDisabled);
+    assert!(world.wall_ms() >= later_ms);
+    let refused = Client::try_hello(&world, hello("gus")).await.err();
+    assert_eq!(refused.unwrap().code, Code::UserDisabled as u32);
+    give_kind(&world, "gus", kinds::GUEST, 0).await;
+    Client::connect(&world, "gus").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_largest_team_comes_in_pages() {
+    let (world, mut ann, _) = cluster().await;
+    turn_on(&world, &[]);
+    for number in 1..DIRECTORY {
+        world.add_person(number as u16, &format!("colleague {}", number % 1_000));
+    }
+    let (mut ids, mut page) = (std::collections::BTreeSet::new(), Bytes::new());
+    for _ in 0..DIRECTORY / DIRECTORY_PAGE_MAX {
+        sleep(Duration::from_millis(500)).await;
+        let found = directory(ask(&mut ann, false, "", page).await);
+        ids.extend(found.entries.into_iter().map(|entry| entry.id));
+        page = found.next;
+    }
+    assert_eq!((ids.len(), page.len()), (DIRECTORY, 0));
+    world.add_person(0, "one too many");
+    sleep(Duration::from_secs(60)).await;
+    let refused = ask(&mut ann, false, "", Bytes::new()).await;
+    assert_eq!(error(refused).0, Code::TooLarge);
+}

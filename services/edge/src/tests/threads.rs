@@ -1,0 +1,238 @@
+//! Followed threads, the inbox, and what a list shows of them.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::limits::threads::{INBOX_GROUPS, UNREAD_REPLIES};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    BanBody, GetBan, GetInbox, GetMessages, GetResponses, GroupInbox, GroupSummary, Kind,
+    ListGroups, MarkThread, Send,
+};
+use folkmoot_wire::{Code, GroupId, version};
+use prost::Message;
+use tokio::time::sleep;
+
+use super::client::{Client, error, hello, text};
+use super::receipts::raise_apply_version;
+use super::world::World;
+
+async fn connect(world: &Arc<World>, name: &str) -> Client {
+    let mut hello = hello(name);
+    hello.features.push(version::THREADS.into());
+    Client::hello(world, hello).await.0
+}
+
+/// Ann owns a group with Bob.
+async fn pair() -> (Arc<World>, Client, Client, GroupId) {
+    let world = World::new();
+    let (mut ann, mut bob) = (connect(&world, "ann").await, connect(&world, "bob").await);
+    raise_apply_version(&world, &ann).await;
+    let group = ann.create("tea", |new| new.threads_apart = true).await;
+    bob.join(group, "bob").await;
+    (world, ann, bob, group)
+}
+
+/// Waits first, because of the rate limit.
+async fn send(client: &mut Client, group: GroupId, change: impl FnOnce(&mut Send)) -> u64 {
+    sleep(Duration::from_secs(1)).await;
+    let mut send = client.entry(group, Kind::Message, text("hello"));
+    change(&mut send);
+    client.send(send).await.seq
+}
+
+async fn reply(client: &mut Client, group: GroupId, root: u64) -> u64 {
+    send(client, group, |send| send.thread = root).await
+}
+
+async fn recall(client: &mut Client, group: GroupId, target: u64) {
+    let recall = client.entry(group, Kind::Recall, Default::default());
+    client.send(Send { target, ..recall }).await;
+}
+
+async fn mark(client: &mut Client, group: GroupId, root: u64, read: u64) {
+    let request = Request::MarkThread(MarkThread {
+        group: group.to_bytes(),
+        root,
+        read,
+        follow: None,
+    });
+    assert!(matches!(client.call(request).await, Body::Ok(_)));
+}
+
+async fn inbox(client: &mut Client, group: GroupId) -> GroupInbox {
+    let groups = vec![group.to_bytes()];
+    match client.call(Request::GetInbox(GetInbox { groups })).await {
+        Body::Inbox(mut inbox) => inbox.groups.pop().unwrap_or_default(),
+        other => panic!("no inbox: {other:?}"),
+    }
+}
+
+/// The roots with unread replies, each with their number.
+async fn unread(client: &mut Client, group: GroupId) -> Vec<(u64, u32)> {
+    let threads = inbox(client, group).await.threads.into_iter();
+    let threads = threads.map(|thread| (thread.root, thread.unread));
+    threads.filter(|(_, unread)| *unread > 0).collect()
+}
+
+async fn summary(client: &mut Client) -> GroupSummary {
+    let request = Request::ListGroups(ListGroups {
+        last_messages: true,
+        threads: true,
+        ..ListGroups::default()
+    });
+    match client.call(request).await {
+        Body::Groups(mut list) => list.groups.remove(0),
+        other => panic!("no list: {other:?}"),
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_phone_shows_exactly_the_thread_that_was_not_read_on_the_laptop() {
+    let (world, mut ann, mut bob, group) = pair().await;
+    let roots = [bob.say(group, "one").await, bob.say(group, "two").await];
+    let first = reply(&mut ann, group, roots[0]).await;
+    let bobs = vec![bob.user.unwrap().to_bytes()];
+    let second = send(&mut ann, group, |send| {
+        (send.thread, send.mentions) = (roots[1], bobs);
+    })
+    .await;
+    let is_mention = |push| matches!(push, Body::Bump(bump) if bump.mentioned && bump.unread == 0);
+    bob.push_of(|push| is_mention(push).then_some(())).await;
+
+    let mut phone = connect(&world, "bob").await;
+    let listed = summary(&mut phone).await;
+    assert_eq!((listed.unread, listed.threads), (0, 2));
+    assert_eq!(listed.last.unwrap().seq, roots[1]);
+    mark(&mut bob, group, roots[0], first).await;
+    let is_change = |push| matches!(push, Body::ThreadsChanged(_));
+    phone.push_of(|push| is_change(push).then_some(())).await;
+    bob.say(group, "in the group").await;
+    assert_eq!(unread(&mut phone, group).await, [(roots[1], 1)]);
+    assert_eq!(summary(&mut phone).await.thread_mentions, 1);
+
+    recall(&mut ann, group, second).await;
+    let listed = summary(&mut phone).await;
+    assert_eq!((listed.threads, listed.thread_mentions), (0, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_inbox_has_answers_and_mentions_of_edits_and_only_for_members() {
+    let (world, mut ann, mut bob, group) = pair().await;
+    let question = bob.say(group, "tea?").await;
+    let answer = send(&mut ann, group, |send| send.reply_to = question).await;
+    let plain = ann.say(group, "for whom?").await;
+    let bobs = vec![bob.user.unwrap().to_bytes()];
+    send(&mut ann, group, |send| {
+        (send.kind, send.target, send.mentions) = (Kind::Edit as i32, plain, bobs);
+    })
+    .await;
+    let found = inbox(&mut bob, group).await;
+    assert_eq!(
+        (found.mentions, found.unread_mentions),
+        (vec![answer, plain], 2)
+    );
+    assert_eq!(summary(&mut bob).await.mentions, 2);
+    recall(&mut ann, group, plain).await;
+    bob.say(group, "read").await;
+    let found = inbox(&mut bob, group).await;
+    assert_eq!((found.mentions, found.unread_mentions), (vec![answer], 0));
+
+    let mut eve = connect(&world, "eve").await;
+    let eves = vec![eve.user.unwrap().to_bytes()];
+    send(&mut ann, group, |send| send.mentions = eves).await;
+    assert_eq!(inbox(&mut eve, group).await, GroupInbox::default());
+    let groups = vec![group.to_bytes(); INBOX_GROUPS + 1];
+    let refused = bob.call(Request::GetInbox(GetInbox { groups })).await;
+    assert_eq!(error(refused).0, Code::TooLarge);
+}
+
+#[tokio::test(start_paused = true)]
+async fn many_replies_hide_no_message_and_one_mark_reads_them_all() {
+    let (_world, mut ann, mut bob, group) = pair().await;
+    let root = bob.say(group, "the last message").await;
+    let mut last = 0;
+    for _ in 0..3 * UNREAD_REPLIES {
+        last = reply(&mut ann, group, root).await;
+    }
+    assert_eq!(summary(&mut bob).await.last.unwrap().seq, root);
+    // Its replies remain.
+    recall(&mut bob, group, root).await;
+    assert_eq!(
+        unread(&mut bob, group).await,
+        [(root, UNREAD_REPLIES as u32)]
+    );
+    mark(&mut bob, group, 0, last).await;
+    assert_eq!(unread(&mut bob, group).await, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_member_who_returns_has_no_unread_replies_from_before() {
+    let (_world, mut ann, mut bob, group) = pair().await;
+    let root = bob.say(group, "tea?").await;
+    reply(&mut ann, group, root).await;
+    let leave = bob.entry(group, Kind::Leave, Default::default());
+    bob.send(leave).await;
+    reply(&mut ann, group, root).await;
+    assert_eq!(inbox(&mut bob, group).await, GroupInbox::default());
+    bob.join(group, "bob").await;
+    assert_eq!(unread(&mut bob, group).await, []);
+    reply(&mut ann, group, root).await;
+    assert_eq!(unread(&mut bob, group).await, [(root, 1)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_thread_names_its_last_repliers_and_a_time_finds_its_entry() {
+    let (world, mut ann, mut bob, group) = pair().await;
+    let root = bob.say(group, "tea?").await;
+    reply(&mut ann, group, root).await;
+    let between_ms = world.wall_ms() + 500;
+    let second = reply(&mut bob, group, root).await;
+    let last = reply(&mut bob, group, root).await;
+    let request = Request::GetResponses(GetResponses {
+        group: group.to_bytes(),
+        from: root,
+        to: root,
+        ..GetResponses::default()
+    });
+    let Body::Responses(responses) = ann.call(request).await else {
+        panic!("no responses");
+    };
+    let users = [&bob, &ann].map(|client| client.user.unwrap().to_bytes());
+    assert_eq!(responses.messages[0].repliers, users);
+    for (at_ms, seq) in [(1, 1), (between_ms, second), (u64::MAX, last)] {
+        let request = Request::GetMessages(GetMessages {
+            group: group.to_bytes(),
+            at_ms,
+            ..GetMessages::default()
+        });
+        let found = ann.call(request).await;
+        let is_right = matches!(&found, Body::Messages(found) if found.seq_at_time == seq);
+        assert!(is_right, "{at_ms}: {found:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_the_banned_user_learns_why_and_until_when() {
+    let (world, mut ann, mut bob, group) = pair().await;
+    let body = BanBody {
+        reason: "spam".into(),
+        until_ms: world.wall_ms() + 60_000,
+    };
+    let mut ban = ann.entry(group, Kind::Ban, body.encode_to_vec().into());
+    ban.subject = bob.user.unwrap().to_bytes();
+    ann.send(ban).await;
+    let request = Request::GetBan(GetBan {
+        group: group.to_bytes(),
+    });
+    let Body::Ban(told) = bob.call(request.clone()).await else {
+        panic!("no ban");
+    };
+    let wanted = ("tea".to_owned(), body.reason, body.until_ms);
+    assert_eq!((told.name, told.reason, told.until_ms), wanted);
+    assert_eq!(error(ann.call(request.clone()).await).0, Code::NotFound);
+    sleep(Duration::from_secs(61)).await;
+    assert_eq!(error(bob.call(request).await).0, Code::NotFound);
+}

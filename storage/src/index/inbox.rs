@@ -1,0 +1,100 @@
+//! What concerns one member of a group: mentions, and the replies in the threads that they follow.
+//! Nothing is kept for it: each question counts in the indexes, which lack what was recalled or cut.
+
+use folkmoot_wire::UserId;
+use folkmoot_wire::limits::MENTIONS_KEPT;
+use folkmoot_wire::limits::threads::UNREAD_REPLIES;
+use folkmoot_wire::proto::{
+    FollowedThread, FollowedValue, GroupInbox, MemberAuthority, MemberStatus, ThreadState, row,
+};
+use folkmoot_wire::row::RowKey;
+
+use super::{mentions, related};
+use crate::keys::related::Related;
+use crate::{Direction, Place, Read, StoreError, Table, keys, log};
+
+/// The inbox of a user whose cursor is at `read_to`. `None`: it is empty, or the user is no member.
+///
+/// # Errors
+/// If the store fails.
+pub fn inbox(
+    read: &dyn Read,
+    place: &Place,
+    user: UserId,
+    read_to: u64,
+) -> Result<Option<GroupInbox>, StoreError> {
+    let keyspace = place.keyspace(read);
+    let value = |key| log::read_row(&keyspace, &place.group, &key).map(|row| row?.value);
+    let followed = match value(RowKey::Followed(user))? {
+        Some(row::Value::Followed(followed)) => followed,
+        _ => FollowedValue::default(),
+    };
+    let mut mentions = mentions::seqs(read, place, &user)?;
+    if mentions.is_empty() && followed == FollowedValue::default() {
+        return Ok(None);
+    }
+    let member = match value(RowKey::Member(user))? {
+        Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
+        _ => MemberAuthority::default(),
+    };
+    if member.status() != MemberStatus::Member {
+        return Ok(None);
+    }
+    for seq in followed.edit_mentions {
+        let message = log::read_entry(&keyspace, &place.group, seq)?;
+        mentions.extend(message.filter(|entry| !entry.is_erased()).map(|_| seq));
+    }
+    mentions.retain(|seq| *seq >= member.visible_from);
+    mentions.sort_unstable();
+    mentions.dedup();
+    mentions.drain(..mentions.len().saturating_sub(MENTIONS_KEPT));
+    let threads = followed.threads.iter();
+    let threads = threads.map(|thread| thread_state(read, place, thread, &member));
+    Ok(Some(GroupInbox {
+        group: place.group.to_bytes(),
+        unread_mentions: mentions.iter().filter(|seq| **seq > read_to).count() as u32,
+        mentions,
+        threads: threads.collect::<Result<_, _>>()?,
+    }))
+}
+
+fn thread_state(
+    read: &dyn Read,
+    place: &Place,
+    thread: &FollowedThread,
+    member: &MemberAuthority,
+) -> Result<ThreadState, StoreError> {
+    let (at, root) = (place.key(), thread.root);
+    let reply = |seq| Related::Reply { root, seq }.key(&at);
+    // A member who has returned begins where a new one would.
+    let start = member
+        .visible_from
+        .saturating_sub(1)
+        .max(member.cursor_base);
+    let position = thread.read.max(start);
+    let (latest, _) = related::replies(read, place, root, 0, 1)?;
+    let last = latest.into_iter().find(|seq| *seq >= member.visible_from);
+    let last = last.unwrap_or(0);
+    let mut unread = 0;
+    if last > position && !thread.off {
+        let (from, (_, to)) = (reply(position + 1), keys::related::replies(&at, root));
+        let found = read.scan(
+            Table::Related,
+            &from,
+            &to,
+            UNREAD_REPLIES,
+            Direction::Forward,
+        )?;
+        unread = found.len() as u32;
+    }
+    let is_named = thread.named >= member.visible_from.max(1)
+        && read.get(Table::Related, &reply(thread.named))?.is_some();
+    Ok(ThreadState {
+        root,
+        read: position,
+        named: if is_named { thread.named } else { 0 },
+        off: thread.off,
+        unread,
+        last,
+    })
+}

@@ -1,0 +1,77 @@
+//! A team from its first minute: colleagues, a guest, and the commands that change them.
+
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use folkmoot_client::{Client, ClientError, Code, GroupId, NewGroup, NewLink};
+use serde_json::json;
+
+use super::accounts::{
+    Browser, PASSWORD, assert_refused, end_of, found_team, ok, open, start, text,
+};
+use super::people::{runtime, until};
+
+async fn colleagues(client: &Client) -> Vec<String> {
+    let found = client.colleagues("").await.expect("a colleague");
+    found.into_iter().map(|(_, entry)| entry.name).collect()
+}
+
+#[test]
+fn a_newcomer_finds_the_team_and_a_guest_finds_nobody_until_their_time_ends() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let (node, link) = start(folder.path(), &[]);
+    runtime().block_on(async {
+        let (mut ada, team) = found_team(&node, &link).await;
+        assert_eq!(ok(ada.get("/v1/app").await)["team"]["name"], "Engine");
+        let adas = ada.connect(&node).await;
+        let mut groups: Vec<GroupId> = vec![text(&team["group"]).parse().expect("an id")];
+        for name in ["news", "random"] {
+            let new = NewGroup {
+                name: name.into(),
+                ..NewGroup::default()
+            };
+            let id = adas.create_group(new).await.expect("created").id();
+            node.json(&["team", "add-group", &id.to_string()]);
+            groups.push(id);
+        }
+
+        let mut bob = Browser::new(&node);
+        ok(bob.accept(&text(&team["invitation"]), "Bob").await);
+        let bobs = bob.connect(&node).await;
+        for id in &groups {
+            let group = bobs.group(*id);
+            let settings = until("a member", || async { group.settings().await.ok() }).await;
+            assert!(settings.threads_apart && settings.members_pin && settings.rules.members_add);
+        }
+
+        let now = SystemTime::now()
+            .duration_since(UNIX_EPOCH)
+            .expect("a time");
+        let until_ms = now.as_millis() as u64 + 3_600_000;
+        let random = adas.group(groups[2]);
+        let link = random.create_link(NewLink::new().guests(until_ms)).await;
+        let (mut gus, link) = (Browser::new(&node), link.expect("a link").to_string());
+        let check = gus.post("/v1/sign-in/invitation/check", json!({ "link": link }));
+        let seen = ok(check.await);
+        assert_eq!(
+            [&seen["kind"], &seen["untilAt"]],
+            [&json!("guest"), &json!(until_ms)]
+        );
+        ok(gus.accept(&link, "Gus").await);
+        let guss = gus.connect(&node).await;
+        guss.group(groups[2]).send("hello").await.expect("a member");
+        let refused = guss.colleagues("").await;
+        assert!(matches!(refused, Err(ClientError::Fault(f)) if f.code == Code::Forbidden));
+        assert!(guss.open_direct(bobs.user()).await.is_err());
+        assert_eq!(colleagues(&bobs).await, ["Ada L", "Bob"]);
+        assert!(guss.group(groups[0]).settings().await.is_err());
+
+        let connection = open(&node, &gus.token().await).await.expect("a session");
+        assert!(!node.ask(&["user", "kind", "Gus", "king"]).status.success());
+        node.json(&["user", "kind", "Gus", "guest", "--for", "1s"]);
+        assert_eq!(end_of(connection).await, Code::UserDisabled);
+        assert_refused(gus.sign_in("Gus", PASSWORD).await, (403, "user_disabled"));
+
+        node.json(&["team", "off"]);
+        assert!(bobs.colleagues("").await.is_err());
+    });
+}

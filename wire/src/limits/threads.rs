@@ -1,0 +1,19 @@
+//! Limits of followed threads and of the inbox.
+
+/// Number of threads that a member follows in a group. A further one replaces the one in which the
+/// member was last longest ago.
+pub const FOLLOWED: usize = 100;
+/// Number of followers of a thread whom each reply notifies. Further ones still count its replies,
+/// and are notified when a reply names them.
+pub const FOLLOWERS: usize = 500;
+/// Number at which the count of a thread's unread replies stops.
+pub const UNREAD_REPLIES: usize = 100;
+/// Number of messages of a group that mention a member only since an edit. A further one replaces
+/// the oldest.
+pub const EDIT_MENTIONS: usize = 20;
+/// Maximum number of groups in a request for the inbox. Beyond it: `too_large`.
+pub const INBOX_GROUPS: usize = 50;
+/// Number of users whom a thread shows as its last repliers...
+pub const REPLIERS: usize = 3;
+/// ...and number of replies in which a node looks for them.
+pub const REPLIERS_SEARCHED: usize = 6;

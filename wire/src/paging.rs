@@ -1,0 +1,89 @@
+//! Pages count messages: edits, recalls and replies can fill any number of entries, so a reader goes
+//! on until it has enough to show.
+
+use crate::limits::PAGE_ENTRIES;
+use crate::proto::{EntryHeader, Kind};
+
+/// Number of messages with which a group opens.
+const MESSAGES: u32 = 50;
+/// Size of the second fetch of a group that opens.
+const SECOND_FETCH: u32 = 200;
+/// Number of entries after which a reader stops, also without enough messages.
+const EXAMINED_MAX: u32 = 5_000;
+
+/// Decides how many entries to fetch for one page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Pager {
+    /// Messages that the page still lacks.
+    lacking: u32,
+    /// Entries that may still be fetched.
+    budget: u32,
+    /// The sizes of the next two fetches.
+    sizes: [u32; 2],
+}
+
+impl Pager {
+    /// For the newest messages of a group.
+    #[must_use]
+    pub fn opening() -> Self {
+        Self::for_messages(MESSAGES)
+    }
+
+    /// For this number of messages.
+    #[must_use]
+    pub fn for_messages(messages: u32) -> Self {
+        Self {
+            lacking: messages,
+            budget: EXAMINED_MAX,
+            sizes: [messages, SECOND_FETCH],
+        }
+    }
+
+    /// For an application that asks for `limit` older entries.
+    #[must_use]
+    pub fn older(limit: u32) -> Self {
+        Self {
+            lacking: limit.min(MESSAGES),
+            budget: EXAMINED_MAX,
+            sizes: [limit, PAGE_ENTRIES],
+        }
+    }
+
+    /// For the one newest message, which a list shows.
+    #[must_use]
+    pub fn newest() -> Self {
+        Self {
+            lacking: 1,
+            budget: PAGE_ENTRIES,
+            sizes: [20, 80],
+        }
+    }
+
+    /// The size of the next fetch. `None`: the page is complete.
+    #[must_use]
+    pub fn next_fetch(&self) -> Option<u32> {
+        (self.lacking > 0 && self.budget > 0).then(|| self.sizes[0].min(self.budget))
+    }
+
+    /// Notes a fetch of this many entries, of which `messages` count.
+    pub fn fetched(&mut self, entries: usize, messages: usize) {
+        let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
+        // An empty fetch must not repeat for ever.
+        let spent = if entries == 0 {
+            u32::MAX
+        } else {
+            number(entries)
+        };
+        self.budget = self.budget.saturating_sub(spent);
+        self.lacking = self.lacking.saturating_sub(number(messages));
+        self.sizes = [self.sizes[1], PAGE_ENTRIES];
+    }
+}
+
+/// Whether an entry has a place of its own in the timeline of its group.
+#[must_use]
+pub fn is_in_timeline(header: &EntryHeader) -> bool {
+    let changes_another = matches!(header.kind(), Kind::Edit | Kind::Recall);
+    let is_hidden = matches!(header.kind(), Kind::Listed | Kind::Unspecified);
+    !changes_another && !is_hidden && (header.thread == 0 || header.also_in_group)
+}
