@@ -1,0 +1,307 @@
+//! Three nodes of one region with real stores, on a simulated network.
+
+use std::io;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use folkmoot_chat::rows::digest_key;
+use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
+use folkmoot_cluster::environment::{Clock, SeededRandom, Threads};
+use folkmoot_cluster::join::{Authority, JoinToken, Joining, Numeric, ask};
+use folkmoot_consensus::RaftOptions;
+use folkmoot_edge::{Auth, DailyLimits, EdgeOptions, Grant, SigningKey, UserLimits, issue};
+use folkmoot_gossip::{Datagrams, Keyring, StateKind, SwimConfig};
+use folkmoot_node_core::node::{Node, NodeParts};
+use folkmoot_replication::reconcile::RowSums;
+use folkmoot_storage::{
+    CheckpointOptions, CommitOptions, Indexed, RocksOptions, RocksStore, Store, TaskCommit,
+    WriteBack,
+};
+use folkmoot_transport::sim::{SIM_CA, SimDatagrams, SimNet, SimOptions};
+use folkmoot_transport::{Connection, Dial};
+use folkmoot_wire::proto::{
+    InitCluster, JoinRequest, MetaCommand, MetaState, NodeRecord, meta_command,
+};
+use folkmoot_wire::{Fault, NodeId, limits, version};
+use tempfile::TempDir;
+use tokio::time::{Instant, sleep};
+
+pub const COUNT: usize = 3;
+
+const REGION: &str = "west";
+const CLUSTER: [u8; 16] = [1; 16];
+/// Its id, and the key.
+const GOSSIP_KEY: [u8; 33] = [1; 33];
+const TOKEN_SECRET: [u8; 32] = [7; 32];
+/// The id of the key of tokens, their issuer and their audience.
+const TOKEN_NAME: &str = "test";
+const START_MS: u64 = 1_800_000_000_000;
+const LATENCY: Duration = Duration::from_millis(1);
+const SYNC: Duration = Duration::from_millis(2);
+
+pub struct Nodes {
+    net: SimNet,
+    clock: Arc<VirtualClock>,
+    folder: TempDir,
+    running: Vec<(Arc<Node>, Arc<WriteBack>)>,
+}
+
+impl Nodes {
+    pub async fn start() -> Self {
+        let mut nodes = Self {
+            net: SimNet::new(|_, _| LATENCY),
+            clock: Arc::new(VirtualClock(Instant::now())),
+            folder: TempDir::new().unwrap(),
+            running: Vec::new(),
+        };
+        let init = InitCluster {
+            apply_version: version::APPLY,
+            cluster: Bytes::from_static(&CLUSTER),
+            name: "test".into(),
+            first: Some(record(0)),
+            shards: limits::SHARDS_PER_REGION,
+            voters: COUNT as u32,
+            ..InitCluster::default()
+        };
+        let found = MetaCommand {
+            now_ms: START_MS,
+            op: Some(meta_command::Op::Init(init)),
+        };
+        nodes
+            .add(NodeId(1), MetaState::default(), Some(found))
+            .await;
+        for number in 1..COUNT {
+            nodes.join(number).await;
+        }
+        // Voters are added, and leaders spread.
+        sleep(Duration::from_secs(30)).await;
+        let placement = nodes.running[0].0.cluster.view.placement();
+        assert!(placement.shards().all(|it| it.voters.len() == COUNT));
+        nodes
+    }
+
+    async fn join(&mut self, number: usize) {
+        let token = JoinToken::generate(SIM_CA, &SeededRandom::new(number as u64));
+        let founder = &self.running[0].0.cluster;
+        let admitted = founder.admit(&token, REGION, limits::JOIN_TOKEN_TTL, None);
+        admitted.await.unwrap();
+        let request = JoinRequest {
+            token: token.secret().to_owned(),
+            node: Some(record(number)),
+            csr: format!("key {number}").into(),
+            ..JoinRequest::default()
+        };
+        let host = self.net.host(ip(number), None, SimOptions::default());
+        let founder = [quic(0).to_string()];
+        let reply = ask(&host, &Numeric, &founder, token.ca, &request).await;
+        let reply = reply.unwrap();
+        self.add(NodeId(reply.node), reply.meta.unwrap(), None)
+            .await;
+    }
+
+    async fn add(&mut self, me: NodeId, meta: MetaState, found: Option<MetaCommand>) {
+        let number = self.running.len();
+        let folder = self.folder.path().join(number.to_string());
+        let files = Arc::new(RocksStore::open(folder, &RocksOptions::default()).unwrap());
+        let journal = Arc::new(files.open_journal().unwrap());
+        let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
+        let store = Indexed::over(write_back.clone()).unwrap();
+        let (store, sums) = RowSums::over(store, digest_key(&CLUSTER));
+        let commit = commit_of(store.clone());
+        let weak = Arc::<TaskCommit>::downgrade(&commit);
+        tokio::spawn(write_back.clone().run_checkpoints(weak));
+        let identity = Some((me, REGION));
+        let host = self.net.host(ip(number), identity, SimOptions::default());
+        let listener = Arc::new(host.listen(quic(number).port()).unwrap());
+        let socket = self.net.datagrams(gossip(number), Box::new(|| false));
+        let gossip = GossipParts {
+            datagrams: Arc::new(GossipSocket(socket.unwrap())),
+            addr: gossip(number),
+            quic: quic(number),
+            keyring: Keyring::new(1, [(1, [1; 32].into())]).unwrap(),
+            seeds: (0..number).map(gossip).collect(),
+            swim: SwimConfig::default(),
+            state: StateKind::Memory,
+        };
+        let cluster = Parts {
+            me,
+            region: REGION.into(),
+            cluster: CLUSTER,
+            secret: [2; 32],
+            started: next_start(&*store, self.clock.wall_ms()).unwrap(),
+            gossip: Some(gossip),
+            meta,
+            found,
+            follow_all: false,
+            names_heads: true,
+            catch_up: limits::CATCH_UP_ENTRIES,
+            replace_after: Duration::from_secs(3_600),
+            announce: None,
+            auto_rehome: false,
+            authority_lease: limits::AUTHORITY_LEASE,
+            purge_every: Duration::from_secs(3_600),
+            ledger: None,
+            opening_cents: limits::OPENING_CENTS,
+            raft: RaftOptions::default().with_seed(number as u64),
+            store,
+            sums,
+            commit,
+            journal_commit: commit_of(journal.clone()),
+            journal,
+            dial: Arc::new(host),
+            names: None,
+            clock: self.clock.clone(),
+            random: Arc::new(SeededRandom::new(100 + number as u64)),
+            blocking: Arc::new(Threads),
+        };
+        let parts = NodeParts {
+            cluster,
+            joining: Joining::Allowed {
+                ca: Arc::new(NoCertificates),
+                cluster: CLUSTER,
+                gossip_key: Bytes::from_static(&GOSSIP_KEY),
+                clock: self.clock.clone(),
+            },
+            listeners: vec![listener],
+            auth: Auth::new(TOKEN_NAME, TOKEN_NAME).with_hs256(TOKEN_NAME, &TOKEN_SECRET),
+            edge: edge_without_limits(),
+            media: None,
+            search: None,
+            push: None,
+        };
+        let node = Node::start(parts).await.unwrap();
+        self.running.push((node, write_back));
+    }
+
+    /// Connects a client to the node with this number.
+    pub async fn dial(&self, number: usize) -> Arc<dyn Connection> {
+        let host = self.net.host(ip(100 + number), None, SimOptions::default());
+        host.dial_client(quic(number), "node").await.unwrap()
+    }
+
+    pub fn checkpoint(&self) {
+        for (_, write_back) in &self.running {
+            write_back.checkpoint().unwrap();
+        }
+    }
+
+    pub async fn halt(&self) {
+        for (node, _) in &self.running {
+            node.halt().await;
+        }
+    }
+}
+
+pub fn token(nick: &str) -> String {
+    let grant = Grant {
+        subject: nick,
+        issuer: TOKEN_NAME,
+        audience: TOKEN_NAME,
+        expires_ms: START_MS + 3_600_000,
+        issued_ms: None,
+        not_before_ms: None,
+        nick: Some(nick),
+    };
+    let key = SigningKey::Hs256(TOKEN_SECRET.to_vec());
+    issue(&key, TOKEN_NAME, &grant).unwrap()
+}
+
+fn edge_without_limits() -> EdgeOptions {
+    let user_limits = UserLimits {
+        sends: (1_000_000, 1_000_000),
+        work: Duration::from_secs(1_000),
+        daily: DailyLimits {
+            bytes: 1 << 40,
+            groups: 1_000_000,
+            ..DailyLimits::default()
+        },
+        ..UserLimits::default()
+    };
+    EdgeOptions {
+        user_limits,
+        ..EdgeOptions::default()
+    }
+}
+
+fn commit_of(store: Arc<dyn Store>) -> Arc<TaskCommit> {
+    Arc::new(TaskCommit::start(store, CommitOptions::default(), SYNC))
+}
+
+fn ip(number: usize) -> IpAddr {
+    Ipv4Addr::new(10, 0, 0, number as u8 + 1).into()
+}
+
+fn quic(number: usize) -> SocketAddr {
+    SocketAddr::new(ip(number), 7300)
+}
+
+fn gossip(number: usize) -> SocketAddr {
+    SocketAddr::new(ip(number), 7301)
+}
+
+fn record(number: usize) -> NodeRecord {
+    NodeRecord {
+        region: REGION.into(),
+        name: format!("node-{number}"),
+        quic_addr: quic(number).to_string(),
+        gossip_addr: gossip(number).to_string(),
+        ..NodeRecord::default()
+    }
+}
+
+struct VirtualClock(Instant);
+
+impl Clock for VirtualClock {
+    fn wall_ms(&self) -> u64 {
+        START_MS + self.uptime().as_millis() as u64
+    }
+
+    fn uptime(&self) -> Duration {
+        self.0.elapsed()
+    }
+}
+
+/// The simulated network guarantees the identity of a node.
+struct NoCertificates;
+
+impl Authority for NoCertificates {
+    fn has_key(&self) -> bool {
+        true
+    }
+
+    fn key(&self) -> Option<Bytes> {
+        Some(self.certificate())
+    }
+
+    fn keep_key(&self, _: &[u8]) -> Result<(), Fault> {
+        Ok(())
+    }
+
+    fn issue(&self, _: &[u8], _: NodeId, _: &str, _: Duration) -> Result<Bytes, Fault> {
+        Ok(self.certificate())
+    }
+
+    fn certificate(&self) -> Bytes {
+        Bytes::from_static(b"none")
+    }
+}
+
+struct GossipSocket(SimDatagrams);
+
+#[async_trait]
+impl Datagrams for GossipSocket {
+    async fn send(&self, to: SocketAddr, packet: &[u8]) -> io::Result<()> {
+        self.0.send(to, packet).await
+    }
+
+    async fn recv(&self) -> io::Result<(SocketAddr, Bytes)> {
+        self.0.recv().await
+    }
+
+    fn local(&self) -> SocketAddr {
+        self.0.local()
+    }
+}
