@@ -83,8 +83,8 @@ impl Shared {
         ));
         let stamps = Arc::new(Stamps::open(
             Arc::clone(&clock),
-            Arc::clone(&parts.store),
-            Arc::clone(&parts.commit),
+            Arc::clone(&parts.clock_store),
+            Arc::clone(&parts.clock_commit),
         )?);
         stamps.reach_bound().await;
         let leases = Arc::new(AuthorityLeases::open(

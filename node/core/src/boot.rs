@@ -229,6 +229,8 @@ async fn open(
     let journal_commit = Arc::new(journal_commit);
     let rows_key = digest_key(&identity.cluster_bytes()?);
     let files = Arc::new(store);
+    let clock_commit = ThreadCommit::start(files.clone(), CommitOptions::default())?;
+    let clock_store = files.clone();
     let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
     let store = Indexed::over(write_back.clone()).context("cannot update the index of members")?;
     let (store, sums) = RowSums::over(store, rows_key);
@@ -336,6 +338,8 @@ async fn open(
             commit: Arc::clone(&commit) as Arc<dyn folkmoot_storage::Commit>,
             journal,
             journal_commit: journal_commit.clone(),
+            clock_store,
+            clock_commit: Arc::new(clock_commit),
             dial: Arc::clone(&quic) as Arc<dyn folkmoot_transport::Dial>,
             names: Some(Arc::new(SystemNames)),
             gossip: Some(gossip),

@@ -18,6 +18,7 @@ use crate::{
 /// A few writes fill it.
 const SMALL: CheckpointOptions = CheckpointOptions {
     after: Duration::from_secs(1),
+    busy_bytes: 1_000,
     bytes: 2_000,
     bytes_max: 4_000,
 };
@@ -316,6 +317,12 @@ async fn checkpoints_come_by_time_or_by_size_and_never_without_writes() {
     store.write(put("b", vec![0; SMALL.bytes])).unwrap();
     sleep(SMALL.after / 2).await;
     assert_eq!((disk.writes(), disk.syncs()), (2, 2));
+
+    store.write(put("c", vec![0; SMALL.busy_bytes])).unwrap();
+    sleep(SMALL.after * 3).await;
+    assert_eq!(disk.writes(), 2);
+    sleep(SMALL.after * 2).await;
+    assert_eq!((disk.writes(), disk.syncs()), (3, 3));
 
     store.close().unwrap();
     checkpoints.await.unwrap();

@@ -23,6 +23,7 @@ const ROOM_LEFT: u64 = 2_000;
 /// Small limits, so that each reason for a checkpoint occurs.
 const CHECKPOINTS: CheckpointOptions = CheckpointOptions {
     after: Duration::from_secs(1),
+    busy_bytes: 8_000,
     bytes: 24_000,
     bytes_max: 32_000,
 };
@@ -60,6 +61,15 @@ impl Disk {
         Self {
             write_back: Some(WriteBack::over(self.mem.clone(), CHECKPOINTS)),
             ..self
+        }
+    }
+
+    /// The same disk, for writes that bypass the checkpoints.
+    #[must_use]
+    pub fn below_checkpoints(&self) -> Self {
+        Self {
+            mem: self.mem.clone(),
+            ..Self::new(self.machine, self.oracle.clone())
         }
     }
 

@@ -151,6 +151,8 @@ impl Nodes {
             commit,
             journal_commit: commit_of(journal.clone()),
             journal,
+            clock_commit: commit_of(files.clone()),
+            clock_store: files,
             dial: Arc::new(host),
             names: None,
             clock: self.clock.clone(),
