@@ -10,6 +10,7 @@ use super::cut::Cut;
 use super::mentions::Mentions;
 use super::read_counts::{self, ReadCounts, each_counted};
 use super::related::RelatedEntries;
+use super::sizes::Sizes;
 use super::tombstones::Tombstones;
 use super::{Entry, ROLES, deleted, member_of, place_of};
 use crate::keys;
@@ -57,11 +58,12 @@ fn keys_of(place: &[u8], user: &UserId, entry: &Entry) -> (Bytes, Bytes) {
 pub(super) fn with_index(
     read: &dyn Read,
     batch: Batch,
+    sizes: &Sizes,
     small: u64,
 ) -> Result<(Batch, bool), StoreError> {
     let mut pass = Pass {
         read,
-        out: Batch::new(),
+        out: Batch::with_capacity(2 * batch.len()),
         entries: HashMap::new(),
         counts: BTreeMap::new(),
         rows: BTreeMap::new(),
@@ -79,7 +81,7 @@ pub(super) fn with_index(
     }
     mentions.finish(&mut pass.out);
     related.finish(&mut pass.out)?;
-    let crossed = pass.update_read_counts(small)?;
+    let crossed = pass.update_read_counts(sizes, small)?;
     for (place, counts) in &pass.counts {
         put_member_counts(&mut pass.out, place, counts);
     }
@@ -171,15 +173,18 @@ impl Pass<'_> {
     }
 
     /// Updates the read counts. Returns whether a group became large or small.
-    fn update_read_counts(&mut self, small: u64) -> Result<bool, StoreError> {
+    fn update_read_counts(&mut self, sizes: &Sizes, small: u64) -> Result<bool, StoreError> {
         let mut places: BTreeSet<Bytes> = self.counts.keys().cloned().collect();
         let of_rows = self.rows.keys().filter_map(|key| place_of(key));
         places.extend(of_rows.map(|(place, _)| Bytes::copy_from_slice(place)));
         let mut crossed = !self.cleared.is_empty();
         for place in places {
             let cleared = self.is_cleared(&place);
-            let was = !cleared && read_counts::is_counted(self.read, &place)?;
-            let is = self.counts_of(&place)?.iter().sum::<u64>() > small;
+            let was = !cleared && sizes.is_counted(self.read, &place)?;
+            let is = match self.counts.get(&place) {
+                Some(counts) => counts.iter().sum::<u64>() > small,
+                None => was,
+            };
             crossed |= was != is;
             match (was, is) {
                 (true, true) => self

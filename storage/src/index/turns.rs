@@ -1,0 +1,84 @@
+//! Lets writes to different shards update the indexes at the same time.
+//!
+//! A write that changes an index first reads the old rows and counts of its groups, so nobody
+//! else may write to these groups meanwhile. Each lock guards a range of slots, in all regions.
+
+use parking_lot::{Mutex, MutexGuard};
+
+use crate::{Batch, Op, Table, keys};
+
+/// A set of locks: one bit for each.
+type Locks = u64;
+const COUNT: usize = Locks::BITS as usize;
+
+pub(super) struct Turns([Mutex<()>; COUNT]);
+
+impl Default for Turns {
+    fn default() -> Self {
+        Self([const { Mutex::new(()) }; COUNT])
+    }
+}
+
+impl Turns {
+    /// Locks the groups of a batch, in the order of their slots.
+    pub(super) fn lock(&self, batch: &Batch) -> Vec<MutexGuard<'_, ()>> {
+        let needed = batch.iter().fold(0, |locks, op| locks | locks_of(op));
+        let mut guards = Vec::with_capacity(needed.count_ones() as usize);
+        let numbers = (0..COUNT).filter(|number| needed >> number & 1 == 1);
+        guards.extend(numbers.map(|number| self.0[number].lock()));
+        guards
+    }
+}
+
+fn locks_of(op: &Op) -> Locks {
+    let (table, first, last) = match op {
+        Op::Put { table, key, .. } | Op::Delete { table, key } => (*table, key, key),
+        Op::DeleteRange { table, from, to } => (*table, from, to),
+    };
+    if !table.is_derived() && !keys::slots::TABLES.contains(&table) {
+        // The notes of deleted ranges are in this table.
+        return if table == Table::Node { Locks::MAX } else { 0 };
+    }
+    // These keys begin with two bytes for the region, and two for the slot.
+    let (Some(first), Some(last)) = (first.first_chunk::<3>(), last.first_chunk::<3>()) else {
+        return Locks::MAX;
+    };
+    if first[..2] != last[..2] {
+        return Locks::MAX;
+    }
+    let [first, last] = [first[2], last[2]].map(|slots| usize::from(slots) * COUNT / 256);
+    (Locks::MAX << first) & (Locks::MAX >> (COUNT - 1 - last))
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{GroupId, RegionId, Slot};
+
+    use super::*;
+    use crate::Place;
+
+    fn key(shard_region: u16, slot: u16) -> bytes::Bytes {
+        let group = GroupId::new(RegionId(1), Slot(slot), [7; 11]);
+        let region = RegionId(shard_region);
+        Place { region, group }.key()
+    }
+
+    #[test]
+    fn a_write_locks_the_slots_that_it_touches() {
+        let put = |table, key| {
+            let value = "".into();
+            locks_of(&Op::Put { table, key, value })
+        };
+        assert_eq!(put(Table::Rows, key(1, 0)), 1);
+        assert_eq!(put(Table::Index, key(1, u16::MAX)), 1 << 63);
+        assert_eq!(put(Table::Log, key(2, 1_024)), 2, "a migrated group");
+        assert_eq!(put(Table::Shards, key(1, 0)), 0);
+        assert_eq!(put(Table::Node, "a note".into()), Locks::MAX);
+
+        let table = Table::Rows;
+        let range = |from, to| locks_of(&Op::DeleteRange { table, from, to });
+        assert_eq!(range(key(1, 1_024), key(1, 3_072)), 0b1110);
+        assert_eq!(range(key(1, 60_000), key(2, 0)), Locks::MAX);
+        assert_eq!(range("".into(), key(1, 0)), Locks::MAX);
+    }
+}
