@@ -5,6 +5,7 @@ use folkmoot_crdt::digest::{Fingerprint, RowSetDigest};
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Head, Row};
 use folkmoot_wire::row;
+use smallvec::SmallVec;
 
 use crate::answer::ApplyError;
 
@@ -27,8 +28,7 @@ pub fn digest_of(head: &Head) -> RowSetDigest {
 /// The fingerprint of one row of a group, with the cluster's key.
 pub fn fingerprint(key: &[u8; 32], group: &GroupId, row: &Row) -> Result<Fingerprint, ApplyError> {
     let input = row::fingerprint_input(row).map_err(|error| ApplyError::corrupt(*group, error))?;
-    let mut id = Vec::with_capacity(GroupId::LEN + row.key.len());
-    id.extend_from_slice(group.as_bytes());
+    let mut id = SmallVec::<[u8; 64]>::from_slice(group.as_bytes());
     id.extend_from_slice(&row.key);
     Ok(Fingerprint::of(key, &id, &input))
 }
