@@ -51,7 +51,7 @@ fn update_sender(
         only_added: false,
         ..before
     };
-    group.put_member(request.sender, authority, actor.sender.own)
+    group.put_member(request.sender, authority, actor.sender.own.clone())
 }
 
 /// Notices speak for the group, so only admins and bridges can send them.
