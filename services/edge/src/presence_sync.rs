@@ -10,7 +10,7 @@ use folkmoot_wire::{Fault, GroupId, NodeId, ShardId, UserId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::time::{sleep, timeout_at};
 
-use crate::outbound::recipient::SessionId;
+use crate::outbound::recipient::{Recipient, SessionId};
 use crate::presence::{Changes, changed};
 use crate::state::Core;
 
@@ -66,7 +66,15 @@ impl Core {
     /// Tells all devices of a user that the user has read a group up to an entry with this
     /// running count, or that a setting has changed (`None`).
     pub(crate) fn own_state_changed(&self, user: UserId, group: GroupId, count: Option<u64>) {
-        self.fanout.own_state_changed(&user, &group, count);
+        self.fanout.own_state_changed(&user, &group, count, None);
+        self.presence.nudge(user, group, count);
+    }
+
+    /// The same after a message of this session has moved the cursor.
+    pub(crate) fn read_by_sending(&self, sender: &Recipient, group: GroupId, count: u64) {
+        let (user, count) = (sender.user, Some(count));
+        self.fanout
+            .own_state_changed(&user, &group, count, Some(sender.id));
         self.presence.nudge(user, group, count);
     }
 
@@ -74,7 +82,7 @@ impl Core {
     pub(crate) fn presence_pushed(&self, states: &States) {
         for nudge in &states.nudges {
             self.fanout
-                .own_state_changed(&nudge.user, &nudge.group, nudge.count);
+                .own_state_changed(&nudge.user, &nudge.group, nudge.count, None);
         }
         let placement = self.cluster_port.placement();
         self.push_presence(self.presence.pushed(states, &placement));

@@ -81,6 +81,12 @@ impl Passive {
         std::mem::take(&mut self.sent_early) < head.seq && self.send(group, head)
     }
 
+    /// A message of this session has moved the cursor. The next regular bump tells it so.
+    pub(super) fn has_sent(&mut self, count: Option<u64>) {
+        self.cursor_count = self.cursor_count.max(count);
+        self.sent_early = 0;
+    }
+
     /// The user has read more, or changed a setting. Returns whether the caller has to wake the
     /// writer.
     pub(super) fn own_state_changed(

@@ -8,6 +8,7 @@ use std::time::Duration;
 use folkmoot_wire::proto::{Head, Mentions, Row, Tombstone, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId};
+use smallvec::SmallVec;
 use tokio::time::Instant;
 
 use super::group::{GroupState, Passive};
@@ -72,7 +73,7 @@ impl Fanout {
     }
 
     /// The sessions of a user on this node.
-    pub(super) fn sessions_of(&self, user: &UserId) -> Vec<Arc<Recipient>> {
+    pub(super) fn sessions_of(&self, user: &UserId) -> SmallVec<[Arc<Recipient>; 4]> {
         let users = self.users.lock();
         let sessions = users.get(user).into_iter();
         sessions.flat_map(|s| s.values().cloned()).collect()
@@ -117,7 +118,16 @@ impl Fanout {
 
     /// The user has read up to an entry with this running count, or has changed a setting
     /// or marked a thread (`None`). Tells the sessions that have the group passive.
-    pub(crate) fn own_state_changed(&self, user: &UserId, group: &GroupId, count: Option<u64>) {
+    ///
+    /// `sender`: the session whose message has moved the cursor. Its client knows that, so the
+    /// next regular bump is early enough for it.
+    pub(crate) fn own_state_changed(
+        &self,
+        user: &UserId,
+        group: &GroupId,
+        count: Option<u64>,
+        sender: Option<SessionId>,
+    ) {
         if count.is_none() {
             self.threads_changed(user, group);
         }
@@ -131,9 +141,13 @@ impl Fanout {
             else {
                 continue;
             };
-            if let Some(passive) = passive.get_mut(&recipient.id)
-                && passive.own_state_changed(*group, head, count)
-            {
+            let Some(passive) = passive.get_mut(&recipient.id) else {
+                continue;
+            };
+            if sender == Some(recipient.id) {
+                passive.has_sent(count);
+                stripe.to_bump.insert(*group);
+            } else if passive.own_state_changed(*group, head, count) {
                 recipient.outbound.wake();
             }
         }
