@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use folkmoot_wire::proto::{Command, GetMessages, Outcome, outcome};
+use folkmoot_wire::proto::{GetMessages, command};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use parking_lot::Mutex;
 
@@ -18,23 +18,18 @@ const CHANGES: usize = 1_024;
 pub(super) struct RecentChanges(Mutex<VecDeque<(GroupId, u64)>>);
 
 impl RecentChanges {
-    pub(super) fn note(&self, group: GroupId, commands: &[Command], outcomes: &[Outcome]) {
-        let seq_of_change = |(command, outcome): (&Command, &Outcome)| {
-            let append = command.op.as_ref()?.append()?;
-            let is_change = append.thread != 0 || append.target != 0;
-            match &outcome.result {
-                Some(outcome::Result::Committed(committed)) if is_change => Some(committed.seq),
-                _ => None,
-            }
-        };
-        let seqs = commands.iter().zip(outcomes).filter_map(seq_of_change);
-        if let Some(seq) = seqs.max() {
-            let mut changes = self.0.lock();
-            if changes.len() == CHANGES {
-                changes.pop_front();
-            }
-            changes.push_back((group, seq));
+    /// Whether the entry of a command has to be noted.
+    pub(super) fn concerns(op: &command::Op) -> bool {
+        op.append()
+            .is_some_and(|append| append.thread != 0 || append.target != 0)
+    }
+
+    pub(super) fn note(&self, group: GroupId, seq: u64) {
+        let mut changes = self.0.lock();
+        if changes.len() == CHANGES {
+            changes.pop_front();
         }
+        changes.push_back((group, seq));
     }
 
     /// The seq of the newest one in a group; 0: there is none.

@@ -1,7 +1,7 @@
 use std::cell::Cell;
 use std::future::ready;
 
-use folkmoot_wire::proto::{Append, Committed, command};
+use folkmoot_wire::proto::{Append, command};
 use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
@@ -53,18 +53,9 @@ fn replies_and_edits_are_remembered_up_to_a_limit() {
             target,
             ..Append::default()
         };
-        let command = Command {
-            group: group.to_bytes(),
-            op: Some(command::Op::Append(append)),
-        };
-        let committed = Committed {
-            seq,
-            ..Committed::default()
-        };
-        let outcome = Outcome {
-            result: Some(outcome::Result::Committed(committed)),
-        };
-        changes.note(group, &[command], &[outcome]);
+        if RecentChanges::concerns(&command::Op::Append(append)) {
+            changes.note(group, seq);
+        }
         changes.newest(group)
     };
     assert_eq!(commit(group, 0, 0, 2), 0, "a plain message");

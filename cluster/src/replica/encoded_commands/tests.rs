@@ -1,5 +1,9 @@
 use folkmoot_wire::NodeId;
-use folkmoot_wire::proto::{Append, Committed, OutboxAck, Outcome, Outcomes, outcome};
+use folkmoot_wire::proto::{
+    Append, CommandBatch, Committed, OutboxAck, Outcome, Outcomes, outcome,
+};
+use folkmoot_wire::{RegionId, Slot};
+use prost::Message;
 
 use super::*;
 
@@ -37,6 +41,23 @@ fn a_payload_is_the_batch_of_all_commands_in_order() {
     assert_eq!(made, whole.encode_to_vec());
     assert_eq!(CommandBatch::decode(made).expect("a batch"), whole);
     assert_eq!(encoded[0].count(), 2);
+}
+
+#[test]
+fn commands_to_one_group_are_encoded_like_others() {
+    let group = GroupId::new(RegionId(1), Slot(2), [3; 11]);
+    let long = command::Op::Append(Append {
+        body: vec![7; 20_000].into(),
+        ..Append::default()
+    });
+    let ops = [append(9).op.unwrap(), long, ack(1).op.unwrap()];
+    let commands = ops.clone().map(|op| Command {
+        group: group.to_bytes(),
+        op: Some(op),
+    });
+    let encoded = EncodedCommands::for_group(&group, &ops);
+    assert_eq!(encoded, EncodedCommands::new(&commands));
+    assert_eq!(encoded.decode(), commands);
 }
 
 #[test]

@@ -1,0 +1,135 @@
+//! Proposes the commands of sessions, or accepts them while their home is unreachable.
+
+use std::pin::pin;
+
+use folkmoot_wire::proto::{Outcome, command, outcome};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+
+use super::NodePort;
+use super::catch_up::RecentChanges;
+use crate::replica::encoded_commands::EncodedCommands;
+use crate::write::outcome::{effect_is_awaited, judged, may_be_tentative};
+
+/// Commands on their way. Only their bytes wait for the answer: decoded, they take many times the
+/// memory.
+pub(super) struct Proposal {
+    commands: EncodedCommands,
+    /// The positions of the commands whose effect is awaited.
+    awaited: Vec<usize>,
+    /// The positions of those for [`RecentChanges`].
+    changes: Vec<usize>,
+    /// How many of the first commands may be tentative.
+    acceptable: usize,
+}
+
+impl Proposal {
+    pub(super) fn new(group: &GroupId, ops: &[command::Op]) -> Self {
+        let positions = |is_wanted: fn(&command::Op) -> bool| {
+            (0..ops.len()).filter(|at| is_wanted(&ops[*at])).collect()
+        };
+        Self {
+            commands: EncodedCommands::for_group(group, ops),
+            awaited: positions(effect_is_awaited),
+            changes: positions(RecentChanges::concerns),
+            acceptable: ops.iter().take_while(|op| may_be_tentative(op)).count(),
+        }
+    }
+}
+
+/// The newest entry that the commands at these positions have made.
+fn newest_seq(outcomes: &[Outcome], positions: &[usize]) -> Option<u64> {
+    let seq = |at: &usize| match &outcomes.get(*at)?.result {
+        Some(outcome::Result::Committed(committed)) => Some(committed.seq),
+        _ => None,
+    };
+    positions.iter().filter_map(seq).max()
+}
+
+impl NodePort {
+    /// Proposes commands, and waits until their effects are visible on this node.
+    ///
+    /// # Errors
+    /// As [`crate::write::router::Router::propose_of`].
+    pub(super) async fn propose_committed(
+        &self,
+        group: GroupId,
+        proposal: &Proposal,
+    ) -> Result<Vec<Result<Outcome, Fault>>, Fault> {
+        let commands = proposal.commands.clone();
+        let (shard, outcomes) = self.router.propose_encoded(&group, commands).await?;
+        if let Some(seq) = newest_seq(&outcomes, &proposal.changes) {
+            self.recent_changes.note(group, seq);
+        }
+        // The steps that a message does not take are boxed, which keeps its future small.
+        if let Some(seq) = newest_seq(&outcomes, &proposal.awaited)
+            && let Some(shard) = self.view.placement().shard(shard)
+            && let Err(fault) = Box::pin(self.read_router.wait_for_effect(shard, &group, seq)).await
+        {
+            tracing::warn!(%group, %fault, "the local copy is behind a committed entry");
+        }
+        Ok(outcomes.into_iter().map(judged).collect())
+    }
+
+    /// Proposes commands of a session that supports the answer `accepted`: while the home is
+    /// unreachable, the nodes of this region store messages durably and answer for it.
+    pub(super) async fn propose_or_accept(
+        &self,
+        group: GroupId,
+        proposal: &Proposal,
+    ) -> Vec<Result<Outcome, Fault>> {
+        let (count, acceptable) = (proposal.commands.count(), proposal.acceptable);
+        let placement = self.view.placement();
+        let Some(shard) = self.view.home_in(&group, &placement) else {
+            return vec![Err(Code::NotFound.into()); count];
+        };
+        let mut last = None;
+        if self.store_and_forward.may_propose(shard.id, &group).await {
+            let tried = pin!(self.propose_committed(group, proposal));
+            let within = if acceptable > 0 {
+                limits::ACCEPT_AFTER
+            } else {
+                limits::PROPOSE_DEADLINE * 2
+            };
+            match self.router.while_answering(shard.id, within, tried).await {
+                Some(Ok(results)) => return results,
+                // The home refuses the commands because the group moves, and the next home may
+                // be unreachable.
+                Some(Err(fault)) if fault.code == Code::Moved => last = Some(as_unavailable(fault)),
+                Some(Err(fault)) if !is_unreachable(&fault) || self.router.answers(shard.id) => {
+                    return vec![Err(fault); count];
+                }
+                Some(Err(fault)) => last = Some(fault),
+                None => {}
+            }
+        }
+        // The first command that cannot be accepted has to wait, and all commands after it too.
+        let appends = proposal.commands.decode().into_iter().take(acceptable);
+        let appends = appends.filter_map(|command| match command.op {
+            Some(command::Op::Append(append)) => Some(append),
+            _ => None,
+        });
+        let (appends, now) = (appends.collect(), self.stamps.wall_ms());
+        let mut results = Box::pin(self.store_and_forward.accept(shard, group, appends, now)).await;
+        let last = last.unwrap_or_else(|| {
+            let why = "earlier messages are still waiting for the home";
+            Fault::new(Code::Unavailable, why).retry_after(limits::BUSY_RETRY_MS)
+        });
+        results.resize(count, Err(last));
+        results
+    }
+}
+
+/// Clients do not know about moves: to them the group is unavailable for a moment.
+pub(crate) fn as_unavailable(fault: Fault) -> Fault {
+    match fault.code {
+        Code::Moved => Fault {
+            code: Code::Unavailable,
+            ..fault
+        },
+        _ => fault,
+    }
+}
+
+fn is_unreachable(fault: &Fault) -> bool {
+    matches!(fault.code, Code::Unavailable | Code::Deadline)
+}
