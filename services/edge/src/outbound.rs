@@ -212,9 +212,8 @@ impl Outbound {
     /// Waits until there may be frames to take, or the queue is closed. Supports one waiting
     /// task.
     ///
-    /// A shard leader commits many messages at once, and each gets its reply from its own
-    /// task. Without the yield, the first reply would leave in a packet of its own, and so
-    /// would each of the others.
+    /// A shard leader commits many messages at once, and their answers arrive one after the
+    /// other. Without the yield, the first reply would leave in a packet of its own.
     pub async fn filled(&self) {
         self.filled.notified().await;
         if self.more.swap(false, Ordering::Relaxed) {

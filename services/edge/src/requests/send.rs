@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use bytes::Bytes;
+use bytes::{BufMut, Bytes};
 use folkmoot_ports::entrance;
 use folkmoot_ports::kinds::{self, UserRight};
 use folkmoot_wire::content::holds;
@@ -18,7 +18,9 @@ use folkmoot_wire::proto::{
     SlowBody, UpdateProfile, command,
 };
 use folkmoot_wire::text::{check_length, clean_name};
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, app_data, limits, link_preview};
+use folkmoot_wire::{
+    ClientMsgId, Code, Fault, GroupId, MessageId, UserId, app_data, limits, link_preview,
+};
 use prost::Message;
 
 use super::arguments::{check_json, group_id, invalid, user_id};
@@ -223,13 +225,18 @@ pub(super) fn new_append(session: &Session) -> Result<Append, Fault> {
         hlc: cluster_port.stamp()?,
         node: cluster_port.node(),
     };
-    let mut salt = [0; SALT_LEN];
-    cluster_port.random(&mut salt);
+    // One allocation for all three.
+    let mut fields = [0; MessageId::LEN + UserId::LEN + SALT_LEN];
+    let mut rest = &mut fields[..];
+    rest.put_slice(&id.to_array());
+    rest.put_slice(session.user.as_bytes());
+    cluster_port.random(rest);
+    let mut fields = Bytes::from_owner(fields);
     Ok(Append {
-        id: id.to_bytes(),
-        sender: session.user.to_bytes(),
+        id: fields.split_to(MessageId::LEN),
+        sender: fields.split_to(UserId::LEN),
+        salt: fields,
         device: session.device.0,
-        salt: Bytes::copy_from_slice(&salt),
         sender_name: session.recipient.name.lock().clone(),
         ..Append::default()
     })

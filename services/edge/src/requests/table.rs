@@ -129,13 +129,16 @@ requests! {
     // returns. So the handler replies to `pending` at once, or passes it to a queue or a task.
     // Each line has: the `Cost`, the memory of the lists, the handler. They are open to all kinds
     // of users, except for the entries that `send` checks.
+    // Rare handlers with large futures are boxed, because every frame allocates the largest one.
     in_order {
         Send(r): adds(message_sends(r), r), list(&r.mentions),
             send::send(session, pending, r).await;
         UpdateProfile(r): adds(PROFILE_SENDS, r), list(&r.changes),
-            send::update_profile(session, pending, r).await;
-        SetGroupData(r): adds(PROFILE_SENDS, r), 0, settings::set_data(session, pending, r).await;
-        ChangeSettings(r): adds(PROFILE_SENDS, r), 0, settings::change(session, pending, r).await;
+            Box::pin(send::update_profile(session, pending, r)).await;
+        SetGroupData(r): adds(PROFILE_SENDS, r), 0,
+            Box::pin(settings::set_data(session, pending, r)).await;
+        ChangeSettings(r): adds(PROFILE_SENDS, r), 0,
+            Box::pin(settings::change(session, pending, r)).await;
         Activate(r): FREE, list(&r.groups), activation::queue_activate(session, pending, r);
         Deactivate(r): FREE, list(&r.groups), activation::queue_deactivate(session, pending, r);
         History(r): FREE, 0, history::start(session, pending, r);
