@@ -5,7 +5,6 @@ use folkmoot_crdt::digest::{Fingerprint, RowSetDigest};
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Head, Row};
 use folkmoot_wire::row;
-use smallvec::SmallVec;
 
 use crate::answer::ApplyError;
 
@@ -27,8 +26,21 @@ pub fn digest_of(head: &Head) -> RowSetDigest {
 
 /// The fingerprint of one row of a group, with the cluster's key.
 pub fn fingerprint(key: &[u8; 32], group: &GroupId, row: &Row) -> Result<Fingerprint, ApplyError> {
-    let input = row::fingerprint_input(row).map_err(|error| ApplyError::corrupt(*group, error))?;
-    let mut id = SmallVec::<[u8; 64]>::from_slice(group.as_bytes());
-    id.extend_from_slice(&row.key);
-    Ok(Fingerprint::of(key, &id, &input))
+    fingerprint_with(&mut Vec::with_capacity(256), key, group, row)
+}
+
+/// The same without an allocation. `buffer` may hold anything.
+pub(crate) fn fingerprint_with(
+    buffer: &mut Vec<u8>,
+    key: &[u8; 32],
+    group: &GroupId,
+    row: &Row,
+) -> Result<Fingerprint, ApplyError> {
+    buffer.clear();
+    buffer.extend_from_slice(group.as_bytes());
+    buffer.extend_from_slice(&row.key);
+    row::write_fingerprint_input(row, buffer)
+        .map_err(|error| ApplyError::corrupt(*group, error))?;
+    let (id, input) = buffer.split_at(GroupId::LEN + row.key.len());
+    Ok(Fingerprint::of(key, id, input))
 }

@@ -97,7 +97,17 @@ pub fn merge(a: &Row, b: &Row) -> Result<Row, RowError> {
 /// # Errors
 /// If the row is invalid.
 pub fn fingerprint_input(row: &Row) -> Result<Bytes, RowError> {
-    kinds::canonical(checked(row)?).map(Bytes::from)
+    let mut input = Vec::new();
+    write_fingerprint_input(row, &mut input)?;
+    Ok(input.into())
+}
+
+/// Appends the [`fingerprint_input`].
+///
+/// # Errors
+/// If the row is invalid.
+pub fn write_fingerprint_input(row: &Row, to: &mut Vec<u8>) -> Result<(), RowError> {
+    kinds::canonical(checked(row)?, to)
 }
 
 /// The fingerprint of a row with the cluster's key, which is a part of the digest of the

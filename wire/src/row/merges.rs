@@ -16,8 +16,8 @@ pub(super) trait Merge<V> {
     /// [`Merge::canonical`].
     fn merge(&self, a: &V, b: &V) -> Result<V, RowError>;
 
-    /// Bytes that are equal if and only if the values are, whichever node encoded them.
-    fn canonical(&self, value: &V) -> Result<Vec<u8>, RowError>;
+    /// Appends bytes that are equal if and only if the values are, whichever node encoded them.
+    fn canonical(&self, value: &V, to: &mut Vec<u8>) -> Result<(), RowError>;
 }
 
 /// The value for which the function returns the higher pair wins. The encoded content decides
@@ -30,8 +30,9 @@ impl<V: Message + Clone> Merge<V> for Later<V> {
         Ok(if order(a) >= order(b) { a } else { b }.clone())
     }
 
-    fn canonical(&self, value: &V) -> Result<Vec<u8>, RowError> {
-        Ok(value.encode_to_vec())
+    fn canonical(&self, value: &V, to: &mut Vec<u8>) -> Result<(), RowError> {
+        value.encode_raw(to);
+        Ok(())
     }
 }
 
@@ -43,8 +44,9 @@ impl Merge<MemberValue> for Members {
         Ok((&Member::try_from(a)?.merge(&Member::try_from(b)?)).into())
     }
 
-    fn canonical(&self, value: &MemberValue) -> Result<Vec<u8>, RowError> {
-        Ok(MemberValue::from(&Member::try_from(value)?).encode_to_vec())
+    fn canonical(&self, value: &MemberValue, to: &mut Vec<u8>) -> Result<(), RowError> {
+        MemberValue::from(&Member::try_from(value)?).encode_raw(to);
+        Ok(())
     }
 }
 
@@ -57,8 +59,9 @@ impl Merge<CursorValue> for Cursors {
         Ok(if order(a) >= order(b) { *a } else { *b })
     }
 
-    fn canonical(&self, value: &CursorValue) -> Result<Vec<u8>, RowError> {
-        Ok(value.encode_to_vec())
+    fn canonical(&self, value: &CursorValue, to: &mut Vec<u8>) -> Result<(), RowError> {
+        value.encode_raw(to);
+        Ok(())
     }
 }
 
@@ -80,7 +83,8 @@ impl Merge<Bytes> for Documents {
         }
     }
 
-    fn canonical(&self, document: &Bytes) -> Result<Vec<u8>, RowError> {
-        Ok(Profile::load(document, PROFILE_MAX)?.fingerprint_input())
+    fn canonical(&self, document: &Bytes, to: &mut Vec<u8>) -> Result<(), RowError> {
+        to.extend(Profile::load(document, PROFILE_MAX)?.fingerprint_input());
+        Ok(())
     }
 }
