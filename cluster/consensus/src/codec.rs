@@ -10,6 +10,7 @@ use bytes::{Buf, BufMut, Bytes, BytesMut};
 use folkmoot_wire::NodeId;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use smallvec::SmallVec;
 
 use crate::types::{Command, Entry, LogId, Membership, Payload};
 
@@ -37,6 +38,12 @@ pub(crate) fn entry_len(entry: &Entry) -> usize {
 /// Encodes an entry without its index.
 pub(crate) fn encode_entry(entry: &Entry) -> io::Result<Bytes> {
     let mut bytes = BytesMut::with_capacity(entry_len(entry));
+    write_entry(entry, &mut bytes)?;
+    Ok(bytes.freeze())
+}
+
+/// Appends an entry without its index.
+pub(crate) fn write_entry(entry: &Entry, bytes: &mut BytesMut) -> io::Result<()> {
     let (kind, proposer) = match &entry.payload {
         Payload::Blank => (BLANK, 0),
         Payload::Normal(command) => (COMMAND, command.proposer),
@@ -53,7 +60,7 @@ pub(crate) fn encode_entry(entry: &Entry) -> io::Result<Bytes> {
             bytes.put_slice(&postcard::to_allocvec(membership).map_err(io::Error::other)?);
         }
     }
-    Ok(bytes.freeze())
+    Ok(())
 }
 
 /// Decodes the entry at `index`.
@@ -109,8 +116,13 @@ pub fn entry_author(stored: &[u8]) -> Option<(u64, Option<NodeId>)> {
 
 /// Encodes a record.
 pub(crate) fn encode_record(record: &impl Serialize) -> io::Result<Bytes> {
-    let bytes = postcard::to_extend(record, vec![VERSION]).map_err(io::Error::other)?;
-    Ok(Bytes::from(bytes))
+    serialize_after(&[VERSION], record)
+}
+
+/// Most values are small, so they grow on the stack, and need one allocation.
+pub(crate) fn serialize_after(prefix: &[u8], value: &impl Serialize) -> io::Result<Bytes> {
+    let bytes = postcard::to_extend(value, SmallVec::<[u8; 128]>::from_slice(prefix));
+    Ok(Bytes::copy_from_slice(&bytes.map_err(io::Error::other)?))
 }
 
 /// Decodes a record; `what` names it in errors.

@@ -8,7 +8,7 @@ use openraft::raft::AppendEntriesRequest;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::codec::{damaged, decode_entry, encode_entry, entry_len};
+use crate::codec::{damaged, decode_entry, entry_len, serialize_after, write_entry};
 use crate::types::{LogId, Types, Vote};
 
 /// The kind of a message. Sent to other nodes; never renumber. Number 4 is reserved: it was a
@@ -57,9 +57,7 @@ impl Kind {
 
 /// Encodes a message of one serde value.
 pub(crate) fn encode(message: &impl Serialize) -> io::Result<Bytes> {
-    postcard::to_allocvec(message)
-        .map(Bytes::from)
-        .map_err(io::Error::other)
+    serialize_after(&[], message)
 }
 
 /// Decodes a message of one serde value.
@@ -90,7 +88,12 @@ pub(crate) fn encode_append(request: &AppendEntriesRequest<Types>) -> io::Result
     put_sized(&mut bytes, &header)?;
     for entry in &request.entries {
         bytes.put_u64(entry.log_id.index);
-        put_sized(&mut bytes, &encode_entry(entry)?)?;
+        // The length is known after the entry is written.
+        bytes.put_u32(0);
+        let start = bytes.len();
+        write_entry(entry, &mut bytes)?;
+        let len = field_len(&bytes[start..])?;
+        bytes[start - 4..start].copy_from_slice(&len.to_be_bytes());
     }
     Ok(bytes.freeze())
 }
@@ -127,10 +130,13 @@ pub(crate) fn cut_off() -> io::Error {
 
 /// Length (4) | bytes.
 pub(crate) fn put_sized(to: &mut BytesMut, bytes: &[u8]) -> io::Result<()> {
-    let len = u32::try_from(bytes.len()).map_err(|_| damaged("a field is larger than 4 GiB"))?;
-    to.put_u32(len);
+    to.put_u32(field_len(bytes)?);
     to.put_slice(bytes);
     Ok(())
+}
+
+fn field_len(bytes: &[u8]) -> io::Result<u32> {
+    u32::try_from(bytes.len()).map_err(|_| damaged("a field is larger than 4 GiB"))
 }
 
 /// Reads what [`put_sized`] wrote, without copying.
