@@ -103,7 +103,7 @@ fn three_voters_with_an_edge_allocate_as_much_as_before() {
         for number in 0..nodes::COUNT {
             senders.push(Sender::connect(&nodes, number).await);
         }
-        let groups = senders[0].create_groups(GROUPS).await;
+        let mut groups = senders[0].create_groups(GROUPS).await;
         for sender in &mut senders[1..] {
             sender.join(&groups).await;
         }
@@ -114,6 +114,8 @@ fn three_voters_with_an_edge_allocate_as_much_as_before() {
         send_prepared(&nodes, &mut senders).await;
         for sender in &mut senders {
             sender.assert_all_committed();
+            // Messages to the same group would share the work of a batch.
+            groups.rotate_left(GROUPS / nodes::COUNT);
             for _ in 0..PASSES {
                 sender.prepare_messages(&groups);
             }
