@@ -547,6 +547,7 @@ impl Config {
             time: Duration::from_millis(time.into()),
             entries: self.above_zero("window_entries")? as usize,
             bytes: self.above_zero("window_bytes")? as usize,
+            ..WindowOptions::default()
         })
     }
 

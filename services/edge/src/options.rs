@@ -148,6 +148,9 @@ pub struct WindowOptions {
     pub entries: usize,
     /// Size of the entries, in bytes.
     pub bytes: usize,
+    /// A frame costs about the same for each session. So a group with few active sessions may send
+    /// one at once for every so much time and session, and not only one for every `time`.
+    pub per_session: Duration,
 }
 
 impl Default for WindowOptions {
@@ -156,6 +159,7 @@ impl Default for WindowOptions {
             time: Duration::from_millis(50),
             entries: 10,
             bytes: 4 * 1024,
+            per_session: Duration::from_micros(100),
         }
     }
 }

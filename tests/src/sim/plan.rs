@@ -145,6 +145,8 @@ impl Shape {
         EdgeOptions {
             window: WindowOptions {
                 time: Duration::from_millis(self.window_ms),
+                // A few sessions stand for hundreds.
+                per_session: Duration::from_millis(20),
                 ..WindowOptions::default()
             },
             queue: match self.short_queues {

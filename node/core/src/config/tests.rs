@@ -303,6 +303,7 @@ fn windows_have_the_defaults_of_the_edge_unless_they_are_set() {
         time: Duration::ZERO,
         entries: 3,
         bytes: 99,
+        ..WindowOptions::default()
     };
     assert_eq!(window(config), expected);
     for (key, value) in [

@@ -323,7 +323,7 @@ impl GroupState {
         revocations: &Revocations,
         effects: &mut PushEffects,
     ) {
-        let gathered = self.window.close(now, options);
+        let gathered = self.window.close(now, self.active.len(), options);
         if gathered.is_empty() {
             return;
         }

@@ -266,6 +266,9 @@ fn entries_and_rows_each_revoke_access() {
     assert_eq!(stays.visible_from[&user(3)], 2);
 }
 
+/// With this many sessions, a window counts with its whole time.
+const CROWD: usize = 500;
+
 #[test]
 fn a_window_closes_by_time_number_and_size() {
     let options = WindowOptions::default();
@@ -279,26 +282,26 @@ fn a_window_closes_by_time_number_and_size() {
     // After a pause, the first entries are sent at once, and the next one waits.
     for _ in 0..4 {
         assert!(add(&mut window, start, messages(1, 1, 10)));
-        assert_eq!(window.close(start, &options).entries.len(), 1);
+        assert_eq!(window.close(start, CROWD, &options).entries.len(), 1);
     }
     assert!(!add(&mut window, start + ms(1), messages(2, 2, 10)));
     assert_eq!(window.deadline(&options), Some(start + ms(51)));
     assert_eq!(window.deadline(&options), None, "the timer is set");
     assert!(window.is_due(start + ms(51), &options));
-    window.close(start + ms(51), &options);
+    window.close(start + ms(51), CROWD, &options);
     // A full window closes after a moment.
     assert!(!add(&mut window, start + ms(52), messages(3, 11, 10)));
     assert!(!window.is_due(start + ms(57), &options), "not full");
     assert!(!add(&mut window, start + ms(56), messages(12, 12, 10)));
     assert!(window.is_due(start + ms(57), &options));
-    window.close(start + ms(57), &options);
+    window.close(start + ms(57), CROWD, &options);
     assert!(!add(&mut window, start + ms(58), messages(13, 13, 4_096)));
     assert!(add(&mut window, start + ms(63), messages(14, 14, 10)));
-    window.close(start + ms(63), &options);
+    window.close(start + ms(63), CROWD, &options);
     // Entries that arrive faster than that enlarge the window, up to a limit.
     assert!(!add(&mut window, start + ms(64), messages(15, 173, 10)));
     assert!(add(&mut window, start + ms(64), messages(174, 174, 10)));
-    window.close(start + ms(64), &options);
+    window.close(start + ms(64), CROWD, &options);
     assert!(!add(
         &mut window,
         start + ms(65),
@@ -318,8 +321,27 @@ fn a_quiet_group_does_not_wait() {
         let entry = messages(seq, seq, 10);
         window.open(now).add(&entry, &[], &Head::default(), false);
         assert!(window.is_due(now, &options), "entry {seq}");
-        window.close(now, &options);
+        window.close(now, CROWD, &options);
     }
+}
+
+#[test]
+fn only_a_group_with_many_sessions_waits_at_a_thousand_entries_a_second() {
+    let options = WindowOptions::default();
+    let ever_waits = |sessions| {
+        let (start, mut window) = (Instant::now(), Window::default());
+        (0..2_000).any(|ms| {
+            let now = start + Duration::from_millis(ms);
+            window.open(now);
+            let waits = !window.is_due(now, &options);
+            window.close(now, sessions, &options);
+            waits
+        })
+    };
+    assert_eq!(
+        [1, 10, 12, CROWD].map(ever_waits),
+        [false, false, true, true]
+    );
 }
 
 #[test]
@@ -330,11 +352,11 @@ fn a_group_is_soon_quiet_after_a_busy_time() {
     for _ in 0..1_000 {
         now += Duration::from_millis(5);
         window.open(now);
-        window.close(now, &options);
+        window.close(now, CROWD, &options);
     }
     window.open(now);
     assert!(!window.is_due(now, &options), "busy");
-    window.close(now, &options);
+    window.close(now, CROWD, &options);
     now += options.time;
     window.open(now);
     assert!(window.is_due(now, &options), "quiet");

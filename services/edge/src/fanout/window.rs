@@ -2,7 +2,7 @@
 //!
 //! The edge encodes the entries once for all sessions. A group with few entries has no use for
 //! windows: its entries are sent at once, as long as there are not more of them than windows on
-//! average.
+//! average. With few sessions, a window counts as shorter: a small group nearly always sends at once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -175,10 +175,20 @@ impl Window {
         self.has_timer = false;
     }
 
-    /// Closes the window.
-    pub(super) fn close(&mut self, now: Instant, options: &WindowOptions) -> Gathered {
+    /// Closes the window of a group with this many active sessions.
+    pub(super) fn close(
+        &mut self,
+        now: Instant,
+        sessions: usize,
+        options: &WindowOptions,
+    ) -> Gathered {
         self.opened = None;
-        let ended = self.ended.map_or(now, |ended| ended.max(now)) + options.time;
+        let sessions = u32::try_from(sessions).unwrap_or(u32::MAX);
+        let length = options
+            .per_session
+            .saturating_mul(sessions)
+            .min(options.time);
+        let ended = self.ended.map_or(now, |ended| ended.max(now)) + length;
         // A busy group closes full windows early. It is quiet again after one window, as any other.
         self.ended = Some(ended.min(now + options.time * AT_ONCE));
         std::mem::take(&mut self.gathered)
