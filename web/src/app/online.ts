@@ -8,6 +8,7 @@ export class Online extends Emitter<{ change: undefined }> {
   readonly #client: Folkmoot;
   /** Whom each part of the page watches, and where. */
   readonly #parts = new Map<string, Watched>();
+  #users: ReadonlySet<string> = new Set();
 
   constructor(client: Folkmoot) {
     super();
@@ -17,13 +18,16 @@ export class Online extends Emitter<{ change: undefined }> {
 
   /** Somebody has come or gone. */
   changed(): void {
+    const groups = [...this.#parts.values()].flatMap((watched) => [...watched.keys()]);
+    const inGroups = groups.flatMap((group) => [...(group?.presence.people.keys() ?? [])]);
+    const users = new Set([...this.#client.people.contacts.online, ...inGroups]);
+    if (users.size === this.#users.size && [...users].every((user) => this.#users.has(user))) return;
+    this.#users = users;
     this.emit("change", undefined);
   }
 
   has(user: string | undefined): boolean {
-    if (user === undefined) return false;
-    const places = [...this.#parts.values()].flatMap((watched) => [...watched.keys()]);
-    return places.some((group) => (group?.presence.people ?? this.#client.people.contacts.online).has(user));
+    return this.#users.has(user ?? "");
   }
 
   /** Replaces the people whom this part of the page watches. The servers allow 500 for all parts together. */
@@ -35,5 +39,6 @@ export class Online extends Emitter<{ change: undefined }> {
       const users = [...this.#parts.values()].flatMap((one) => one.get(group) ?? []);
       (group?.presence ?? this.#client.people).watch(new Set(users));
     }
+    this.changed();
   }
 }

@@ -48,7 +48,7 @@ function record(): void {
   while (travel === undefined) {
     const step = nextStep(entries() ?? [], hasSpare ? [...trail, addressOf(route)] : trail);
     if (step === undefined) return;
-    if ("push" in step) history.pushState({ entries: step.push }, "", step.push.at(-1));
+    if ("push" in step) history.pushState({ entries: step.push }, "", trail[step.push.length - 1]); // a spare entry keeps the address
     else if ("replace" in step) history.replaceState({ entries: step.replace }, "", step.replace.at(-1));
     else {
       // Browsers keep only so many entries. If the earlier ones are lost, the history begins again here.

@@ -186,7 +186,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
           <span className="last">
             {draft !== undefined && !isCurrent ? <><span className="draft">{t.draft}: </span><bdi>{plain(draft)}</bdi></>
               : last === undefined ? (unsent === undefined ? t.noMessages : t[unsent]) : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
-                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && !isSaved && <><bdi>{last.sender === me ? t.you : sender}</bdi>: </>}<bdi>{lineOf(last.text)}</bdi></>}
+                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && !(isSaved && last.sender === me) && <><bdi>{last.sender === me ? t.you : sender}</bdi>: </>}<bdi>{lineOf(last.text)}</bdi></>}
           </span>
           {applicants > 0 && <span className="badge is-mention" title={t.group.applicants(applicants)}>+{applicants}</span>}
           {threads > 0 && <span className="thread-mark" role="img" aria-label={t.unreadThreads(threads)} title={t.unreadThreads(threads)}><Icon name="thread" size={18} /></span>}
