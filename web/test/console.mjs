@@ -57,6 +57,9 @@ function confirmPreview(user) {
 }
 
 const open = (user, address) => user.browser.value(`void (location.hash = ${json(address)})`);
+/** Chooses the option with this text in a dialog. */
+const select = (user, name, text) =>
+  user.sees(`[...document.querySelectorAll("dialog [name=${name}] option")].some((option) => option.text === ${json(text)} && (option.selected = true))`, text);
 const navigation = (user) => user.browser.value(`[...document.querySelectorAll(".navigation a:not(.self, .only-phone)")].map((link) => link.textContent)`);
 
 test("the console answers an operator's questions", { timeout: 600_000 }, async (t) => {
@@ -113,7 +116,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
 
   await step("the keyboard alone creates a key, and the log names who did it", async () => {
     for (let presses = 0; (await bob.browser.value("document.activeElement.innerText")) !== "Create a key"; presses++) {
-      assert.ok(presses < 30, "the key Tab does not reach the button");
+      assert.ok(presses < 40, "the key Tab does not reach the button");
       await bob.browser.press("Tab");
     }
     await bob.browser.press("Enter");
@@ -145,6 +148,32 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await bob.reads("You no longer have a role here", ".entrance");
     await bob.press("中文");
     await bob.reads("Folkmoot 控制台", "h1");
+  });
+
+  await step("an owner makes Bob a guest, and changes the team", async () => {
+    await ada.press("Change kind");
+    await select(ada, "kind", "guest");
+    await select(ada, "end", "After 7 days");
+    await ada.press("Save", "dialog");
+    await ada.reads("guest until", ".page-head");
+    await open(ada, "#/rules");
+    await ada.press("Remove", ".card .table");
+    await ada.press("Remove", "dialog");
+    await ada.reads("Colleagues join no group");
+    await ada.press("Add a group");
+    await select(ada, "group", "Engine room (2)");
+    await inspect(ada, "team-group");
+    await ada.press("Save", "dialog");
+    await ada.reads("All colleagues", ".card .table");
+    await ada.press("Turn the team off");
+    await ada.press("Turn the team off", "dialog");
+    await ada.press("Turn the team on");
+    await ada.write("Engine hall", "dialog [name=name]");
+    await ada.click("dialog [name=packets]");
+    await ada.press("Save", "dialog");
+    await ada.reads("Engine hall", ".facts");
+    assert.ok(!(await ada.browser.value(`document.querySelector(".facts").innerText`)).includes("Red packets"));
+    await inspect(ada, "team");
   });
 
   await step("which node is in trouble?", async () => {

@@ -64,6 +64,8 @@ export interface Named { id: string; name: string | null }
 export interface Identity { provider: string; removed?: boolean; sub: string; name: string; user_name: string; email: string }
 export interface Person extends Named {
   sign_in_name: string | null; has_account: boolean; email: string | null; identities: Identity[]; role: Role | null; disabled: boolean; region: string;
+  /** Null in a cluster without kinds of users. */
+  kind: string | null; until_ms: number | null;
 }
 export type PushService = "web" | "apns" | "fcm" | "other";
 export interface Calls { last_success_ms: number | null; last_error: string | null; last_error_ms: number | null; failing?: boolean }

@@ -16,6 +16,7 @@ import { groups as groupWords, people as words } from "../texts/people.ts";
 import { CALL_COLUMNS, testPush } from "./calls.tsx";
 import { Entries } from "./entries.tsx";
 import { ChangeRole } from "./roles.tsx";
+import { ChangeKind, KindTag } from "./team.tsx";
 
 const PEOPLE: Crumb = [t.pages.people, addressOf("people")];
 const TONES = { none: "critical", some: "warning", all: "good" } as const;
@@ -115,9 +116,9 @@ export function PersonPage({ id }: { id: string }) {
   const state = person.disabled ? <Tag tone="critical">{words.disabled}</Tag> : person.presence === "in_use" && <Tag tone="good">{words.inUse}</Tag>;
   return (
     <Page
-      title={nameOf(person)} above={[PEOPLE]} mark={<Avatar of={person} size={52} />} tags={<>{state}{role && <Tag>{t.roles[role]}</Tag>}</>}
+      title={nameOf(person)} above={[PEOPLE]} mark={<Avatar of={person} size={52} />} tags={<>{state}{role && <Tag>{t.roles[role]}</Tag>}<KindTag person={person} /></>}
       help={<>{[person.sign_in_name, person.email, person.region].filter(Boolean).join(" · ")} · <code>{person.id}</code></>}
-      actions={<>{may("manage_access") && <ChangeRole person={person} role={role} />}{mayAct && <Actions person={person} />}</>}
+      actions={<>{may("manage_access") && <><ChangeRole person={person} role={role} /><ChangeKind person={person} /></>}{mayAct && <Actions person={person} />}</>}
     >
       <Loaded answer={answer}>{() => <><NotReached answer={person} /><Notifications person={person} /></>}</Loaded>
       {person.identities.length > 0 && (

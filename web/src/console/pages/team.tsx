@@ -1,0 +1,210 @@
+/** The team with the groups that colleagues join by themselves, and the kind of a person. */
+import { useDeferredValue, useState } from "react";
+import type { Group, Person } from "../answers.ts";
+import { ask, change, path, useAnswer } from "../api.ts";
+import { list, moment, number } from "../format.ts";
+import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
+import { FormButton } from "../parts/dialog.tsx";
+import { GroupLink, nameOf } from "../parts/names.tsx";
+import { Card, Facts, Loaded, Notice, Tag } from "../parts/page.tsx";
+import { Table } from "../parts/table.tsx";
+import { withQuery } from "../route.ts";
+import { t } from "../texts/common.ts";
+import { team as words } from "../texts/team.ts";
+
+interface TeamGroup extends Group {
+  provider_group: string | null;
+}
+interface TeamSettings {
+  /** Null: the team is off. */
+  name: string | null;
+  off: string[];
+  groups: TeamGroup[];
+}
+
+const FEATURES = ["packets", "nearby"] as const;
+const GUEST_DAYS = [1, 7, 30, 90];
+const PREVIEW = "/team/preview";
+
+function OpenGroups() {
+  return (
+    <Loaded answer={useAnswer<{ open_groups: Group[]; more: boolean }>(PREVIEW, false)}>
+      {({ open_groups: groups, more }) =>
+        (groups.length > 0 || more) && (
+          <Notice tone="warning" title={words.becomeVisible}>
+            <p>
+              {groups.map(nameOf).join(", ")} {more && words.more}
+            </p>
+          </Notice>
+        )
+      }
+    </Loaded>
+  );
+}
+
+function ChangeTeam({ team }: { team: TeamSettings }) {
+  const label = team.name === null ? words.turnOn : words.change;
+  const save = async (form: FormData): Promise<string> => {
+    // Nobody turns the team on while the list of what becomes visible cannot be shown.
+    if (team.name === null) await ask(PREVIEW);
+    await change("/team", { name: textOf(form, "name"), off: FEATURES.filter((feature) => !form.has(feature)) });
+    return words.saved;
+  };
+  return (
+    <FormButton label={label} title={label} action={t.save} submit={save}>
+      <Field label={t.name} name="name" defaultValue={team.name ?? ""} required />
+      <fieldset className="stack">
+        <legend>{words.features}</legend>
+        {FEATURES.map((feature) => (
+          <Choice
+            key={feature}
+            type="checkbox"
+            name={feature}
+            label={words[feature]}
+            defaultChecked={!team.off.includes(feature)}
+          />
+        ))}
+      </fieldset>
+      {team.name === null && <OpenGroups />}
+    </FormButton>
+  );
+}
+
+function GroupFields() {
+  const [search, setSearch] = useState("");
+  const answer = useAnswer<{ groups: Group[] }>(
+    withQuery("/groups/search", { search: useDeferredValue(search) }),
+    false,
+  );
+  const optionOf = (group: Group) => [group.id, `${nameOf(group)} (${number(group.members)})`] as const;
+  return (
+    <>
+      <Field label={words.findGroup} type="search" value={search} onChange={(event) => setSearch(event.target.value)} />
+      <Loaded answer={answer}>
+        {({ groups }) => <Select label={t.group} name="group" options={[["", ""], ...groups.map(optionOf)]} />}
+      </Loaded>
+      <Field label={words.onlyFor} help={words.onlyForHelp} name="provider_group" />
+    </>
+  );
+}
+
+async function addGroup(form: FormData): Promise<string> {
+  if (textOf(form, "group") === "") throw new Error(words.chooseGroup);
+  await change("/team/groups", { group: textOf(form, "group"), provider_group: textOf(form, "provider_group") });
+  return words.saved;
+}
+
+function removeButton(group: TeamGroup) {
+  const remove = () => change(path`/team/groups/${group.id}/remove`).then(() => words.saved);
+  return <FormButton label={words.removeGroup} title={nameOf(group)} help={words.removeGroupHelp} submit={remove} />;
+}
+
+function Details({ team }: { team: TeamSettings }) {
+  const usable = FEATURES.filter((feature) => !team.off.includes(feature)).map((feature) => words[feature]);
+  return (
+    <>
+      <Facts
+        facts={[
+          [t.name, team.name],
+          [words.features, usable.length > 0 ? list(usable) : words.nothing],
+        ]}
+      />
+      <Table
+        rows={team.groups}
+        keyOf={(group) => group.id}
+        empty={words.noGroups}
+        columns={[
+          { title: words.groups, cell: (group) => <GroupLink group={group} /> },
+          { title: words.who, cell: (group) => group.provider_group ?? words.everybody },
+          { title: t.members, kind: "number", cell: (group) => number(group.members) },
+          { title: t.actions, kind: "buttons", cell: removeButton },
+        ]}
+      />
+    </>
+  );
+}
+
+export function Team() {
+  const answer = useAnswer<TeamSettings>("/team");
+  const turnOff = () => change("/team/off").then(() => words.isOff);
+  const actions = answer.value !== undefined && (
+    <>
+      <ChangeTeam team={answer.value} />
+      {answer.value.name !== null && (
+        <>
+          <FormButton
+            label={words.addGroup}
+            title={words.addGroup}
+            help={words.addGroupHelp}
+            action={t.save}
+            submit={addGroup}
+          >
+            <GroupFields />
+          </FormButton>
+          <FormButton
+            label={words.turnOff}
+            look="risky"
+            title={words.turnOff}
+            help={words.turnOffHelp}
+            submit={turnOff}
+          />
+        </>
+      )}
+    </>
+  );
+  return (
+    <Card title={words.title} help={words.help} actions={actions}>
+      <Loaded answer={answer}>
+        {(team) => (team.name === null ? <p className="nothing">{words.none}</p> : <Details team={team} />)}
+      </Loaded>
+    </Card>
+  );
+}
+
+export function KindTag({ person: { kind, until_ms: end } }: { person: Person }) {
+  if (!kind || (kind === "member" && end === null)) return null;
+  return end === null ? (
+    <Tag>{kind}</Tag>
+  ) : (
+    <Tag tone={end < Date.now() ? "critical" : "warning"}>{words.until(kind, moment(end))}</Tag>
+  );
+}
+
+function KindFields({ person: { kind, until_ms: end } }: { person: Person }) {
+  const answer = useAnswer<{ kinds: { kind: string }[] }>("/kinds", false);
+  const kept = end === null ? [] : [[String(end), words.keepEnd(moment(end))] as const];
+  const [now] = useState(Date.now);
+  const ends = GUEST_DAYS.map((days) => [String(now + days * 86_400_000), words.afterDays(days)] as const);
+  return (
+    <Loaded answer={answer}>
+      {({ kinds }) => (
+        <>
+          <Select
+            label={words.kind}
+            name="kind"
+            options={kinds.map((one) => [one.kind, one.kind])}
+            defaultValue={kind ?? ""}
+          />
+          <Select label={words.ends} name="end" options={[...kept, ["", t.never], ...ends]} />
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export function ChangeKind({ person }: { person: Person }) {
+  if (!person.kind) return null;
+  const save = async (form: FormData): Promise<string> => {
+    // An empty kind would be the default one, with all its rights.
+    if (!form.has("kind")) throw new Error(t.loading);
+    const end = textOf(form, "end");
+    const seconds = end === "" ? undefined : Math.max(0, Math.round((Number(end) - Date.now()) / 1000));
+    await change(path`/people/${person.id}/kind`, { kind: textOf(form, "kind"), seconds });
+    return words.kindSaved;
+  };
+  return (
+    <FormButton label={words.changeKind} title={words.changeKind} help={words.kindHelp} action={t.save} submit={save}>
+      <KindFields person={person} />
+    </FormButton>
+  );
+}
