@@ -119,7 +119,7 @@ fn the_printed_link_opens_the_app_signed_in() {
     let policy = "script-src 'self' 'wasm-unsafe-eval';";
     assert!(page.head.contains(policy), "{}", page.head);
     let settings = get(&at, "/v1/app").json();
-    let expected = json!({ "title": "Folkmoot", "signIn": { "by": "name" } });
+    let expected = json!({ "title": "Folkmoot", "signIn": { "by": "name" }, "team": null });
     assert_eq!(settings, expected);
 }
 

@@ -74,7 +74,8 @@ fn the_owners_link_works_once_and_a_colleague_gets_in() {
         let link_of = async |new| adas.group(group).create_link(new).await.expect("a link");
         let (plain, once) = (link_of(NewLink::new()).await, link_of(for_accounts()).await);
         let mut cat = Browser::new(&node);
-        assert_refused(cat.accept(&plain.to_string(), "Cat").await, ENDED);
+        let refused = cat.accept(&plain.to_string(), "Cat").await;
+        assert_refused(refused, (404, "link_for_accounts"));
         ok(cat.accept(&once.to_string(), "Cat").await);
         assert_refused(cat.accept(&once.to_string(), "Dan").await, ENDED);
         let asks = link_of(for_accounts().approval()).await.to_string();
