@@ -21,16 +21,10 @@ const PLACES: &[&str] = &[
 ];
 
 /// Files that may, each with the reason.
-const ALLOWED: &[(&str, &str)] = &[
-    (
-        "wire/src/hostile.rs",
-        "the fuzzer's promises are meant to panic when they are broken",
-    ),
-    (
-        "storage/src/value.rs",
-        "encoding into memory that grows cannot fail",
-    ),
-];
+const ALLOWED: &[(&str, &str)] = &[(
+    "wire/src/hostile.rs",
+    "the fuzzer's promises are meant to panic when they are broken",
+)];
 
 const PANICS: &[&str] = &[".unwrap()", ".expect(", ".unwrap_err()", ".expect_err("];
 
