@@ -79,7 +79,10 @@ async fn run(arrivals: &Arrivals, open: &[bool]) -> anyhow::Result<Vec<Got>> {
     };
     let auth = Auth::new("app", "folkmoot").with_hs256("k", &SECRET);
     let cluster_port = Arc::new(OneGroup::new(group(), head));
-    let edge = Edge::new(cluster_port, auth, EdgeOptions::default());
+    let mut options = EdgeOptions::default();
+    // One session stands for those of a large group.
+    options.window.per_session = options.window.time;
+    let edge = Edge::new(cluster_port, auth, options);
     let mut clients = Vec::new();
     for (n, open) in open.iter().enumerate() {
         let active = open.then(|| resume.clone()).into_iter().collect();
