@@ -3,6 +3,7 @@
 //! A write that changes an index first reads the old rows and counts of its groups, so nobody
 //! else may write to these groups meanwhile. Each lock guards a range of slots, in all regions.
 
+use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 
 use crate::{Batch, Op, Table, keys};
@@ -36,8 +37,13 @@ fn locks_of(op: &Op) -> Locks {
         Op::DeleteRange { table, from, to } => (*table, from, to),
     };
     if !table.is_derived() && !keys::slots::TABLES.contains(&table) {
-        // The notes of deleted ranges are in this table.
-        return if table == Table::Node { Locks::MAX } else { 0 };
+        // Such writes also note which texts have to leave the files.
+        let has_notes = |(from, to): (Bytes, Bytes)| *first < to && from <= *last;
+        let notes = || [keys::node::all_cut(), keys::node::all_erased()];
+        return match table == Table::Node && notes().into_iter().any(has_notes) {
+            true => Locks::MAX,
+            false => 0,
+        };
     }
     // These keys begin with two bytes for the region, and two for the slot.
     let (Some(first), Some(last)) = (first.first_chunk::<3>(), last.first_chunk::<3>()) else {
@@ -57,7 +63,7 @@ mod tests {
     use super::*;
     use crate::Place;
 
-    fn key(shard_region: u16, slot: u16) -> bytes::Bytes {
+    fn key(shard_region: u16, slot: u16) -> Bytes {
         let group = GroupId::new(RegionId(1), Slot(slot), [7; 11]);
         let region = RegionId(shard_region);
         Place { region, group }.key()
@@ -73,7 +79,8 @@ mod tests {
         assert_eq!(put(Table::Index, key(1, u16::MAX)), 1 << 63);
         assert_eq!(put(Table::Log, key(2, 1_024)), 2, "a migrated group");
         assert_eq!(put(Table::Shards, key(1, 0)), 0);
-        assert_eq!(put(Table::Node, "a note".into()), Locks::MAX);
+        assert_eq!(put(Table::Node, keys::node::cut(b"a")), Locks::MAX);
+        assert_eq!(put(Table::Node, keys::node::INCARNATION.into()), 0);
 
         let table = Table::Rows;
         let range = |from, to| locks_of(&Op::DeleteRange { table, from, to });
