@@ -144,9 +144,10 @@ impl Fanout {
             let Some(passive) = passive.get_mut(&recipient.id) else {
                 continue;
             };
-            if sender == Some(recipient.id) {
+            // The head with the message is yet to arrive, or its bump is yet to leave.
+            let bump_follows = Some(head.count) < count || stripe.to_bump.contains(group);
+            if sender == Some(recipient.id) && bump_follows {
                 passive.has_sent(count);
-                stripe.to_bump.insert(*group);
             } else if passive.own_state_changed(*group, head, count) {
                 recipient.outbound.wake();
             }
