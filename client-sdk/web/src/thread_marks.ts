@@ -68,7 +68,8 @@ export class ThreadMarks {
   add(mark: Mark): Promise<void> {
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
     const key = keyOf(mark.group, mark.root);
-    void this.#store?.keepThreadMark(key, JSON.stringify(this.#merge(mark)));
+    const merged = this.#merge(mark);
+    void this.#store?.keepThreadMark(key, JSON.stringify(merged));
     return new Promise((resolve, reject) => {
       this.#callers.set(key, [...(this.#callers.get(key) ?? []), (error) => (error ? reject(error) : resolve())]);
       this.#kick();
