@@ -121,6 +121,10 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await ada.sees(`document.querySelector(".panel [name=accounts]")?.checked`, "that links create accounts by default");
     await ada.press("Create link", ".panel");
     await ada.sees(`document.querySelector(".panel .links").innerText.split("may create accounts").length === 3`, "two links that create accounts");
+    await ada.browser.value(`void Object.assign(document.querySelector(".panel [name=kind]"), { value: "guest" }).dispatchEvent(new Event("change", { bubbles: true }))`);
+    await ada.reads("Guests see only", ".panel");
+    await ada.press("Create link", ".panel");
+    await ada.reads("for guests, who stay until", ".panel .links");
     await inspect(ada, "links");
     await ada.click(".sidebar .avatar-button");
     await ada.reads("Open the console", "dialog");

@@ -41,8 +41,8 @@ async function makeTeam(server) {
     return group;
   };
   const post = async ({ id }, sub, text, more = {}) => (await api("POST", `groups/${id}/messages?as=sub:${sub}`, { text, ...more })).seq;
-  await newGroup("Running club", ["zoe", "tom"]);
-  await newGroup("Book circle", ["layla"]);
+  await (await newGroup("Running club", ["zoe", "tom"])).set({ topic: "Tuesdays at 7" });
+  await (await newGroup("Book circle", ["layla"])).set({ topic: "One novel a month" });
   await post(await newGroup("Lunch", ["Mia", "tom", "chen"]), "tom", "Dumplings at 12:30, anybody?");
   const design = await newGroup("Design", ["Mia", "zoe", "chen"]);
   await post(design, "chen", "The new icons are in the shared folder.");

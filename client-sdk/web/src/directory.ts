@@ -35,6 +35,7 @@ export interface OpenGroup {
   readonly group: string;
   readonly name: string;
   readonly picture: string | undefined;
+  readonly topic: string;
   readonly members: number;
 }
 
@@ -63,8 +64,8 @@ export class Directory {
   /** Lists the groups that every colleague can join. */
   groups(query: DirectoryQuery = {}): Promise<DirectoryPage<OpenGroup>> {
     return this.#read(true, query, (entry) => {
-      const { id, name, members } = entry;
-      return { group: groupIdText(id), name, picture: pictureOf(entry), members };
+      const { id, name, topic, members } = entry;
+      return { group: groupIdText(id), name, picture: pictureOf(entry), topic, members };
     });
   }
 

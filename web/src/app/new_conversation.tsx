@@ -26,7 +26,7 @@ const USUAL = 500;
 
 export function NewConversation({ onClose }: { onClose: () => void }) {
   const { reachesPeople, may, isOnInTeam } = useRights();
-  const allowed = { direct: reachesPeople, group: may("create"), join: may("join"), nearby: may("create") && isOnInTeam("nearby") };
+  const allowed = { direct: reachesPeople, group: may("create"), join: may("join"), nearby: may("create") && may("invite") && may("join") && isOnInTeam("nearby") };
   const offered = (["direct", "group", "join", "nearby"] as const).filter((one) => allowed[one]);
   const [kind, setKind] = useState(offered[0]);
   const kinds = { direct: t.newDirect, group: t.newGroup, join: t.joinGroup, nearby: t.nearby };

@@ -8,8 +8,6 @@ import { BrowserStore, Code, Folkmoot } from "./sdk.ts";
 
 /** Time until the next attempt to tell others the name of this user. */
 const INTRODUCE_MS = 3_000;
-/** The clock of this device may be behind that of the server. */
-const CLOCK_ERROR_MS = 60_000;
 /** Entries in memory for each group: enough to scroll far back. */
 const MAX_ENTRIES = 200_000;
 
@@ -85,10 +83,10 @@ export class Session {
 
   #end(ending: Ending): void {
     if (this.#isSignedOut) return;
-    const { until = Infinity } = this.chat.admission.get("own") ?? {};
+    const { until } = this.chat.admission.get("own") ?? {};
     // Somebody may have ended the session because the device is lost.
     void this.forget().then(() => ending === "replaced" && location.reload());
-    this.#onEnded(ending === "disabled" && until < Date.now() + CLOCK_ERROR_MS ? "expired" : ending);
+    this.#onEnded(ending === "disabled" && until !== undefined ? "expired" : ending);
   }
 
   /** Forgets the user, ends their session at the server and at their provider, and leaves the page. */

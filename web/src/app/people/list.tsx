@@ -24,7 +24,7 @@ export function PeopleList({ people, chosen, onPick }: {
   return (
     <ul className="known-people" aria-label={w.known}>
       {people.slice(0, SHOWN_MOST).map((person) => <Row key={person.user} person={person} isChosen={chosen?.has(person.user)} onPick={onPick} />)}
-      {people.length > SHOWN_MOST && <li className="panel-help">{w.more(people.length - SHOWN_MOST)}</li>}
+      {people.length > SHOWN_MOST && <li className="panel-help">{w.more}</li>}
     </ul>
   );
 }

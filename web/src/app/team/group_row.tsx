@@ -1,6 +1,7 @@
 /** An open group of the team, with the button that joins it. */
 import { useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
+import { isolated } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { t } from "../preferences.ts";
@@ -9,7 +10,7 @@ import type { OpenGroup } from "../sdk_extras.ts";
 import { words } from "./texts.ts";
 
 export function GroupRow({ entry, onOpen }: { entry: OpenGroup; onOpen: (group: string) => void }) {
-  const { group, name, picture, members } = entry;
+  const { group, name, picture, topic, members } = entry;
   const { client } = useChat();
   const { may } = useRights();
   const isMember = useConversation(group) !== undefined;
@@ -28,7 +29,7 @@ export function GroupRow({ entry, onOpen }: { entry: OpenGroup; onOpen: (group: 
             <bdi>{name || t.noName}</bdi>
           </strong>
           <small className="friend-text">
-            {[isMember && words().joined, t.memberCount(members)].filter(Boolean).join(" · ")}
+            {[isMember && words().joined, t.memberCount(members), isolated(topic)].filter(Boolean).join(" · ")}
           </small>
         </span>
       </button>
