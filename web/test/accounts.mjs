@@ -252,7 +252,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await inspect(bob, "provider-refused");
     provider.refuses = false;
     await leaveBy(bob, () => bob.press("Sign in with Example Inc."));
-    await bob.press("Join", ".entrance");
+    await bob.reads("Engine room", ".conversation-title"); // colleagues are added to the groups of the team
     await ada.reads("Cleo joined", ".timeline");
     await bob.press("Back");
     await signOut(bob);

@@ -23,7 +23,7 @@ export interface Host {
   readonly overlays: HTMLElement;
   /** Whether a conversation is the main part of the page, and takes the focus when it opens. */
   readonly ownsPage: boolean;
-  readonly go: (to: Route, replace?: boolean) => void;
+  readonly go: (to: Route) => void;
   /** Goes one level up. A host that keeps no history goes to this place. */
   readonly back: (otherwise: Route) => void;
   /** Lets the browser's back button close an overlay, until the returned function is called. */

@@ -10,8 +10,6 @@ import { useRights } from "../rights.ts";
 import { useTyped } from "../typed.ts";
 import { useContact, openDirect } from "./contacts.ts";
 
-export { attempt };
-
 /** In characters. */
 const GREETING_MOST = 200;
 
