@@ -183,7 +183,9 @@ test("a new colleague finds people and groups, and a guest finds nobody", { time
     await user.reads("Silent until", "dialog");
     await user.audit("the settings");
     await user.shot("team-settings");
-    await user.browser.value(`void Object.keys(localStorage).filter((key) => key.startsWith("names")).forEach((key) => localStorage.removeItem(key))`);
+    await user.browser.value(
+      `void Object.keys(localStorage).filter((key) => key.startsWith("names")).forEach((key) => localStorage.removeItem(key))`,
+    );
     await user.reload();
     await user.press("Do not disturb is on");
     await user.holds("07:00", "dialog [name=to]");
