@@ -91,7 +91,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
     if (at >= 0 && target !== undefined) list.mark(at, target);
     else if (at >= 0) list.show(Math.max(0, at - 1));
     else if (target !== undefined) tell(t.originalGone);
-    setTarget(undefined);
+    setTarget((now) => (now === target ? undefined : now)); // a new one may have arrived in the same render
     setPlaced(true);
   });
   const isNearTop = (list.virtualizer.range?.startIndex ?? 0) < AHEAD;

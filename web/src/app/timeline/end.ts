@@ -6,26 +6,9 @@ export const END_PX = 60;
 /** The browser itself moves the timeline this far when rows change their height. */
 const JITTER_PX = 4;
 
-const isNearEnd = ({ scrollHeight, scrollTop, clientHeight }: HTMLElement): boolean => scrollHeight - scrollTop - clientHeight < END_PX;
-
-/** `rows` is another value when rows were added. */
-export function useEnd(box: RefObject<HTMLElement | null>, rows: unknown): {
-  /** Whether the timeline follows its end. */
-  follows: RefObject<boolean>;
-  toEnd: () => void;
-  /** Stops following for a jump. Call the result when that has ended. */
-  leave: () => () => void;
-} {
+/** `rows` is another value when rows were added. Returns whether the timeline follows its end, and a way to go there. */
+export function useEnd(box: RefObject<HTMLElement | null>, rows: unknown): { follows: RefObject<boolean>; toEnd: () => void } {
   const follows = useRef(true);
-  /** Jumps that are under way. Their first scroll events can still be from the end. */
-  const jumps = useRef(0);
-  const leave = useCallback(() => {
-    follows.current = false;
-    jumps.current++;
-    return () => {
-      if (--jumps.current === 0 && box.current !== null) follows.current = isNearEnd(box.current);
-    };
-  }, [box]);
   const toEnd = useCallback(() => {
     follows.current = true;
     if (box.current !== null) box.current.scrollTop = box.current.scrollHeight;
@@ -40,8 +23,7 @@ export function useEnd(box: RefObject<HTMLElement | null>, rows: unknown): {
     const scrolled = (): void => {
       const isUp = element.scrollTop < top - JITTER_PX;
       top = element.scrollTop;
-      if (jumps.current > 0) return;
-      if (isNearEnd(element)) follows.current = true;
+      if (element.scrollHeight - top - element.clientHeight < END_PX) follows.current = true;
       else if (isUp) follows.current = false;
     };
     // New rows get their height after they are drawn, and a keyboard or a longer text makes the timeline smaller.
@@ -53,5 +35,5 @@ export function useEnd(box: RefObject<HTMLElement | null>, rows: unknown): {
       element.removeEventListener("scroll", scrolled);
     };
   }, [box, toEnd]);
-  return { follows, toEnd, leave };
+  return { follows, toEnd };
 }

@@ -57,18 +57,20 @@ export function useList(rows: readonly Row[]): List {
     scrollEndThreshold: END_PX,
     directDomUpdates: true,
   });
-  const { follows, toEnd, leave } = useEnd(box, rows);
+  const { follows, toEnd } = useEnd(box, rows);
   const [marked, setMarked] = useState<number>();
   const moves = useMemo(() => {
-    const scroll = (at: number, align: "start" | "center"): void =>
-      virtualizer.scrollToIndex(at, { align, onSettled: leave() });
+    const scroll = (at: number, align: "start" | "center"): void => {
+      follows.current = false;
+      virtualizer.scrollToIndex(at, { align });
+    };
     const mark = (at: number, seq: number): void => {
       scroll(at, "center");
       setMarked(seq);
       setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), MARKED_MS);
     };
     return { show: (at: number) => scroll(at, "start"), mark };
-  }, [leave, virtualizer]);
+  }, [follows, virtualizer]);
   virtualizer.getVirtualItems(); // this updates `range`
   const [top, bottom] = [rows[virtualizer.range?.startIndex ?? -1], rows[virtualizer.range?.endIndex ?? -1]];
   const isAtEnd = follows.current || virtualizer.isAtEnd(END_PX);
