@@ -72,7 +72,9 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
   });
 
   await step("a message that waits can be edited and cancelled, and a reaction shows at once", async () => {
+    await ann.lacks(".panel");
     await ann.say("Good");
+    await ann.reads("Good", ".timeline .message:not(.is-pending)");
     await group.markRead(await post("Thanks"));
     await ann.sees(`document.querySelectorAll(".timeline .status.is-good").length === 1`, "the receipt");
     server.cut = true;

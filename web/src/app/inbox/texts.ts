@@ -2,7 +2,7 @@ import { t } from "../preferences.ts";
 
 const en = {
   inbox: "Inbox",
-  about: "Mentions, answers and your threads",
+  about: "Mentions, answers, threads",
   unread: "Unread",
   earlier: "Earlier",
   empty: "Nothing for you yet",

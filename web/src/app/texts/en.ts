@@ -416,6 +416,7 @@ export const en = {
     slowEnded: (who: string) => `${who} turned off slow mode`,
     until: (event: string, time: string) => `${event} until ${time}`,
     because: (event: string, why: string) => `${event}. Reason: ${why}`,
+    threadsApart: (by: string) => `${by} made replies count only for those who follow their thread`,
     more: (count: number) => `and ${count} more`,
   },
 };

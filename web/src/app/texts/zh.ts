@@ -400,6 +400,7 @@ export const zh: Texts = {
     slowEnded: (who) => `${who} 关闭了慢速模式`,
     until: (event, time) => `${event}，直到 ${time}`,
     because: (event, why) => `${event}。原因：${why}`,
+    threadsApart: (by) => `${by} 已设置：回复只对关注话题的人显示为未读`,
     more: (count) => `等 ${count} 人`,
   },
 };

@@ -52,7 +52,7 @@ function EventText({ group, message: { entry, nick } }: { group: Group; message:
     case "mute": return (entry.mutedUntil ?? Infinity) > entry.time ? ruling(events.mute(who, by), entry, entry.mutedUntil) : events.unmute(who, by);
     case "ban": return ruling(events.ban(who, by), entry, entry.bannedUntil);
     case "unban": return events.unban(who, by);
-    case "profile": return changeInWords(by, entry.settings);
+    case "profile": return entry.settings?.threadsApart ? events.threadsApart(by) : changeInWords(by, entry.settings);
     case "dissolve": return events.dissolve(by);
     case "slow": return ruling(entry.slowMode ? events.slow(by, lengthInWords(entry.slowMode)) : events.slowEnded(by), entry);
     default: return entry.text;
