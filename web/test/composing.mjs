@@ -1,8 +1,8 @@
-// Marks, emoji codes, the zoom of the viewer, and the order of what waits for an upload.
+// Marks, emoji codes, the zoom of the viewer, edits of scheduled messages, and what waits for an upload.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { appModule } from "./bundle.mjs";
+import { appModule, require, sdkModule } from "./bundle.mjs";
 
 const { toggleMark } = await appModule("composer/marks.ts");
 const { isInCodeBlock } = await appModule("composer/code_block.ts");
@@ -10,6 +10,9 @@ const { replaceEmojiCodes, emojiWordAt } = await appModule("composer/emoji_codes
 const { starsToBold, parse } = await appModule("markup_parser.ts");
 const { Frame } = await appModule("media/zoom.ts");
 const { Uploads } = await appModule("media/uploads.ts");
+const { KeptMessages } = await appModule("media/kept.ts");
+const { saveEdit } = await appModule("later/replace.ts");
+const { Scheduled } = await sdkModule("scheduled.ts");
 
 /** ‹ and › stand around the selection. */
 function toggled(marked, mark) {
@@ -77,6 +80,10 @@ test("emoji codes count outside of code, addresses, words and times", () => {
   assert.equal(replaced(":+1::b: 好:100: :unknown:"), "TB 好C :unknown:");
   for (const text of ["a:b:c", "12:100:5", "`:b:`", "```\n:b:", "https://example.org/:b:"])
     assert.equal(replaced(text), text);
+  for (const text of ["std::b::new", "::b::<T>", "a[:100:]", "~~~\n:b:\n~~~", "``:b:``", "see\n\n    x = :b:"])
+    assert.equal(replaced(text), text);
+  for (const text of ["www.example.org/:b:", "ftp://example.org/:b:"]) assert.equal(replaced(text), text);
+  assert.equal(replaced("```\na\n```\n好~~~ `c` :b:"), "```\na\n```\n好~~~ `c` B");
   assert.deepEqual(emojiWordAt("a :thu", 6), { start: 2, word: "thu" });
   for (const text of ["14 :30", "a :D", "`a :thu", "```\n :thu"])
     assert.equal(emojiWordAt(text, text.length), undefined, text);
@@ -160,4 +167,64 @@ test("signing out sends nothing that waited", async () => {
   await uploads.close();
   await turn();
   assert.deepEqual(posted, []);
+});
+
+test("a message that another open page holds does not hide those of a closed page", async (context) => {
+  require("fake-indexeddb/auto");
+  const held = [];
+  const request = (name, work) => void (held.some((lock) => lock.name === name) || work());
+  const locks = { request, query: async () => ({ held }) };
+  Object.defineProperty(globalThis, "navigator", { value: { locks }, configurable: true });
+  context.after(() => delete globalThis.navigator);
+  const before = new KeptMessages("ann");
+  for (const id of ["1", "2", "3"]) await before.keep({ id, group: "g", post: {}, time: Number(id), files: [] });
+  held.push({ name: "ann files 1", clientId: "open page" });
+
+  const resumed = [];
+  await new Promise((resolve) => new KeptMessages("ann").adopt(({ id }) => resumed.push(id) === 2 && resolve()));
+  assert.deepEqual(resumed, ["2", "3"]);
+});
+
+/** One scheduled message, at a server that can lose the next request of a kind, or its answer. */
+async function oneScheduled() {
+  const [messages, finished, losses] = [new Map(), new Set(), new Map()];
+  const request = async ({ case: kind, value }) => {
+    const loss = losses.get(kind);
+    losses.delete(kind);
+    if (loss === "request") throw new Error("disconnected");
+    if (kind === "schedule" && !finished.has(value.message.id) && !messages.has(value.message.id))
+      messages.set(value.message.id, value.message);
+    if (kind === "reschedule") messages.delete(value.id) && finished.add(value.id);
+    if (loss === "answer") throw new Error("disconnected");
+    return { messages: [...messages.values()] };
+  };
+  const scheduled = new Scheduled({ request }, `g${"0".repeat(24)}`);
+  await scheduled.add({ text: "old", thread: 4 }, 1000);
+  const [message] = await scheduled.list();
+  const save = (text, time) => saveEdit(scheduled, message, { text }, time);
+  const waiting = async () => (await scheduled.list()).map(({ text, time, thread }) => [text, time, thread]);
+  return { scheduled, losses, save, waiting };
+}
+
+test("saving a scheduled message again after a lost connection leaves one, with the last text and time", async () => {
+  for (const kind of ["schedule", "reschedule"]) {
+    for (const loss of ["request", "answer"]) {
+      for (const text of ["first", "second"]) {
+        const { losses, save, waiting } = await oneScheduled();
+        losses.set(kind, loss);
+        await assert.rejects(save("first", 1000), /disconnected/);
+        await save(text, 2000);
+        assert.deepEqual(await waiting(), [[text, 2000, 4]], `${kind} ${loss}`);
+      }
+    }
+  }
+});
+
+test("a scheduled message stays if the user deletes what a failed edit has left, and saves again", async () => {
+  const { scheduled, losses, save, waiting } = await oneScheduled();
+  losses.set("reschedule", "request");
+  await assert.rejects(save("new", 1000), /disconnected/);
+  await scheduled.cancel((await scheduled.list())[1].id);
+  await save("new", 1000);
+  assert.deepEqual(await waiting(), [["new", 1000, 4]]);
 });

@@ -59,6 +59,14 @@ test("the editor reaches the text of the note also if the splices do not", () =>
   assert.equal(state.update(remoteEdit(state, wrong, "a\ufffcbc")).newDoc.toString(), "a\ufffcbc");
 });
 
+test("an edit never splits a character", () => {
+  const edits = (doc, changes) => ownSplices(EditorState.create({ doc }).update({ changes }));
+  assert.deepEqual(edits("a😀", { from: 2, to: 3, insert: "😁"[1] }), [{ at: 1, deleted: 2, inserted: "😁" }]);
+  assert.deepEqual(edits("😀b", { from: 0, to: 1, insert: "🈀"[0] }), [{ at: 0, deleted: 2, inserted: "🈀" }]);
+  assert.deepEqual(edits("😀😀", { from: 2, insert: "c" }), [{ at: 2, deleted: 0, inserted: "c" }]);
+  assert.deepEqual(edits("😀", { from: 0, insert: "c" }), [{ at: 0, deleted: 0, inserted: "c" }]);
+});
+
 test("a restored version is one step of undo", () => {
   const editor = open("Plan");
   editor.own({ changes: { from: 4, insert: " B" }, userEvent: "input.type" });

@@ -3,13 +3,17 @@ import { isInsideWord } from "../matching.ts";
 import { isInCodeBlock } from "./code_block.ts";
 
 /** Code and addresses come first, so that nothing inside them counts. */
-const CODES = /```[\s\S]*?(?:```|$)|`[^`\n]*`|https?:\/\/\S+|:([\p{L}\p{N}_+-]{1,64}):/gu;
+const CODES =
+  /(```|``)[\s\S]*?(?:\1|$)|(?:^|\n)~~~[\s\S]*?\n~~~|`[^`\n]*`|(?:^|\n)(?: {4}|\t).*|(?::\/\/|www\.)\S+|((?::[\p{L}\p{N}_+-]{1,64}:)+)/gu;
 
-/** Replaces each code for which `find` has something. Not those in `12:100:5` or `a:b:c`. */
+/** Replaces each code for which `find` has something. Not those in `12:100:5`, `std::thread::spawn` or `list[:100:]`. */
 export function replaceEmojiCodes(text: string, find: (name: string) => string | undefined): string {
-  return text.replace(CODES, (all: string, name: string | undefined, at: number) => {
-    const isInWord = isInsideWord(text[at - 1], "a") || isInsideWord("a", text[at + all.length]);
-    return (name === undefined || isInWord ? undefined : find(name)) ?? all;
+  return text.replace(CODES, (all: string, _fence: unknown, codes: string | undefined, at: number) => {
+    const [before, after] = [text[at - 1], text[at + all.length]];
+    const isInWord = isInsideWord(before, "a") || isInsideWord("a", after);
+    const isInProgram = before === ":" || after === ":" || (before === "[" && after === "]");
+    if (codes === undefined || isInWord || isInProgram) return all;
+    return codes.replace(/:([^:]+):/g, (code, name: string) => find(name) ?? code);
   });
 }
 

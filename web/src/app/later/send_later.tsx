@@ -1,5 +1,5 @@
 /** Schedules the message that the user has written or edited. */
-import { useRef } from "react";
+import { useEffect, useRef } from "react";
 import { useChat } from "../chat.ts";
 import type { Chosen } from "../media/uploads.ts";
 import { tell } from "../parts/popover.tsx";
@@ -7,6 +7,7 @@ import { t } from "../preferences.ts";
 import { newDevice, type Folkmoot, type Group, type Post } from "../sdk.ts";
 import { Scheduled, type ScheduledMessage } from "../sdk_extras.ts";
 import { scheduledChanges } from "./changes.ts";
+import { saveEdit } from "./replace.ts";
 import { words } from "./texts.ts";
 import { ChooseTime, timeInWords, whyFailed } from "./time.tsx";
 
@@ -15,16 +16,10 @@ const LEFT_LEAST_MS = 30_000;
 
 export const hasTimeLeft = ({ time, error }: ScheduledMessage): boolean => error === undefined && time > Date.now() + LEFT_LEAST_MS;
 
-/** The last attempt to replace each message. A second one with the same text must not make a second message. */
-const attempts = new WeakMap<ScheduledMessage, { text: string | undefined; id: bigint }>();
-
 /** Gives a scheduled message the text, mentions and preview of `post`. Rejects with an error for the user. */
 export async function replaceScheduled(client: Folkmoot, group: Group, message: ScheduledMessage, post: Post, time: number): Promise<void> {
-  const last = attempts.get(message);
-  const id = last !== undefined && last.text === post.text ? last.id : newDevice();
-  attempts.set(message, { text: post.text, id });
   try {
-    await new Scheduled(client, group.id).replace(message.id, { ...message.post, ...post }, time, id);
+    await saveEdit(new Scheduled(client, group.id), message, post, time);
   } catch (error) {
     throw new RangeError(whyFailed(error));
   } finally {
@@ -45,13 +40,22 @@ export function SendLater({ group, files, placed, replaces, compose, onDone, onC
   const { client, uploads } = useChat();
   // A second attempt after a lost answer must not make a second message.
   const id = useRef(newDevice()).current;
+  const isOpen = useRef(true);
+  useEffect(() => {
+    isOpen.current = true;
+    return () => void (isOpen.current = false);
+  }, []);
   const schedule = async (time: number): Promise<void> => {
     const post = await compose();
+    const attach = await Promise.all(files.map(({ done }) => done));
+    // The message is still in the composer, from where the user may have sent or scheduled it since.
+    if (!isOpen.current) throw new Error("the user has closed the dialog");
     if (replaces !== undefined) await replaceScheduled(client, group, replaces, post, time);
-    else await new Scheduled(client, group.id).add({ ...post, ...placed, attach: await Promise.all(files.map(({ done }) => done)) }, time, id);
+    else await new Scheduled(client, group.id).add({ ...post, ...placed, attach }, time, id);
     for (const file of files) uploads.remove(group, placed.thread, file);
     tell(words().willSend(timeInWords(time)));
     onDone();
   };
-  return <ChooseTime title={t.sendLater} help={words().sendHelp} initial={replaces?.time} onTime={schedule} onClose={onClose} />;
+  const help = files.some(({ upload }) => upload?.state !== "done") ? words().waitsForFiles : words().sendHelp;
+  return <ChooseTime title={t.sendLater} help={help} initial={replaces?.time} onTime={schedule} onClose={onClose} />;
 }

@@ -126,10 +126,13 @@ export class KeptMessages {
   async adopt(resume: (message: KeptMessage) => void): Promise<void> {
     if (!("locks" in navigator)) return;
     const rows = (await this.#change((messages) => result<Row[]>(messages.getAll()))) ?? [];
+    const { held = [] } = await navigator.locks.query();
     const turns = new Map<string, Promise<void>>();
     for (const { id, group } of rows.filter((row) => !this.#known.has(row.id))) {
       this.#known.add(id);
-      turns.set(group, (turns.get(group) ?? Promise.resolve()).then(async () => {
+      // A page that stays open must not hold up the messages of one that is closed.
+      const queue = `${group} ${held.find(({ name }) => name === `${this.#name} ${id}`)?.clientId}`;
+      turns.set(queue, (turns.get(queue) ?? Promise.resolve()).then(async () => {
         await this.#hold(id);
         const message = await this.#read(id);
         if (message === undefined) this.#held.get(id)?.(); // the other page has sent it

@@ -5,6 +5,7 @@ import { returnToComposer } from "../composer/returned.ts";
 import { useEvents } from "../hooks.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { tell } from "../parts/popover.tsx";
 import { bytes, reason, t } from "../preferences.ts";
 import { FolkmootError, type Group, STICKER_KIND } from "../sdk.ts";
 import { Attachments } from "./attachments.tsx";
@@ -77,8 +78,8 @@ export function WaitingParts({ group, waiting }: { group: Group; waiting: Waitin
   const { files, post, isFailed, uploaded } = waiting;
   const cancel = (): void => {
     // The cross is about the files: their text is not lost.
-    if (post.text) returnToComposer(group, post);
-    uploads.discard(waiting);
+    if (post.text && !returnToComposer(group, post)) tell(words().noPlaceForText);
+    else uploads.discard(waiting);
   };
   return (
     <>

@@ -6,12 +6,14 @@ const en = {
   zoomOut: "Zoom out",
   cancelUpload: "Cancel the upload",
   behindUpload: "Waits for the files before it.",
+  noPlaceForText: "The text of this message would be lost. Finish your edit first, or cancel it in its menu.",
 };
 const zh: typeof en = {
   zoomIn: "放大",
   zoomOut: "缩小",
   cancelUpload: "取消上传",
   behindUpload: "正在等待前面的文件。",
+  noPlaceForText: "这条消息的文字会丢失。请先完成编辑，或在消息菜单中取消发送。",
 };
 
 /** The texts in the language of the user. */

@@ -8,12 +8,20 @@ export const editorText = (text: string): string => text.replaceAll("\r", " ");
 
 const changeOf = ({ at, deleted, inserted }: Splice) => ({ from: at, to: at + deleted, insert: editorText(inserted) });
 
+/** The halves of a character beyond U+FFFF. */
+const HALF = { first: /[\ud800-\udbff]/, second: /[\udc00-\udfff]/ };
+
 /** The user's edits in a transaction, for `Note.edit`. */
 export function ownSplices(transaction: Transaction): Splice[] {
   const splices: Splice[] = [];
   if (transaction.annotation(Transaction.remote)) return splices;
   transaction.changes.iterChanges((from, to, at, _end, inserted) => {
-    splices.push({ at, deleted: to - from, inserted: inserted.toString() });
+    // If an input method replaces an emoji by a similar one, the editor reports only the half that differs.
+    const { doc } = transaction.startState;
+    const head = HALF.first.test(doc.sliceString(from - 1, from)) ? doc.sliceString(from - 1, from) : "";
+    const tail = HALF.second.test(doc.sliceString(to, to + 1)) ? doc.sliceString(to, to + 1) : "";
+    const deleted = head.length + to - from + tail.length;
+    splices.push({ at: at - head.length, deleted, inserted: head + inserted.toString() + tail });
   });
   return splices;
 }
