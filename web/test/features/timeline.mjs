@@ -116,8 +116,5 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.choose(".entry", "Design");
     await ann.sees(shows(".timeline-row:has(.unread-divider)", "Thanks"), "the marked message");
   });
-  assert.deepEqual(
-    ann.faults.filter((fault) => !fault.includes("Failed to")),
-    [],
-  );
+  assert.deepEqual(ann.faults, []);
 });
