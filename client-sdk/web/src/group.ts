@@ -287,12 +287,16 @@ export class Group extends Emitter<GroupEvents> {
   retry(outgoing: Outgoing): void {
     this.#outbox.retry(outgoing);
   }
+  /** Removes a failed message. */
+  discard(outgoing: Outgoing): void {
+    this.#outbox.discard(outgoing);
+  }
   /**
    * Removes a message that waits or has failed. Returns false if a server has confirmed it. If an attempt was under way
    * and reaches the log while this group is open, the client recalls it.
    */
-  discard(outgoing: Outgoing): boolean {
-    return this.#outbox.discard(outgoing);
+  cancel(outgoing: Outgoing): boolean {
+    return this.#outbox.cancel(outgoing);
   }
 
   /**

@@ -64,6 +64,8 @@ type Item = { -readonly [K in keyof Outgoing]: Outgoing[K] } & {
   id: string;
   /** The result, if it arrives before the answer that the message was accepted. */
   became: number | FolkmootError | undefined;
+  /** A region has stored it. It is `sending` again while the client asks for its result. */
+  wasAccepted?: boolean;
 };
 
 /** Makes the promise of a message, and the functions that settle it. */
@@ -161,19 +163,25 @@ export class Outbox {
     if (code >= 300 && code < 500) item.clientMsgId = undefined;
     item.state = "sending";
     item.error = item.became = undefined;
+    item.wasAccepted = false;
     Object.assign(item, outcome());
     void this.#hooks.keep(item.id, item);
     this.#hooks.changed();
     this.kick();
   }
 
+  /** Removes a failed message. */
+  discard(outgoing: Outgoing): void {
+    if (this.#items.some((i) => i.key === outgoing.key && i.state === "failed")) this.cancel(outgoing);
+  }
+
   /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
-  discard(outgoing: Outgoing): boolean {
-    const item = this.#items.find((i) => i.key === outgoing.key && (i.state === "sending" || i.state === "failed"));
+  cancel(outgoing: Outgoing): boolean {
+    const item = this.#items.find((i) => i.key === outgoing.key && ((i.state === "sending" && !i.wasAccepted) || i.state === "failed"));
     if (item === undefined) return false;
     if (item.clientMsgId !== undefined) this.#withdrawn.add(clientMsgIdText(item.clientMsgId));
     for (const oldest of this.#withdrawn) if (this.#withdrawn.size > OUTBOX_MAX) this.#withdrawn.delete(oldest);
-    if (item.state === "sending") this.#fail(item, closedError("the message was discarded"), false);
+    if (item.state === "sending") this.#fail(item, closedError("the message was cancelled"), false);
     this.#items = this.#items.filter((i) => i !== item);
     this.#hooks.forget(item.id);
     this.#hooks.changed();
@@ -239,6 +247,7 @@ export class Outbox {
   #accept(item: Item): void {
     if (item.became !== undefined) return this.#settle(item, item.became);
     item.state = "accepted";
+    item.wasAccepted = true;
     this.#ask ??= setTimeout(() => this.again(), ACCEPTED_ASK_MS);
   }
 
@@ -289,7 +298,7 @@ export class Outbox {
           attempt = 0;
           this.#hooks.changed();
         } catch (thrown) {
-          if (item.state !== "sending") continue; // its entry arrived in the meantime, or the user discarded it
+          if (item.state !== "sending") continue; // its entry arrived in the meantime, or the user cancelled it
           const error = asError(thrown);
           if (error.code === LocalCode.Disconnected) return; // the next session calls `kick`
           if (canSucceedLater(error) && !REFUSED.has(error.code)) {

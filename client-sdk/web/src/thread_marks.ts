@@ -87,6 +87,16 @@ export class ThreadMarks {
     return { root, isFollowed, read, unread, mention, lastReply: last || undefined };
   }
 
+  /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
+  asking(group: string): () => void {
+    const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
+    return () => {
+      for (const [key, read] of accepted) {
+        if (this.#read.get(key) === read && !this.#waiting.has(key)) this.#read.delete(key);
+      }
+    };
+  }
+
   /** The threads of a group for which a decision to follow still waits. */
   newlyFollowed(group: string): number[] {
     return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);

@@ -109,11 +109,13 @@ export class Threads extends Emitter<ThreadsEvents> {
       let pause = LIST_PAUSE_MS;
       try {
         const value = create(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
+        const forgetMarks = this.#marks.asking(this.#group);
         const { groups, unknown } = await this.#session.request({ case: "getInbox", value }, "inbox");
         if (unknown.length > 0) [this.#isStale, pause] = [true, LIST_RETRY_MS];
         else {
           this.#states = new Map(groups[0]?.threads.map((state) => [Number(state.root), state]));
           this.#isLoaded = true;
+          forgetMarks();
           this.#show();
         }
       } catch (thrown) {

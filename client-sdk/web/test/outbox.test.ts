@@ -23,20 +23,21 @@ test("a message is sent again with the same id if the answer is lost, and makes 
   w.close();
 });
 
-test("a message that waits for a connection can be discarded, and one that a server has cannot", async () => {
+test("a message that waits for a connection can be cancelled, and one that a server has cannot", async () => {
   const w = world();
   const group = w.connect().group(GROUP);
   const [wrong, right] = [group.send("wrong"), group.send("right")];
-  assert.equal(group.discard(wrong), true);
+  group.discard(right); // only for failed ones
+  assert.equal(group.cancel(wrong), true);
   await assert.rejects(wrong.done, { name: "closed" });
   await right.done;
-  assert.equal(group.discard(right), false);
+  assert.equal(group.cancel(right), false);
   await until(() => group.tip?.seq === 3, "the message");
   assert.deepEqual([group.entries.at(-1)?.text, w.edge.sends.length], ["right", 1]);
   w.close();
 });
 
-test("a discarded message whose attempt has reached the log is recalled once", async () => {
+test("a cancelled message whose attempt has reached the log is recalled once", async () => {
   const recalled: number[] = [];
   let answer: ((sent: Sent) => void) | undefined;
   const outbox = new Outbox({
@@ -45,7 +46,7 @@ test("a discarded message whose attempt has reached the log is recalled once", a
   });
   const wrong = outbox.add("wrong", false, []);
   await until(() => answer !== undefined, "the attempt");
-  assert.equal(outbox.discard(wrong), true);
+  assert.equal(outbox.cancel(wrong), true);
   outbox.seen(new Uint8Array(16).fill(1), 7);
   answer?.(create(SentSchema, { seq: 7n }));
   await new Promise(setImmediate);

@@ -11,7 +11,7 @@ import { IconButton } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Confirm, copy, Dialog, Menu, tell, type Anchor, type MenuItem } from "./parts/popover.tsx";
 import { reason, t } from "./preferences.ts";
-import { useFeatures } from "./rights.ts";
+import { useFeatures, useRights } from "./rights.ts";
 import { Role, type Group, type Message } from "./sdk.ts";
 import { useActions } from "./timeline/actions.ts";
 import { Lifted } from "./timeline/lifted.tsx";
@@ -39,6 +39,8 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const isPhone = useMedia(PHONE);
   const settings = useSettings(group);
   const isOn = useFeatures(group);
+  // Reminders and stickers live in a group of the user.
+  const mayCreate = useRights().may("create");
   const role = useRole(group);
   const { seq, sender, text, recalled, thread, entry, reactions, replies, poll, packet } = message;
   const hasMoney = packet !== undefined && (packet.state === "waiting" || (packet.state === "open" && packet.taken < packet.shares));
@@ -94,12 +96,12 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
   ];
   const others: (MenuItem | false)[] = [
-    { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
+    mayCreate && { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
     !isOwn && !inThread && ownsPage && { icon: "unread", text: t.markUnread, run: markUnread },
     messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
     actions.select !== undefined && !inThread && { icon: "select", text: t.select, run: () => actions.select?.(message) },
     mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
-    isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },
+    mayCreate && isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },
     !entry.header.inThread && { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
     mayEdit && message.preview !== undefined && { icon: "close", text: t.removePreview, run: removePreview },
     reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },

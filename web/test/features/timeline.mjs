@@ -54,11 +54,21 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.lacks(".inbox-head .badge, .unread-thread");
   });
 
+  await step("after a reload, a thread opens at its first unread reply", async () => {
+    server.cut = true;
+    for (let count = 1; count <= 25; count++) await post(`Later ${count}.`, { thread: logo });
+    server.cut = false;
+    await ann.reload();
+    await ann.sees(shows(".thread .timeline-row:has(.unread-divider)", "Later 1."), "the first unread reply");
+    await post("The last word", { thread: logo });
+    await ann.click(".panel .jump-down");
+  });
+
   await step("the menu in a thread answers there, and an unfollowed thread stays silent", async () => {
-    await ann.menu(".thread .message", "One more");
-    await ann.reads("One more", ".lifted");
+    await ann.menu(".thread .message", "The last word");
+    await ann.reads("The last word", ".lifted");
     await ann.press("Reply", ".popover");
-    await ann.reads("One more", ".panel .about");
+    await ann.reads("The last word", ".panel .about");
     await ann.press("Unfollow", ".following");
     await ann.reads("only if somebody mentions you", ".following");
     await open(id);

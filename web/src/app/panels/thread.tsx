@@ -48,7 +48,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
 
   // What was unread when the thread opened. Later replies get no line: the user sees them arrive.
   const unread = useUnreadThreads(group).get(root);
-  const isKnown = client.state !== "online" || (visitOf(group).after !== undefined && (group.threads.loaded || settings?.threadsApart === false));
+  const isKnown = visitOf(group).after !== undefined && (group.threads.loaded || settings?.threadsApart === false);
   const [opened, setOpened] = useState<{ read: number; last: number }>();
   if (opened === undefined && isKnown) setOpened({ read: unread?.read ?? Infinity, last: unread?.last ?? 0 });
 
@@ -65,7 +65,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   }, [group, root]);
 
   const [scrolledTo, setScrolledTo] = useState(Infinity);
-  const { replies, isComplete, isLoading } = useReplies(group, root, Math.min(scrolledTo, target ?? Infinity, opened?.read ?? Infinity));
+  const { replies, isComplete, isLoading, reaches } = useReplies(group, root, Math.min(scrolledTo, target ?? Infinity, opened?.read ?? Infinity, unread?.read ?? Infinity));
   const first = useMessage(group, root);
   const isFirstMissing = useFirstMissing(group, root, first);
   const maker = useRef(new Rows()).current;
@@ -85,6 +85,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const [isPlaced, setPlaced] = useState(false);
   useEffect(() => {
     if (isLoading || (target === undefined && (isPlaced || opened === undefined))) return;
+    if (!reaches(target ?? opened?.read ?? Infinity)) return; // the next connection loads the rest
     const at = rows.findIndex((row) => (target === undefined ? row.key === newKey : row.kind === "message" && row.message.seq === target));
     // The timeline may still be catching up.
     if (at < 0 && client.state === "online" && (group.tip?.seq ?? 0) < (target ?? opened?.last ?? 0)) return;
@@ -103,9 +104,10 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   // At the end, the mark is the newest entry, shown or not: a reply that the user has deleted must not stay unread.
   const { bottom } = list;
   const onScreen = list.isAtEnd ? Math.max(group.tip?.seq ?? 0, replies.at(-1)?.seq ?? 0) : bottom?.kind === "message" ? bottom.message.seq : 0;
-  const seen = isPlaced && target === undefined ? onScreen : 0;
   // Without a connection, the client may not know whether the user follows the thread.
-  const mayBeUnread = !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
+  const mayBeUnread = client.state === "waiting" && !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
+  // Replies that this device does not have must stay unread.
+  const seen = (isPlaced || mayBeUnread) && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
   const isUnread = useLooking(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
   useSeen(list.box, seen, isUnread, async (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
 

@@ -25,6 +25,8 @@ export interface Replies {
   readonly isComplete: boolean;
   /** More is on its way. */
   readonly isLoading: boolean;
+  /** Whether `replies` has all from this seq on. */
+  readonly reaches: (seq: number) => boolean;
 }
 
 /** Counts the changes that the view cannot apply to replies which it does not have. */
@@ -95,5 +97,7 @@ export function useReplies(group: Group, root: number, from: number): Replies {
     const older = fetched?.messages.filter(({ seq }) => seq < first) ?? [];
     return [...older, ...messages.filter(({ thread, recalled }) => thread === root && !recalled)];
   }, [group, root, messages, fetched, isInView]);
-  return { replies, isComplete: isInView || fetched?.hasMore === false, isLoading };
+  const isComplete = isInView || fetched?.hasMore === false;
+  const start = Math.min((group.entries[0]?.seq ?? Infinity) - 1, fetched?.from ?? Infinity);
+  return { replies, isComplete, isLoading, reaches: (seq) => isComplete || start <= seq };
 }

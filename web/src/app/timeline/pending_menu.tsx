@@ -32,8 +32,10 @@ export function PendingMenu({
   const isHere = isWaiting || unsent.state === "sending" || unsent.state === "failed";
   /** Returns false if the message has left while the menu was open. */
   const remove = (keepsFiles: boolean): boolean => {
-    const isRemoved = isWaiting ? uploads.waiting(group).includes(unsent) : group.discard(unsent);
+    const wasAttempted = !isWaiting && unsent.state === "sending" && unsent.clientMsgId !== undefined;
+    const isRemoved = isWaiting ? uploads.waiting(group).includes(unsent) : group.cancel(unsent);
     if (!isRemoved) tell(words().alreadySent);
+    else if (!isWaiting && wasAttempted) tell(words().maybeSent);
     else if (isWaiting && keepsFiles) uploads.takeBack(unsent);
     else if (isWaiting) uploads.discard(unsent);
     return isRemoved;
