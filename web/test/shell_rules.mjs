@@ -47,15 +47,27 @@ test("only what arrives unread while the app is open is news", async () => {
   const { newsIn } = await appModule("alerts/news.ts");
   const at = (seq, time, more) => conversation({ unread: 1, last: { seq, time }, ...more });
   const before = at(4, 900);
-  assert.equal(newsIn(at(5, 1_100), before, 1_000).message.seq, 5);
-  assert.equal(newsIn(at(5, 1_100, { mentions: 1 }), before, 1_000).isMention, true);
-  assert.equal(newsIn(at(1, 1_100), undefined, 1_000).after, 0, "a new direct chat");
-  for (const now of [at(5, 950), at(4, 1_100), at(3, 1_100), at(5, 1_100, { unread: 0 })]) {
-    assert.equal(newsIn(now, before, 1_000), undefined);
-  }
-  const reply = newsIn(at(4, 900, { threads: 1 }), before, 1_000);
-  assert.deepEqual([reply.isInThread, reply.message], [true, undefined]);
-  assert.equal(newsIn(at(4, 900, { threads: 1 }), undefined, 1_000), undefined, "the first list");
+  const news = (now, known = before) =>
+    newsIn(now, known, 1_000).map(({ message, isMention, isInThread }) => [message?.seq, isMention, isInThread]);
+  assert.deepEqual(news(at(5, 1_100)), [[5, false, false]]);
+  assert.deepEqual(news(at(5, 1_100, { unread: 2, mentions: 1, muted: true })), [[5, true, false]]);
+  assert.deepEqual(
+    news(at(6, 1_100, { unread: 3, mentions: 1, muted: true })),
+    [[undefined, true, false]],
+    "a mention among muted messages",
+  );
+  assert.equal(newsIn(at(1, 1_100), undefined, 1_000).length, 1, "a new direct chat");
+  for (const now of [at(5, 950), at(4, 1_100), at(3, 1_100), at(5, 1_100, { unread: 0 })])
+    assert.deepEqual(news(now), []);
+  assert.deepEqual(
+    news(at(5, 1_100, { threads: 1 })),
+    [
+      [undefined, false, true],
+      [5, false, false],
+    ],
+    "a reply and a message",
+  );
+  assert.deepEqual(newsIn(at(4, 900, { threads: 1 }), undefined, 1_000), [], "the first list");
 });
 
 test("quiet hours can go past midnight, and a pause ends", async () => {

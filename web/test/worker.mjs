@@ -27,6 +27,17 @@ test("each push shows a notification with a sound, also while the app is visible
   assert.deepEqual(shown, [["Tea", true], ["Garden", true]]);
 });
 
+test("the notification of a reply opens its thread", async () => {
+  let [notification, opened] = [];
+  const give = startWorker({
+    clients: { matchAll: async () => [], openWindow: async (address) => void (opened = address) },
+    registration: { scope: "/", showNotification: async (_, { data }) => void (notification = { data, close() {} }) },
+  });
+  await give("push", { data: { json: () => ({ title: "Tea", body: "Hello", group: "g1", thread: 7 }) } });
+  await give("notificationclick", { notification });
+  assert.equal(opened, "/#/g1/thread/7");
+});
+
 test("the node learns of a subscription that the browser renews while the app is closed", { timeout: 120_000 }, async (t) => {
   const service = createServer((_, response) => response.writeHead(201).end()).listen(0, "127.0.0.1");
   await once(service, "listening");

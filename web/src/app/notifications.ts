@@ -73,8 +73,8 @@ export function useNotifications(): void {
   }, [chat, session]);
   useEffect(() => {
     const clicked = ({ data }: MessageEvent): void => {
-      const { open } = (data ?? {}) as { open?: string };
-      if (open !== undefined) go({ group: open });
+      const { open, thread } = (data ?? {}) as { open?: string; thread?: number };
+      if (open !== undefined) go({ group: open, panel: thread === undefined ? undefined : "thread", thread });
     };
     // The user sees the messages now.
     const clear = async (): Promise<void> => {

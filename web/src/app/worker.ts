@@ -15,7 +15,7 @@ interface Fetching extends Event {
 }
 /** Without a group, the messages are in several ones. */
 interface Clicked extends Extendable {
-  readonly notification: { readonly data: { readonly group: string | null }; close(): void };
+  readonly notification: { readonly data: { readonly group: string | null; readonly thread?: number }; close(): void };
 }
 interface Pushed extends Extendable {
   readonly data: { json(): unknown } | null;
@@ -88,9 +88,9 @@ worker.addEventListener("fetch", (event) => {
 
 // Each push shows a notification, also while the app is visible: Safari ends the subscription after three that do not.
 worker.addEventListener("push", (event) => {
-  const { title, body, group } = event.data?.json() as { title: string; body: string; group: string | null };
+  const { title, body, group, thread } = event.data?.json() as { title: string; body: string; group: string | null; thread?: number };
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
-  event.waitUntil(worker.registration.showNotification(title, { body, tag: "messages", renotify: true, icon: "icon-192.png", data: { group } }));
+  event.waitUntil(worker.registration.showNotification(title, { body, tag: "messages", renotify: true, icon: "icon-192.png", data: { group, ...(thread && { thread }) } }));
 });
 
 /** Gives the server a new subscription. If the user's token has ended, this has to wait for their next visit. */
@@ -115,12 +115,12 @@ async function renewSubscription(): Promise<void> {
 worker.addEventListener("pushsubscriptionchange", (event) => event.waitUntil(renewSubscription()));
 
 worker.addEventListener("notificationclick", (event) => {
-  const { data: { group } } = event.notification;
+  const { data: { group, thread } } = event.notification;
   event.notification.close();
   const open = async (): Promise<void> => {
     const [page] = await worker.clients.matchAll({ type: "window" });
-    if (page === undefined) return void (await worker.clients.openWindow(`${worker.registration.scope}#/${group ?? ""}`));
-    if (group !== null) page.postMessage({ open: group });
+    if (page === undefined) return void (await worker.clients.openWindow(`${worker.registration.scope}#/${group ?? ""}${thread ? `/thread/${thread}` : ""}`));
+    if (group !== null) page.postMessage({ open: group, ...(thread && { thread }) });
     await page.focus();
   };
   event.waitUntil(open());

@@ -20,7 +20,7 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
   const isAt = (path) => ann.sees(`location.hash === "#/${path}"`, `the address ${path}`);
 
   await step("the back button leads from a link up to the list", async () => {
-    await ann.reads("No messages yet", ".entry");
+    await ann.reads("No messages", ".entry");
     await browser.go("about:blank");
     await browser.go(`${server.url}#/${group}/members`);
     await ann.reads("Bob", ".member-list");
@@ -76,8 +76,11 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
     await ann.press("Turn notifications off", ".menu");
     await ann.sees("document.querySelector('.entry [title^=Notifications]')", "the muted group");
     await post("The printer is out of paper");
+    await ann.reads("out of paper", ".entry");
+    assert.ok(!(await browser.value("document.querySelector('.banners').textContent")).includes("paper"));
     await post("Ann, is the printer yours?", { mentions: ["sub:ann"] });
     await ann.reads("@", ".entry");
+    await ann.sees("document.querySelector('.banners').textContent.includes('yours?')", "the alert of the mention");
     await ann.sees("document.title.startsWith('(2)')", "the message and the mention in the title");
     await ann.reads("2", ".list-filter");
     await ann.audit("the list");
@@ -202,7 +205,7 @@ test("a new colleague finds people and groups, and a guest finds nobody", { time
     await user.lacks(".sidebar-head .icon-button");
     await user.shot("team-guest");
     await command(node, "user", "kind", "Gus", "guest", "--for", "3s");
-    await user.reads("Your time as a guest has ended", ".notice");
+    await user.reads("Your access as a guest has ended", ".notice");
   });
   assert.deepEqual(user.faults, []);
 });

@@ -57,8 +57,9 @@ function watchNews({ client }: Chat, onNews: (news: News) => void): () => void {
       const before = known;
       known = byId(list);
       for (const now of list) {
-        const news = newsIn(now, before.get(now.group), since ?? Number.POSITIVE_INFINITY);
-        if (news !== undefined && (news.message !== undefined || Date.now() > connectedAt + CATCH_UP_MS)) onNews(news);
+        for (const news of newsIn(now, before.get(now.group), since ?? Number.POSITIVE_INFINITY)) {
+          if (!news.isInThread || Date.now() > connectedAt + CATCH_UP_MS) onNews(news);
+        }
       }
     }),
   ];
@@ -83,7 +84,8 @@ function useAlerts(onBanner: (news: News) => void): void {
       const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();
       if (!hasWork || isQuiet(chat.names.quietTime) || !(await isWanted(chat, news))) return;
       if (notifiesInstead) {
-        if (message === undefined) return showNotification(name, words().inThread, group);
+        if (message === undefined)
+          return showNotification(name, news.isInThread ? words().inThread : words().mentioned, group);
         const author = withBotLabel(message.sender, message.nick);
         const title = peer === undefined ? `${author} · ${name}` : author;
         return showNotification(title, lineOf(message.text), group);
@@ -95,7 +97,7 @@ function useAlerts(onBanner: (news: News) => void): void {
     };
     return watchNews(chat, (news) => {
       const { group, peer } = news.conversation;
-      if (asking.has(group) && peer === undefined && !news.isMention && !client.away) return;
+      if (asking.has(group) && peer === undefined && !news.isMention && !news.isInThread && !client.away) return;
       asking.add(group);
       alert(news)
         .catch(() => {}) // the list shows the message anyway
@@ -155,7 +157,9 @@ function Banner({ news: { conversation, message, isInThread }, onClose }: { news
           <strong dir="auto">{title}</strong>
           <span className="last">
             {author && `${author}: `}
-            <bdi>{message === undefined ? words().inThread : lineOf(message.text)}</bdi>
+            <bdi>
+              {message === undefined ? (isInThread ? words().inThread : words().mentioned) : lineOf(message.text)}
+            </bdi>
           </span>
         </span>
       </button>

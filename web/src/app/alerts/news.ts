@@ -1,12 +1,11 @@
 /** Finds out from two states of the list of conversations what has just arrived. */
-import { mentionsIn } from "../counts.ts";
 import type { Conversation, LastLine } from "../sdk.ts";
 
 export interface News {
   readonly conversation: Conversation;
   /** The seq of the newest message that the page knew before. */
   readonly after: number;
-  /** Missing if only a thread has news: the list does not have its text. */
+  /** Missing if the list does not have the text: for a reply in a thread, and for a mention among other messages. */
   readonly message: LastLine | undefined;
   readonly isMention: boolean;
   /** A thread that the user follows has a reply. */
@@ -14,13 +13,23 @@ export interface News {
 }
 
 /** `since`: the server's time from which on messages are new. The list arrives in parts, so only the time can tell. */
-export function newsIn(now: Conversation, before: Conversation | undefined, since: number): News | undefined {
-  const { last, unread, threads = 0, threadMentions = 0 } = now;
-  const after = before?.last?.seq ?? 0;
-  const isMention = mentionsIn(now) > (before === undefined ? 0 : mentionsIn(before));
-  const hasMessage = last !== undefined && last.seq > after && last.time >= since && !last.recalled;
-  const isInThread =
-    before !== undefined && (threads > (before.threads ?? 0) || threadMentions > (before.threadMentions ?? 0));
-  if (!isInThread && !(hasMessage && unread > 0)) return undefined;
-  return { conversation: now, after, message: hasMessage ? last : undefined, isMention, isInThread };
+export function newsIn(now: Conversation, before: Conversation | undefined, since: number): News[] {
+  const { last, unread, mentions, muted, threads = 0, threadMentions = 0 } = now;
+  const about = { conversation: now, after: before?.last?.seq ?? 0 };
+  const news: News[] = [];
+  if (before !== undefined && (threads > (before.threads ?? 0) || threadMentions > (before.threadMentions ?? 0))) {
+    news.push({
+      ...about,
+      message: undefined,
+      isMention: threadMentions > (before.threadMentions ?? 0),
+      isInThread: true,
+    });
+  }
+  if (last !== undefined && last.seq > about.after && last.time >= since && !last.recalled && unread > 0) {
+    const isMention = mentions > (before?.mentions ?? 0);
+    // If several messages have arrived together, the last one need not be the one that passes the mute.
+    const isUnsure = isMention && muted && unread - (before?.unread ?? 0) > mentions - (before?.mentions ?? 0);
+    news.push({ ...about, message: isUnsure ? undefined : last, isMention, isInThread: false });
+  }
+  return news;
 }

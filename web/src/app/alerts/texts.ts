@@ -3,6 +3,7 @@ import { t } from "../preferences.ts";
 
 const en = {
   inThread: "New reply in a thread",
+  mentioned: "Somebody has mentioned you",
   sound: "Sound",
   soundHelp: "For new messages in other conversations, while the app is open.",
   banners: "Banners",
@@ -19,6 +20,7 @@ const en = {
 
 const zh: typeof en = {
   inThread: "话题中有新回复",
+  mentioned: "有人提到了你",
   sound: "提示音",
   soundHelp: "应用打开时，其他会话有新消息会播放提示音。",
   banners: "横幅",
