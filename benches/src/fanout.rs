@@ -5,13 +5,14 @@ mod load;
 mod report;
 mod table;
 
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
 
-use crate::crowd::{Host, Hosts, Setup, Which, gathered};
+use crate::crowd::{Folkmoot, Host, Hosts, Over, Product, Setup, Which, gathered};
 use crate::flags::{Common, NatsAt};
-use crate::machine::{Cores, Machine};
+use crate::machine::{Cores, Machine, Usage};
 use crate::progress::Progress;
 use crate::run::{self, Clean};
 use load::{Crowd, Heard, Pace, Plan};
@@ -138,6 +139,42 @@ pub(crate) async fn quiet(
         hosts: Hosts::with_nats(nats.clone()),
     };
     measure(&options, cores).await
+}
+
+/// Measures one build in a busy group: 100 messages per second, over WebSocket. Returns the
+/// processor time of a delivery in microseconds. Fails if one is lost.
+pub(crate) async fn busy(
+    program: &Path,
+    listeners: usize,
+    time: Duration,
+    folder: &Path,
+    cores: Cores,
+) -> anyhow::Result<(f64, Usage)> {
+    let mut host = Folkmoot::new(Some(program.to_owned()), Over::WebSocket, true);
+    let version = host.prepare().await?;
+    let stage = Stage {
+        host: &host,
+        setup: Setup {
+            listeners,
+            folder: folder.join("server"),
+            core: cores.server,
+        },
+        size: Size { listeners, slow: 0 },
+        cores,
+    };
+    let plan = Plan {
+        pace: Pace::Rate(100.0),
+        warmup: time / 5,
+        time,
+    };
+    let mut all = Vec::new();
+    stage.all(&[plan], |_| {}, &mut all).await?;
+    let heard = all.first().context("no result")?;
+    if heard.lost > 0 {
+        bail!("{} deliveries were lost", heard.lost);
+    }
+    let cell = Cell::new(&host, &version, stage.size, plan, heard);
+    Ok((cell.cost(), heard.usage))
 }
 
 async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {

@@ -1,5 +1,6 @@
 //! `folkmoot-bench groups`: the memory that nodes need for groups that none of their clients has.
 
+use std::cell::RefCell;
 use std::time::{Duration, Instant};
 
 use folkmoot_client::NewGroup;
@@ -8,6 +9,7 @@ use serde::Serialize;
 use tokio::time::sleep;
 
 use crate::flags::Common;
+use crate::load::payload::Payloads;
 use crate::machine::{Cores, Machine, Memory};
 use crate::peer::{self, Cluster, Peer};
 use crate::progress::Progress;
@@ -29,6 +31,9 @@ pub(crate) struct Options {
     /// Number of groups to create
     #[arg(long, default_value_t = 100_000)]
     groups: usize,
+    /// Messages that each group gets right after its creation
+    #[arg(long, default_value_t = 0)]
+    messages: usize,
     #[command(flatten)]
     common: Common,
 }
@@ -38,6 +43,9 @@ pub(crate) struct Options {
 struct Report {
     machine: Machine,
     groups: usize,
+    /// Messages in each group.
+    messages: usize,
+    /// Groups with their messages.
     created_per_second: f64,
     /// The memory of each node, in bytes.
     before: Vec<u64>,
@@ -53,7 +61,8 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
 
 fn print(report: &Report) {
     let (groups, rate) = (report.groups as f64, report.created_per_second);
-    println!("{} groups, {} a second", thousands(groups), thousands(rate));
+    let (groups, rate, messages) = (thousands(groups), thousands(rate), report.messages);
+    println!("{groups} groups, {rate} a second; messages in each: {messages}");
     let mut table = titled(&["node", "MB before", "MB after"]);
     let megabytes = |bytes: &u64| format!("{:.1}", *bytes as f64 / 1e6);
     for (place, (before, after)) in report.before.iter().zip(&report.after).enumerate() {
@@ -83,7 +92,7 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     for user in 0..users {
         progress.step("creating groups");
         let count = PER_USER.min(options.groups - user * PER_USER);
-        create_groups(&cluster, user, count).await?;
+        create_groups(&cluster, user, count, options.messages).await?;
     }
     let created_per_second = options.groups as f64 / start.elapsed().as_secs_f64();
     let after = settled_memory(&cluster).await?;
@@ -91,23 +100,39 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     Ok(Report {
         machine: Machine::here(&cores, folder.path()),
         groups: options.groups,
+        messages: options.messages,
         created_per_second,
         before,
         after,
     })
 }
 
-async fn create_groups(cluster: &Cluster, user: usize, count: usize) -> anyhow::Result<()> {
+async fn create_groups(
+    cluster: &Cluster,
+    user: usize,
+    count: usize,
+    messages: usize,
+) -> anyhow::Result<()> {
     let client = peer::publisher(&[&cluster.nodes[0]], user).await?;
-    let create = |number| {
-        client.create_group(NewGroup {
+    let payloads = RefCell::new(Payloads::new());
+    let create = async |number| {
+        let group = NewGroup {
             name: format!("group {number}"),
             nick: "owner".to_owned(),
             ..NewGroup::default()
-        })
+        };
+        let group = client.create_group(group).await?;
+        for message in 0..messages {
+            let tag = (user * PER_USER + number) * messages + message;
+            let text = payloads.borrow_mut().of(tag as u64).to_owned();
+            group.send(text).await?;
+        }
+        anyhow::Ok(())
     };
-    let created = stream::iter(0..count).map(create).buffer_unordered(AT_ONCE);
-    created.try_for_each(async |_| Ok(())).await?;
+    let created = stream::iter(0..count)
+        .map(&create)
+        .buffer_unordered(AT_ONCE);
+    created.try_for_each(async |()| Ok(())).await?;
     client.close().await;
     Ok(())
 }

@@ -3,6 +3,7 @@
 
 mod cells;
 mod report;
+mod runs;
 mod table;
 mod targets;
 
@@ -17,12 +18,12 @@ use serde::Serialize;
 use crate::fanout;
 use crate::flags::{Common, NatsAt, RedisAt};
 use crate::machine::{Cores, Machine};
-use crate::peer::{Folkmoot, JetStream, Peer, Redis, Setup};
-use crate::progress::Progress;
-use crate::run::{self, Clean};
-use cells::{Cell, Measured, Shape};
-use report::{OURS, Report, Row};
-use targets::Verdict;
+use crate::peer::{Folkmoot, JetStream, Redis};
+use crate::run;
+use cells::{Cell, Shape};
+use report::{BASELINE, OURS, Report, Row};
+use runs::System;
+use targets::Verdicts;
 
 /// Publishers in every measurement.
 const PUBLISHERS: usize = 16;
@@ -54,7 +55,8 @@ pub(crate) struct Options {
     /// Runs of every measurement, alternating between the systems [default: 5]
     #[arg(long)]
     runs: Option<usize>,
-    /// Seconds of each measurement, after a fifth of that for the warm-up [default: 5]
+    /// Seconds of each measurement, after a fifth of that for the warm-up [default: 5; 60 for
+    /// sustained, mixed, lone and largest]
     #[arg(long)]
     seconds: Option<f64>,
     /// Groups, subjects or streams in the measurements with many [default: 1000]
@@ -66,6 +68,10 @@ pub(crate) struct Options {
     /// Let Folkmoot index the messages for search, which the other systems do not
     #[arg(long)]
     search: bool,
+    /// Folkmoot's setting `window_ms`; with 0, an edge delivers each entry at once [default: the
+    /// node's]
+    #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u16).range(..=1_000))]
+    window_ms: Option<u16>,
     /// Measure only these
     #[arg(long, value_delimiter = ',', value_name = "PEERS")]
     only: Vec<Which>,
@@ -73,12 +79,16 @@ pub(crate) struct Options {
     #[arg(long, value_delimiter = ',', value_name = "NUMBERS")]
     replicas: Vec<usize>,
     /// Only these measurements: idle (otherwise only of three Folkmoot nodes), latency, window1,
-    /// window256, window1-many, window256-many, and one that is not measured otherwise: quiet
-    /// (deliveries to 1,000 listeners of a quiet group, beside NATS)
+    /// window256, window1-many, window256-many, and some that are not measured otherwise: quiet
+    /// (deliveries to 1,000 listeners of a quiet group, beside NATS), and for builds of Folkmoot
+    /// sustained (window256-many for a minute), mixed (with listeners, search, mentions, replies,
+    /// reactions, edits and read marks), lone (the waits of a client with a window of 1 on full
+    /// nodes), largest (the same with messages of 64 KiB), fanout (a busy group of 1,000 listeners)
     #[arg(long, value_delimiter = ',', value_name = "NAMES")]
     cells: Vec<String>,
-    /// Measure only what the table of targets needs
-    #[arg(long, conflicts_with_all = ["cells", "baseline"])]
+    /// Measure only what the table of targets needs: about 10 minutes, or 40 with the --baseline
+    /// that most targets compare with
+    #[arg(long, conflicts_with = "cells")]
     targets_only: bool,
     /// Another build of Folkmoot, which runs in turns with the measured one; can be repeated
     #[arg(long, value_name = "PATH")]
@@ -93,54 +103,66 @@ pub(crate) struct Options {
 
 impl Options {
     fn shape(&self) -> anyhow::Result<Shape> {
-        let seconds = self.seconds.unwrap_or(if self.quick { 1.0 } else { 5.0 });
-        if !(0.1..=3_600.0).contains(&seconds) {
-            bail!("--seconds must be between 0.1 and 3600");
+        let mut shape = if self.quick {
+            Shape::QUICK
+        } else {
+            Shape::FULL
+        };
+        if let Some(seconds) = self.seconds {
+            if !(0.1..=3_600.0).contains(&seconds) {
+                bail!("--seconds must be between 0.1 and 3600");
+            }
+            shape.time = Duration::from_secs_f64(seconds);
+            shape.long = shape.time;
         }
-        let many = self.groups.unwrap_or(if self.quick { 50 } else { 1_000 });
-        if !(1..=10_000).contains(&many) {
+        shape.many = self.groups.unwrap_or(shape.many);
+        if !(1..=10_000).contains(&shape.many) {
             bail!("--groups must be between 1 and 10000");
         }
-        Ok(Shape {
-            many,
-            time: Duration::from_secs_f64(seconds),
-            warmup: Duration::from_secs_f64(seconds / 5.0),
-        })
+        shape.runs = self.runs.unwrap_or(shape.runs).max(1);
+        Ok(shape)
     }
 
-    fn runs(&self) -> usize {
-        self.runs.unwrap_or(if self.quick { 1 } else { 5 }).max(1)
-    }
-
-    /// The systems, with their names in the report.
-    fn peers(&self) -> anyhow::Result<Vec<(String, Box<dyn Peer>)>> {
-        let named = |peer: Box<dyn Peer>| (peer.name().to_owned(), peer);
-        let mut peers = Vec::new();
+    fn systems(&self) -> anyhow::Result<Vec<System>> {
+        let mut systems = Vec::new();
         let wanted = |which| self.only.is_empty() || self.only.contains(&which);
         if wanted(Which::Folkmoot) {
-            peers.push((OURS.to_owned(), self.build(self.common.folkmoot.clone())?));
+            let build = self.build(self.common.folkmoot.clone())?;
+            systems.push(System::of_build(OURS.to_owned(), build));
         }
         for program in &self.baseline {
-            let name = format!("baseline {}", program.display());
-            peers.push((name, self.build(Some(program.clone()))?));
+            let name = format!("{BASELINE}{}", program.display());
+            systems.push(System::of_build(name, self.build(Some(program.clone()))?));
         }
         if wanted(Which::Jetstream) {
             let program = self.nats.nats_server.clone();
-            peers.push(named(Box::new(JetStream::new(program))));
+            systems.push(System::of_peer(JetStream::new(program)));
         }
         if wanted(Which::Redis) {
             let program = self.redis.redis_server.clone();
-            peers.push(named(Box::new(Redis::new(program))));
+            systems.push(System::of_peer(Redis::new(program)));
         }
-        Ok(peers)
+        Ok(systems)
     }
 
-    fn build(&self, program: Option<PathBuf>) -> anyhow::Result<Box<dyn Peer>> {
-        let folkmoot = Folkmoot::new(program)?.with_search(self.search);
-        Ok(Box::new(match self.shards {
+    fn build(&self, program: Option<PathBuf>) -> anyhow::Result<Folkmoot> {
+        let folkmoot = Folkmoot::new(program)?
+            .with_search(self.search)
+            .with_window_ms(self.window_ms);
+        Ok(match self.shards {
             Some(shards) => folkmoot.with_shards(shards),
             None => folkmoot,
-        }))
+        })
+    }
+
+    /// The given flags that change Folkmoot's settings.
+    fn settings(&self) -> Vec<&'static str> {
+        let flags = [
+            self.search.then_some("--search"),
+            self.shards.map(|_| "--shards"),
+            self.window_ms.map(|_| "--window-ms"),
+        ];
+        flags.into_iter().flatten().collect()
     }
 
     fn wants_replicas(&self, replicas: usize) -> bool {
@@ -148,9 +170,13 @@ impl Options {
     }
 
     fn cells(&self, shape: &Shape) -> anyhow::Result<Vec<Cell>> {
-        let mut cells = shape.cells();
+        let mut cells = shape.all_cells();
         if self.cells.is_empty() {
-            return Ok(cells);
+            return Ok(if self.targets_only {
+                cells
+            } else {
+                shape.cells()
+            });
         }
         let known: Vec<String> = cells.iter().map(Cell::id).collect();
         let is_known = |name: &String| known.contains(name) || name == QUIET;
@@ -165,9 +191,16 @@ impl Options {
     }
 
     /// Whether to make one of the selected measurements on this system.
-    fn wants_cell(&self, name: &str, replicas: usize, cell: Cell) -> bool {
-        let only_if_needed = self.targets_only || (cell == Cell::Idle && self.cells.is_empty());
-        !only_if_needed || targets::need(name, replicas, cell)
+    fn wants_cell(&self, system: &System, replicas: usize, cell: Cell, shape: &Shape) -> bool {
+        let is_build = system.build.is_some();
+        match cell {
+            _ if self.targets_only => {
+                targets::need(&system.name, replicas, cell, !self.baseline.is_empty())
+            }
+            Cell::Idle if self.cells.is_empty() => is_build && replicas == 3,
+            Cell::Fanout { .. } => is_build && replicas == 1,
+            _ => is_build || shape.cells().contains(&cell),
+        }
     }
 }
 
@@ -176,7 +209,8 @@ impl Options {
 struct Results {
     #[serde(flatten)]
     path: Report,
-    targets: Vec<Verdict>,
+    #[serde(flatten)]
+    verdicts: Verdicts,
     #[serde(skip_serializing_if = "Option::is_none")]
     quiet: Option<fanout::Report>,
 }
@@ -187,7 +221,7 @@ pub(crate) fn run(options: Options) -> anyhow::Result<()> {
         options.common.json,
         async |cores| measure_all(&options, cores).await,
         |results| {
-            table::print(&results.path, &results.targets);
+            table::print(&results.path, &results.verdicts, !options.targets_only);
             if let Some(quiet) = &results.quiet {
                 println!();
                 fanout::print(quiet);
@@ -198,97 +232,42 @@ pub(crate) fn run(options: Options) -> anyhow::Result<()> {
 }
 
 async fn measure_all(options: &Options, cores: Cores) -> anyhow::Result<Results> {
-    let path = measure(options, cores).await?;
+    let shape = options.shape()?;
+    let path = measure(options, &shape, cores).await?;
     let quiet = match options.cells.iter().any(|name| name == QUIET) {
-        true => {
-            let time = options.shape()?.time;
-            Some(fanout::quiet(time, &options.common, &options.nats, cores).await?)
-        }
+        true => Some(fanout::quiet(shape.time, &options.common, &options.nats, cores).await?),
         false => None,
     };
     Ok(Results {
-        targets: targets::judge(&path),
+        verdicts: targets::judge(&path, &shape, &options.settings()),
         path,
         quiet,
     })
 }
 
-async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
-    let shape = options.shape()?;
-    let cells = options.cells(&shape)?;
-    let mut peers = options.peers()?;
+async fn measure(options: &Options, shape: &Shape, cores: Cores) -> anyhow::Result<Report> {
+    let cells = options.cells(shape)?;
+    let mut systems = options.systems()?;
     let mut rows = Vec::new();
-    for (at, (name, peer)) in peers.iter_mut().enumerate() {
-        let version = peer.prepare().await.with_context(|| name.clone())?;
-        for &replicas in peer.replicas() {
+    for (at, system) in systems.iter_mut().enumerate() {
+        for &replicas in system.peer.replicas() {
             let mut cells = cells.clone();
-            cells.retain(|cell| options.wants_cell(name, replicas, *cell));
+            cells.retain(|cell| options.wants_cell(system, replicas, *cell, shape));
             if !cells.is_empty() && options.wants_replicas(replicas) {
+                let System { name, peer, .. } = system;
+                let version = peer.prepare().await.with_context(|| name.clone())?;
                 rows.push((at, Row::new(name, &**peer, replicas, &version, &cells)));
             }
         }
     }
+    if rows.is_empty() && !options.cells.iter().any(|name| name == QUIET) {
+        bail!("none of these systems has these measurements with this number of replicas");
+    }
     // Systems that are compared run right after each other.
     rows.sort_by_key(|(_, row)| row.replicas);
     let folder = run::folder(options.common.data.as_deref())?;
-    let runs = 1..=options.runs();
-    let steps = |run| rows.iter().map(move |(_, row)| row.cells_of_run(run).len());
-    let progress = Progress::show(runs.clone().flat_map(steps).sum());
-    for run in runs {
-        for (at, row) in &mut rows {
-            let cells = row.cells_of_run(run);
-            if cells.is_empty() {
-                continue;
-            }
-            let setup = Setup {
-                replicas: row.replicas,
-                targets: shape.targets(&cells),
-                publishers: PUBLISHERS,
-                folder: folder.path().join("data"),
-                core: cores.server,
-            };
-            progress.says(&format!("run {run}: {} starts", row.label()));
-            let measured = run_once(&*peers[*at].1, &setup, &cells, &shape, cores, |cell| {
-                progress.step(&format!("run {run}: {}, {}", row.label(), cell.name()));
-            });
-            let measured = measured.await.with_context(|| row.label())?;
-            row.take(measured);
-        }
-    }
-    drop(progress);
+    runs::measure(&systems, &mut rows, shape, folder.path(), cores).await?;
     let machine = Machine::here(&cores, folder.path());
     let rows = rows.into_iter().map(|(_, row)| row).collect();
-    Ok(Report::new(machine, options.runs(), &shape, rows))
-}
-
-/// One run of one system, with new servers.
-async fn run_once(
-    peer: &dyn Peer,
-    setup: &Setup,
-    cells: &[Cell],
-    shape: &Shape,
-    cores: Cores,
-    mut begins: impl FnMut(&Cell),
-) -> anyhow::Result<Vec<(Cell, Measured)>> {
-    std::fs::create_dir_all(&setup.folder)?;
-    let _clean = Clean(&setup.folder);
-    let mut servers = peer.start(setup).await?;
-    let mut measured = Vec::new();
-    let mut next = 1;
-    for cell in cells {
-        begins(cell);
-        let done = cell.measure(&mut *servers, shape, cores, next).await;
-        let (figures, numbers) = match done {
-            Ok(done) => done,
-            Err(error) => {
-                servers.must_run()?;
-                return Err(error.context(cell.name()));
-            }
-        };
-        next += numbers;
-        measured.push((*cell, figures));
-    }
-    servers.must_run()?;
-    servers.stop().await?;
-    Ok(measured)
+    Ok(Report::new(machine, shape, rows))
 }

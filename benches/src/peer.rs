@@ -11,6 +11,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use folkmoot_client::{Client, Group};
 
 pub(crate) use folkmoot::{Cluster, Folkmoot, flags_without_limits, publisher};
 pub(crate) use jetstream::{JetStream, prepare as prepare_nats};
@@ -87,10 +88,22 @@ pub(crate) trait Servers: Send {
     /// Receives the messages of the first target from now on.
     async fn subscriber(&mut self) -> anyhow::Result<Box<dyn Subscriber>>;
 
+    /// Connects the user of one publisher for load on all targets, if the system is Folkmoot.
+    async fn user(&mut self, _publisher: usize) -> anyhow::Result<User> {
+        anyhow::bail!("only Folkmoot has users")
+    }
+
     /// Fails if a server has ended.
     fn must_run(&mut self) -> anyhow::Result<()>;
 
     async fn stop(self: Box<Self>) -> anyhow::Result<()>;
+}
+
+/// A client of Folkmoot that is a member of all groups.
+#[derive(Clone)]
+pub(crate) struct User {
+    pub(crate) client: Client,
+    pub(crate) groups: Vec<Group>,
 }
 
 /// A connection that sends.

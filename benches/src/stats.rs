@@ -29,6 +29,13 @@ impl Spread {
             runs: runs.to_vec(),
         })
     }
+
+    /// Each run divided by the same run of `other`, so that a slow minute of the machine affects
+    /// both.
+    pub(crate) fn over(&self, other: &Self) -> Option<Self> {
+        let quotients = self.runs.iter().zip(&other.runs).map(|(a, b)| a / b);
+        Self::of(&Vec::from_iter(quotients.filter(|it| it.is_finite())))
+    }
 }
 
 /// With an even number of values, the middle between the two central ones.

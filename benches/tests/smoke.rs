@@ -42,6 +42,18 @@ fn the_benchmark_measures_a_real_node() {
     }
 }
 
+/// The run fails if an operation is refused or a listener misses an entry.
+#[test]
+fn the_measurements_that_only_folkmoot_has_run() {
+    let args = ["path", "--quick", "--replicas", "1", "--seconds", "0.5"];
+    let cells = ["--groups", "3", "--cells", "mixed,largest,fanout"];
+    let report = report(&[&args[..], &cells].concat());
+    let cells = report["rows"][0]["cells"].as_array().expect("measurements");
+    assert_eq!(cells.len(), 3);
+    assert_eq!(cells[0]["figures"][1]["figure"], "cpu_micros");
+    assert!(cells[0]["figures"][1]["median"].as_f64() > Some(0.0));
+}
+
 #[test]
 fn the_parts_of_a_message_are_measured() {
     let report = report(&["costs", "--quick"]);
@@ -52,7 +64,7 @@ fn the_parts_of_a_message_are_measured() {
 
 #[test]
 fn the_memory_of_each_node_is_measured_beside_new_groups() {
-    let report = report(&["groups", "--groups", "30"]);
+    let report = report(&["groups", "--groups", "30", "--messages", "1"]);
     for node in 0..3 {
         assert!(report["after"][node].as_u64() > Some(0), "{report}");
     }

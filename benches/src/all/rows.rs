@@ -185,7 +185,8 @@ const MIB: f64 = 1024.0 * 1024.0;
 /// Memory counts as constant if it rises by no more than this.
 const MOST_MORE: Wanted = Wanted::Most(64.0);
 
-/// `path` has its own targets.
+/// `path` has its own targets and goals. Those that need an older build or another command are
+/// left out.
 pub(super) fn path(report: &Value) -> anyhow::Result<Vec<Row>> {
     let row = |target: &Value| {
         let text = |key: &str| target[key].as_str().unwrap_or_default();
@@ -193,10 +194,13 @@ pub(super) fn path(report: &Value) -> anyhow::Result<Vec<Row>> {
             Ok(least) => Wanted::Least(least),
             Err(_) => Wanted::Most(number(target, "/wanted/most")?),
         };
-        let ours = number(target, "/measured/median")?;
+        let ours = number(target, "/value")?;
         anyhow::Ok(Row::new(text("what"), text("unit"), ours, wanted).with(target))
     };
-    list(report, "targets")?.iter().map(row).collect()
+    let is_part = |target: &&Value| target["over"] != "baseline" && target["command"].is_null();
+    let (targets, goals) = (list(report, "targets")?, list(report, "goals")?);
+    let all = targets.iter().chain(goals);
+    all.filter(is_part).map(row).collect()
 }
 
 pub(super) fn fanout(report: &Value) -> anyhow::Result<Vec<Row>> {

@@ -11,7 +11,7 @@ use crate::machine::{Cores, Meter, Usage};
 use crate::peer::{Publisher, Tag};
 
 /// The last outstanding messages are acknowledged within this time.
-const DRAIN: Duration = Duration::from_secs(30);
+pub(super) const DRAIN: Duration = Duration::from_secs(30);
 
 /// The load.
 #[derive(Debug, Clone, Copy)]

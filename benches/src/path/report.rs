@@ -14,6 +14,9 @@ use crate::stats::Spread;
 /// The name of the build that is compared with all other systems.
 pub(super) const OURS: &str = "folkmoot";
 
+/// The beginning of the names of other builds.
+pub(super) const BASELINE: &str = "baseline ";
+
 /// From this usage on, a core counts as full, in percent.
 const SATURATED: f64 = 90.0;
 
@@ -23,6 +26,8 @@ pub(super) struct Report {
     pub(super) machine: Machine,
     pub(super) runs: usize,
     pub(super) seconds: f64,
+    /// Of the measurements that include flushes and compactions.
+    pub(super) long_seconds: f64,
     pub(super) payload_bytes: usize,
     pub(super) publishers: usize,
     pub(super) rows: Vec<Row>,
@@ -132,14 +137,6 @@ impl Row {
         format!("{} x{}", self.peer, self.replicas)
     }
 
-    /// The measurements of a run, counted from 1.
-    pub(super) fn cells_of_run(&self, run: usize) -> Vec<Cell> {
-        let cells = self.cells.iter().map(|column| column.cell);
-        cells
-            .filter(|cell| run == 1 || *cell != Cell::Idle)
-            .collect()
-    }
-
     /// Adds the results of one run.
     pub(super) fn take(&mut self, run: Vec<(Cell, Measured)>) {
         for (cell, measured) in run {
@@ -194,14 +191,15 @@ impl Measured {
 }
 
 impl Report {
-    pub(super) fn new(machine: Machine, runs: usize, shape: &Shape, mut rows: Vec<Row>) -> Self {
+    pub(super) fn new(machine: Machine, shape: &Shape, mut rows: Vec<Row>) -> Self {
         for column in rows.iter_mut().flat_map(|row| &mut row.cells) {
             column.sum_up();
         }
         Self {
             machine,
-            runs,
+            runs: shape.runs,
             seconds: shape.time.as_secs_f64(),
+            long_seconds: shape.long.as_secs_f64(),
             payload_bytes: PAYLOAD,
             publishers: super::PUBLISHERS,
             ratios: ratios(&rows),
@@ -238,16 +236,12 @@ fn ratios(rows: &[Row]) -> Vec<Ratio> {
 }
 
 fn ratio(ours: &Column, theirs: &Row, figure: Figure) -> Option<Ratio> {
-    let runs = ours.runs.iter().zip(&theirs.column(ours.cell)?.runs);
-    let ratios: Vec<f64> = runs
-        .filter_map(|(our, their)| Some(our.figure(figure)? / their.figure(figure)?))
-        .filter(|ratio| ratio.is_finite())
-        .collect();
+    let divisor = theirs.column(ours.cell)?.spread(figure)?;
     Some(Ratio {
         to: theirs.peer.clone(),
         replicas: theirs.replicas,
         cell: ours.cell,
         figure,
-        spread: Spread::of(&ratios)?,
+        spread: ours.spread(figure)?.over(divisor)?,
     })
 }

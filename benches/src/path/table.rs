@@ -4,12 +4,12 @@ use comfy_table::{Cell as TableCell, CellAlignment, Color, Table};
 
 use super::cells::{Cell, Figure};
 use super::report::{Column, Limit, Report};
-use super::targets::{Bound, Verdict};
+use super::targets::{Bound, Source, Verdict, Verdicts};
 use crate::stats::Spread;
 use crate::table::{NOISE, titled};
 
-/// Prints the whole report.
-pub(super) fn print(report: &Report, verdicts: &[Verdict]) {
+/// Prints the whole report. `with_ratios`: also the ratios that no target is about.
+pub(super) fn print(report: &Report, verdicts: &Verdicts, with_ratios: bool) {
     println!("{}", head(report));
     let has = |wanted: fn(&Cell) -> bool| report.columns(wanted).next().is_some();
     if has(is_idle) {
@@ -22,17 +22,24 @@ pub(super) fn print(report: &Report, verdicts: &[Verdict]) {
         let name = Cell::Latency.name();
         println!("\nDelays in ms, of {name}\n{}", delays(report));
     }
-    if has(is_rate) {
+    if has(Cell::is_full_speed) {
         println!("\nHighest committed rate\n{}", rates(report));
     }
-    if !report.ratios.is_empty() {
+    if has(is_lone) {
+        println!("\nWaits of the lone client, in ms\n{}", waits(report));
+    }
+    if has(is_fanout) {
+        println!("\nProcessor time of a delivery\n{}", fanouts(report));
+    }
+    if with_ratios && !report.ratios.is_empty() {
         println!(
             "\nFolkmoot's figure divided by the other's of the same run, with as many replicas\n{}",
             ratios(report)
         );
     }
-    if verdicts.iter().any(|verdict| verdict.met.is_some()) {
-        println!("\nTargets\n{}", targets(verdicts));
+    let mut all = verdicts.targets.iter().chain(&verdicts.goals);
+    if all.any(|verdict| verdict.value.is_some()) {
+        println!("\n{}", judged(verdicts));
     }
     println!("\n{}", notes(report));
 }
@@ -45,8 +52,12 @@ fn is_latency(cell: &Cell) -> bool {
     *cell == Cell::Latency
 }
 
-fn is_rate(cell: &Cell) -> bool {
-    matches!(cell, Cell::Rate { .. })
+fn is_lone(cell: &Cell) -> bool {
+    matches!(cell, Cell::Lone { .. } | Cell::Largest { .. })
+}
+
+fn is_fanout(cell: &Cell) -> bool {
+    matches!(cell, Cell::Fanout { .. })
 }
 
 fn idle(report: &Report) -> Table {
@@ -69,13 +80,14 @@ fn head(report: &Report) -> String {
         _ => "NOT PINNED: there is only one core".to_owned(),
     };
     format!(
-        "{}, {} cores, Linux {}; {pinned}\n{} runs in turns, {} s each, {} publishers, {} bytes; \
-         medians, least to most in parentheses",
+        "{}, {} cores, Linux {}; {pinned}\n{} runs in turns, {} s each (long ones: {} s), {} publishers, \
+         {} bytes; medians, least to most in parentheses",
         machine.cpu,
         machine.cores,
         machine.kernel,
         report.runs,
         report.seconds,
+        report.long_seconds,
         report.publishers,
         report.payload_bytes
     )
@@ -130,7 +142,7 @@ fn rates(report: &Report) -> Table {
         "others",
         "limit",
     ]);
-    for (row, column) in report.columns(is_rate) {
+    for (row, column) in report.columns(Cell::is_full_speed) {
         let mut cells = vec![
             TableCell::new(row.label()),
             TableCell::new(column.cell.name()),
@@ -139,6 +151,40 @@ fn rates(report: &Report) -> Table {
         ];
         cells.extend(cpu(column));
         cells.push(limit(column.limit));
+        table.add_row(cells);
+    }
+    table
+}
+
+fn waits(report: &Report) -> Table {
+    let mut table = titled(&["peer", "measured", "p50", "p99"]);
+    for (row, column) in report.columns(is_lone) {
+        table.add_row(vec![
+            TableCell::new(row.label()),
+            TableCell::new(column.cell.name()),
+            number(column.spread(Figure::CommitP50), 1),
+            number(column.spread(Figure::CommitP99), 1),
+        ]);
+    }
+    table
+}
+
+fn fanouts(report: &Report) -> Table {
+    let mut table = titled(&[
+        "peer",
+        "measured",
+        "CPU µs",
+        "server",
+        "generator",
+        "others",
+    ]);
+    for (row, column) in report.columns(is_fanout) {
+        let mut cells = vec![
+            TableCell::new(row.label()),
+            TableCell::new(column.cell.name()),
+            number(column.spread(Figure::DeliveryMicros), 2),
+        ];
+        cells.extend(cpu(column));
         table.add_row(cells);
     }
     table
@@ -157,28 +203,55 @@ fn ratios(report: &Report) -> Table {
     table
 }
 
-fn targets(verdicts: &[Verdict]) -> Table {
-    let mut table = titled(&["figure", "measured", "target", "", "limit"]);
+/// The targets and the goals, and how they were judged.
+fn judged(verdicts: &Verdicts) -> String {
+    let title = "three voters, fsync before each answer";
+    let mut parts = vec![
+        targets(title, "must hold", &verdicts.targets).to_string(),
+        targets("the goals behind them", "goal", &verdicts.goals).to_string(),
+        "Beside JetStream and Redis: the best run over the best run. Otherwise the median over the \
+         median; OLD is the first --baseline."
+            .to_owned(),
+    ];
+    if !verdicts.deviations.is_empty() {
+        let deviations = verdicts.deviations.join(", ");
+        parts.push(format!(
+            "NOT JUDGED, because these runs differ from the default: {deviations}."
+        ));
+    }
+    parts.join("\n\n")
+}
+
+fn targets(title: &str, bound: &str, verdicts: &[Verdict]) -> Table {
+    let mut table = titled(&[title, bound, "measured", "single runs", "", "limit"]);
     for verdict in verdicts {
-        let unit = verdict.target.unit;
-        let (wanted, bound) = match verdict.target.wanted {
-            Bound::Least(least) => ("at least", least),
-            Bound::Most(most) => ("at most", most),
+        let wanted = match verdict.target.wanted {
+            Bound::Least(least) => format!("at least {least}"),
+            Bound::Most(most) => format!("at most {most}"),
         };
-        let digits = if bound < 10.0 { 2 } else { 1 };
+        let value = verdict.value.map(|value| format!("{value:.3}"));
+        let runs = verdict.measured.as_ref();
+        let runs = runs.map(|runs| format!("{:.2}-{:.2}", runs.min, runs.max));
         table.add_row(vec![
             TableCell::new(verdict.target.what),
-            number(verdict.measured.as_ref(), digits),
-            TableCell::new(format!("{wanted} {bound} {unit}")),
-            match verdict.met {
-                Some(true) => TableCell::new("met").fg(Color::Green),
-                Some(false) => TableCell::new("missed").fg(Color::Red),
-                None => TableCell::new("not measured"),
-            },
+            TableCell::new(wanted),
+            TableCell::new(value.unwrap_or_default()).set_alignment(CellAlignment::Right),
+            TableCell::new(runs.unwrap_or_default()),
+            outcome(verdict),
             limit(verdict.limit),
         ]);
     }
     table
+}
+
+fn outcome(verdict: &Verdict) -> TableCell {
+    match (verdict.target.source, verdict.value, verdict.met) {
+        (Source::Elsewhere { command }, ..) => TableCell::new(format!("see `{command}`")),
+        (_, None, _) => TableCell::new("not measured"),
+        (_, _, None) => TableCell::new("not judged"),
+        (_, _, Some(true)) => TableCell::new("met").fg(Color::Green),
+        (_, _, Some(false)) => TableCell::new("✗ missed").fg(Color::Red),
+    }
 }
 
 fn figure_name(figure: Figure) -> &'static str {
@@ -186,6 +259,7 @@ fn figure_name(figure: Figure) -> &'static str {
         Figure::IdlePercent => "idle processor time",
         Figure::PerSecond => "committed/s",
         Figure::CpuMicros => "CPU per message",
+        Figure::DeliveryMicros => "CPU per delivery",
         Figure::CommitP50 => "send to commit p50",
         Figure::CommitP99 => "send to commit p99",
         Figure::CommitP999 => "send to commit p99.9",

@@ -11,7 +11,7 @@ use anyhow::Context;
 use async_trait::async_trait;
 use folkmoot_client::{Client, GroupId, Start};
 
-use super::{Peer, Publisher, Replicated, Servers, Setup, Subscriber};
+use super::{Peer, Publisher, Replicated, Servers, Setup, Subscriber, User};
 use crate::process;
 pub(crate) use clients::publisher;
 use clients::{Reader, Sender};
@@ -22,6 +22,7 @@ pub(crate) use limits::flags_without_limits;
 const SHARDS: usize = 4;
 
 /// The peer.
+#[derive(Clone)]
 pub(crate) struct Folkmoot {
     program: PathBuf,
     /// Number of shards in the region.
@@ -29,6 +30,8 @@ pub(crate) struct Folkmoot {
     /// Voters of each shard; `None`: all nodes.
     voters: Option<usize>,
     has_search: bool,
+    /// The setting `window_ms`; `None`: its default.
+    window_ms: Option<u16>,
 }
 
 impl Folkmoot {
@@ -43,6 +46,7 @@ impl Folkmoot {
             shards: SHARDS,
             voters: None,
             has_search: true,
+            window_ms: None,
         })
     }
 
@@ -61,6 +65,12 @@ impl Folkmoot {
     /// The same with or without the search index.
     pub(crate) fn with_search(mut self, has_search: bool) -> Self {
         self.has_search = has_search;
+        self
+    }
+
+    /// The same with this longest time for which an edge gathers entries.
+    pub(crate) fn with_window_ms(mut self, window_ms: Option<u16>) -> Self {
+        self.window_ms = window_ms;
         self
     }
 
@@ -95,8 +105,10 @@ impl Peer for Folkmoot {
             shards => format!("{shards} shards"),
         };
         let search = if self.has_search { "with" } else { "no" };
+        let window = self.window_ms.map(|ms| format!("; window_ms = {ms}"));
+        let window = window.unwrap_or_default();
         format!(
-            "acknowledged after fsync on {of} and apply; dedup by client_msg_id; QUIC with TLS; {shards}; {search} search index"
+            "acknowledged after fsync on {of} and apply; dedup by client_msg_id; QUIC with TLS; {shards}; {search} search index{window}"
         )
     }
 
@@ -125,10 +137,11 @@ impl Peer for Folkmoot {
 
 impl Folkmoot {
     async fn run(&self, setup: &Setup) -> anyhow::Result<Running> {
-        let flags = match self.has_search {
+        let mut flags = match self.has_search {
             true => Vec::new(),
             false => limits::flags_without_search(&self.program).await?,
         };
+        flags.extend(self.window_ms.map(|ms| format!("--window-ms={ms}")));
         let mut cluster = Cluster::start(self, setup, flags).await?;
         let groups = clients::make_groups(&mut cluster, setup)
             .await
@@ -181,6 +194,14 @@ impl Servers for Running {
         let node = &self.cluster.nodes[edge];
         let reader = Reader::connect(node, self.groups[0], Start::Recent(0)).await?;
         Ok(Box::new(reader))
+    }
+
+    async fn user(&mut self, publisher: usize) -> anyhow::Result<User> {
+        let edges = self.edges(self.groups.len()).await?;
+        let node = &self.cluster.nodes[edges[publisher % edges.len()]];
+        let client = clients::publisher(&[node], publisher).await?;
+        let groups = self.groups.iter().map(|id| client.group(*id)).collect();
+        Ok(User { client, groups })
     }
 
     fn must_run(&mut self) -> anyhow::Result<()> {

@@ -53,10 +53,14 @@ fn fan_out_is_compared_with_the_best_peer_and_the_floor() {
 
 #[test]
 fn the_targets_of_a_commit_come_from_its_report() {
-    let report = json!({ "targets": [
-        { "what": "rate", "unit": "×", "wanted": { "least": 1.8 }, "measured": { "median": 2.0 } },
-        { "what": "CPU", "unit": "µs", "wanted": { "most": 20.0 }, "measured": { "median": 52.0 } },
-    ] });
+    let report = json!({
+        "targets": [
+            { "what": "rate", "unit": "×", "wanted": { "least": 1.8 }, "value": 2.0 },
+            { "what": "CPU", "over": "baseline", "wanted": { "most": 0.5 }, "value": null },
+            { "what": "allocations", "command": "test", "wanted": { "most": 60.0 }, "value": null },
+        ],
+        "goals": [{ "what": "delay", "unit": "×", "wanted": { "most": 20.0 }, "value": 52.0 }],
+    });
     let rows = path(&report).expect("rows");
     let found: Vec<_> = rows.iter().map(|row| (row.wanted, row.holds)).collect();
     assert_eq!(

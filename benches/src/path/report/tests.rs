@@ -1,14 +1,9 @@
-use std::time::Duration;
-
 use super::{Limit, Report, Row};
 use crate::machine::{Machine, Usage};
 use crate::path::cells::{Cell, Figure, Measured, Shape, cpu_per_message};
+use crate::peer::Redis;
 
-const SHAPE: Shape = Shape {
-    many: 1_000,
-    time: Duration::from_secs(5),
-    warmup: Duration::from_secs(1),
-};
+const SHAPE: Shape = Shape::FULL;
 const RATE: Cell = Cell::Rate {
     window: 256,
     targets: 1,
@@ -25,25 +20,23 @@ fn measured(figures: &[(Figure, f64)], server: f64, generator: f64) -> Measured 
     }
 }
 
-fn row(peer: &'static str, replicas: usize, rates: &[f64], p99: f64, cpu: (f64, f64)) -> Row {
-    let mut row = Row {
-        peer: peer.to_owned(),
-        version: "1".to_owned(),
-        replicas,
-        durability: "synced".to_owned(),
-        cells: Vec::new(),
-    };
-    for cell in [Cell::Latency, RATE] {
-        row.cells.push(super::Column {
-            cell,
-            figures: Vec::new(),
-            server_cpu: None,
-            generator_cpu: None,
-            other_cpu: None,
-            limit: None,
-            runs: Vec::new(),
-        });
+fn empty_row(peer: &str, replicas: usize, cells: &[Cell]) -> Row {
+    Row::new(peer, &Redis::new(None), replicas, "1", cells)
+}
+
+/// Three replicas with one measurement, and the runs of each figure.
+pub(in crate::path) fn row_of(peer: &str, cell: Cell, figures: &[(Figure, &[f64])]) -> Row {
+    let mut row = empty_row(peer, 3, &[cell]);
+    for run in 0..figures[0].1.len() {
+        let of_run = Vec::from_iter(figures.iter().map(|(figure, runs)| (*figure, runs[run])));
+        row.take(vec![(cell, measured(&of_run, 99.0, 50.0))]);
     }
+    row
+}
+
+fn row(peer: &'static str, replicas: usize, rates: &[f64], p99: f64, cpu: (f64, f64)) -> Row {
+    let mut row = empty_row(peer, replicas, &[Cell::Latency, RATE]);
+    row.durability = "synced".to_owned();
     for rate in rates {
         let delays = [(Figure::CommitP99, p99), (Figure::LateP99, 0.1)];
         let mut busy = measured(&[(Figure::PerSecond, *rate)], cpu.0, cpu.1);
@@ -56,7 +49,7 @@ fn row(peer: &'static str, replicas: usize, rates: &[f64], p99: f64, cpu: (f64, 
     row
 }
 
-pub(in crate::path) fn report() -> Report {
+pub(in crate::path) fn report_of(rows: Vec<Row>) -> Report {
     let machine = Machine {
         cpu: "a core".to_owned(),
         cores: 2,
@@ -65,13 +58,16 @@ pub(in crate::path) fn report() -> Report {
         generator_core: Some(1),
         on_disk: true,
     };
-    let rows = vec![
+    Report::new(machine, &SHAPE, rows)
+}
+
+pub(in crate::path) fn report() -> Report {
+    report_of(vec![
         row("folkmoot", 1, &[100.0, 300.0, 200.0], 2.0, (99.0, 50.0)),
         row("folkmoot", 3, &[80.0, 90.0, 120.0], 2.0, (99.0, 95.0)),
         row("jetstream", 3, &[40.0, 20.0, 30.0], 4.0, (50.0, 97.0)),
         row("redis", 1, &[400.0, 400.0, 400.0], 1.0, (40.0, 30.0)),
-    ];
-    Report::new(machine, 3, &SHAPE, rows)
+    ])
 }
 
 #[test]
