@@ -12,6 +12,7 @@ use prost::Message;
 
 use super::client::{Client, error, said, text};
 use super::world::World;
+use crate::EdgeOptions;
 
 #[tokio::test(start_paused = true)]
 async fn an_entry_published_after_the_activation_arrives_once() {
@@ -244,9 +245,9 @@ async fn a_ban_is_the_last_entry_that_the_user_receives() {
     );
 }
 
-#[tokio::test(start_paused = true)]
-async fn entries_are_batched_except_the_first_after_a_quiet_time() {
-    let world = World::new();
+/// The numbers of entries in the first five frames, after nine messages at once.
+async fn frame_sizes(options: EdgeOptions) -> Vec<usize> {
+    let world = World::with(options);
     let mut ann = Client::connect(&world, "ann").await;
     let mut bob = Client::connect(&world, "bob").await;
     let group = ann.create("tea", |_| {}).await;
@@ -260,7 +261,16 @@ async fn entries_are_batched_except_the_first_after_a_quiet_time() {
     for _ in 0..5 {
         sizes.push(bob.delivery().await.entries.len());
     }
-    assert_eq!(sizes, [1, 1, 1, 1, 5]);
+    sizes
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_many_sessions_get_entries_in_batches() {
+    let mut options = EdgeOptions::default();
+    assert_eq!(frame_sizes(options.clone()).await, [1; 5]);
+    // Now one session counts as many.
+    options.window.per_session = options.window.time;
+    assert_eq!(frame_sizes(options).await, [1, 1, 1, 1, 5]);
 }
 
 #[tokio::test(start_paused = true)]
