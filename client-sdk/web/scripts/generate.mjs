@@ -38,6 +38,7 @@ const run = spawnSync(
     "--path", join(proto, "folkmoot/v1/own.proto"),
     "--path", join(proto, "folkmoot/v1/push.proto"),
     "--path", join(proto, "folkmoot/v1/search.proto"),
+    "--path", join(proto, "folkmoot/v1/contacts.proto"),
     "--path", join(proto, "folkmoot/v1/team.proto"),
     "--path", join(proto, "folkmoot/v1/threads.proto"),
   ],

@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
-import { ContactState, GetContactsSchema, type Contact as WireContact, type Contacts as WireContacts } from "./gen/folkmoot/v1/client_pb.ts";
+import { ContactState, GetContactsSchema, type Contact as WireContact, type Contacts as WireContacts } from "./gen/folkmoot/v1/contacts_pb.ts";
 import { groupIdText, hlcMillis, hlcText, sameBytes, selfGroupBytes, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_RETRY_MS } from "./limits.ts";
 import { PresenceWatch } from "./presence.ts";

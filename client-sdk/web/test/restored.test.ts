@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { create } from "@bufbuild/protobuf";
 import { Contacts } from "../src/contacts.ts";
-import { ContactState, ContactsSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import { ContactState, ContactsSchema } from "../src/gen/folkmoot/v1/contacts_pb.ts";
 import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { OwnStatesSchema } from "../src/gen/folkmoot/v1/own_pb.ts";
 import { groupIdBytes, userIdBytes } from "../src/ids.ts";

@@ -161,6 +161,9 @@ fn every_message_of_the_schema_is_in_the_list() {
         include_str!("../../proto/folkmoot/v1/retention.proto"),
         include_str!("../../proto/folkmoot/v1/search.proto"),
         include_str!("../../proto/folkmoot/v1/stored.proto"),
+        include_str!("../../proto/folkmoot/v1/contacts.proto"),
+        include_str!("../../proto/folkmoot/v1/team.proto"),
+        include_str!("../../proto/folkmoot/v1/threads.proto"),
     ]
     .iter()
     .map(|file| file.lines().filter(|l| l.starts_with("message ")).count())

@@ -241,8 +241,8 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
 
   /**
    * The rest: from apply version 16 on.
-   * The user whom the message answers, which counts like a mention: the author of `reply_to`, or in a
-   * group without `threads_apart` that of `thread`. Empty: nobody.
+   * The user whom the message answers, which counts like a mention: the author of `reply_to`.
+   * Empty: nobody.
    *
    * @generated from field: bytes answers = 240;
    */
