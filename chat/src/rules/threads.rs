@@ -47,11 +47,9 @@ pub(super) fn commit_message(
     let root = seen_message(group, request.sender, append.thread)?.filter(begins_thread);
     let quoted = seen_message(group, request.sender, append.reply_to)?;
     let other_author = |message: &EntryHeader| author(message).filter(|by| *by != request.sender);
-    // Where nobody follows threads, this is how the author of one learns of its replies.
-    let continued = root.as_ref().filter(|_| !value.threads_apart);
     let is_for_group = append.also_in_group || append.mentions_all;
     let addressed = Addressed {
-        answers: quoted.as_ref().or(continued).and_then(other_author),
+        answers: quoted.as_ref().and_then(other_author),
         in_thread: value.threads_apart && root.is_some() && !is_for_group,
         adds_mentions: false,
     };
@@ -160,7 +158,10 @@ pub(super) fn commit_edit(
             let user = UserId::from_slice(id).map_err(invalid)?;
             let member = group.member(user)?;
             let sees = member.is_member() && member.authority.visible_from <= message.seq;
-            if sees && user != request.sender && message.named().all(|named| named != id) {
+            let row: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
+            let knows = message.named().any(|named| named == id)
+                || row.edit_mentions.contains(&message.seq);
+            if sees && !knows && user != request.sender {
                 added.push(user);
             }
         }
@@ -171,9 +172,9 @@ pub(super) fn commit_edit(
     };
     let header = group.commit_addressed(request, nick, &addressed)?;
     for user in added {
-        match message.in_thread {
-            true => take_part(group, user, (message.thread, message.seq), Part::Named)?,
-            false => update(group, user, |row| add_edit_mention(row, message.seq))?,
+        update(group, user, |row| add_edit_mention(row, message.seq))?;
+        if message.in_thread {
+            take_part(group, user, (message.thread, message.seq), Part::Named)?;
         }
     }
     committed(&header)

@@ -180,7 +180,7 @@ pub(crate) async fn outlasts(
     cluster_port: &dyn ClusterPort,
     user: UserId,
     made_ms: u64,
-    could_make_now: bool,
+    could_make_now: impl FnOnce(&PersonValue) -> bool,
 ) -> Result<bool, Fault> {
     let row = cluster_port.row_at_home(user.self_group(), RowKey::Person);
     let silent = |_| {
@@ -190,15 +190,11 @@ pub(crate) async fn outlasts(
     };
     let person = person_of(row.await.map_err(silent)?);
     let person = with_mark(cluster_port.placement().state(), user, person);
-    Ok(judge(
-        Credential::Made {
-            made_ms,
-            could_make_now,
-        },
-        &person,
-        cluster_port.wall_ms(),
-    )
-    .is_ok())
+    let made = Credential::Made {
+        made_ms,
+        could_make_now: could_make_now(&person),
+    };
+    Ok(judge(made, &person, cluster_port.wall_ms()).is_ok())
 }
 
 /// Those of a user's devices that may get notifications.

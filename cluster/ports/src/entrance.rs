@@ -7,6 +7,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans};
 
+use crate::kinds::{self, UserRight};
 use crate::{ClusterPort, access, member_of};
 
 /// A group, for a user who may join it or ask to.
@@ -96,6 +97,8 @@ pub async fn invite_holds(
         true => role >= Role::Admin as i32,
         false => may_invite(value, role),
     });
+    let placement = cluster_port.placement();
+    let may = |person: &_| may && kinds::may(placement.state(), person, UserRight::Invite);
     access::outlasts(cluster_port, by, invite.made_ms, may).await
 }
 

@@ -89,10 +89,20 @@ pub fn reaches(state: &MetaState, person: &PersonValue, other: Option<&str>) -> 
 /// # Errors
 /// When no copy answers: that does not say that the user has the default kind.
 pub async fn person(cluster_port: &dyn ClusterPort, user: UserId) -> Result<PersonValue, Fault> {
-    match cluster_port.row(user.self_group(), RowKey::Person).await {
-        Err(fault) if fault.code == Code::NotFound => Ok(PersonValue::default()),
-        row => Ok(person_of(row?)),
+    let found = |answer| match answer {
+        Err(Fault {
+            code: Code::NotFound,
+            ..
+        }) => Ok(None),
+        answer => answer,
+    };
+    let own = user.self_group();
+    let mut row = found(cluster_port.row(own, RowKey::Person).await)?;
+    if row.is_none() && are_in_use(cluster_port.placement().state()) {
+        // This copy may be behind, and the user a new guest.
+        row = found(cluster_port.row_at_home(own, RowKey::Person).await)?;
     }
+    Ok(person_of(row))
 }
 
 /// Checks a kind and an end that somebody wants to give to users. An empty kind is the default one.
@@ -117,14 +127,21 @@ pub fn check(state: &MetaState, kind: &str) -> Result<(), Fault> {
 /// The command for a user's self group that changes their kind or their end. `None` stays as it is.
 ///
 /// # Errors
-/// As [`check`].
+/// As [`check`], and `invalid` for an end of a person with a role.
 pub fn change(
     cluster_port: &dyn ClusterPort,
+    user: UserId,
     kind: Option<String>,
     until_ms: Option<u64>,
 ) -> Result<command::Op, Fault> {
     let placement = cluster_port.placement();
     check(placement.state(), kind.as_deref().unwrap_or_default())?;
+    // The marks on a role know no end, and the last owner must not lose their access by waiting.
+    let mut roles = placement.state().roles.iter();
+    if until_ms.is_some_and(|ms| ms > 0) && roles.any(|held| held.user == user.to_bytes()) {
+        let detail = "a person with a role cannot have an end: remove the role first";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
     Ok(command::Op::SetKind(SetKind {
         hlc: cluster_port.stamp()?.as_u64(),
         kind,

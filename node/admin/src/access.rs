@@ -8,6 +8,7 @@ use folkmoot_node_core::audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::access::{By, complete_disablings, mark_disabled_roles, mark_if_disabled};
+use folkmoot_ports::kinds;
 use folkmoot_wire::proto::{Maker, SetRole, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId, UserId, version};
 use serde_json::Value;
@@ -228,6 +229,18 @@ pub async fn set_role(
     by: Option<UserId>,
 ) -> Result<(), Fault> {
     check_upgraded(running).await?;
+    let cluster_port = &*running.node.cluster.cluster_port;
+    // An owner must be able to give a role while the home of the person is unreachable.
+    if role.is_some()
+        && kinds::are_in_use(cluster_port.placement().state())
+        && let read = tokio::time::timeout(COPY_WAIT, kinds::person(cluster_port, user))
+        && read
+            .await
+            .is_ok_and(|person| person.is_ok_and(|person| person.until_ms > 0))
+    {
+        let detail = "a person with an end cannot have a role: remove it with `folkmoot user kind`";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
     let set = SetRole {
         user: user.to_bytes(),
         role: role.map_or("", Role::name).to_owned(),
@@ -235,7 +248,7 @@ pub async fn set_role(
     };
     change(running, Op::SetRole(set)).await?;
     // The person may be disabled. If their home is slow, `keep_marks` finds that out.
-    let marked = mark_if_disabled(&*running.node.cluster.cluster_port, user);
+    let marked = mark_if_disabled(cluster_port, user);
     let _ = tokio::time::timeout(COPY_WAIT, marked).await;
     Ok(())
 }

@@ -141,14 +141,17 @@ async fn create_user(
 ) -> Result<Json<User>, Failure> {
     let set_sub = commands::set_sub(&new.sub)?;
     let name = new.name.as_deref().map(clean_name).transpose()?;
-    let set_kind = api.kind_change(new.kind, new.until_ms)?;
+    if new.kind.is_some() || new.until_ms.is_some() {
+        let kind = new.kind.as_deref().unwrap_or_default();
+        kinds::check(api.cluster_port.placement().state(), kind)?;
+    }
     let user = api.cluster_port.resolve_user(&application.realm, &new.sub);
     let user = user.await?;
     let claim = api
         .cluster_port
         .user_claim(&application.realm, &new.sub, user);
     api.wait_for(user).await?;
-    if let Some(set_kind) = set_kind {
+    if let Some(set_kind) = api.kind_change(user, new.kind, new.until_ms)? {
         api.propose(user.self_group(), set_kind).await?;
     }
     let person = api.person(user).await?;
@@ -200,8 +203,8 @@ async fn change_user(
         data: change.data.checked()?,
         ..SetDetails::default()
     };
-    let set_kind = api.kind_change(change.kind, change.until_ms)?;
     let user = api.user(&application, &user).await?;
+    let set_kind = api.kind_change(user, change.kind, change.until_ms)?;
     // First, so that a refusal changes nothing.
     if details != SetDetails::default() {
         api.set_details(user, details).await?;
@@ -263,11 +266,12 @@ impl Api {
     /// The command for a new kind or end. `None`: the request has neither.
     fn kind_change(
         &self,
+        user: UserId,
         kind: Option<String>,
         until_ms: Option<u64>,
     ) -> Result<Option<command::Op>, Fault> {
         let changes = kind.is_some() || until_ms.is_some();
-        let change = || kinds::change(&*self.cluster_port, kind, until_ms);
+        let change = || kinds::change(&*self.cluster_port, user, kind, until_ms);
         changes.then(change).transpose()
     }
 

@@ -173,7 +173,7 @@ async fn run(
     );
     let writer = tokio::spawn(writer);
     core.add(&session.recipient, &greeting.hello);
-    let time_ends = time_ends(&core, &session.recipient, greeting.token_ends_ms);
+    let time_ends = Box::pin(time_ends(&core, &session.recipient, greeting.token_ends_ms));
     let end = tokio::select! {
         biased;
         code = outbound.failed() => match code {

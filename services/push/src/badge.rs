@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_ports::ReadState;
-use folkmoot_wire::proto::{OwnValue, row};
+use folkmoot_wire::proto::{OwnValue, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, hiding, limits};
 use futures_util::future::try_join_all;
@@ -35,6 +35,14 @@ impl Unread {
     }
 }
 
+/// The followed threads with an unread reply beyond the cursor. An app that knows no followed threads
+/// moves only the cursor, and its icon must get clear too.
+fn new_threads(state: &ReadState) -> impl Iterator<Item = &ThreadState> {
+    let cursor = state.cursor.map_or(0, |cursor| cursor.seq);
+    let threads = state.unread_threads();
+    threads.filter(move |thread| thread.last > cursor)
+}
+
 impl Push {
     /// Counts as `ListGroups` does. Nothing is kept for the next time: this node does not learn when
     /// the user reads, or when a message notifies nobody.
@@ -49,7 +57,7 @@ impl Push {
         let (mut unread, mut with_unread) = (Unread::default(), Vec::new());
         for (group, state) in groups.into_iter().zip(states) {
             match state.filter(|state| state.head.is_some()) {
-                Some(state) if state.unread() > 0 || state.unread_threads().next().is_some() => {
+                Some(state) if state.unread() > 0 || new_threads(&state).next().is_some() => {
                     with_unread.push((group, state))
                 }
                 Some(_) => {}
@@ -64,11 +72,11 @@ impl Push {
             for ((group, state), (count, is_muted)) in part.iter().zip(try_join_all(counts).await?)
             {
                 let cursor = state.cursor.as_ref().map_or(0, |cursor| cursor.seq);
-                let threads = state.unread_threads().map(|thread| thread.read);
+                let threads = new_threads(state).map(|thread| thread.read);
                 if let Some(read) = threads.chain((count > 0).then_some(cursor)).min() {
                     unread.cursors.insert(*group, read);
                 }
-                unread.badge += state.unread_threads().count() as u64;
+                unread.badge += new_threads(state).count() as u64;
                 unread.badge += if is_muted {
                     state.mentions.min(count)
                 } else {

@@ -168,6 +168,7 @@ impl SignIn {
         };
         let op = kinds::change(
             cluster_port,
+            user,
             Some(kind.to_owned()),
             Some(invitation.until_ms),
         )?;

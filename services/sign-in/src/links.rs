@@ -5,6 +5,7 @@ use std::net::IpAddr;
 
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
 use folkmoot_ports::access::{Credential, Deed, judge, maker_may, mark_signed_out, with_mark};
+use folkmoot_ports::kinds;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{Maker, OwnerLink, PasswordLink, SetPassword, meta_command};
 use folkmoot_wire::{Code, Fault, UserId, limits};
@@ -103,7 +104,12 @@ impl SignIn {
                 hash => Proof::Password(hash?),
             }
         } else {
-            let hash = self.hash(&new.password).await?;
+            let (cluster_port, hash) = (&*self.cluster_port, self.hash(&new.password).await?);
+            if kinds::are_in_use(cluster_port.placement().state()) {
+                // A guest may have tried this name, and not have got in.
+                let reset = kinds::change(cluster_port, user, Some(String::new()), Some(0))?;
+                cluster_port.propose(user.self_group(), reset).await?;
+            }
             self.create(user, new, hash).await?
         };
         // Last, so that the link still works after a failure before.

@@ -42,7 +42,9 @@ pub fn inbox(
     }
     for seq in followed.edit_mentions {
         let message = log::read_entry(&keyspace, &place.group, seq)?;
-        mentions.extend(message.filter(|entry| !entry.is_erased()).map(|_| seq));
+        let message = message.filter(|entry| !entry.is_erased());
+        let header = message.and_then(|entry| entry.decode_header().ok());
+        mentions.extend(header.filter(|header| !header.in_thread).map(|_| seq));
     }
     mentions.retain(|seq| *seq >= member.visible_from);
     mentions.sort_unstable();
@@ -66,7 +68,7 @@ fn thread_state(
 ) -> Result<ThreadState, StoreError> {
     let (at, root) = (place.key(), thread.root);
     let reply = |seq| Related::Reply { root, seq }.key(&at);
-    // A member who has returned begins where a new one would.
+    // A join moves this position wherever it moves the cursor.
     let start = member
         .visible_from
         .saturating_sub(1)

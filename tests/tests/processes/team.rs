@@ -75,3 +75,19 @@ fn a_newcomer_finds_the_team_and_a_guest_finds_nobody_until_their_time_ends() {
         assert!(bobs.colleagues("").await.is_err());
     });
 }
+
+#[test]
+fn the_first_owner_of_a_cluster_in_use_turns_no_team_on() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let (node, link) = start(folder.path(), &[]);
+    runtime().block_on(async {
+        let shop = super::api::App::new(&node, "shop", "users");
+        shop.user("42", "A customer").await;
+        let (ada, _) = found_team(&node, &link).await;
+        assert!(ok(ada.get("/v1/app").await)["team"].is_null());
+        node.json(&["team", "set", "--name", "Engine"]);
+        let end = json!({ "until_ms": 1 });
+        let refused = shop.patch("/v1/users/account:ada%20l", end).await;
+        assert_refused(refused, (400, "invalid"));
+    });
+}

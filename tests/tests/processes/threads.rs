@@ -86,7 +86,7 @@ fn after_3000_replies_a_page_has_50_messages() {
         let in_timeline = view.messages().filter(|one| one.thread().is_none());
         assert!(in_timeline.count() >= 50);
 
-        let path = format!("/v1/groups/{name}/entries?replies=false");
+        let path = format!("/v1/groups/{name}/messages?replies=false");
         let (status, page) = app.get(&path).await;
         assert_eq!(status, 200, "{page}");
         let entries = page["entries"].as_array().expect("a list");

@@ -438,6 +438,8 @@ fn the_stored_form_of_keys_stays() {
         &[&[41]],
         &[&[42], &user],
         &[&[50], &group],
+        &[&[90], &user],
+        &[&[91], &seq],
     ];
     let written: Vec<Bytes> = keys().iter().map(RowKey::to_bytes).collect();
     assert_eq!(written, stored.map(|parts| parts.concat()));

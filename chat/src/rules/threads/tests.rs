@@ -123,7 +123,7 @@ fn an_answer_names_the_author_in_every_group() {
     let answer = send(&mut home, 2, |append| append.reply_to = ROOT);
     assert_eq!(answer.answers, ann);
     let in_thread = reply(&mut home, 2, ROOT);
-    assert!(in_thread.countable && in_thread.answers == ann);
+    assert!(in_thread.countable && in_thread.answers.is_empty());
     assert_eq!(threads(&home, 1), []);
     let own = send(&mut home, 1, |append| append.reply_to = ROOT);
     assert!(own.answers.is_empty());
@@ -212,7 +212,10 @@ fn an_edit_mentions_only_those_whom_the_message_did_not() {
     assert!(!edit(&mut home, in_thread, 3).adds_mentions);
     assert!(!edit(&mut home, in_thread, 9).adds_mentions);
     assert!(edit(&mut home, in_thread, 4).adds_mentions);
-    assert_eq!(threads(&home, 4), [(ROOT, 5, in_thread, false)]);
+    assert_eq!(threads(&home, 4), [(ROOT, 6, in_thread, false)]);
+    follow(&mut home, 4, ROOT, false);
+    assert!(!edit(&mut home, in_thread, 4).adds_mentions);
+    assert!(threads(&home, 4)[0].3);
 }
 
 #[test]

@@ -46,7 +46,7 @@ pub async fn maker_may(
     let role = role_of_maker(placement.state(), maker, cluster_port.wall_ms());
     let may = deed.is_open_to(role, placement.state());
     match UserId::from_slice(&maker.user) {
-        Ok(user) if may => super::outlasts(cluster_port, user, maker.at_ms, may).await,
+        Ok(user) if may => super::outlasts(cluster_port, user, maker.at_ms, |_| may).await,
         _ => Ok(may),
     }
 }

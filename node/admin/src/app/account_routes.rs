@@ -12,10 +12,11 @@ use axum::{Json, Router};
 use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, has_owner};
+use folkmoot_ports::{ClusterPort, GroupsWanted};
 use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{AccountSession, Team, TeamGroup};
-use folkmoot_wire::{Code, Fault, GroupId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -226,7 +227,7 @@ async fn claim_ownership(
         match sign_in.create_team(user, &account, team.clone()).await {
             Ok((group, link)) => {
                 extra = json!({ "group": group.to_string(), "invitation": link });
-                if let Err(fault) = found_team(&running, team, group).await {
+                if let Err(fault) = found_team(&running, team, (user, group)).await {
                     tracing::warn!(%fault, "the team is not on: run `folkmoot team set`");
                 }
             }
@@ -236,11 +237,40 @@ async fn claim_ownership(
     begin(&running, &headers, user, proof, extra).await
 }
 
-/// Turns the team on, with its first group. A cluster that has had owners or a team keeps its
-/// settings: its open groups must not become visible without a question.
-async fn found_team(running: &Running, name: String, first: GroupId) -> Result<(), Fault> {
-    let placement = running.node.cluster.view.placement();
-    if placement.state().team.is_some() || placement.state().roles.len() > 1 {
+/// Whether the cluster has other users, or other groups, than this one.
+async fn has_others(running: &Running, only: GroupId) -> Result<bool, Fault> {
+    let mut wanted = GroupsWanted {
+        users: only.self_user().is_some(),
+        search: String::new(),
+        from: Default::default(),
+        limit: 2,
+    };
+    loop {
+        let page = running
+            .node
+            .cluster
+            .cluster_port
+            .scan_groups(&wanted)
+            .await?;
+        let has_other = page.groups.iter().any(|one| one.group != only.to_bytes());
+        if has_other || page.next.is_empty() {
+            return Ok(has_other);
+        }
+        wanted.from = page.next;
+    }
+}
+
+/// Turns the team on, with its first group. A cluster that is in use keeps its settings: its users
+/// and its open groups must not become visible without a question.
+async fn found_team(
+    running: &Running,
+    name: String,
+    (owner, first): (UserId, GroupId),
+) -> Result<(), Fault> {
+    if running.node.cluster.view.placement().state().team.is_some()
+        || has_others(running, owner.self_group()).await?
+        || has_others(running, first).await?
+    {
         return Ok(());
     }
     let groups = vec![TeamGroup {

@@ -326,8 +326,6 @@ pub(super) async fn answer(
         .row_at_home(group, RowKey::Applicant(user))
         .await?;
     if let Some(applicant) = asked.and_then(applicant_of) {
-        // First: if this fails, the user still waits, and the admin can answer again.
-        admit_account(session, user).await?;
         let subject = request.user;
         // The user wants to be added, whatever its settings say about invitations.
         let add = add(session, group, applicant.name, |append| Append {
@@ -335,6 +333,8 @@ pub(super) async fn answer(
             ..append
         });
         add.await?;
+        // Last: a user whom the group has refused must not become a colleague.
+        admit_account(session, user).await?;
     }
     Ok(server_frame::Body::Ok(Done {}))
 }
@@ -345,7 +345,7 @@ async fn admit_account(session: &Session, user: UserId) -> Result<(), Fault> {
     if kinds::are_in_use(cluster_port.placement().state())
         && person_of(cluster_port.row_at_home(own, RowKey::Person).await?).kind == kinds::APPLICANT
     {
-        let op = kinds::change(cluster_port, Some(String::new()), None)?;
+        let op = kinds::change(cluster_port, user, Some(String::new()), None)?;
         ok_or_refusal(cluster_port.propose(own, op).await?)?;
     }
     Ok(())

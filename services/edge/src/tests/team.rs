@@ -14,6 +14,7 @@ use folkmoot_wire::proto::{
     ListGroups, Meet, MetaState, OpenDirect, PersonValue, RenameBody, SetCard, SetPerson, Team,
     TeamGroup, UpdateContact, UserKind, UserKinds, command,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId};
 use prost::Message;
 use tokio::time::sleep;
@@ -45,7 +46,11 @@ fn turn_on(world: &World, groups: &[GroupId]) {
 }
 
 async fn name(world: &World, subject: &str) -> GroupId {
-    let own = world.resolve_user("", subject).await.unwrap().self_group();
+    let own = world
+        .resolve_user("app", subject)
+        .await
+        .unwrap()
+        .self_group();
     let set = SetPerson {
         by_token: false,
         person: Some(PersonValue {
@@ -61,7 +66,13 @@ async fn name(world: &World, subject: &str) -> GroupId {
 
 async fn give_kind(world: &World, subject: &str, kind: &str, until_ms: u64) {
     let own = name(world, subject).await;
-    let change = kinds::change(world, Some(kind.into()), Some(until_ms)).unwrap();
+    let change = kinds::change(
+        world,
+        own.self_user().unwrap(),
+        Some(kind.into()),
+        Some(until_ms),
+    )
+    .unwrap();
     world.propose(own, change).await.unwrap();
 }
 
@@ -173,13 +184,17 @@ async fn a_guest_finds_nobody_and_enters_only_where_somebody_adds_them() {
         from: String::new(),
         to: "ann".into(),
     };
+    let join = JoinBody {
+        nick: "gus".into(),
+        role: 0,
+    };
     let forbidden = [
         Request::GetDirectory(GetDirectory::default()),
         Request::CreateGroup(CreateGroup {
             client_msg_id: gus.new_id(),
             ..CreateGroup::default()
         }),
-        Request::Send(gus.entry(general, Kind::Join, Bytes::new())),
+        Request::Send(gus.entry(general, Kind::Join, join.encode_to_vec().into())),
         Request::JoinBy(JoinBy {
             group: general.to_bytes(),
             ..JoinBy::default()
@@ -244,7 +259,34 @@ async fn customers_reach_agents_and_not_each_other_from_the_next_request_on() {
     give_kind(&world, "dan", "agent", 0).await;
     let open = open_direct(&mut cyd, &dan);
     assert!(matches!(cyd.call(open).await, Body::GroupCreated(_)));
-    assert!(kinds::change(&*world, Some("king".into()), None).is_err());
+    assert!(kinds::change(&*world, dan.user.unwrap(), Some("king".into()), None).is_err());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_link_ends_with_the_right_of_its_maker_and_a_missing_row_gives_no_rights() {
+    let (world, mut ann, _) = cluster().await;
+    turn_on(&world, &[]);
+    let group = ann.create("staff", |new| new.open = false).await.to_bytes();
+    let secret = Bytes::from_static(&[7; folkmoot_wire::limits::SECRET_LEN]);
+    let link = Request::ChangeInvite(ChangeInvite {
+        group: group.clone(),
+        secret: secret.clone(),
+        ..ChangeInvite::default()
+    });
+    assert!(matches!(ann.call(link).await, Body::Invites(_)));
+    give_kind(&world, "ann", kinds::GUEST, 0).await;
+    let join = Request::JoinBy(JoinBy {
+        group,
+        secret,
+        nick: "bob".into(),
+        ..JoinBy::default()
+    });
+    let mut bob = Client::connect(&world, "bob").await;
+    assert_eq!(error(bob.call(join).await).0, Code::NotFound);
+
+    world.only_at_home.lock().insert(RowKey::Person);
+    let refused = ask(&mut ann, false, "", Bytes::new()).await;
+    assert_eq!(error(refused).0, Code::Forbidden);
 }
 
 #[tokio::test(start_paused = true)]

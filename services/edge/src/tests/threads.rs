@@ -156,6 +156,7 @@ async fn many_replies_hide_no_message_and_one_mark_reads_them_all() {
     let mut last = 0;
     for _ in 0..3 * UNREAD_REPLIES {
         last = reply(&mut ann, group, root).await;
+        bob.call(Request::Ping(Default::default())).await;
     }
     assert_eq!(summary(&mut bob).await.last.unwrap().seq, root);
     // Its replies remain.
@@ -169,8 +170,13 @@ async fn many_replies_hide_no_message_and_one_mark_reads_them_all() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_member_who_returns_has_no_unread_replies_from_before() {
-    let (_world, mut ann, mut bob, group) = pair().await;
+async fn a_member_who_returns_has_no_unread_replies_that_they_cannot_see() {
+    let (_world, mut ann, mut bob, _) = pair().await;
+    let group = ann.create("new", |new| {
+        (new.threads_apart, new.history_from_join) = (true, true)
+    });
+    let group = group.await;
+    bob.join(group, "bob").await;
     let root = bob.say(group, "tea?").await;
     reply(&mut ann, group, root).await;
     let leave = bob.entry(group, Kind::Leave, Default::default());

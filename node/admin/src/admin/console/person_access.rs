@@ -94,16 +94,11 @@ pub(in crate::admin) async fn set_kind(
     Json(NewKind { kind, seconds }): Json<NewKind>,
 ) -> Result<Json<Value>, Refusal> {
     let (user, lookup) = (target(&admin, &caller, &id).await?, Lookup::new(&admin));
-    // The marks on a role know no end, and the last owner must not lose their access by waiting.
-    if seconds.is_some() && role_of(lookup.placement.state(), user).is_some() {
-        let detail = "a person with a role cannot have an end: remove the role first";
-        return Err(Fault::new(Code::Invalid, detail).into());
-    }
     let now_ms = lookup.cluster.wall_ms();
     let until_ms = seconds.map(|seconds| now_ms.saturating_add(seconds.saturating_mul(1_000)));
     let answer = json!({ "id": user.to_string(), "kind": kind, "until_ms": until_ms });
     let cluster_port = &*lookup.cluster.cluster_port;
-    let op = kinds::change(cluster_port, Some(kind), Some(until_ms.unwrap_or(0)))?;
+    let op = kinds::change(cluster_port, user, Some(kind), Some(until_ms.unwrap_or(0)))?;
     lookup.change(user.self_group(), op).await?;
     Ok(Json(answer))
 }
