@@ -5,8 +5,8 @@ import { toWire } from "./attachments.ts";
 import type { Card, Contact, Contacts } from "./contacts.ts";
 import {
   FindUserSchema, GetDetailsSchema, GetPeopleSchema, UpdateDetailsSchema,
-import { SetCardSchema, UpdateContactSchema } from "./gen/folkmoot/v1/contacts_pb.ts";
 } from "./gen/folkmoot/v1/client_pb.ts";
+import { SetCardSchema, UpdateContactSchema } from "./gen/folkmoot/v1/contacts_pb.ts";
 import { groupIdBytes, groupIdText, objectIdText, selfGroupBytes, userIdBytes, userIdText } from "./ids.ts";
 import { NAMED_PEOPLE } from "./limits.ts";
 import type { Media } from "./media.ts";
