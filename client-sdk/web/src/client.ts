@@ -8,6 +8,7 @@ import type { ClientEvents, ClientState, ConnectOptions, NewGroup } from "./clie
 import { EdgeFinder, EdgeList } from "./edges.ts";
 import { Contacts } from "./contacts.ts";
 import { Conversations } from "./conversations.ts";
+import { Deferred } from "./deferred.ts";
 import { Emitter } from "./emitter.ts";
 import { Code, FolkmootError, LocalCode, asError, canSucceedLater, closedError, deadlineError, disconnected } from "./errors.ts";
 import {
@@ -63,6 +64,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #groups = new Map<string, Group>();
   readonly #kept: Own;
   readonly #threadMarks: ThreadMarks;
+  readonly #deferred: Deferred;
   /** Resolves when the groups have the unsent messages of earlier visits. */
   readonly #storeOpened: Promise<void>;
   #device: bigint;
@@ -106,6 +108,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
       this.#conversations?.touch(group);
       this.#groups.get(group)?.threads.refresh();
     });
+    this.#deferred = new Deferred(options.store, {
+      reacted: (reaction, done) => void this.#groups.get(reaction.group)?.showReaction(reaction, done),
+      notRecalled: (group, error) => this.#groups.get(group)?.report(error),
+      random: this.#random,
+    });
     this.#media = new MediaKeys({
       base: () => (this.#session === undefined || this.#url === undefined ? undefined : mediaBase(this.#url)),
       token: async (renew) => (renew ? undefined : this.#lastToken) ?? this.#token(),
@@ -115,7 +122,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       flush: async () => {
         await this.#storeOpened;
         const groups = [...this.#groups.values()].map((group) => group.flush());
-        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), this.#threadMarks.flush(), ...groups]);
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), this.#threadMarks.flush(), this.#deferred.flush(), ...groups]);
       },
       sleep: () => {
         this.#session?.goodbye();
@@ -214,10 +221,13 @@ export class Folkmoot extends Emitter<ClientEvents> {
         maxEntries, random: this.#random, store, own: this.#kept, media: this.#media, user: () => this.#owner?.user,
         changed: () => this.#conversations?.touch(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
+        deferred: this.#deferred,
       });
       const { threads } = group;
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
       group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
+      const opened = group;
+      for (const event of ["entries", "older"] as const) group.on(event, (entries) => this.#deferred.findCancelled(id, opened.me, entries));
       this.#groups.set(id, group);
       if (this.#session !== undefined) void group.attach(this.#session);
       const stopped = this.#stopped();
@@ -231,6 +241,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   #replaced(group: string): void {
     this.#conversations?.replaced(group);
     this.#threadMarks.discard(group);
+    this.#deferred.discard(group);
     this.#kept.readAgain();
     this.people.contacts.readAgain();
   }
@@ -421,6 +432,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     for (const group of this.#groups.values()) group.shut(closedError());
     this.#groups.clear();
     this.#threadMarks.close(closedError());
+    this.#deferred.close(closedError());
     this.#session?.goodbye();
     this.#session = undefined;
     this.#tabs?.close();
@@ -573,6 +585,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
             // The owner's next client would send them in the owner's name.
             this.#kept.undoDrafts();
             await this.#options.store?.deleteNewMessages();
+            this.#deferred.discardNew(error);
           }
           if (this.#state as ClientState !== "closed") this.#refused(error);
           return;
@@ -609,7 +622,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       });
       if (this.#state === "closed") return this.#tabs.close(); // it would keep the lead
     }
-    await Promise.all([this.#adopt(), this.#threadMarks.restore()]);
+    await Promise.all([this.#adopt(), this.#threadMarks.restore(), this.#deferred.restore()]);
   }
 
   async #adopt(): Promise<void> {
@@ -648,6 +661,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.people.contacts.attach(session);
     this.#kept.attach(session);
     this.#threadMarks.attach(session);
+    this.#deferred.attach(session);
+    for (const id of this.#deferred.watchedGroups) {
+      const group = this.group(id);
+      this.#deferred.findCancelled(id, group.me, group.entries); // another tab may have stored them
+    }
     void this.#adopt(); // another tab may have been closed
   }
 
@@ -681,6 +699,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#fail(error);
     for (const group of this.#groups.values()) group.shut(error);
     this.#threadMarks.close(error);
+    this.#deferred.close(error);
     this.#set("refused");
   }
 

@@ -42,7 +42,11 @@ export interface Conversation extends OwnSettings {
   readonly applicants: number;
   /** The newest message. */
   readonly last: LastLine | undefined;
-  /** When that message was sent, or else the group last changed, in milliseconds since 1970. */
+  /** Seq of the newest entry of any kind; undefined if the server has not named it. */
+  readonly headSeq?: number | undefined;
+  /** Whether the group is known to have no message. `last` is also missing if that one has expired or is deleted. */
+  readonly isEmpty?: boolean | undefined;
+  /** When the newest message was sent, or else the group last changed, in milliseconds since 1970. */
   readonly changedAt?: number | undefined;
   /** What the user has written and not sent, on any device. */
   readonly draft: string | undefined;
@@ -94,6 +98,7 @@ function knownOf(summary: GroupSummary): Known {
       group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
       mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
       data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll), threads: summary.threads, threadMentions: summary.threadMentions,
+      headSeq: head && Number(head.seq),
       last: last && {
         seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,
         recalled: last.recalled,
@@ -115,6 +120,7 @@ function conversationOf({ shown, count, time }: Known, own: Own, read: number, u
     last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
     mentionsAll: Math.min(unread, shown.mentionsAll ?? 0), folder: kept.folder || undefined, markedUnread: kept.markedUnread ?? false,
     unreadFrom: kept.markedUnread ? kept.unreadFrom : undefined, threads: shown.threads ?? 0, threadMentions: shown.threadMentions ?? 0, unsent,
+    headSeq: shown.headSeq, isEmpty: shown.headSeq !== undefined && count === 0 && last === undefined,
     changedAt: hlcMillis(BigInt(`0x${time}`)) || undefined,
   };
 }

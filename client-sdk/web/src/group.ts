@@ -3,6 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { dataFromWire, dataToWire, type AppData } from "./app_data.ts";
 import { NO_EXTRAS, type Extras } from "./attachments.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
+import type { Deferred, DeferredReaction } from "./deferred.ts";
 import { Emitter } from "./emitter.ts";
 import { readEntry, type Entry } from "./entry.ts";
 import { FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
@@ -68,6 +69,7 @@ export class Group extends Emitter<GroupEvents> {
   readonly #settings: Settings;
   readonly #live: LiveSettings;
   readonly #own: Own;
+  readonly #deferred: Deferred;
   /** The draft and the notices that the application knows. */
   #draft = "";
   #notices: readonly Notice[] = [];
@@ -97,6 +99,7 @@ export class Group extends Emitter<GroupEvents> {
     this.#bytes = bytes;
     this.#store = options.store;
     this.#own = options.own;
+    this.#deferred = options.deferred;
     this.#user = options.user;
     this.#changed = options.changed;
     this.presence = new PresenceWatch(bytes, options.random, () => this.emit("presence", this.presence.people));
@@ -143,7 +146,7 @@ export class Group extends Emitter<GroupEvents> {
         this.emit("outbox", this.#outbox.items);
       },
       keep: async (id, item) => this.#store?.keepMessage(keptMessageOf(id, this.id, item)),
-      recall: (seq) => void this.moderation.recall(seq).catch((error: unknown) => this.emit("error", asError(error))),
+      recall: (clientMsgId) => this.#deferred.recall(this.id, clientMsgId),
       forget: (id) => void this.#store?.deleteMessage(id),
       random: options.random,
     });
@@ -161,6 +164,7 @@ export class Group extends Emitter<GroupEvents> {
       if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) this.#hide(this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
       this.#view.showUnsent(this.#outbox.items);
+      for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
       if (this.#store !== undefined) void this.#keepResponses(this.#store, this.#view);
       this.#askResponses();
     }
@@ -291,10 +295,7 @@ export class Group extends Emitter<GroupEvents> {
   discard(outgoing: Outgoing): void {
     this.#outbox.discard(outgoing);
   }
-  /**
-   * Removes a message that waits or has failed. Returns false if a server has confirmed it. If an attempt was under way
-   * and reaches the log while this group is open, the client recalls it.
-   */
+  /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
   cancel(outgoing: Outgoing): boolean {
     return this.#outbox.cancel(outgoing);
   }
@@ -353,14 +354,17 @@ export class Group extends Emitter<GroupEvents> {
    * takes it back if it fails.
    */
   async react(seq: number, emoji: string, on: boolean = true): Promise<void> {
+    await this.showReaction({ seq, emoji, on }, this.#requestQueue.react(seq, emoji, on));
+  }
+  /** As `react`, but it waits for a connection however long that takes. With a store, it survives a reload. */
+  queueReaction(seq: number, emoji: string, on: boolean = true): Promise<void> {
+    return this.#deferred.react(this.id, seq, emoji, on);
+  }
+  /** @internal Shows a reaction that no server has confirmed. Returns `done`. */
+  showReaction({ seq, emoji, on }: Pick<DeferredReaction, "seq" | "emoji" | "on">, done: Promise<void>): Promise<void> {
     const end = this.#view?.expectReaction(seq, emoji, on) ?? (() => {});
-    try {
-      await this.#requestQueue.react(seq, emoji, on);
-    } catch (error) {
-      end();
-      throw error;
-    }
-    (setTimeout(end, REACTION_ECHO_MS) as { unref?: () => void }).unref?.();
+    done.then(() => (setTimeout(end, REACTION_ECHO_MS) as { unref?: () => void }).unref?.(), end);
+    return done;
   }
 
   /**
@@ -591,6 +595,11 @@ export class Group extends Emitter<GroupEvents> {
   /** @internal Returns whether these are the bytes of the group's id. */
   matches(id: Uint8Array): boolean {
     return sameBytes(id, this.#bytes);
+  }
+
+  /** @internal */
+  report(error: FolkmootError): void {
+    this.emit("error", error);
   }
 
   /** @internal */

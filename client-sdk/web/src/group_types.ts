@@ -1,6 +1,7 @@
 /** What a group takes and reports. */
 import type { AppData } from "./app_data.ts";
 import type { Attachment } from "./attachments.ts";
+import type { Deferred } from "./deferred.ts";
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import type { GroupSettings } from "./group_settings.ts";
@@ -87,6 +88,7 @@ export interface GroupOptions {
   store?: Store | undefined;
   own: Own;
   threadMarks: ThreadMarks;
+  deferred: Deferred;
   media: MediaKeys;
   /** Id of the user, if the store knows it. */
   user: () => string | undefined;

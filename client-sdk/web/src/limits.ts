@@ -97,6 +97,15 @@ export const SQLITE_ROWS = 150;
 export const QUEUED_REQUEST_MS = 30_000;
 /** Time until a store keeps changed reactions. */
 export const KEEP_RESPONSES_MS = 500;
+/** Reactions and recalls that wait for a connection. Further ones fail with `queue_full`. */
+export const DEFERRED_MAX = 1_000;
+
+/** For this time, the client opens a group to see whether a cancelled message shows up. */
+export const CANCELLED_WATCH_MS = 24 * 3_600_000;
+
+/** After that, it gives up when a session has had this time to catch up. */
+export const CANCELLED_LAST_LOOK_MS = 30_000;
+
 /** An accepted reaction is shown for this time, in milliseconds, even if no push has confirmed it. */
 export const REACTION_ECHO_MS = 5_000;
 /** Messages for whose reactions and replies a request can ask. */

@@ -3,6 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import type { Folkmoot } from "./client.ts";
 import { readEntry } from "./entry.ts";
 import { GetGroupSchema, GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetInboxSchema } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes } from "./ids.ts";
 import { NOTIFY_ALL_DEFAULT_MAX } from "./limits.ts";
 import type { NotifyAbout } from "./settings.ts";
@@ -46,4 +47,14 @@ export async function readNews(client: Folkmoot, id: string, after: number, last
   const [before, newest] = [after, last].map((seq) => ends.find((entry) => entry.seq === seq));
   const mentionsAll = newest !== undefined && (newest.mentionsAll || newest.atAll > (before ?? newest).atAll);
   return { members: info.value?.memberCount ?? 0, mentionsAll };
+}
+
+/** Reads the newest unread reply of each followed thread that has one after the seq `after`, without opening the group. */
+export async function readNewReplies(client: Folkmoot, id: string, after: number): Promise<{ sender: string; thread: number }[]> {
+  const group = groupIdBytes(id);
+  const { groups } = await client.request({ case: "getInbox", value: create(GetInboxSchema, { groups: [group] }) }, "inbox");
+  const seqs = (groups[0]?.threads ?? []).flatMap(({ off, unread, last }) => (!off && unread > 0 && last > after ? [last] : []));
+  if (seqs.length === 0) return [];
+  const { entries } = await client.request({ case: "getMessages", value: create(GetMessagesSchema, { group, seqs }) }, "messages");
+  return entries.map((sealed) => readEntry(sealed)).map(({ sender, header }) => ({ sender, thread: Number(header.thread) }));
 }

@@ -88,8 +88,8 @@ export interface OutboxHooks {
   keep(id: string, item: Outgoing): Promise<void>;
   /** Deletes the message from the local store. */
   forget(id: string): void;
-  /** A message that the user had taken back has reached the log. */
-  recall(seq: number): void;
+  /** The user has cancelled a message that a server may have got. */
+  recall(clientMsgId: Uint8Array): void;
   random(): number;
 }
 
@@ -103,8 +103,6 @@ export class Outbox {
   #restored = 0;
   /** Messages that failed because the outbox was full. `retry` adds them. */
   readonly #overflow = new WeakSet<Outgoing>();
-  /** The client message ids of attempts that the user has taken back. A server may have got them. */
-  readonly #withdrawn = new Set<string>();
   #next = 1;
   #running = false;
   #closed: FolkmootError | undefined;
@@ -172,19 +170,17 @@ export class Outbox {
 
   /** Removes a failed message. */
   discard(outgoing: Outgoing): void {
-    if (this.#items.some((i) => i.key === outgoing.key && i.state === "failed")) this.cancel(outgoing);
+    const item = this.#items.find((i) => i.key === outgoing.key && i.state === "failed");
+    if (item !== undefined) this.#remove(item);
   }
 
   /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
   cancel(outgoing: Outgoing): boolean {
     const item = this.#items.find((i) => i.key === outgoing.key && ((i.state === "sending" && !i.wasAccepted) || i.state === "failed"));
     if (item === undefined) return false;
-    if (item.clientMsgId !== undefined) this.#withdrawn.add(clientMsgIdText(item.clientMsgId));
-    for (const oldest of this.#withdrawn) if (this.#withdrawn.size > OUTBOX_MAX) this.#withdrawn.delete(oldest);
+    if (item.clientMsgId !== undefined) this.#hooks.recall(item.clientMsgId);
     if (item.state === "sending") this.#fail(item, closedError("the message was cancelled"), false);
-    this.#items = this.#items.filter((i) => i !== item);
-    this.#hooks.forget(item.id);
-    this.#hooks.changed();
+    this.#remove(item);
     return true;
   }
 
@@ -216,7 +212,7 @@ export class Outbox {
     const id = clientMsgIdText(clientMsgId);
     const at = this.#items.findIndex((i) => i.clientMsgId !== undefined && clientMsgIdText(i.clientMsgId) === id);
     const item = this.#items[at];
-    if (item === undefined) return this.#recallWithdrawn(id, seq);
+    if (item === undefined) return;
     this.#commit(item, seq);
     this.#items.splice(at, 1);
     this.#hooks.changed();
@@ -240,8 +236,10 @@ export class Outbox {
     if (open.length > 0) this.#hooks.changed();
   }
 
-  #recallWithdrawn(id: string, seq: number): void {
-    if (this.#withdrawn.delete(id) && seq > 0) this.#hooks.recall(seq);
+  #remove(item: Item): void {
+    this.#items = this.#items.filter((i) => i !== item);
+    this.#hooks.forget(item.id);
+    this.#hooks.changed();
   }
 
   #accept(item: Item): void {
@@ -285,10 +283,8 @@ export class Outbox {
           await this.#hooks.keep(item.id, item);
           if (item.state !== "sending") continue;
         }
-        const id = item.clientMsgId;
         try {
           const sent = await this.#hooks.transmit(item);
-          if (!sent.accepted) this.#recallWithdrawn(clientMsgIdText(id), Number(sent.seq));
           if (item.state === "sending") {
             if (sent.accepted) this.#accept(item);
             else this.#commit(item, Number(sent.seq));

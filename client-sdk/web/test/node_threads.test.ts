@@ -4,6 +4,7 @@ import test, { after, before } from "node:test";
 import type { Folkmoot } from "../src/client.ts";
 import type { Group } from "../src/group.ts";
 import { type InboxState, watchInbox } from "../src/inbox_watch.ts";
+import { readNewReplies } from "../src/notify.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
 import { eventually } from "./support/harness.ts";
 import { Phone } from "./support/phone.ts";
@@ -142,4 +143,24 @@ test("a forwarded message keeps its first author, a mark as unread its message, 
   await bobs.setOwn({ markedUnread: true, unreadFrom: seq });
   await eventually(() => bob.conversations.list[0]?.unreadFrom === seq, "the mark");
   assert.deepEqual([await bobs.seqAt(0), await bobs.seqAt(Date.now() + 86_400_000)], [1, unnamed.at]);
+});
+
+test("the list knows an empty group, and leads to a further reply in an unread thread", async () => {
+  const { bob, anns, bobs } = await pair("further");
+  const listed = () => bob.conversations.list.find(({ group }) => group === bobs.id);
+  await eventually(() => listed()?.isEmpty === true, "the empty group");
+  const root = await bobs.send("question").done;
+  await bobs.hide([root]);
+  bob.closeGroup(bobs.id);
+  const first = await anns.send("one", { thread: root }).done;
+  await eventually(() => listed()?.headSeq === first, "the first reply");
+  assert.deepEqual([listed()?.last, listed()?.isEmpty], [undefined, false]);
+  await anns.send("elsewhere").done;
+  assert.deepEqual(await readNewReplies(bob, bobs.id, first), []);
+  const second = await anns.send("two", { thread: root }).done;
+  await eventually(() => listed()?.headSeq === second, "the second reply");
+  assert.deepEqual(await readNewReplies(bob, bobs.id, first), [{ sender: anns.me, thread: root }]);
+
+  await bobs.queueReaction(second, "👍"); // its group is closed
+  await eventually(() => anns.view.get(second)?.reactions.length === 1, "the reaction");
 });

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { create } from "@bufbuild/protobuf";
-import { SentSchema, type Sent } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Code, FolkmootError, closedError } from "../src/errors.ts";
 import { OUTBOX_MAX } from "../src/limits.ts";
 import { Outbox } from "../src/outbox.ts";
@@ -35,22 +33,6 @@ test("a message that waits for a connection can be cancelled, and one that a ser
   await until(() => group.tip?.seq === 3, "the message");
   assert.deepEqual([group.entries.at(-1)?.text, w.edge.sends.length], ["right", 1]);
   w.close();
-});
-
-test("a cancelled message whose attempt has reached the log is recalled once", async () => {
-  const recalled: number[] = [];
-  let answer: ((sent: Sent) => void) | undefined;
-  const outbox = new Outbox({
-    newId: () => new Uint8Array(16).fill(1), transmit: () => new Promise((resolve) => (answer = resolve)), recall: (seq) => recalled.push(seq),
-    changed() {}, async keep() {}, forget() {}, random: () => 0,
-  });
-  const wrong = outbox.add("wrong", false, []);
-  await until(() => answer !== undefined, "the attempt");
-  assert.equal(outbox.cancel(wrong), true);
-  outbox.seen(new Uint8Array(16).fill(1), 7);
-  answer?.(create(SentSchema, { seq: 7n }));
-  await new Promise(setImmediate);
-  assert.deepEqual([recalled, outbox.items], [[7], []]);
 });
 
 test("if the server is busy, a message is sent again with the same id before the next message", async () => {

@@ -37,6 +37,8 @@ const RESPONSES = "responses ";
 const NOTE = "note ";
 /** The same for marks of threads. */
 const THREAD_MARK = "thread mark ";
+/** The same for reactions and recalls that wait. */
+const DEFERRED = "deferred ";
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
 
@@ -272,7 +274,16 @@ export abstract class Store {
   }
   /** @internal */
   threadMarks(): Promise<readonly string[]> {
-    return this.#database.read(async (db) => Promise.all((await db.values(THREAD_MARK)).map(([key, bytes]) => this.#heldText(key, bytes))), []);
+    return this.#heldTexts(THREAD_MARK);
+  }
+
+  /** @internal Keeps a reaction or recall that the server does not have. Undefined: it has it now. */
+  keepDeferred(key: string, change: string | undefined): Promise<void> {
+    return this.#keepText(DEFERRED + key, change);
+  }
+  /** @internal */
+  deferred(): Promise<readonly string[]> {
+    return this.#heldTexts(DEFERRED);
   }
 
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
@@ -456,7 +467,7 @@ export abstract class Store {
     const run = async (db: Tables): Promise<void> => {
       await db.setValue(key, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: key.startsWith(DRAFT) || key.startsWith(THREAD_MARK) || key.startsWith(`${NOTE}unsent`), deletes: text === undefined, run };
+    return { name: key, isOnlyCopy: [DRAFT, THREAD_MARK, DEFERRED, `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === undefined, run };
   }
 
   #keepText(key: string, text: string | undefined): Promise<void> {
@@ -468,6 +479,10 @@ export abstract class Store {
       const kept = await db.value<Uint8Array>(key);
       return kept && this.#heldText(key, kept);
     }, undefined);
+  }
+
+  #heldTexts(prefix: string): Promise<readonly string[]> {
+    return this.#database.read(async (db) => Promise.all((await db.values(prefix)).map(([key, bytes]) => this.#heldText(key, bytes))), []);
   }
 
   /** Decodes a text, and remembers it in case the system deletes the database. */
