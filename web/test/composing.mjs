@@ -161,6 +161,24 @@ test("a refused or cancelled upload holds up nothing, and the user can let a tex
   );
 });
 
+test("a message whose emoji still load shows at once, keeps its place, and can be cancelled", async () => {
+  const { uploads, group, posted, send } = queue();
+  let finish;
+  const finalText = new Promise((resolve) => {
+    finish = resolve;
+  });
+  for (const text of [":tea:", ":wrong:"]) uploads.send(group, { text }, [], { finalText });
+  await send("after");
+  assert.deepEqual(
+    uploads.waiting(group).map(({ post }) => post.text),
+    [":tea:", ":wrong:", "after"],
+  );
+  uploads.discard(uploads.waiting(group)[1]);
+  finish("🍵");
+  await turn();
+  assert.deepEqual(posted, ["🍵", "after"]);
+});
+
 test("signing out sends nothing that waited", async () => {
   const { uploads, posted, send } = queue();
   for (const text of ["large.bin", "behind"]) await send(text);

@@ -68,6 +68,11 @@ test("only what arrives unread while the app is open is news", async () => {
     "a reply and a message",
   );
   assert.deepEqual(newsIn(at(4, 900, { threads: 1 }), undefined, 1_000), [], "the first list");
+  const further = (now) =>
+    newsIn(at(4, 900, now), at(4, 900, { threads: 1, headSeq: 7 }), 1_000).map(({ unsureAfter }) => unsureAfter);
+  assert.deepEqual(further({ threads: 1, headSeq: 8 }), [7], "perhaps a further reply in an unread thread");
+  for (const now of [{ threads: 1, headSeq: 7 }, { threads: 0, headSeq: 8 }, { threads: 1 }])
+    assert.deepEqual(further(now), []);
 });
 
 test("quiet hours can go past midnight, and a pause ends", async () => {

@@ -25,3 +25,7 @@ export const mayHaveMarkup = (text: string): boolean => /[*_~`\[\]<>#|\\\n&]|^\s
 
 /** The text without its markup, for one line. */
 export const plain = (text: string): string => (parser !== undefined && mayHaveMarkup(text) ? parser.plain(text) : text);
+
+/** The text with `*bold*` as Markdown; undefined while the parser that this needs is missing. */
+export const withBoldStars = (text: string, before: string): string | undefined =>
+  text.includes("*") ? parser?.starsToBold(text, before) : text;

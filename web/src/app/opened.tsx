@@ -47,7 +47,7 @@ export function useOpened(group: Group, openThread: (root: number) => void): {
     openPicture: (message, object) => setViewed({ message, object }),
     react: (message, emoji) => {
       const isOwn = message.reactions.some((one) => one.emoji === emoji && one.own);
-      group.react(message.seq, emoji, !isOwn).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
+      group.queueReaction(message.seq, emoji, !isOwn).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
     },
     jump: (seq) => void timeline.current?.jump(seq),
   }), [group, setAbout]);

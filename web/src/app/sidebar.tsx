@@ -185,7 +185,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
         <span className="line">
           <span className="last">
             {draft !== undefined && !isCurrent ? <><span className="draft">{t.draft}: </span><bdi>{plain(draft)}</bdi></>
-              : last === undefined ? (unsent !== undefined ? t[unsent] : unread + threads === 0 && time !== undefined && t.noMessages) : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
+              : last === undefined ? (unsent !== undefined ? t[unsent] : conversation.isEmpty && t.noMessages) : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
                 : <>{(peer === undefined || last.sender !== peer) && sender !== "" && !(isSaved && last.sender === me) && <><bdi>{last.sender === me ? t.you : sender}</bdi>: </>}<bdi>{lineOf(last.text)}</bdi></>}
           </span>
           {applicants > 0 && <span className="badge is-mention" title={t.group.applicants(applicants)}>+{applicants}</span>}

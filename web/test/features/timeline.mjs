@@ -90,7 +90,7 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     server.cut = true;
     await ann.reload();
     await ann.sees(`document.querySelector(".timeline .status.is-good")`, "the receipt without a connection");
-    await ann.menu(".message", "Thanks");
+    await ann.menu(".message", "Good"); // the reload can come before the store has the newest message
     await ann.press("React 👍", ".popover");
     await ann.reads("👍", ".timeline .reaction.is-own");
     await ann.say("For somebody else");
@@ -101,9 +101,13 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.press("Edit", ".popover");
     await ann.holds("Helo");
     await ann.say("Hello");
+    await ann.say("*Tea* at :clock4:");
+    await ann.holds("");
+    await ann.reads("Tea", ".is-pending");
     server.cut = false;
     await browser.value(`void dispatchEvent(new Event("online"))`);
     await ann.reads("Hello", ".message:not(.is-pending)");
+    await ann.reads("Tea", ".message:not(.is-pending)");
     const { entries } = await api("GET", `groups/${id}/messages`);
     assert.deepEqual(
       entries.map(({ text }) => text).filter((text) => /else|Hel/.test(text)),

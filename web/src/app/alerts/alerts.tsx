@@ -1,6 +1,6 @@
 /** Tells the user about new messages while the app is open: with a sound, a banner, or a notification of the page. */
 import { useEffect, useRef, useState } from "react";
-import { notifies, readNews } from "../../../../client-sdk/web/src/notify.ts";
+import { notifies, readNewReplies, readNews } from "../../../../client-sdk/web/src/notify.ts";
 import { type Chat, useChat } from "../chat.ts";
 import { isUnread } from "../counts.ts";
 import { lineOf } from "../media/files.ts";
@@ -23,10 +23,12 @@ const BANNER_MS = 5_000;
 const READ_ELSEWHERE_MS = 1_500;
 /** After a connection begins, the list catches up for this time. What it brings about threads is not new. */
 const CATCH_UP_MS = 3_000;
+/** An open group can count a reply so long before the list has its entry. It must not alert twice. */
+const SAME_REPLY_MS = 2_000;
 
 /** Whether the user's settings for the conversation want a notification. */
 async function isWanted({ client, me }: Chat, news: News): Promise<boolean> {
-  const { conversation, message, after, isMention, isInThread } = news;
+  const { conversation, message, after, isMention, isInThread, unsureAfter } = news;
   const { group, peer, notify, muted } = conversation;
   const isBlocked = client.people.contacts.get(message?.sender ?? "").blocked;
   // An unread message among the saved ones is a reminder.
@@ -34,6 +36,10 @@ async function isWanted({ client, me }: Chat, news: News): Promise<boolean> {
   const sender = isOwn ? "user" : isBlocked ? "blocked" : "member";
   const wants = (members: number, mentions: "user" | "all" | "nobody"): boolean =>
     notifies({ members, notify, muted, sender, mentions });
+  if (unsureAfter !== undefined) {
+    const replies = wants(2, "user") ? await readNewReplies(client, group, unsureAfter) : [];
+    return replies.some((reply) => reply.sender !== me && !client.people.contacts.get(reply.sender).blocked);
+  }
   if (isMention || isInThread || message === undefined) return wants(2, "user");
   if (peer !== undefined) return wants(2, "nobody");
   // Ask the server only if its answer can matter.
@@ -48,6 +54,8 @@ function watchNews({ client }: Chat, onNews: (news: News) => void): () => void {
   let known = byId(client.conversations.list);
   let since = client.welcome && hlcMillis(client.welcome.stamp);
   let connectedAt = Date.now();
+  /** When an open group last counted a reply that the list did not have. */
+  const countedAt = new Map<string, number>();
   const ends = [
     client.on("welcome", ({ stamp }) => {
       since ??= hlcMillis(stamp);
@@ -58,6 +66,8 @@ function watchNews({ client }: Chat, onNews: (news: News) => void): () => void {
       known = byId(list);
       for (const now of list) {
         for (const news of newsIn(now, before.get(now.group), since ?? Number.POSITIVE_INFINITY)) {
+          if (news.unsureAfter !== undefined && Date.now() < (countedAt.get(now.group) ?? 0) + SAME_REPLY_MS) continue;
+          if (news.isInThread && now.headSeq === before.get(now.group)?.headSeq) countedAt.set(now.group, Date.now());
           if (!news.isInThread || Date.now() > connectedAt + CATCH_UP_MS) onNews(news);
         }
       }
@@ -98,10 +108,10 @@ function useAlerts(onBanner: (news: News) => void): void {
     return watchNews(chat, (news) => {
       const { group, peer } = news.conversation;
       if (asking.has(group) && peer === undefined && !news.isMention && !news.isInThread && !client.away) return;
-      asking.add(group);
+      if (!news.isInThread) asking.add(group);
       alert(news)
         .catch(() => {}) // the list shows the message anyway
-        .finally(() => asking.delete(group));
+        .finally(() => news.isInThread || asking.delete(group));
     });
   }, [chat, onBanner]);
 }

@@ -10,6 +10,8 @@ export interface News {
   readonly isMention: boolean;
   /** A thread that the user follows has a reply. */
   readonly isInThread: boolean;
+  /** Set if no count has grown: only the server knows whether an entry after this seq is a reply in an unread thread. */
+  readonly unsureAfter?: number;
 }
 
 /** `since`: the server's time from which on messages are new. The list arrives in parts, so only the time can tell. */
@@ -24,11 +26,14 @@ export function newsIn(now: Conversation, before: Conversation | undefined, sinc
       isMention: threadMentions > (before.threadMentions ?? 0),
       isInThread: true,
     });
+  } else if (threads > 0 && before?.headSeq !== undefined && (now.headSeq ?? 0) > before.headSeq) {
+    news.push({ ...about, message: undefined, isMention: false, isInThread: true, unsureAfter: before.headSeq });
   }
   if (last !== undefined && last.seq > about.after && last.time >= since && !last.recalled && unread > 0) {
     const isMention = mentions > (before?.mentions ?? 0);
     // If several messages have arrived together, the last one need not be the one that passes the mute.
-    const isUnsure = isMention && muted && unread - (before?.unread ?? 0) > mentions - (before?.mentions ?? 0);
+    const onlyMentions = muted || now.notify === "mentions";
+    const isUnsure = isMention && onlyMentions && unread - (before?.unread ?? 0) > mentions - (before?.mentions ?? 0);
     news.push({ ...about, message: isUnsure ? undefined : last, isMention, isInThread: false });
   }
   return news;

@@ -1,7 +1,9 @@
 /** Makes a message of what the user has typed: the same way for sending, editing and scheduling. */
 import type { Chat } from "../chat.ts";
+import { withBoldStars } from "../markup.ts";
 import { t } from "../preferences.ts";
 import type { Group, LinkPreview, Post } from "../sdk.ts";
+import { emojiCodesIn } from "./emoji_codes.ts";
 import { mentionedIn, mentionsEverybody, type Picked } from "./mentions.ts";
 
 /** Largest text in bytes: the limit of the servers, with room for the rest of the message. */
@@ -26,32 +28,42 @@ export type Composed = Post & { readonly text: string; readonly mentions: readon
 const ifSoon = <T>(work: Promise<T>): Promise<T | undefined> =>
   Promise.race([work.catch(() => undefined), new Promise<undefined>((resolve) => setTimeout(resolve, WAIT_MOST_MS))]);
 
-/** Rejects with an error for the user. */
-export async function compose(chat: Chat, group: Group, typed: Typed): Promise<Composed> {
+/**
+ * Returns the message at once. If its emoji or the parser have to load, `finalText` resolves with the text to send, and
+ * never rejects. Throws an error for the user.
+ */
+export function composeNow(chat: Chat, group: Group, typed: Typed): { post: Composed; finalText?: Promise<string> } {
   const { picked, before } = typed;
   const action = before === undefined && /^\s*\/me \s*\S/.test(typed.text);
-  let text = typed.text.trim().slice(action ? "/me ".length : 0);
+  const written = typed.text.trim().slice(action ? "/me ".length : 0);
   // A bot gets its command as it was typed.
-  if (/\*|:\S+:/.test(text) && !/^\/\w+(?:\s|$)/.test(text)) {
-    const finished = import("./finish_text.ts").then(({ finishText }) => finishText(chat, group, text, before ?? ""));
-    text = (await ifSoon(finished)) ?? text;
-  }
+  const isCommand = /^\/\w+(?:\s|$)/.test(written);
+  const bold = isCommand ? written : withBoldStars(written, before ?? "");
+  const text = bold ?? written;
   if (new TextEncoder().encode(text).length > TEXT_MOST) throw new RangeError(t.tooLong);
-  const preview =
-    typed.preview === true
-      ? await ifSoon(import("../links/previews.ts").then(({ previewIn }) => previewIn(chat.client, text)))
-      : typed.preview || undefined;
   const members = [...group.members.values()].flatMap(({ user, nick }) => [
     { user, nick },
     { user, nick: chat.names.known(user) ?? "" },
   ]);
-  return {
+  const post = {
     text,
     action,
-    preview,
+    preview: typeof typed.preview === "boolean" ? undefined : typed.preview,
     mentions: mentionedIn(typed.text, members, picked).slice(0, MENTIONS_MOST),
     mentionsAll: typed.mayMentionAll && mentionsEverybody(typed.text, members, picked),
   };
+  if (isCommand || (bold !== undefined && emojiCodesIn(text).length === 0)) return { post };
+  const finished = import("./finish_text.ts").then(({ finishText }) => finishText(chat, group, written, before ?? ""));
+  return { post, finalText: ifSoon(finished).then((final) => final ?? text) };
+}
+
+/** Waits for the emoji and the preview. Rejects with an error for the user. */
+export async function compose(chat: Chat, group: Group, typed: Typed): Promise<Composed> {
+  const { post, finalText } = composeNow(chat, group, typed);
+  const text = (await finalText) ?? post.text;
+  if (typed.preview !== true) return { ...post, text };
+  const preview = await ifSoon(import("../links/previews.ts").then(({ previewIn }) => previewIn(chat.client, text)));
+  return { ...post, text, preview };
 }
 
 /** The mentions of a message that is in the composer again: their names still mean these users, and no namesakes. */

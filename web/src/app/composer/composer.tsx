@@ -22,7 +22,7 @@ import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
 import { useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
-import { compose, pickedAgain, type Composed } from "./compose.ts";
+import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
 import { useField } from "./field.ts";
 import { focusComposer } from "./focus.ts";
@@ -198,9 +198,10 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
 
   const placed: Post = { keepFor: timer, ...(about === undefined ? {} : { replyTo: about.message.seq }), ...(thread === undefined ? {} : { thread, alsoInGroup: alsoInGroup && mayTellGroup }) };
   /** A message that leaves now does not wait for its preview: an edit adds it. */
-  const composed = (waitsForPreview: boolean): Promise<Composed> => compose(chat, group, {
+  const typed = (waitsForPreview: boolean): Typed => ({
     text, picked: field.picked(), mayMentionAll, before: original?.text, preview: wantsPreview && (knownPreview ?? waitsForPreview),
   });
+  const composed = (): Promise<Composed> => compose(chat, group, typed(true));
   const cleared = (): void => {
     reportStopped();
     setAlsoInGroup(false);
@@ -215,26 +216,26 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const send = async (): Promise<void> => {
     if (slow?.mustWait === true) return tell(slow.words);
-    const post = await composed(false);
+    const { post, finalText } = composeNow(chat, group, typed(false));
     const addPreview = (outgoing: Outgoing): void => {
       import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
     };
-    uploads.send(group, { ...post, ...placed }, files, wantsPreview && post.preview === undefined ? addPreview : undefined);
+    uploads.send(group, { ...post, ...placed }, files, { finalText, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
     cleared();
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
   const saveEdit = async ({ seq, text: before, preview: previewBefore, contentKind: kind, data }: Message): Promise<void> => {
-    const post = await composed(true);
+    const post = await composed();
     const { preview, mentions } = post;
     if (post.text !== before || preview?.url !== previewBefore?.url) await group.moderation.edit(seq, post.text, { kind, data, preview, mentions });
-    onAbout(undefined);
+    if (field.keepTypedSince()) onAbout(undefined);
   };
   const saveScheduled = async (message: ScheduledMessage): Promise<void> => {
     const { replaceScheduled, hasTimeLeft } = await import("../later/send_later.tsx");
     if (!hasTimeLeft(message)) return setScheduling(true);
-    await replaceScheduled(client, group, message, await composed(true), message.time);
-    endAbout();
+    await replaceScheduled(client, group, message, await composed(), message.time);
+    if (field.keepTypedSince()) endAbout();
   };
   const maySubmit = (): boolean => {
     const hasRefused = files.some((one) => one.error !== undefined);
@@ -403,7 +404,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {isScheduling && (
         <Suspense>
           <SendLater
-            group={group} files={files} placed={placed} replaces={scheduled} compose={() => composed(true)}
+            group={group} files={files} placed={placed} replaces={scheduled} compose={() => composed()}
             onDone={() => { if (!isEdit) cleared(); endAbout(); }} onClose={() => setScheduling(false)}
           />
         </Suspense>

@@ -31,6 +31,11 @@ export interface Field {
   change(change: TextChange): void;
   /** Removes the text of this render, but not what the user has typed since. */
   clear(): void;
+  /**
+   * The edit of this render is saved: what the user has typed behind it since goes into the draft. Returns false if they
+   * have changed the text itself, so that the edit must stay open.
+   */
+  keepTypedSince(): boolean;
 }
 
 /** While the user edits `original`, the field has that text, and the draft waits. */
@@ -78,6 +83,13 @@ export function useField(group: Group, thread: number | undefined, original: Ori
     const latest = all.length === 0 ? undefined : all.slice(-2 * MENTIONS_MOST);
     drafts.update(key, original === undefined ? { picked: latest } : { editedPicked: latest });
   };
+  /** It is current also if the user has left the conversation. */
+  const draft = (): string => (isSynced ? group.draft : (drafts.get(key)?.text ?? ""));
+  const setDraft = (changed: string): void => {
+    setWritten(changed);
+    if (isSynced) group.setDraft(changed);
+    else drafts.update(key, { text: changed || undefined });
+  };
   const write = (changed: string, end: number): void => {
     setCaret(end);
     setPicked(afterEdit(picked(), text, changed, end));
@@ -86,9 +98,7 @@ export function useField(group: Group, thread: number | undefined, original: Ori
       drafts.update(key, { edited: changed });
       return;
     }
-    setWritten(changed);
-    if (isSynced) group.setDraft(changed);
-    else drafts.update(key, { text: changed || undefined });
+    setDraft(changed);
   };
   const change = ({ from, to, insert, selected }: TextChange): void => {
     const element = area.current;
@@ -104,10 +114,16 @@ export function useField(group: Group, thread: number | undefined, original: Ori
     setCaret(selected[0]);
   };
   const clear = (): void => {
-    const now = area.current?.value ?? text;
+    const now = area.current?.value ?? draft();
     const rest = now.startsWith(text) ? now.slice(text.length) : now;
     setPicked([]);
     flushSync(() => write(rest, rest.length));
+  };
+  const keepTypedSince = (): boolean => {
+    const now = drafts.get(key)?.edited ?? text;
+    if (!now.startsWith(text)) return false;
+    if (now !== text) setDraft([draft(), now.slice(text.length)].filter((part) => part !== "").join("\n"));
+    return true;
   };
   return {
     area,
@@ -119,5 +135,6 @@ export function useField(group: Group, thread: number | undefined, original: Ori
     write,
     change,
     clear,
+    keepTypedSince,
   };
 }

@@ -76,6 +76,7 @@ export function WaitingParts({ group, waiting }: { group: Group; waiting: Waitin
   useEvents(client, "state");
   useEvents(uploads, "change");
   const { files, post, isFailed, uploaded } = waiting;
+  const hasUploads = uploads.waiting(group).some((one) => one.files.length > 0);
   const cancel = (): void => {
     // The cross is about the files: their text is not lost.
     if (post.text && !returnToComposer(group, post)) tell(words().noPlaceForText);
@@ -83,7 +84,7 @@ export function WaitingParts({ group, waiting }: { group: Group; waiting: Waitin
   };
   return (
     <>
-      {!isFailed && uploaded !== undefined && client.state === "online" && (
+      {!isFailed && uploaded !== undefined && hasUploads && client.state === "online" && (
         <p className="behind-upload">
           {words().behindUpload}{" "}
           <button type="button" className="link-button" onClick={() => uploads.sendNow(waiting)}>

@@ -22,15 +22,21 @@ export interface Chosen extends KeptFile {
   done: Promise<Attachment>;
 }
 
-/** A message whose files are not at the server yet, or one behind such a message. */
-export interface Waiting extends KeptMessage {
+export interface SendOptions {
+  /** Replaces the text of the message, which waits for it. It must not reject. After a reload, the first text leaves. */
+  readonly finalText?: Promise<string> | undefined;
+  readonly onPosted?: ((outgoing: Outgoing) => void) | undefined;
+}
+
+/** A message whose files are not at the server yet or whose emoji still load, or one behind such a message. */
+export interface Waiting extends KeptMessage, SendOptions {
+  post: Post;
   readonly files: readonly Chosen[];
   isFailed: boolean;
   /** Whether the message stays when this page closes; undefined while the browser stores it. */
   isKept: boolean | undefined;
   /** Set when the server has all its files: from then on, it waits only for earlier messages. */
   uploaded?: readonly Attachment[];
-  readonly onPosted?: ((outgoing: Outgoing) => void) | undefined;
 }
 
 const placeOf = ({ group, post }: Pick<KeptMessage, "group" | "post">): string => `${group} ${post.thread}`;
@@ -131,18 +137,19 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   }
 
   /** Sends a message with these chosen files, as soon as the server has them and the earlier messages have left. */
-  send(group: Group, post: Post, files: readonly Chosen[], onPosted?: (outgoing: Outgoing) => void): void {
+  send(group: Group, post: Post, files: readonly Chosen[], { finalText, onPosted }: SendOptions = {}): void {
     const isBehind = this.#waiting.some((one) => !one.isFailed && placeOf(one) === placeOf({ group: group.id, post }));
-    if (files.length === 0 && !isBehind) {
+    const mustWait = isBehind || finalText !== undefined;
+    if (files.length === 0 && !mustWait) {
       const outgoing = group.post(post);
       return onPosted?.(outgoing);
     }
     const time = (this.#time = Math.max(Date.now(), this.#time + 1));
     const id = `${time} ${Math.random().toString(36).slice(2)}`;
-    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined, onPosted };
+    const message: Waiting = { id, group: group.id, post, files, time, isFailed: false, isKept: undefined, finalText, onPosted };
     this.#choose(group, post.thread, this.chosen(group, post.thread).filter((one) => !files.includes(one)));
     this.#wait(message);
-    if (!isBehind && files.every(({ upload }) => upload?.state === "done")) return; // it needs no place in the store
+    if (!mustWait && files.every(({ upload }) => upload?.state === "done")) return; // it needs no place in the store
     void this.#kept?.keep(message).then((isKept) => {
       message.isKept = isKept;
       if (!this.#waiting.includes(message)) void this.#kept?.delete(id);
@@ -157,6 +164,10 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   }
 
   async #finish(message: Waiting): Promise<void> {
+    if (message.finalText !== undefined) {
+      message.post = { ...message.post, text: await message.finalText };
+      void this.#kept?.note(message);
+    }
     try {
       message.uploaded = await Promise.all(message.files.map((one) => one.done));
     } catch (error) {

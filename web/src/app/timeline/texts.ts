@@ -4,7 +4,7 @@ import { t } from "../preferences.ts";
 const en = {
   cancelSending: "Cancel sending",
   alreadySent: "This message has just been sent.",
-  maybeSent: "The message may have left already. Check the conversation when you are connected again.",
+  maybeSent: "The message may have left already. If so, it is deleted when you are connected again.",
   date: "Date",
   go: "Go",
   lastWeek: "A week ago",
@@ -26,7 +26,7 @@ const en = {
 const zh: typeof en = {
   cancelSending: "取消发送",
   alreadySent: "这条消息刚刚已发出。",
-  maybeSent: "这条消息可能已经发出，恢复连接后请查看会话。",
+  maybeSent: "这条消息可能已经发出，若已发出，恢复连接后会将其删除。",
   date: "日期",
   go: "跳转",
   lastWeek: "一周前",
