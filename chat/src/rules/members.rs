@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, UserId, limits, version};
 
-use super::{applicants, bots, group_list, invites};
+use super::{applicants, bots, group_list, invites, threads};
 use crate::answer::{Answer, ApplyError, done, refuse};
 use crate::state::authority::MemberState;
 use crate::state::group::Group;
@@ -114,6 +114,7 @@ fn depart(
         group.put_value(age, value)?;
     }
     if was_member {
+        threads::unfollow_all(group, user)?;
         group_list::remove(group, user, age)?;
     }
     Ok(())

@@ -4,8 +4,9 @@
 //! the threads that they follow, and nodes count the replies after its positions when a client asks.
 //! A reply thus changes no row of the followers who only read it.
 
+use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::id::Class;
-use folkmoot_wire::limits::threads::{EDIT_MENTIONS, FOLLOWED, FOLLOWERS};
+use folkmoot_wire::limits::threads::{EDIT_MENTIONS, FOLLOWED, FOLLOWED_MAX, FOLLOWERS, IDLE_MS};
 use folkmoot_wire::proto::{
     EntryHeader, FollowedThread, FollowedValue, FollowersValue, GroupValue, SetThread,
 };
@@ -123,21 +124,26 @@ fn take_part(
     (root, reply): (u64, u64),
     part: Part,
 ) -> Result<(), ApplyError> {
-    let mut begins = false;
-    update(group, user, |row| {
-        let (thread, is_new) = thread_in(row, root);
-        begins = is_new || (thread.off && part != Part::Involved);
-        if begins {
-            let is_own = matches!(part, Part::Wrote | Part::Scheduled);
-            thread.read = thread.read.max(reply - u64::from(!is_own));
-            thread.off = false;
-        }
-        match part {
-            Part::Wrote => thread.read = reply,
-            Part::Named => thread.named = thread.named.max(reply),
-            Part::Scheduled | Part::NamedInGroup | Part::Involved => {}
-        }
-    })?;
+    let before: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
+    let mut row = before.clone();
+    make_room(group, user, &mut row, root)?;
+    let (thread, is_new) = thread_in(&mut row, root);
+    let begins = is_new || (thread.off && part != Part::Involved);
+    if begins {
+        let start = match part {
+            Part::Wrote | Part::Scheduled => reply,
+            // A full row may have dropped this thread with unread replies.
+            Part::Involved if before.threads.len() >= FOLLOWED_MAX => root,
+            Part::Named | Part::NamedInGroup | Part::Involved => reply - 1,
+        };
+        (thread.read, thread.off) = (thread.read.max(start), false);
+    }
+    match part {
+        Part::Wrote => thread.read = reply,
+        Part::Named => thread.named = thread.named.max(reply),
+        Part::Scheduled | Part::NamedInGroup | Part::Involved => {}
+    }
+    store(group, user, &before, row)?;
     match begins {
         true => set_follower(group, root, user, true),
         false => Ok(()),
@@ -236,29 +242,62 @@ fn decide(group: &mut Group, user: UserId, mark: &SetThread, follows: bool) -> C
         0 => group.last_seq()?,
         read => read,
     };
-    update(group, user, |row| {
-        let (thread, is_new) = thread_in(row, mark.root);
-        if is_new || thread.off {
-            thread.read = thread.read.max(start);
-        }
-        (thread.off, thread.decided) = (!follows, mark.hlc);
-    })?;
+    let mut row = held.clone();
+    make_room(group, user, &mut row, mark.root)?;
+    let (thread, is_new) = thread_in(&mut row, mark.root);
+    if is_new || thread.off {
+        thread.read = thread.read.max(start);
+    }
+    (thread.off, thread.decided) = (!follows, mark.hlc);
+    store(group, user, &held, row)?;
     Ok(set_follower(group, mark.root, user, follows)?)
+}
+
+/// Drops threads from a row that lacks `root`: up to two, so that a row that has grown shrinks again.
+/// Replies change no row, so apply cannot know which threads are read. It knows the mentions, and
+/// when the member was last in a thread.
+fn make_room(
+    group: &mut Group,
+    user: UserId,
+    row: &mut FollowedValue,
+    root: u64,
+) -> Result<(), ApplyError> {
+    let threads = &mut row.threads;
+    if threads.iter().any(|held| held.root == root) {
+        return Ok(());
+    }
+    let worth = |(at, held): (usize, &FollowedThread)| {
+        let awaits_member = !held.off && held.named > held.read;
+        (awaits_member, held.read.max(held.named), at)
+    };
+    for _ in 0..2 {
+        let least = threads.iter().enumerate().map(worth).min();
+        let Some((awaits_member, position, at)) = least.filter(|_| threads.len() >= FOLLOWED)
+        else {
+            break;
+        };
+        if threads.len() < FOLLOWED_MAX && (awaits_member || !is_idle(group, position)?) {
+            break;
+        }
+        set_follower(group, threads.remove(at).root, user, false)?;
+    }
+    Ok(())
+}
+
+/// Whether the first entry after a position is older than [`IDLE_MS`], or has expired.
+fn is_idle(group: &mut Group, position: u64) -> Result<bool, ApplyError> {
+    if position >= group.last_seq()? {
+        return Ok(false);
+    }
+    let now_ms = group.proposed().millis();
+    let next = group.header(position + 1)?;
+    Ok(next.is_none_or(|next| Hlc::from_u64(next.hlc).millis() + IDLE_MS < now_ms))
 }
 
 /// The thread in a row, and whether it is new there.
 fn thread_in(row: &mut FollowedValue, root: u64) -> (&mut FollowedThread, bool) {
     let threads = &mut row.threads;
     let is_new = threads.iter().all(|held| held.root != root);
-    if is_new && threads.len() >= FOLLOWED {
-        // Replies change no row, so apply cannot know which threads are read. It knows the mentions.
-        let worth = |held: &FollowedThread| {
-            let awaits_member = !held.off && held.named > held.read;
-            (awaits_member, held.read.max(held.named))
-        };
-        let least = (0..threads.len()).min_by_key(|at| worth(&threads[*at]));
-        threads.remove(least.unwrap_or(0));
-    }
     let at = threads.partition_point(|held| held.root < root);
     if is_new {
         let thread = FollowedThread {
@@ -279,7 +318,16 @@ fn update(
     let before: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
     let mut row = before.clone();
     change(&mut row);
-    if row == before {
+    store(group, user, &before, row)
+}
+
+fn store(
+    group: &mut Group,
+    user: UserId,
+    before: &FollowedValue,
+    mut row: FollowedValue,
+) -> Result<(), ApplyError> {
+    if row == *before {
         return Ok(());
     }
     row.changed = group.timestamp_after(before.changed);
@@ -301,6 +349,18 @@ fn set_follower(
     }
     row.changed = group.timestamp_after(row.changed);
     group.put(RowKey::Followers(root), row)
+}
+
+/// Ends what a member follows, who has left, and frees their places among the followers.
+pub(super) fn unfollow_all(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
+    let mut threads = Vec::new();
+    update(group, user, |row| {
+        threads = std::mem::take(&mut row.threads)
+    })?;
+    for thread in threads {
+        set_follower(group, thread.root, user, false)?;
+    }
+    Ok(())
 }
 
 /// Deletes the followers of the threads whose first message a cut deletes. It deletes `entries`.

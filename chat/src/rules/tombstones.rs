@@ -4,11 +4,11 @@
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Read, StoreError, log};
-use folkmoot_wire::proto::{CollectRows, Tombstone};
+use folkmoot_wire::proto::{CollectRows, FollowedValue, Tombstone};
 use folkmoot_wire::row::{self, RowKey};
-use folkmoot_wire::{GroupId, limits};
+use folkmoot_wire::{GroupId, UserId, limits};
 
-use crate::answer::{Answer, done};
+use crate::answer::{Answer, ApplyError, done};
 use crate::state::group::Group;
 
 /// Rows of a group that can be deleted.
@@ -62,15 +62,42 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
         if held.and_then(|held| row::tombstone(&held, time)).as_ref() != Some(named) {
             continue;
         }
+        let leaves_trace = match key {
+            RowKey::Member(user) => needs_trace(group, user)?,
+            _ => false,
+        };
         group.delete(key)?;
         if let RowKey::Member(user) = key {
             // A user who joins again starts like a new member.
             group.delete(RowKey::Cursor(user))?;
             group.delete(RowKey::Delivered(user))?;
-            group.delete(RowKey::Followed(user))?;
+            match leaves_trace {
+                true => leave_trace(group, user)?,
+                false => group.delete(RowKey::Followed(user))?,
+            }
         }
     }
     done()
+}
+
+/// Whether the group must remember a former member, so that a team does not add them again. All groups
+/// of a team have `threads_apart`. The user's own list notes no departure if they were only added, or
+/// if it is full, which must not open a closed group.
+fn needs_trace(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
+    let Some(value) = group.shared_value()?.filter(|value| value.threads_apart) else {
+        return Ok(false);
+    };
+    Ok(!value.dissolved && (!value.open || group.member(user)?.authority.only_added))
+}
+
+/// The trace is an empty row of followed threads, which gives no rights and is no tombstone.
+fn leave_trace(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
+    let before: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
+    let empty = FollowedValue {
+        changed: group.timestamp_after(before.changed),
+        ..FollowedValue::default()
+    };
+    group.put(RowKey::Followed(user), empty)
 }
 
 #[cfg(test)]

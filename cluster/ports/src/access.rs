@@ -23,7 +23,7 @@ pub use changes::{
     mark_sessions_ended, mark_signed_out,
 };
 pub use makers::{Deed, maker_may};
-pub use sessions::{SessionClaim, is_live};
+pub use sessions::{SessionClaim, admits_password, is_live};
 
 /// Something that a person holds or has made. Times are in milliseconds since 1970; an unknown one
 /// is 0, and so as old as any.
@@ -85,7 +85,7 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> R
             sessions,
             state,
         } => match sessions.sessions.iter().find(|held| held.id == claim.id) {
-            Some(session) => is_live(user, session, state, now_ms),
+            Some(session) => is_live((user, person), session, state, now_ms),
             None => !claim.has_ended(sessions),
         },
         Credential::Dated {

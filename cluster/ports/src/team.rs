@@ -114,6 +114,11 @@ async fn join(
     if member?.is_some() || !has_room || !is_colleague(cluster_port.placement().state(), &person) {
         return Ok(());
     }
+    // This row remains of a former member. It comes second: it is written when the other is deleted.
+    let trace = cluster_port.row_at_home(group, RowKey::Followed(user));
+    if trace.await?.is_some() {
+        return Ok(());
+    }
     let nick = match person.name.as_str() {
         "" => nick.to_owned(),
         name => name.to_owned(),

@@ -2,6 +2,7 @@
 
 pub(crate) mod activation;
 mod answer;
+mod applicants;
 mod arguments;
 mod bans;
 mod bots;

@@ -43,6 +43,15 @@ fn new_threads(state: &ReadState) -> impl Iterator<Item = &ThreadState> {
     threads.filter(move |thread| thread.last > cursor)
 }
 
+/// What a group adds to the number. `count`: its unread messages that the user has not deleted.
+fn badge_of(state: &ReadState, count: u64, is_muted: bool) -> u64 {
+    let messages = match is_muted {
+        true => state.mentions.min(count),
+        false => count,
+    };
+    messages + new_threads(state).count() as u64
+}
+
 impl Push {
     /// Counts as `ListGroups` does. Nothing is kept for the next time: this node does not learn when
     /// the user reads, or when a message notifies nobody.
@@ -76,12 +85,7 @@ impl Push {
                 if let Some(read) = threads.chain((count > 0).then_some(cursor)).min() {
                     unread.cursors.insert(*group, read);
                 }
-                unread.badge += new_threads(state).count() as u64;
-                unread.badge += if is_muted {
-                    state.mentions.min(count)
-                } else {
-                    count
-                };
+                unread.badge += badge_of(state, count, is_muted);
             }
         }
         Ok(unread)
@@ -139,3 +143,6 @@ impl Push {
         })
     }
 }
+
+#[cfg(test)]
+mod tests;

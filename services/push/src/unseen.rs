@@ -65,9 +65,27 @@ impl Conversation {
         }
     }
 
+    /// The first message that no notification has covered, here or in `other`. An edit that mentions
+    /// the user arrives under the seq of its message, which can be below `notified`.
+    fn first_news(&self, other: &Self) -> Option<u64> {
+        let is_covered = |seq: u64, message: &NewMessage| {
+            let known = other.messages.get(&seq).filter(|_| seq <= other.notified);
+            seq <= self.notified || known.is_some_and(|known| !adds_mentions(message, known))
+        };
+        let mut messages = self.messages.iter();
+        let news = messages.find(|(seq, message)| !is_covered(**seq, message));
+        news.map(|(seq, _)| *seq)
+    }
+
     fn add(&mut self, newer: Self) {
+        let news = [self.first_news(&newer), newer.first_news(self)];
+        let before_news = news.into_iter().flatten().map(|seq| seq - 1);
+        self.notified = before_news.fold(self.notified.max(newer.notified), u64::min);
         for (seq, message) in newer.messages {
-            self.messages.entry(seq).or_insert(message);
+            let known = self.messages.get(&seq);
+            if known.is_none_or(|known| adds_mentions(&message, known)) {
+                self.messages.insert(seq, message);
+            }
         }
         while self.messages.len() > MESSAGES {
             self.messages.pop_first();
@@ -75,8 +93,11 @@ impl Conversation {
         self.drop_old_texts();
         self.name = newer.name;
         self.at = self.at.max(newer.at);
-        self.notified = self.notified.max(newer.notified);
     }
+}
+
+fn adds_mentions(message: &NewMessage, known: &NewMessage) -> bool {
+    (message.mentions.iter()).any(|user| !known.mentions.contains(user))
 }
 
 /// An attempt to notify a device that has failed.

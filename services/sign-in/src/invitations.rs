@@ -129,8 +129,10 @@ impl SignIn {
     }
 
     async fn enter(&self, link: &str, new: &NewAccount) -> Result<Entered, Refusal> {
-        self.check_passwords_are_open()?;
         let invitation = self.invitation(link).await?;
+        if invitation.kind != kinds::GUEST {
+            self.check_passwords_are_open()?;
+        }
         let user = match invitation.is_used_up {
             // This person may have taken the last use in an attempt that failed afterwards.
             true => self.find(&new.name).await?.ok_or(Refusal::LinkEnded)?,

@@ -1,6 +1,6 @@
 //! Who may sign in without a provider.
 
-use folkmoot_ports::access::is_live;
+use folkmoot_ports::access::{admits_password, is_live};
 use folkmoot_wire::proto::{AccountSession, CredentialsValue, MetaState};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 
@@ -30,13 +30,24 @@ pub(crate) fn stands_alone(
 }
 
 impl SignIn {
-    /// Refuses new accounts with a password while only owners have one.
+    /// Refuses new accounts with a password while only owners and guests have one.
     pub(crate) fn check_passwords_are_open(&self) -> Result<(), Refusal> {
         let is_open = providers::passwords_are_open(self.cluster_port.placement().state());
         is_open.then_some(()).ok_or(Refusal::PasswordsClosed)
     }
 
     /// Refuses a user who may not sign in with a password or a passkey now.
+    pub(crate) async fn check_may_use_password(&self, user: UserId) -> Result<(), Refusal> {
+        if self.check_admits_password(user).is_ok() {
+            return Ok(());
+        }
+        let person = self.newest_account(user).await?.person;
+        let placement = self.cluster_port.placement();
+        let admits = admits_password(placement.state(), (user, &person), u64::MAX);
+        admits.then_some(()).ok_or(Refusal::PasswordsClosed)
+    }
+
+    /// The same without the exception for guests, which never opens the console.
     pub(crate) fn check_admits_password(&self, user: UserId) -> Result<(), Refusal> {
         let placement = self.cluster_port.placement();
         let admits = providers::admits_password(placement.state(), user, u64::MAX);
@@ -96,13 +107,14 @@ impl SignIn {
         if !needs_provider {
             return Ok(proof);
         }
-        let sessions = self.account(user, Source::Home).await?.sessions.sessions;
+        let account = self.account(user, Source::Home).await?;
+        let (person, sessions) = (account.person, account.sessions.sessions);
         let (placement, now_ms) = (self.cluster_port.placement(), self.cluster_port.wall_ms());
         // Only sessions of the app have no fixed end. One of the console would renew itself for ever.
         let vouches = |held: &AccountSession| {
             let is_there = source.as_ref().is_none_or(|name| *name == held.provider);
             (!held.provider.is_empty() && is_there && held.until_ms == 0)
-                && is_live(user, held, placement.state(), now_ms)
+                && is_live((user, &person), held, placement.state(), now_ms)
                 && checked_ms(held) + VOUCHED_MS > now_ms
         };
         let newest = sessions.into_iter().filter(vouches).max_by_key(checked_ms);

@@ -103,7 +103,7 @@ impl SignIn {
         };
         let mut begin = BeginSession::default();
         if matches!(proof, Proof::Password(_) | Proof::Passkey(_)) {
-            self.check_admits_password(user)?;
+            self.check_may_use_password(user).await?;
         }
         match proof {
             Proof::Beside(parent) => {
@@ -249,9 +249,10 @@ impl SignIn {
     /// # Errors
     /// When neither the home of the user nor a copy answers.
     pub async fn sessions(&self, user: UserId) -> Result<Vec<AccountSession>, Fault> {
-        let mut sessions = self.newest_account(user).await?.sessions.sessions;
+        let account = self.newest_account(user).await?;
+        let (person, mut sessions) = (account.person, account.sessions.sessions);
         let (placement, now_ms) = (self.cluster_port.placement(), self.cluster_port.wall_ms());
-        sessions.retain(|session| is_live(user, session, placement.state(), now_ms));
+        sessions.retain(|session| is_live((user, &person), session, placement.state(), now_ms));
         sessions.sort_by_key(|session| std::cmp::Reverse(session.used_ms));
         Ok(sessions)
     }

@@ -1,8 +1,13 @@
 //! Limits of followed threads and of the inbox.
 
-/// Number of threads that a member follows in a group. A further one replaces the one in which the
-/// member was last longest ago.
+/// Number of threads that a member follows in a group. A further one replaces one without an unread
+/// mention, in which the member has not been for [`IDLE_MS`]. Without such a thread, it is added.
 pub const FOLLOWED: usize = 100;
+/// Time after which a thread makes room, in milliseconds.
+pub const IDLE_MS: u64 = 30 * 24 * 3_600_000;
+/// Number of threads at which a further one always replaces the one in which the member was last
+/// longest ago. Those with an unread mention go last.
+pub const FOLLOWED_MAX: usize = 500;
 /// Number of followers of a thread whom each reply notifies. Further ones still count its replies,
 /// and are notified when a reply names them.
 pub const FOLLOWERS: usize = 500;

@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{
     Append, CreateBody, CutLog, Kind, ProfileBody, RetentionLimits, SettingsChange, command,
     cut_log, row,
 };
+use folkmoot_wire::{RegionId, Slot};
 use prost::Message;
 
 use super::*;
@@ -63,7 +64,11 @@ fn threads(home: &Home, who: u8) -> Vec<(u64, u64, u64, bool)> {
 }
 
 fn followers(home: &Home) -> Option<Vec<Bytes>> {
-    match home.row(group(1), RowKey::Followers(ROOT))? {
+    followers_of(home, ROOT)
+}
+
+fn followers_of(home: &Home, root: u64) -> Option<Vec<Bytes>> {
+    match home.row(group(1), RowKey::Followers(root))? {
         row::Value::Followers(row) => Some(row.users),
         other => panic!("{other:?}"),
     }
@@ -131,17 +136,33 @@ fn an_answer_names_the_author_in_every_group() {
 }
 
 #[test]
-fn a_plain_reply_writes_one_row_however_many_follow() {
-    let mut home = home_with(true);
-    for who in 5..=255 {
-        home.join(group(1), user(who));
-        assert_eq!(follow(&mut home, who, ROOT, true), Got::Done);
+fn a_plain_reply_writes_one_row_although_400_follow() {
+    let mut home = Home::new();
+    home.raise(version::APPLY_THREADS);
+    let body = CreateBody {
+        threads_apart: true,
+        member_cap: 100_000,
+        ..open_body()
+    };
+    home.create(group(1), user(1), body);
+    home.join(group(1), user(2));
+    let root = send(&mut home, 1, |_| {}).seq;
+    for slot in 0..398 {
+        let follower = UserId::new(RegionId(1), Slot(slot), [0; 11]);
+        home.join(group(1), follower);
+        let mut append = home.fresh(follower, Kind::Message);
+        append.thread = root;
+        assert!(matches!(home.one(group(1), append), Got::Seq(_)));
     }
-    reply(&mut home, 2, ROOT);
-    reply(&mut home, 2, ROOT);
-    let keys = home.pushes.iter().flat_map(|push| &push.rows);
-    let keys: Vec<_> = keys.map(|row| row.key.clone()).collect();
-    assert_eq!(keys, [RowKey::Followed(user(2)).to_bytes()]);
+    reply(&mut home, 2, root);
+    assert_eq!(followers_of(&home, root).unwrap().len(), 400);
+    let rows = |home: &Home| log::read_rows(&*home.store, &group(1), &[], &[], 10_000).unwrap();
+    let before = rows(&home);
+    reply(&mut home, 2, root);
+    let after = rows(&home);
+    let changed = after.iter().filter(|row| !before.contains(row));
+    let changed: Vec<RowKey> = changed.map(|(key, _)| *key).collect();
+    assert_eq!(changed, [RowKey::Followed(user(2))]);
 }
 
 #[test]
@@ -183,18 +204,54 @@ fn unfollowing_holds_until_the_member_is_named() {
     assert_eq!(threads(&home, 1), [(ROOT, named - 1, named, false)]);
 }
 
+/// User 1 begins threads, and user 2 replies once in each. Returns the root and the reply of each.
+fn begin_threads(home: &mut Home, count: usize) -> Vec<(u64, u64)> {
+    let begin = |_| {
+        let root = send(home, 1, |_| {}).seq;
+        (root, reply(home, 2, root).seq)
+    };
+    (0..count).map(begin).collect()
+}
+
 #[test]
-fn a_full_row_drops_the_oldest_thread_but_keeps_an_unread_mention() {
+fn three_thousand_replies_in_200_threads_all_stay_unread() {
+    let mut home = home_with(true);
+    let begun = begin_threads(&mut home, 200);
+    let before = followed(&home, 1);
+    for (root, _) in begun.iter().cycle().take(2_800) {
+        reply(&mut home, 2, *root);
+    }
+    assert_eq!(followed(&home, 1), before);
+    let unread = begun
+        .iter()
+        .map(|(root, first)| (*root, first - 1, 0, false));
+    assert_eq!(threads(&home, 1), Vec::from_iter(unread));
+    assert_eq!(threads(&home, 2).len(), 200);
+}
+
+#[test]
+fn idle_threads_make_room_unless_they_have_an_unread_mention() {
     let mut home = home_with(true);
     mention(&mut home, 2, ROOT, 1);
-    let mut roots = Vec::new();
-    for _ in 0..2 * FOLLOWED {
-        let root = send(&mut home, 1, |_| {}).seq;
-        reply(&mut home, 2, root);
-        roots.push(root);
-    }
-    let kept: Vec<u64> = threads(&home, 1).iter().map(|thread| thread.0).collect();
-    assert_eq!(kept, [&[ROOT], &roots[FOLLOWED + 1..]].concat());
+    let old = begin_threads(&mut home, FOLLOWED + 10);
+    home.ms += IDLE_MS + 1_000;
+    begin_threads(&mut home, 20);
+    let kept = threads(&home, 1);
+    assert_eq!((kept.len(), kept[0].0), (FOLLOWED, ROOT));
+    assert_eq!(followers_of(&home, old[0].0), Some(Vec::new()));
+}
+
+#[test]
+fn a_full_row_keeps_an_unread_mention_and_a_thread_returns_with_all_replies() {
+    let mut home = home_with(true);
+    mention(&mut home, 2, ROOT, 1);
+    let dropped = begin_threads(&mut home, FOLLOWED_MAX)[0].0;
+    let kept = threads(&home, 1);
+    assert_eq!((kept.len(), kept[0].0), (FOLLOWED_MAX, ROOT));
+    assert!(kept.iter().all(|thread| thread.0 != dropped));
+    reply(&mut home, 2, dropped);
+    assert_eq!(threads(&home, 1)[1], (dropped, dropped, 0, false));
+    assert_eq!(threads(&home, 1).len(), FOLLOWED_MAX);
 }
 
 #[test]
@@ -223,6 +280,7 @@ fn the_rows_end_with_the_root_and_with_the_member() {
     let mut home = home_with(true);
     let first = reply(&mut home, 2, ROOT).seq;
     home.act(group(1), Kind::Leave, user(2), user(2), &());
+    assert_eq!(followers(&home), Some(vec![user(1).to_bytes()]));
     let collect = home.collectable(group(1));
     home.run(vec![collect]);
     assert_eq!(home.row(group(1), RowKey::Followed(user(2))), None);

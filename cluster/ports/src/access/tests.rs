@@ -146,8 +146,9 @@ fn use_does_not_prolong_the_session_of_a_provider() {
     let session = &mut facts.sessions.sessions[0];
     (session.provider, session.used_ms) = ("company".into(), THEN);
     let end = MADE + limits::ACCOUNT_SESSION_MS;
-    assert!(is_live(user(1), session, &facts.state, end - 1));
-    assert!(!is_live(user(1), session, &facts.state, end));
+    let who = (user(1), &facts.person);
+    assert!(is_live(who, session, &facts.state, end - 1));
+    assert!(!is_live(who, session, &facts.state, end));
 }
 
 #[test]
@@ -261,4 +262,26 @@ fn a_sign_out_that_an_outage_has_stopped_says_that_nothing_completes_it() {
     assert!(said.contains("does not complete by itself") && said.ends_with("try again"));
     assert_eq!(detail(Change::SignOut, Code::Forbidden), "try again");
     assert_eq!(detail(Change::Disable, Code::Unavailable), "try again");
+}
+
+#[test]
+fn guests_keep_their_passwords_and_becoming_one_revives_no_session() {
+    let is_valid = |kind: &str, since_ms, has_role: bool| {
+        let valid = valid_after(|all| {
+            let (key, value) = (providers::PASSWORDS.into(), providers::OWNERS.into());
+            all.state.settings.push(Setting { key, value });
+            all.person.kind = kind.into();
+            all.person.kind_hlc = folkmoot_crdt::hlc::Hlc::from_parts(since_ms, 0).as_u64();
+            all.state.roles.extend(has_role.then(|| RoleRecord {
+                user: user(1).to_bytes(),
+                role: "operator".into(),
+                ..RoleRecord::default()
+            }));
+        });
+        valid.contains("session")
+    };
+    assert!(is_valid("guest", MADE, false));
+    assert!(!is_valid("member", MADE, false));
+    assert!(!is_valid("guest", MADE, true));
+    assert!(!is_valid("guest", THEN + ROLE_CLOCKS_DIFFER_MS, false));
 }

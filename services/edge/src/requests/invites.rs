@@ -5,20 +5,20 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_chat::is_valid;
-use folkmoot_ports::access::person_of;
 use folkmoot_ports::kinds::{self, UserRight};
 use folkmoot_ports::{applicant_of, entrance, invite_holds, invites_of};
 use folkmoot_wire::proto::{
     AnswerApplicant, Append, Applicant, AskToJoin, ChangeInvite, GetInvites, GroupPreview, Invite,
-    Invites, JoinBody, JoinBy, Joined, Kind, Ok as Done, PreviewGroup, Role, Row, SetInvite,
-    TurnDown, command, row, server_frame,
+    Invites, JoinBody, JoinBy, Joined, Kind, Ok as Done, PreviewGroup, Row, SetInvite, TurnDown,
+    command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, limits};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, limits};
 use futures_util::future::join_all;
 use prost::Message;
 use tokio::time::{Instant, timeout};
 
+use super::applicants::{accept, is_admin};
 use super::arguments::{group_id, invalid, user_id};
 use super::contacts::{text, text_line};
 use super::create::exists;
@@ -105,21 +105,27 @@ async fn add(
     nick: String,
     fill: impl FnOnce(Append) -> Append,
 ) -> Result<u64, Fault> {
-    let cluster_port = &session.core.cluster_port;
-    let body = JoinBody { nick, role: 0 };
-    let append = fill(Append {
-        client_msg_id: ClientMsgId::new(cluster_port.stamp()?, session.core.random()).to_bytes(),
-        kind: Kind::Join as i32,
-        body: body.encode_to_vec().into(),
-        ..new_append(session)?
-    });
-    let outcome = cluster_port
-        .propose(group, command::Op::Append(append))
-        .await?;
+    let join = join_of(session, nick, fill)?;
+    let outcome = session.core.cluster_port.propose(group, join).await?;
     Ok(match reply_to(outcome)? {
         server_frame::Body::Sent(sent) => sent.seq,
         _ => 0,
     })
+}
+
+fn join_of(
+    session: &Session,
+    nick: String,
+    fill: impl FnOnce(Append) -> Append,
+) -> Result<command::Op, Fault> {
+    let cluster_port = &session.core.cluster_port;
+    let body = JoinBody { nick, role: 0 };
+    Ok(command::Op::Append(fill(Append {
+        client_msg_id: ClientMsgId::new(cluster_port.stamp()?, session.core.random()).to_bytes(),
+        kind: Kind::Join as i32,
+        body: body.encode_to_vec().into(),
+        ..new_append(session)?
+    })))
 }
 
 /// Adds an invitation, or withdraws one.
@@ -301,11 +307,6 @@ fn applicant(row: Row) -> Option<Applicant> {
     })
 }
 
-async fn is_admin(session: &Session, group: GroupId) -> Result<bool, Fault> {
-    let authority = session.member(group).await?.authority.unwrap_or_default();
-    Ok(authority.role >= Role::Admin as i32)
-}
-
 pub(super) async fn answer(
     session: &Arc<Session>,
     request: AnswerApplicant,
@@ -328,25 +329,11 @@ pub(super) async fn answer(
     if let Some(applicant) = asked.and_then(applicant_of) {
         let subject = request.user;
         // The user wants to be added, whatever its settings say about invitations.
-        let add = add(session, group, applicant.name, |append| Append {
+        let join = join_of(session, applicant.name, |append| Append {
             subject,
             ..append
-        });
-        add.await?;
-        // Last: a user whom the group has refused must not become a colleague.
-        admit_account(session, user).await?;
+        })?;
+        accept(session, group, user, join).await?;
     }
     Ok(server_frame::Body::Ok(Done {}))
-}
-
-/// Gives the default kind to an account that has waited for this answer.
-async fn admit_account(session: &Session, user: UserId) -> Result<(), Fault> {
-    let (cluster_port, own) = (&*session.core.cluster_port, user.self_group());
-    if kinds::are_in_use(cluster_port.placement().state())
-        && person_of(cluster_port.row_at_home(own, RowKey::Person).await?).kind == kinds::APPLICANT
-    {
-        let op = kinds::change(cluster_port, user, Some(String::new()), None)?;
-        ok_or_refusal(cluster_port.propose(own, op).await?)?;
-    }
-    Ok(())
 }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
-    GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn, Tell, TellMember, UpdateOwn,
-    command, row, server_frame,
+    GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn, SetThread, Tell, TellMember,
+    UpdateOwn, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_length;
@@ -79,12 +79,28 @@ pub(super) async fn update(
         }
         answer => drop(answer?),
     }
+    if request.clear_to > 0 && session.group_value(group).await?.threads_apart {
+        Box::pin(read_threads(session, group, request.clear_to)).await?;
+    }
     let now = cluster_port.row_at_home(own, RowKey::Own(group)).await?;
     let now = now.and_then(value).unwrap_or_default();
     Ok(server_frame::Body::Own(OwnStates {
         groups: vec![own_state(now_ms, group, &now)],
         ..OwnStates::default()
     }))
+}
+
+/// Marks the replies of a cleared chat as read. The home of the group counts them, and does not know
+/// what the user has deleted.
+async fn read_threads(session: &Session, group: GroupId, read: u64) -> Result<(), Fault> {
+    let mark = command::Op::SetThread(SetThread {
+        user: session.user.to_bytes(),
+        read,
+        ..SetThread::default()
+    });
+    ok_or_refusal(session.core.cluster_port.propose(group, mark).await?)?;
+    session.core.own_state_changed(session.user, group, None);
+    Ok(())
 }
 
 /// The range with only this entry, if the user can see it.

@@ -25,7 +25,7 @@ use prost::Message;
 
 use super::arguments::{check_json, group_id, invalid, user_id};
 use super::files::check_form;
-use super::{commands, polls};
+use super::{applicants, commands, polls};
 use crate::session::files::FileUse;
 use crate::session::rights::no_such_user;
 use crate::session::{PendingRequest, QueuedCommand, Session};
@@ -63,11 +63,14 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         Ok(checked) => checked,
         Err(fault) => return request.reply_first(Err(fault)).await,
     };
+    let mut applicant = None;
     if matches!(send.kind(), Kind::Join | Kind::Rename)
         && kinds::are_in_use(session.core.cluster_port.placement().state())
-        && let Err(fault) = Box::pin(check_rights(session, group, &mut send)).await
     {
-        return request.reply_first(Err(fault)).await;
+        match Box::pin(check_rights(session, group, &mut send)).await {
+            Ok(accepted) => applicant = accepted,
+            Err(fault) => return request.reply_first(Err(fault)).await,
+        }
     }
     let has_more = !content.attachments.is_empty()
         || content.poll.is_some()
@@ -110,15 +113,28 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         ..append
     };
     let op = command::Op::Append(append);
+    if let Some(user) = applicant {
+        let accept = async move {
+            let sent = applicants::accept(session, group, user, op).await;
+            request.reply(sent).await;
+        };
+        return Box::pin(accept).await;
+    }
     let command = QueuedCommand { request, op, files };
     session.submit(group, command).await;
 }
 
-/// Checks what the kind of the user allows of a join or a new nick.
-async fn check_rights(session: &Session, group: GroupId, send: &mut Send) -> Result<(), Fault> {
+/// Checks what the kind of the user allows of a join or a new nick. Returns the applicant whom an admin
+/// accepts with this join.
+async fn check_rights(
+    session: &Session,
+    group: GroupId,
+    send: &mut Send,
+) -> Result<Option<UserId>, Fault> {
     if send.kind() == Kind::Rename {
-        return session.require(UserRight::Rename).await;
+        return session.require(UserRight::Rename).await.map(|()| None);
     }
+    let mut applicant = None;
     let mut join: JoinBody = decode(&send.body)?;
     match user_id(&send.subject)
         .ok()
@@ -130,6 +146,9 @@ async fn check_rights(session: &Session, group: GroupId, send: &mut Send) -> Res
             if !session.may(UserRight::Rename).await? {
                 join.nick.clear();
             }
+            if applicants::is_answer(session, group, other).await {
+                applicant = Some(other);
+            }
         }
         None => {
             if !session.may(UserRight::Join).await? {
@@ -140,7 +159,7 @@ async fn check_rights(session: &Session, group: GroupId, send: &mut Send) -> Res
         }
     }
     send.body = join.encode_to_vec().into();
-    Ok(())
+    Ok(applicant)
 }
 
 /// The body of an entry with its names cleaned. `None`: it has no name that needs this.

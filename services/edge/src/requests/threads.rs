@@ -2,11 +2,13 @@
 
 use folkmoot_wire::limits::threads::INBOX_GROUPS;
 use folkmoot_wire::proto::{GetInbox, Inbox, MarkThread, SetThread, command, server_frame};
-use folkmoot_wire::{Code, Fault, GroupId};
+use folkmoot_wire::{Code, Fault, GroupId, hiding, limits};
+use prost::Message;
 
 use super::arguments::{group_id, invalid};
 use super::groups::newest;
 use super::ok_or_refusal;
+use super::private::hidden_in_groups;
 use crate::session::Session;
 
 pub(super) async fn mark(
@@ -43,16 +45,27 @@ pub(super) async fn get_inbox(
     let groups = request.groups.iter().map(|group| group_id(group));
     let groups: Vec<GroupId> = groups.collect::<Result<_, _>>()?;
     let states = session.core.cluster_port.inboxes(session.user, &groups);
-    let mut answer = Inbox::default();
+    let hidden = hidden_in_groups(session, &groups).await;
+    let (mut answer, mut bytes) = (Inbox::default(), 0);
     for (group, state) in groups.iter().zip(states.await) {
         let Some(state) = state.map(|state| newest(session, group, state)) else {
             answer.unknown.push(group.to_bytes());
             continue;
         };
-        let unread = state.mentions.min(state.unread());
-        if let Some(mut inbox) = state.inbox {
-            inbox.unread_mentions = unread as u32;
-            answer.groups.push(*inbox);
+        let unread = state.mentions.min(state.unread()) as usize;
+        let Some(mut inbox) = state.inbox else {
+            continue;
+        };
+        let deleted = hidden.get(group).map_or(&[][..], Vec::as_slice);
+        let is_shown = |seq: &u64| !hiding::is_hidden(deleted, *seq);
+        let unread = inbox.mentions.iter().rev().take(unread);
+        inbox.unread_mentions = unread.filter(|seq| is_shown(seq)).count() as u32;
+        inbox.mentions.retain(is_shown);
+        // Only dozens of groups with hundreds of threads each exceed a frame.
+        bytes += inbox.encoded_len();
+        match bytes <= limits::PAGE_BYTES {
+            true => answer.groups.push(*inbox),
+            false => answer.unknown.push(group.to_bytes()),
         }
     }
     Ok(server_frame::Body::Inbox(answer))

@@ -10,9 +10,9 @@ use folkmoot_wire::limits::team::{DIRECTORY, DIRECTORY_PAGE_MAX};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    ChangeInvite, CreateGroup, Directory, FindUser, GetDirectory, JoinBody, JoinBy, Kind,
-    ListGroups, Meet, MetaState, OpenDirect, PersonValue, RenameBody, SetCard, SetPerson, Team,
-    TeamGroup, UpdateContact, UserKind, UserKinds, command,
+    AskToJoin, ChangeInvite, CollectRows, CreateGroup, Directory, FindUser, GetDirectory, JoinBody,
+    JoinBy, Kind, ListGroups, Meet, MetaState, OpenDirect, PersonValue, RenameBody, SetCard,
+    SetPerson, Team, TeamGroup, UpdateContact, UserKind, UserKinds, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId};
@@ -325,4 +325,65 @@ async fn the_largest_team_comes_in_pages() {
     sleep(Duration::from_secs(60)).await;
     let refused = ask(&mut ann, false, "", Bytes::new()).await;
     assert_eq!(error(refused).0, Code::TooLarge);
+}
+
+/// Deletes a tombstone, as the leader does after a moment.
+async fn collect(world: &World, group: GroupId, key: RowKey) {
+    let found = folkmoot_chat::tombstones(&*world.store, &group, &[key]).unwrap();
+    let collect = command::Op::Collect(CollectRows { rows: found.rows });
+    world.propose(group, collect).await.unwrap();
+    assert_eq!(world.row(group, key).await, Ok(None));
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_was_added_and_removed_without_a_word_stays_out() {
+    let (world, mut ann, general) = cluster().await;
+    turn_on(&world, &[]);
+    let own = name(&world, "bob").await;
+    let bob = Client::connect(&world, "bob").await;
+    let closed = ann.create("staff", |new| new.open = false).await;
+    let open = ann.create("random", |_| {}).await;
+    for group in [closed, open] {
+        let added = add(&mut ann, group, &bob);
+        assert!(matches!(ann.call(added).await, Body::Sent(_)));
+        sleep(MOMENT).await;
+        let mut removal = ann.entry(group, Kind::Leave, Bytes::new());
+        removal.subject = bob.user();
+        ann.send(removal).await;
+        collect(&world, group, RowKey::Member(bob.user.unwrap())).await;
+        collect(&world, own, RowKey::Listed(group)).await;
+    }
+    turn_on(&world, &[closed, open, general]);
+    let mut bob = Client::connect(&world, "bob").await;
+    assert_eq!(own_groups(&mut bob).await, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_admin_accepts_an_applicant_by_adding_them_where_they_have_asked() {
+    let (world, mut ann, general) = cluster().await;
+    turn_on(&world, &[]);
+    let staff = ann.create("staff", |new| new.open = false).await;
+    let secret = Bytes::from_static(&[7; folkmoot_wire::limits::SECRET_LEN]);
+    let link = Request::ChangeInvite(ChangeInvite {
+        group: staff.to_bytes(),
+        secret: secret.clone(),
+        approval: true,
+        ..ChangeInvite::default()
+    });
+    assert!(matches!(ann.call(link).await, Body::Invites(_)));
+    give_kind(&world, "bob", kinds::APPLICANT, 0).await;
+    let bob = Client::connect(&world, "bob").await;
+    let request = command::Op::AskToJoin(AskToJoin {
+        user: bob.user(),
+        pass: secret,
+        name: "bob".into(),
+        reason: String::new(),
+    });
+    world.propose(staff, request).await.unwrap();
+    for (group, kind) in [(general, kinds::APPLICANT), (staff, "")] {
+        let added = add(&mut ann, group, &bob);
+        assert!(matches!(ann.call(added).await, Body::Sent(sent) if sent.seq > 0));
+        let person = kinds::person(&*world, bob.user.unwrap()).await;
+        assert_eq!(person.unwrap().kind, kind);
+    }
 }

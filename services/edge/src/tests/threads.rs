@@ -9,7 +9,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     BanBody, GetBan, GetInbox, GetMessages, GetResponses, GroupInbox, GroupSummary, Kind,
-    ListGroups, MarkThread, Send,
+    ListGroups, MarkThread, Send, UpdateOwn,
 };
 use folkmoot_wire::{Code, GroupId, version};
 use prost::Message;
@@ -241,4 +241,26 @@ async fn only_the_banned_user_learns_why_and_until_when() {
     assert_eq!(error(ann.call(request.clone()).await).0, Code::NotFound);
     sleep(Duration::from_secs(61)).await;
     assert_eq!(error(bob.call(request).await).0, Code::NotFound);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cleared_chat_has_no_unread_threads_and_no_mentions() {
+    let (_world, mut ann, mut bob, group) = pair().await;
+    let root = bob.say(group, "tea?").await;
+    send(&mut ann, group, |send| send.reply_to = root).await;
+    let clear_to = reply(&mut ann, group, root).await;
+    assert_eq!(summary(&mut bob).await.threads, 1);
+    let clear = Request::UpdateOwn(UpdateOwn {
+        group: group.to_bytes(),
+        clear_to,
+        ..UpdateOwn::default()
+    });
+    assert!(matches!(bob.call(clear).await, Body::Own(_)));
+    assert_eq!(summary(&mut bob).await.threads, 0);
+
+    let answer = send(&mut ann, group, |send| send.reply_to = root).await;
+    reply(&mut ann, group, root).await;
+    let found = inbox(&mut bob, group).await;
+    assert_eq!((found.mentions, found.unread_mentions), (vec![answer], 1));
+    assert_eq!(unread(&mut bob, group).await, [(root, 1)]);
 }

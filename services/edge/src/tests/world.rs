@@ -34,7 +34,7 @@ use folkmoot_ports::{ClusterPort, EdgePort};
 const CLUSTER: [u8; 16] = [3; 16];
 
 pub(super) struct World {
-    store: Arc<dyn Store>,
+    pub(super) store: Arc<dyn Store>,
     apply: Mutex<ChatMachine>,
     index: AtomicU64,
     stamps: AtomicU64,

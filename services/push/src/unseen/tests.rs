@@ -86,3 +86,25 @@ fn further_messages_do_not_prolong_the_wait_for_a_session() {
     unseen.notified(BTreeMap::new());
     assert!(unseen.waits_for_session(start + UNATTENDED * 2), "anew");
 }
+
+#[test]
+fn an_edit_that_mentions_the_user_notifies_after_a_later_message() {
+    let (mut inbox, mut now) = (Inbox::default(), Instant::now());
+    let mut notifies = |news: &AbsentNews| {
+        inbox.tell(user(1), group(1), news, now);
+        now += GATHER;
+        let (_, mut unseen) = inbox.take(now).expect("news");
+        let has_news = unseen.conversations[&group(1)].has_news();
+        unseen.notified(BTreeMap::new());
+        inbox.put(user(1), unseen, now + KEEP);
+        has_news
+    };
+    assert!(notifies(&news([5, 9])));
+    assert!(!notifies(&news([5, 9])), "a repetition");
+    for seq in [3, 5] {
+        let mut edited = news([seq]);
+        edited.messages[0].mentions = vec![user(1).to_bytes()];
+        assert!(notifies(&edited), "{seq}");
+        assert!(!notifies(&edited), "{seq} again");
+    }
+}

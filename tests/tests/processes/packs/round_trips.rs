@@ -2,7 +2,9 @@
 
 use std::fs;
 
-use folkmoot_client::{Carrier, NewGroup, NewPoll, Post};
+use folkmoot_client::{Carrier, NewGroup, NewPoll, Post, SendOptions};
+use folkmoot_wire::proto::{Content, Kind};
+use prost::Message;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -228,4 +230,78 @@ fn a_group_moves_to_another_cluster_and_a_person_gets_their_data() {
         ["app", "application", "machine"]
     );
     assert_eq!(audited(&old, "group.export"), ["machine"]);
+}
+
+#[test]
+fn a_pack_keeps_guests_and_the_settings_and_marks_of_threads() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let [old, new] = ["old", "new"].map(|name| Node::start(&folder.path().join(name), &[], &[]));
+    let [pack, copy] = ["pack.zip", "copy.zip"].map(|name| folder.path().join(name));
+    // No team, which would give each imported group `threads_apart`.
+    for node in [&old, &new] {
+        crate::node::until("the newest apply version", || {
+            let set = node.ask(&["kind", "set", "customer", "--may", "join"]);
+            set.status.success().then_some(())
+        });
+    }
+    let until_ms = 4_000_000_000_000_u64;
+    runtime().block_on(async {
+        let app = App::new(&old, "shop", ALL);
+        let ann = connect(&old, "ann", Carrier::Quic).await;
+        let wanted = NewGroup {
+            name: "Tea".into(),
+            nick: "Ann".into(),
+            open: true,
+            ..NewGroup::default()
+        };
+        let anns = ann.create_group(wanted).await.expect("made");
+        let group = format!("/v1/groups/{}", anns.id());
+        let settings = json!({ "threads_apart": true, "members_pin": true, "off": ["polls"] });
+        until("the settings", || async {
+            (app.patch(&group, settings.clone()).await.0 < 300).then_some(())
+        })
+        .await;
+        let gus = connect(&old, "gus", Carrier::Quic).await;
+        gus.group(anns.id()).join("Gus").await.expect("open");
+        let guest = json!({ "kind": "guest", "until_ms": until_ms });
+        let changed = app.patch("/v1/users/sub:gus", guest).await;
+        assert!(changed.0 < 300, "{changed:?}");
+        let root = anns.send("tea?").await.expect("committed").seq;
+        let reply = anns.post_in_thread_and_group(root, Post::text("green"));
+        reply.await.expect("committed");
+        let forwarded = Content {
+            text: "black".into(),
+            forwarded: 1,
+            forwarded_from: "Cy".into(),
+            ..Content::default()
+        };
+        let forwarded = SendOptions::of(Kind::Message, forwarded.encode_to_vec());
+        anns.send_with(forwarded).await.expect("committed");
+    });
+    old.json(&["group", "export", "Tea", path(&pack)]);
+    let report = new.json(&["group", "import", path(&pack)]);
+    let moved = text(&report["groups"][0]["id"]);
+    new.json(&["group", "export", moved, path(&copy)]);
+    for archive in [pack, copy] {
+        let files = unzip(&fs::read(&archive).expect("a pack"));
+        let has = |file: &str, wanted: Value| {
+            let fields = wanted.as_object().expect("fields");
+            let mut lines = serde_json::Deserializer::from_slice(&files[file]).into_iter::<Value>();
+            let found = lines.any(|line| {
+                let line = line.expect("JSON");
+                fields.iter().all(|(name, value)| line[name] == *value)
+            });
+            assert!(found, "{file} of {archive:?} lacks {wanted}");
+        };
+        has(
+            "groups.jsonl",
+            json!({ "threads_apart": true, "members_pin": true, "off": [1] }),
+        );
+        has(
+            "people.jsonl",
+            json!({ "kind": "guest", "until_ms": until_ms }),
+        );
+        has("groups/1/messages.jsonl", json!({ "also_in_group": true }));
+        has("groups/1/messages.jsonl", json!({ "forwarded_from": "Cy" }));
+    }
 }
