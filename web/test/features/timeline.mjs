@@ -86,11 +86,13 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.say("Good");
     await ann.reads("Good", ".timeline .message:not(.is-pending)");
     await group.markRead(await post("Thanks"));
+    await ann.reads("Thanks", ".timeline .message");
+    await new Promise((resolve) => setTimeout(resolve, 1_500)); // the page shows a message before its store has it
     await ann.sees(`document.querySelectorAll(".timeline .status.is-good").length === 1`, "the receipt");
     server.cut = true;
     await ann.reload();
     await ann.sees(`document.querySelector(".timeline .status.is-good")`, "the receipt without a connection");
-    await ann.menu(".message", "Good"); // the reload can come before the store has the newest message
+    await ann.menu(".message", "Thanks");
     await ann.press("React 👍", ".popover");
     await ann.reads("👍", ".timeline .reaction.is-own");
     await ann.say("For somebody else");
