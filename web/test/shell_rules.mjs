@@ -38,7 +38,9 @@ test("a muted conversation counts with its mentions and followed threads", async
     conversation({ markedUnread: true }),
     conversation({}),
   ];
-  assert.equal(attentionInAll(list), 6);
+  assert.equal(attentionInAll(list), 7);
+  const marked = (more) => attentionInAll([conversation({ markedUnread: true, markedCount: 5, ...more })]);
+  assert.deepEqual([marked({}), marked({ unread: 2 }), marked({ unread: 8 }), marked({ muted: true })], [5, 5, 8, 1]);
   assert.deepEqual(list.map(isCounted), [true, false, true, true, true, false]);
   assert.deepEqual(list.map(isUnread), [true, true, true, true, true, false]);
 });

@@ -6,6 +6,7 @@ import { asError, LocalCode } from "./errors.ts";
 import { ListGroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, hlcMillis, hlcText, objectIdText, userIdText } from "./ids.ts";
 import { LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
+import { MarkedCounts } from "./marked_counts.ts";
 import type { Outgoing } from "./outbox.ts";
 import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
@@ -58,6 +59,8 @@ export interface Conversation extends OwnSettings {
   readonly markedUnread?: boolean | undefined;
   /** With `markedUnread`: the seq of the message to which the user wants to come back. */
   readonly unreadFrom?: number | undefined;
+  /** With `unreadFrom`: the number of messages from that one on, once a server has been asked. */
+  readonly markedCount?: number | undefined;
 }
 
 type Unsent = "waiting" | "failed" | undefined;
@@ -139,6 +142,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** How far the user has read in open groups. Answers of the server can be older. */
   readonly #read = new Map<string, Cursor>();
   readonly #unsent = new Map<string, Unsent>();
+  readonly #marked = new MarkedCounts(() => this.#session(), () => this.#show());
   #list: readonly Conversation[] = [];
   /** The groups to ask for. */
   #stale = new Set<string>();
@@ -375,7 +379,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #show(): void {
     this.#expire();
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
-      return conversationOf(known, this.#own, this.#read.get(known.shown.group)?.count ?? 0, this.#unsent.get(known.shown.group));
+      const { group } = known.shown;
+      const conversation = conversationOf(known, this.#own, this.#read.get(group)?.count ?? 0, this.#unsent.get(group));
+      const before = this.#marked.before(group, conversation.unreadFrom);
+      if (before === undefined) return conversation;
+      return { ...conversation, markedCount: Math.max(1, known.count - before - hiddenUnread(this.#own.get(group), before)) };
     });
     this.emit("change", this.#list);
   }

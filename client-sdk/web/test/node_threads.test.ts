@@ -5,6 +5,7 @@ import type { Folkmoot } from "../src/client.ts";
 import type { Group } from "../src/group.ts";
 import { type InboxState, watchInbox } from "../src/inbox_watch.ts";
 import { readNewReplies } from "../src/notify.ts";
+import { readCurrent, readEditMentions, readNewestUnread } from "../src/notify_messages.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
 import { eventually } from "./support/harness.ts";
 import { Phone } from "./support/phone.ts";
@@ -37,6 +38,44 @@ function counts(client: Folkmoot, group: Group): string {
   const { unread, threads, threadMentions } = client.conversations.list.find((one) => one.group === group.id) ?? {};
   return [unread, threads, threadMentions].join();
 }
+
+test("an alert finds its reply, a mention that an edit adds, and what has become of its message", async () => {
+  const { bob, anns, bobs } = await pair("alerts");
+  const root = await bobs.send("question").done;
+  const mention = await anns.send("urgent", { thread: root, mentions: [idOf(bob)] }).done;
+  await anns.send("later", { thread: root }).done;
+  const newest = async (isInThread: boolean, isMention: boolean) =>
+    (await readNewestUnread(bob, bobs.id, { isInThread, isMention }))?.text;
+  assert.deepEqual([await newest(true, true), await newest(true, false), await newest(false, true)], ["urgent", "later", undefined]);
+  await anns.moderation.edit(mention, "redacted");
+  assert.equal((await readCurrent(bob, bobs.id, mention))?.text, "redacted");
+  await anns.moderation.recall(mention);
+  assert.equal(await readCurrent(bob, bobs.id, mention), undefined);
+
+  const plain = await anns.send("please review").done;
+  const named = await anns.send("bob?", { mentions: [idOf(bob)] }).done;
+  assert.equal(await newest(false, true), "bob?");
+  await eventually(() => bobs.view.get(named) !== undefined, "the messages");
+  await bobs.markRead(named);
+  for (const seq of [plain, named]) await anns.moderation.edit(seq, "for bob", { mentions: [idOf(bob)] });
+  const edited = async (since: number) => (await readEditMentions(bob, bobs.id, idOf(bob), since)).map(({ seq }) => seq);
+  assert.deepEqual([await edited(0), await edited(Date.now() + 86_400_000)], [[plain], []]);
+});
+
+test("all devices count the messages from a mark as unread on", async () => {
+  const { anns, bobs } = await pair("marks");
+  const phone = await node.connect("bob of marks");
+  await anns.send("before").done;
+  const marked = await anns.send("marked").done;
+  await anns.send("in a thread", { thread: marked }).done;
+  await anns.send("after").done;
+  await bobs.setOwn({ markedUnread: true, unreadFrom: marked });
+  await eventually(() => phone.conversations.list[0]?.markedCount === 2, "the count");
+  await anns.send("new").done;
+  await eventually(() => phone.conversations.list[0]?.markedCount === 3, "the new message");
+  await bobs.setOwn({ markedUnread: false });
+  await eventually(() => phone.conversations.list[0]?.markedCount === undefined, "the end of the mark");
+});
 
 test("all devices know which thread is read, a recall clears the other, and an unfollowed one stays silent", async () => {
   const { bob, anns, bobs } = await pair("devices");

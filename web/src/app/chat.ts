@@ -7,7 +7,7 @@ import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
-import type { Conversation, Folkmoot, Group, Welcome } from "./sdk.ts";
+import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Welcome } from "./sdk.ts";
 
 /** Groups that stay open after the user has left them, so that they show at once the next time. */
 const OPEN_GROUPS = 12;
@@ -36,12 +36,20 @@ export interface ChatOptions {
   readonly openGroup?: (id: string) => Group;
 }
 
+/** What arrives in any of the open groups. The others get bumps instead. */
+class Changes extends Emitter<{ entries: { group: string; entries: readonly Entry[] } }> {
+  watch(group: Group): void {
+    group.on("entries", (entries) => this.emit("entries", { group: group.id, entries }));
+  }
+}
+
 export class Chat {
   readonly client: Folkmoot;
   readonly subject: string;
   readonly hasFiles: boolean;
   readonly names: NameCache;
   readonly online: Online;
+  readonly changes = new Changes();
   /** Under the key `own`. */
   readonly admission: LocalValues<Admission>;
   /** The names of groups that have left the user's list, by their ids. Their messages can still be on this device. */
@@ -111,6 +119,7 @@ export class Chat {
     const group = this.#openGroup?.(id) ?? this.#openLatest(id);
     if (this.#watched.has(group)) return group;
     this.#watched.add(group);
+    this.changes.watch(group);
     group.view.on("change", (changes) => {
       for (const change of changes) {
         if (change.kind === "recalled") void this.previews.drop(group.entries.find(({ seq }) => seq === change.seq)?.attachments ?? []);

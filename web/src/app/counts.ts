@@ -4,9 +4,14 @@ import type { Conversation } from "./sdk.ts";
 /** Mentions of the user and answers to them, also in threads. */
 export const mentionsIn = ({ mentions, threadMentions = 0 }: Conversation): number => mentions + threadMentions;
 
-/** What asks for the user's attention. The push service counts the same for the icon of the closed app. */
-const attentionIn = ({ muted, unread, mentions, threads = 0 }: Conversation): number =>
-  (muted ? mentions : unread) + threads;
+/** The number in the list. It includes the messages from one that the user has marked as unread. */
+export const unreadIn = ({ unread, markedCount = 0 }: Conversation): number => Math.max(unread, markedCount);
+
+/** What asks for the user's attention. The push service counts the same for the closed app's icon, except for marks. */
+function attentionIn(conversation: Conversation): number {
+  const { muted, mentions, threads = 0, markedUnread } = conversation;
+  return Math.max(muted ? mentions : unreadIn(conversation), markedUnread ? 1 : 0) + threads;
+}
 
 export const attentionInAll = (conversations: readonly Conversation[]): number =>
   conversations.reduce((sum, one) => sum + attentionIn(one), 0);

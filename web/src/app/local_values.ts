@@ -22,6 +22,10 @@ export class LocalValues<T extends object> extends Emitter<{ change: undefined }
     return this.#values.get(key);
   }
 
+  get keys(): string[] {
+    return [...this.#values.keys()];
+  }
+
   /** Changes some fields. Undefined removes a field. */
   update(key: string, change: T): void {
     const merged = (): string => JSON.stringify({ ...this.#values.get(key), ...change });

@@ -1,6 +1,10 @@
 /** Tells the user about new messages while they are away: through the push service, or from the page if there is none. */
 import { useEffect } from "react";
 import { storable } from "./account.ts";
+import { currentLine, onPossibleChange } from "./alerts/messages.ts";
+import { reviseNotifications, type Subject } from "./alerts/revise.ts";
+import type { Chat } from "./chat.ts";
+import { lineOf } from "./media/files.ts";
 import { tell } from "./parts/popover.tsx";
 import { preferencesNow, setPreferences, t } from "./preferences.ts";
 import { keepRenewal } from "./push_renewal.ts";
@@ -9,11 +13,24 @@ import { go } from "./route.ts";
 import { FolkmootError } from "./sdk.ts";
 import { useSession, type Session } from "./session.ts";
 
+/** Messages also end by their time, which nothing announces. */
+const REVISE_MS = 60_000;
+
+async function revise(chat: Chat, onlyGroup?: string): Promise<void> {
+  const worker = await registration();
+  if (worker?.getNotifications === undefined) return;
+  await reviseNotifications(worker, async (group, seq) => {
+    const line = await currentLine(chat, group, seq);
+    return line && { text: lineOf(line.text), isEdited: line.isEdited === true };
+  }, onlyGroup);
+}
+
 /** Phones show notifications only through the service worker, which then also receives the click. */
-export async function showNotification(title: string, body: string, group: string): Promise<void> {
+export async function showNotification(chat: Chat, title: string, body: string, data: Subject): Promise<void> {
   // Without `renotify`, a notification that replaces another one makes no sound.
-  const options = { body, tag: group, renotify: true, icon: "icon-192.png", data: { group } };
+  const options = { body, tag: data.group, renotify: true, icon: "icon-192.png", data };
   await (await registration())?.showNotification(title, options);
+  await revise(chat, data.group); // the message may have changed on its way here
 }
 
 /** Lets this browser receive notifications while the app is closed. */
@@ -89,6 +106,14 @@ export function useNotifications(): void {
       navigator.serviceWorker?.removeEventListener("message", clicked);
     };
   }, [client]);
+  useEffect(() => {
+    const check = (group?: string): void => {
+      if (client.away && preferencesNow().notifications) revise(chat, group).catch(() => {}); // the timer repeats it
+    };
+    const timer = setInterval(() => check(), REVISE_MS);
+    const ends = [onPossibleChange(chat, check), client.on("welcome", () => check()), () => clearInterval(timer)];
+    return () => ends.forEach((end) => end());
+  }, [chat, client]);
   useEffect(() => {
     let isRenewed = false;
     const connected = async (): Promise<void> => {

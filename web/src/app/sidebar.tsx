@@ -5,7 +5,7 @@ import { useChat, useConversations } from "./chat.ts";
 import { focusComposer } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { useConversationMenu } from "./conversation_menu.tsx";
-import { isCounted, isUnread, mentionsIn } from "./counts.ts";
+import { isCounted, isUnread, mentionsIn, unreadIn } from "./counts.ts";
 import { isMarkedAsSaved, SAVED_NAMES, useTitle } from "./title.ts";
 import { useContact } from "./friends/contacts.ts";
 import { FriendsButton } from "./friends/button.tsx";
@@ -147,7 +147,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
 function Entry({ conversation, isCurrent, me, onMenu }: {
   conversation: Conversation; isCurrent: boolean; me: string | undefined; onMenu: (anchor: Anchor) => void;
 }) {
-  const { group, peer, last, unread, mentionsAll = 0, markedUnread, applicants, muted, pinned, draft, threads = 0 } = conversation;
+  const { group, peer, last, mentionsAll = 0, markedUnread, applicants, muted, pinned, draft, threads = 0 } = conversation;
   const title = useTitle(conversation);
   const { uploads } = useChat();
   useEvents(uploads, "change");
@@ -155,6 +155,7 @@ function Entry({ conversation, isCurrent, me, onMenu }: {
   const isSaved = isMarkedAsSaved(conversation);
   const time = last?.time ?? conversation.changedAt;
   const mentions = mentionsIn(conversation);
+  const unread = unreadIn(conversation);
   const files = uploads.waiting({ id: group });
   const unsent = files.some(({ isFailed }) => isFailed) ? "failed" : conversation.unsent ?? (files.length > 0 ? "waiting" : undefined);
   const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;

@@ -127,7 +127,7 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.sees(shows(".timeline .thread-link", "replies"), "the first message");
     await ann.menu(".message", "Thanks");
     await ann.press("Mark as unread", ".popover");
-    await ann.sees(`document.querySelector(".shows-list .entry .is-dot")`, "the mark in the list");
+    await ann.sees(`document.querySelector(".shows-list .entry .badge")?.innerText > 30`, "the count in the list");
     await ann.reload();
     await ann.choose(".entry", "Design");
     await ann.sees(shows(".timeline-row:has(.unread-divider)", "Thanks"), "the marked message");

@@ -8,10 +8,13 @@ import { useNames, withBotLabel } from "../names.ts";
 import { showNotification, useNotifications } from "../notifications.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
+import { tell } from "../parts/popover.tsx";
 import { preferencesNow, t } from "../preferences.ts";
 import { go, routeNow, useRoute } from "../route.ts";
 import { type Conversation, hlcMillis } from "../sdk.ts";
+import { threadTargets } from "../timeline/thread_target.ts";
 import { isMarkedAsSaved, useTitle } from "../title.ts";
+import { type Alert, currentLine, onPossibleChange, watchEditMentions, withMessage } from "./messages.ts";
 import { type News, newsIn } from "./news.ts";
 import { hasQuietHours, isQuiet } from "./quiet_time.ts";
 import { playSound, prepareSound } from "./sound.ts";
@@ -78,15 +81,17 @@ function watchNews({ client }: Chat, onNews: (news: News) => void): () => void {
   };
 }
 
-function useAlerts(onBanner: (news: News) => void): void {
+const withoutText = ({ isMention, isInThread }: News): string =>
+  isInThread && !isMention ? words().inThread : words().mentioned;
+
+function useAlerts(onBanner: (news: Alert) => void): void {
   const chat = useChat();
   useEffect(() => {
     const { client } = chat;
     /** The groups about which the server is being asked. A lively one must not cause a question for each message. */
     const asking = new Set<string>();
-    const alert = async (news: News): Promise<void> => {
-      const { conversation, message } = news;
-      const { group, name, peer } = conversation;
+    const alert = async (news: Alert): Promise<void> => {
+      const { group, name, peer } = news.conversation;
       const { notifications, isPushRefused, sound, banners } = preferencesNow();
       const isOnScreen = (): boolean => !client.away && routeNow().group === group;
       const notifiesInstead = client.away && notifications;
@@ -94,18 +99,24 @@ function useAlerts(onBanner: (news: News) => void): void {
       const hasWork = notifiesInstead ? isPushRefused : (sound || banners) && !isOnScreen();
       if (!hasWork || isQuiet(chat.names.quietTime) || !(await isWanted(chat, news))) return;
       if (notifiesInstead) {
-        if (message === undefined)
-          return showNotification(name, news.isInThread ? words().inThread : words().mentioned, group);
+        const { message } = await withMessage(chat, news);
+        if (message === undefined) return showNotification(chat, name, withoutText(news), { group });
         const author = withBotLabel(message.sender, message.nick);
         const title = peer === undefined ? `${author} · ${name}` : author;
-        return showNotification(title, lineOf(message.text), group);
+        return showNotification(chat, title, lineOf(message.text), { group, thread: message.thread, seq: message.seq });
       }
       if (client.away) await new Promise((resolve) => setTimeout(resolve, READ_ELSEWHERE_MS));
-      if (isOnScreen() || !client.conversations.list.some((one) => one.group === group && isUnread(one))) return;
-      if (banners && !document.hidden) onBanner(news);
+      const isRead = !news.isEdit && !client.conversations.list.some((one) => one.group === group && isUnread(one));
+      if (isOnScreen() || isRead) return;
       if (sound) playSound().catch(() => {});
+      if (banners && !document.hidden) onBanner(await withMessage(chat, news));
     };
-    return watchNews(chat, (news) => {
+    const endEdits = watchEditMentions(
+      chat,
+      (news) => void alert(news).catch(() => {}),
+      () => tell(words().editedMention, undefined, t.close),
+    );
+    const endNews = watchNews(chat, (news) => {
       const { group, peer } = news.conversation;
       if (asking.has(group) && peer === undefined && !news.isMention && !news.isInThread && !client.away) return;
       if (!news.isInThread) asking.add(group);
@@ -113,6 +124,10 @@ function useAlerts(onBanner: (news: News) => void): void {
         .catch(() => {}) // the list shows the message anyway
         .finally(() => news.isInThread || asking.delete(group));
     });
+    return () => {
+      endEdits();
+      endNews();
+    };
   }, [chat, onBanner]);
 }
 
@@ -130,7 +145,7 @@ function useOwnTimeZone(): void {
 }
 
 export function Alerts() {
-  const [news, setNews] = useState<News>();
+  const [news, setNews] = useState<Alert>();
   const { group } = useRoute();
   useNotifications();
   useUpdates();
@@ -153,22 +168,44 @@ export function Alerts() {
   );
 }
 
-function Banner({ news: { conversation, message, isInThread }, onClose }: { news: News; onClose: () => void }) {
+function Banner({ news, onClose }: { news: Alert; onClose: () => void }) {
+  const { conversation, message, isInThread, isEdit } = news;
   const { group, peer, picture } = conversation;
-  const { names } = useChat();
+  const chat = useChat();
+  const { names } = chat;
+  // A banner does not outlast the text that it shows.
+  useEffect(() => {
+    if (message === undefined) return;
+    let isShown = true;
+    const check = async (): Promise<void> => {
+      const now = await currentLine(chat, group, message.seq);
+      if (isShown && (now === undefined || (now.isEdited && now.text !== message.text))) onClose();
+    };
+    const end = onPossibleChange(chat, (changed) => changed === group && void check().catch(() => {}));
+    return () => {
+      isShown = false;
+      end();
+    };
+  }, [chat, group, message, onClose]);
+  const open = (): void => {
+    const { thread, seq } = message ?? {};
+    if (thread === undefined) return go(isEdit ? { group, message: seq } : { group, panel: isInThread ? "threads" : undefined });
+    if (news.isMention) threadTargets.set({ group, root: thread, seq });
+    go({ group, panel: "thread", thread });
+  };
   const title = useTitle(conversation);
   const author =
     message && peer === undefined && withBotLabel(message.sender, names.get(message.sender) ?? message.nick);
   return (
     <div className="banner">
-      <button type="button" onClick={() => go({ group, panel: isInThread ? "threads" : undefined })}>
+      <button type="button" onClick={open}>
         <Avatar id={peer ?? group} name={title} size={40} group={peer === undefined} picture={picture} />
         <span className="two-lines">
           <strong dir="auto">{title}</strong>
           <span className="last">
             {author && `${author}: `}
             <bdi>
-              {message === undefined ? (isInThread ? words().inThread : words().mentioned) : lineOf(message.text)}
+              {message === undefined ? withoutText(news) : lineOf(message.text)}
             </bdi>
           </span>
         </span>

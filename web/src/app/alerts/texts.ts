@@ -4,6 +4,7 @@ import { t } from "../preferences.ts";
 const en = {
   inThread: "New reply in a thread",
   mentioned: "Somebody has mentioned you",
+  editedMention: "People who have already read the message may miss this mention. To be sure, send a new message.",
   sound: "Sound",
   soundHelp: "For new messages in other conversations, while the app is open.",
   banners: "Banners",
@@ -21,6 +22,7 @@ const en = {
 const zh: typeof en = {
   inThread: "话题中有新回复",
   mentioned: "有人提到了你",
+  editedMention: "已读过这条消息的人可能不会收到这次提及。如需确保对方看到，请另发一条消息。",
   sound: "提示音",
   soundHelp: "应用打开时，其他会话有新消息会播放提示音。",
   banners: "横幅",

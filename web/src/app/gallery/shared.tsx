@@ -121,7 +121,7 @@ function Photos({ group, messages, onView }: { group: Group; messages: readonly 
           key={`${message.seq} ${file.object}`} className="picture" data-object={file.object} aria-label={isPicture(file) ? t.openPhoto(file.name) : `${t.video}: ${file.name}`}
           onClick={() => (isPicture(file) ? onView({ message, object: file.object }) : show(message.seq))}
         >
-          <WhenNear><Preview group={group} file={file} /></WhenNear>
+          <WhenNear><Preview group={group} file={file} mayCut /></WhenNear>
           {!isPicture(file) && <span className="duration">{file.duration === undefined ? t.video : length(file.duration)}</span>}
         </button>
       )))}

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { useParser } from "../markup.ts";
-import { isolated, useNames, withBotLabel } from "../names.ts";
+import { isolated, useMe, useNames, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -86,6 +86,7 @@ export function Items() {
 function Item({ item, conversation }: { item: InboxItem; conversation: Conversation | undefined }) {
   const { group, kind, seq, message, first, unread } = item;
   const names = useNames();
+  const me = useMe();
   const { contacts } = useChat().client.people;
   const sender = message?.sender ?? "";
   const name = message === undefined ? t.thread : names.get(sender) || message.nick || t.unknownPerson;
@@ -109,7 +110,7 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
         <span className="two-lines">
           <span className="line">
             <strong>
-              <bdi>{withBotLabel(sender, name)}</bdi>
+              <bdi>{sender === me ? t.you : withBotLabel(sender, name)}</bdi>
               {conversation?.peer === undefined && (
                 <span className="quiet">
                   {" "}

@@ -25,7 +25,7 @@ const zh: typeof en = {
   incomplete: "部分会话暂时无法连接，内容可能不完整。",
   mention: "提到了你",
   answer: "回复了你",
-  thread: "有新回复",
+  thread: "发表了回复",
   inThread: (first) => `· 话题“${first}”`,
   inSomeThread: "· 话题",
 };

@@ -10,19 +10,32 @@ import { STICKER_KIND, type Attachment, type Extras, type Group, type Message } 
 import { StickerPicture } from "../stickers/emoji.tsx";
 import { useActions } from "../timeline/actions.ts";
 import { download } from "./files.ts";
-import { isPicture, placeholder, sizeInTimeline } from "./pictures.ts";
+import { beginningKey, isPicture, placeholder, showsBeginning, sizeInTimeline } from "./pictures.ts";
 
 const Voice = optionalPart(() => import("./voice.tsx"), "Voice");
 
-/** Larger GIFs play only when the user opens them. */
-const GIF_PLAYS_BYTES = 4_000_000;
+/** Larger animations play only when the user opens them. */
+const ANIMATION_PLAYS_BYTES = 4_000_000;
 
 export const isSticker = ({ contentKind, attachments }: Pick<Extras, "contentKind" | "attachments">): boolean =>
   contentKind === STICKER_KIND && attachments.length === 1 && attachments.every(isPicture);
 
-/** The preview of a large GIF is its first picture, so the timeline shows the file itself. */
-const playsByItself = ({ type, size }: Attachment): boolean =>
-  type === "image/gif" && size <= GIF_PLAYS_BYTES && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+/** The preview of an animation is its first picture, so the timeline shows the file itself. */
+function Picture({ group, file }: { group: Group; file: Attachment }) {
+  const { client } = useChat();
+  useEvents(client, "state");
+  const { value: isAnimatedWebp } = useLoaded(
+    async () => file.type === "image/webp" && (await import("./animation.ts")).readIsAnimated(group, file.object), `${file.object} ${client.state === "online"}`,
+  );
+  const isAnimated = file.type === "image/gif" || isAnimatedWebp === true;
+  const plays = isAnimated && file.size <= ANIMATION_PLAYS_BYTES && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+  return (
+    <>
+      <Preview group={group} file={plays ? { ...file, thumbnail: undefined } : file} mayCut />
+      {isAnimated && <span className="duration">GIF</span>}
+    </>
+  );
+}
 
 /** `message` is undefined for messages that are not in the log yet. */
 export function Attachments({ group, files, message, asSticker = false }: { group: Group; files: readonly Attachment[]; message?: Message; asSticker?: boolean }) {
@@ -44,8 +57,7 @@ export function Attachments({ group, files, message, asSticker = false }: { grou
                 style={pictures.length === 1 ? { width, aspectRatio: `${width} / ${height}` } : undefined}
                 onClick={() => message !== undefined && actions.openPicture(message, file.object)}
               >
-                <Preview group={group} file={playsByItself(file) ? { ...file, thumbnail: undefined } : file} />
-                {file.type === "image/gif" && <span className="duration">GIF</span>}
+                <Picture group={group} file={file} />
               </button>
             );
           })}
@@ -63,14 +75,20 @@ export function Attachments({ group, files, message, asSticker = false }: { grou
   );
 }
 
-/** A picture, or the first moment of a video: first blurred, then sharp. */
-export function Preview({ group, file }: { group: Group; file: Attachment }) {
+/** A picture, or the first moment of a video: first blurred, then sharp. With `mayCut`, a long picture shows its beginning. */
+export function Preview({ group, file, mayCut = false }: { group: Group; file: Attachment; mayCut?: boolean }) {
   const { client, previews } = useChat();
   useEvents(client, "state");
   const object = file.thumbnail ?? (isPicture(file) ? file.object : undefined);
-  const { value } = useLoaded(async () => object && previews.load(group, object), `${object} ${client.state === "online"}`);
+  const beginning = mayCut && showsBeginning(file) ? beginningKey(file) : undefined;
+  const load = async (): Promise<string | undefined> => {
+    const read = async (): Promise<Blob> => (await import("./long_picture.ts")).readBeginning(group, file);
+    const cut = beginning && (await previews.load({ media: { read } }, beginning).catch(() => undefined));
+    return cut ?? (object && previews.load(group, object));
+  };
+  const { value } = useLoaded(load, `${object} ${client.state === "online"}`);
   const behind = useMemo(() => placeholder(file), [file]);
-  const address = (object && previews.known(object)) ?? value;
+  const address = (object && previews.known(beginning ?? object)) ?? value;
   // The blurred picture would shine through transparent parts.
   const [isSharp, setSharp] = useState(false);
   return (

@@ -83,7 +83,7 @@ export class Previews {
   async drop(files: readonly Attachment[]): Promise<void> {
     if (files.length === 0) return;
     const cache = await this.#cache();
-    for (const object of files.flatMap((file) => [file.object, file.thumbnail ?? file.object])) {
+    for (const object of files.flatMap((file) => [file.object, file.thumbnail ?? file.object, beginningKey(file)])) {
       this.#open.get(object)?.loading.then((address) => URL.revokeObjectURL(address), () => {});
       this.#open.delete(object);
       await cache?.delete(keyOf(object)).catch(() => false);
@@ -104,9 +104,27 @@ export function placeholder({ thumbhash }: Attachment): string | undefined {
 
 const WIDTH_MOST = 380;
 const HEIGHT_MOST = 320;
+const LONG_WIDTH = 240;
+/** One side of a long picture is more than so many times the other. */
+const LONG_RATIO = 4;
+/** The page loads the whole file to show the beginning of a long picture, so both are limited. */
+const LONG_BYTES_MOST = 8_000_000;
+const LONG_PIXELS_MOST = 40_000_000;
+
+/** Whether the timeline shows only the beginning of a picture, such as a screenshot of a whole page. */
+export function showsBeginning(file: Attachment): boolean {
+  const { width = 1, height = 1, size, type, thumbnail } = file;
+  const isLong = Math.max(width / height, height / width) > LONG_RATIO;
+  return isLong && isPicture(file) && type !== "image/gif" && thumbnail !== undefined && size <= LONG_BYTES_MOST && width * height <= LONG_PIXELS_MOST;
+}
+
+/** Under this key, `Previews` keeps that beginning. */
+export const beginningKey = ({ object }: Attachment): string => `${object}-beginning`;
 
 /** The size of a single picture in the timeline. Very long ones are cut. */
-export function sizeInTimeline({ width = 16, height = 9 }: Attachment): { width: number; height: number } {
+export function sizeInTimeline(file: Attachment): { width: number; height: number } {
+  const { width = 16, height = 9 } = file;
+  if (height > width && showsBeginning(file)) return { width: Math.max(100, Math.min(width, LONG_WIDTH)), height: HEIGHT_MOST };
   const scale = Math.min(1, WIDTH_MOST / width, HEIGHT_MOST / height);
   return { width: Math.max(100, Math.round(width * scale)), height: Math.max(60, Math.round(height * scale)) };
 }

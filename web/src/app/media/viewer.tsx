@@ -7,7 +7,7 @@ import { useHost } from "../host.ts";
 import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { useModal } from "../parts/popover.tsx";
-import { moment, reason, t } from "../preferences.ts";
+import { dayAndTime, reason, t } from "../preferences.ts";
 import type { Attachment, Group, Message } from "../sdk.ts";
 import { Preview } from "./attachments.tsx";
 import { download } from "./files.ts";
@@ -68,7 +68,7 @@ export function Viewer({ group, viewed, among, onView }: { group: Group; viewed:
       {shown !== undefined && (
         <>
           <header>
-            <span className="two-lines grow"><strong dir="auto">{senderName(shown.message)}</strong><small>{moment(shown.message.time)}</small></span>
+            <span className="two-lines grow"><strong dir="auto">{senderName(shown.message)}</strong><small>{dayAndTime(shown.message.time)}</small></span>
             <small aria-live="polite">{t.photoOf(at + 1, all.length)}</small>
             <IconButton icon="minus" className="no-phone" label={words().zoomOut} onClick={zoomOut} />
             <IconButton icon="plus" className="no-phone" label={words().zoomIn} onClick={zoomIn} />

@@ -36,7 +36,10 @@ export function Panel({ group, route, conversation, title, onHit }: {
       <div className="panel-head">
         <IconButton icon="back" label={t.back} className={isNote ? "" : "only-phone"} onClick={() => back({ group: group.id, panel: isNote ? "notes" : undefined })} />
         {isPage && <h1 className="unseen">{title}</h1>}
-        <h2>{name}</h2>
+        <div className="two-lines">
+          <h2>{name}</h2>
+          {isPage && route.panel !== "members" && <small dir="auto" aria-hidden>{title}</small>}
+        </div>
         {!isNote && <IconButton icon="close" label={t.close} className="no-phone" onClick={() => go({ group: group.id })} />}
       </div>
       <Suspense fallback={<div className="panel-loading skeleton" role="img" aria-label={t.loading} />}>{children}</Suspense>

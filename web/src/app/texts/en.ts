@@ -43,6 +43,7 @@ export const en = {
   noneChosenHelp: "Or begin a new one.",
   newConversation: "New conversation",
   draft: "Draft",
+  threadDraft: "Draft in the thread",
   you: "You",
   recalledShort: "Message deleted",
   unreadCount: (count: string) => `${count} unread`,

@@ -40,6 +40,7 @@ export const zh: Texts = {
   noneChosenHelp: "或者新建一个。",
   newConversation: "新建会话",
   draft: "草稿",
+  threadDraft: "话题中有草稿",
   you: "你",
   recalledShort: "消息已删除",
   unreadCount: (count) => `${count} 条未读`,

@@ -17,6 +17,7 @@ import { CardOutline, excerptOf, Forwarded, Head, PollCard, Quote, Side, Text, w
 import { ReactionButton } from "./reaction.tsx";
 import { Receipt } from "./receipt.tsx";
 import { PACKET_PX } from "./rows.ts";
+import { ThreadDraft } from "./thread_drafts.tsx";
 import { threadTargets } from "./thread_target.ts";
 import { useTouches } from "./touch.ts";
 
@@ -121,6 +122,7 @@ function ShownMessage(props: MessageProps) {
           </div>
         )}
         {!inThread && replies > 0 && <ThreadLink group={group} message={message} unread={props.newReplies ?? 0} hasMention={props.hasNewMention === true} />}
+        {!inThread && <ThreadDraft group={group} root={seq} />}
       </div>
       {hasReceipt && <Receipt group={group} seq={seq} />}
       {isPointed && !recalled && isSelected === undefined && (

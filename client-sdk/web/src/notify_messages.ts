@@ -1,0 +1,58 @@
+/** Reads the messages that a notification is about, without opening their group. */
+import { create } from "@bufbuild/protobuf";
+import type { Folkmoot } from "./client.ts";
+import { readEntry } from "./entry.ts";
+import { GetMessagesSchema, type Messages } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetInboxSchema, type GroupInbox } from "./gen/folkmoot/v1/threads_pb.ts";
+import { groupIdBytes } from "./ids.ts";
+import { messagesOf } from "./messages.ts";
+import type { Message } from "./view.ts";
+
+/** So many of the latest mentions are searched for those that edits have added. */
+const LATEST_MENTIONS = 20;
+
+async function readGroupInbox(client: Folkmoot, id: string): Promise<GroupInbox | undefined> {
+  const value = create(GetInboxSchema, { groups: [groupIdBytes(id)] });
+  return (await client.request({ case: "getInbox", value }, "inbox")).groups[0];
+}
+
+function readSeqs(client: Folkmoot, id: string, seqs: bigint[]): Promise<Messages> {
+  const value = create(GetMessagesSchema, { group: groupIdBytes(id), seqs });
+  return client.request({ case: "getMessages", value }, "messages");
+}
+
+/** The current version of a message. Undefined if it is recalled, has expired, or the user cannot see it. */
+export async function readCurrent(client: Folkmoot, id: string, seq: number): Promise<Message | undefined> {
+  return messagesOf(await readSeqs(client, id, [BigInt(seq)])).find((message) => !message.recalled);
+}
+
+/** The newest unread mention outside of threads, or the newest unread reply or mention in the followed ones. */
+export async function readNewestUnread(
+  client: Folkmoot,
+  id: string,
+  { isInThread, isMention }: { isInThread: boolean; isMention: boolean },
+): Promise<Message | undefined> {
+  const { mentions = [], unreadMentions = 0, threads = [] } = (await readGroupInbox(client, id)) ?? {};
+  const unread = isInThread
+    ? threads.flatMap(({ off, read, named, last }) => [isMention ? named : last].filter((seq) => !off && seq > read))
+    : mentions.slice(mentions.length - unreadMentions);
+  return unread.length === 0 ? undefined : readCurrent(client, id, Math.max(...unread.map(Number)));
+}
+
+/**
+ * The messages that mention the user `me` only through an edit from the time `since` on. Unread replies in threads are
+ * left out: the list of conversations counts them.
+ */
+export async function readEditMentions(client: Folkmoot, id: string, me: string, since: number): Promise<Message[]> {
+  const { mentions = [], threads = [] } = (await readGroupInbox(client, id)) ?? {};
+  const inThreads = threads.flatMap(({ named, read }) => (named > 0 && named <= read ? [named] : []));
+  const seqs = [...new Set([...mentions.slice(-LATEST_MENTIONS), ...inThreads.slice(-LATEST_MENTIONS)])];
+  if (seqs.length === 0) return [];
+  const answer = await readSeqs(client, id, seqs);
+  const edits = answer.changes
+    .map((sealed) => readEntry(sealed))
+    .filter((edit) => edit.header.addsMentions && edit.time >= since && edit.mentions.includes(me));
+  return messagesOf(answer).filter(
+    ({ entry, edited }) => edits.some(({ seq }) => seq === edited) && !entry.mentions.includes(me),
+  );
+}

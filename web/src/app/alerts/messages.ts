@@ -1,0 +1,90 @@
+/** The messages behind alerts: those whose text the list lacks, those that edits make news, and their later changes. */
+import { readCurrent, readEditMentions, readNewestUnread } from "../../../../client-sdk/web/src/notify_messages.ts";
+import type { Chat } from "../chat.ts";
+import { inWords } from "../media/files.ts";
+import { hlcMillis, type LastLine, type Message } from "../sdk.ts";
+import type { News } from "./news.ts";
+
+/** Nobody reads more of a notification. */
+const TEXT_MOST = 500;
+/** The page remembers so many messages about whose edits it has alerted. */
+const EDITS_MOST = 1_000;
+
+export interface Line extends LastLine {
+  /** The thread in which the user finds the message. */
+  readonly thread?: number | undefined;
+  readonly isEdited?: boolean;
+}
+
+export interface Alert extends News {
+  readonly message: Line | undefined;
+  /** An edit has added the mention, so the user may have read the message. */
+  readonly isEdit?: boolean;
+}
+
+function toLine(message: Message): Line {
+  const { seq, sender, nick, time, recalled, thread, alsoInGroup, edited } = message;
+  const text = inWords(message).slice(0, TEXT_MOST);
+  return { seq, sender, nick, time, recalled, text, thread: alsoInGroup ? undefined : thread, isEdited: !!edited };
+}
+
+/** Adds the message where the list does not have it. If that fails, the alert says only what kind of news there is. */
+export async function withMessage({ client, me }: Chat, news: Alert): Promise<Alert> {
+  if (news.message !== undefined) return news;
+  const message = await readNewestUnread(client, news.conversation.group, news).catch(() => undefined);
+  if (message === undefined || message.sender === me || client.people.contacts.get(message.sender).blocked) return news;
+  return { ...news, message: toLine(message) };
+}
+
+/** Undefined if the message no longer exists for the user. */
+export async function currentLine({ client }: Chat, group: string, seq: number): Promise<Line | undefined> {
+  if (!client.conversations.list.some((one) => one.group === group)) return undefined;
+  const message = await readCurrent(client, group, seq);
+  return message && toLine(message);
+}
+
+/** Calls `listener` when a message of the group may have been edited or recalled. Returns the function that ends this. */
+export function onPossibleChange(chat: Chat, listener: (group: string) => void): () => void {
+  const ends = [
+    chat.client.on("bump", ({ group }) => listener(group)),
+    chat.changes.on("entries", ({ group, entries }) => entries.some(({ header }) => header.target) && listener(group)),
+  ];
+  return () => {
+    for (const end of ends) end();
+  };
+}
+
+/**
+ * Calls `onAlert` when an edit mentions the user, and `onOwnEdit` when one of this device mentions somebody for the first
+ * time. Returns the function that ends this.
+ */
+export function watchEditMentions(chat: Chat, onAlert: (alert: Alert) => void, onOwnEdit: () => void): () => void {
+  const { client } = chat;
+  let since = client.welcome && hlcMillis(client.welcome.stamp);
+  let alerted: readonly string[] = [];
+  const find = async (group: string): Promise<void> => {
+    if (since === undefined || chat.me === undefined) return;
+    for (const message of await readEditMentions(client, group, chat.me, since)) {
+      const key = `${group} ${message.seq}`;
+      const conversation = client.conversations.list.find((one) => one.group === group);
+      if (conversation === undefined || alerted.includes(key)) continue;
+      alerted = [...alerted, key].slice(-EDITS_MOST);
+      onAlert({ conversation, after: 0, message: toLine(message), isMention: true, isInThread: false, isEdit: true });
+    }
+  };
+  const look = (group: string): void => void find(group).catch(() => {}); // the inbox has the message anyway
+  const ends = [
+    client.on("welcome", ({ stamp }) => {
+      since ??= hlcMillis(stamp);
+    }),
+    client.on("bump", ({ group, mentioned }) => mentioned && look(group)),
+    chat.changes.on("entries", ({ group, entries }) => {
+      const edits = entries.filter(({ header, time }) => header.addsMentions && since !== undefined && time >= since);
+      if (edits.some(({ mentions }) => mentions.includes(chat.me ?? ""))) look(group);
+      if (edits.some(({ sender, device }) => sender === chat.me && device === client.device)) onOwnEdit();
+    }),
+  ];
+  return () => {
+    for (const end of ends) end();
+  };
+}

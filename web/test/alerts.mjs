@@ -1,0 +1,48 @@
+// How the notifications of the page follow their messages. It needs no browser.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { appModule } from "./bundle.mjs";
+
+const { reviseNotifications } = await appModule("alerts/revise.ts");
+
+/** Shows one notification for each tag, as browsers do. */
+function notifier() {
+  const shown = new Map();
+  return {
+    shown,
+    showNotification: async (title, options) =>
+      void shown.set(options.tag, { title, ...options, close: () => shown.delete(options.tag) }),
+    getNotifications: async ({ tag }) => [...shown.values()].filter((one) => tag === undefined || one.tag === tag),
+  };
+}
+const show = (worker, group, seq, body) =>
+  worker.showNotification("Ann", { body, tag: group, data: { group, seq, thread: 1 } });
+
+test("a notification follows an edit without a sound, and ends with its message", async () => {
+  const worker = notifier();
+  for (const group of ["edited", "deleted", "same", "unreachable"]) await show(worker, group, 5, "hunter2");
+  await worker.showNotification("A push", { body: "pushed", tag: "messages", data: { group: "deleted" } });
+  const now = { edited: { text: "redacted", isEdited: true }, same: { text: "hunter2 and more", isEdited: false } };
+  await reviseNotifications(worker, async (group) => (group === "unreachable" ? Promise.reject(group) : now[group]));
+  assert.deepEqual(Object.fromEntries([...worker.shown].map(([tag, { body }]) => [tag, body])), {
+    edited: "redacted",
+    same: "hunter2",
+    unreachable: "hunter2",
+    messages: "pushed",
+  });
+  const { silent, data } = worker.shown.get("edited");
+  assert.deepEqual([silent, data], [true, { group: "edited", seq: 5, thread: 1 }]);
+});
+
+test("a late answer brings back no notification, and touches no newer one", async () => {
+  for (const answer of [undefined, { text: "redacted", isEdited: true }]) {
+    const worker = notifier();
+    for (const group of ["closed", "replaced"]) await show(worker, group, 5, "old");
+    await reviseNotifications(worker, async (group) => {
+      if (group === "closed") worker.shown.get(group).close();
+      else await show(worker, group, 6, "new");
+      return answer;
+    });
+    assert.deepEqual([...worker.shown.values()].map(({ body }) => body), ["new"]);
+  }
+});
