@@ -43,6 +43,9 @@ test("a late answer brings back no notification, and touches no newer one", asyn
       else await show(worker, group, 6, "new");
       return answer;
     });
-    assert.deepEqual([...worker.shown.values()].map(({ body }) => body), ["new"]);
+    assert.deepEqual(
+      [...worker.shown.values()].map(({ body }) => body),
+      ["new"],
+    );
   }
 });

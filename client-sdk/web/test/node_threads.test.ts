@@ -46,7 +46,10 @@ test("an alert finds its reply, a mention that an edit adds, and what has become
   await anns.send("later", { thread: root }).done;
   const newest = async (isInThread: boolean, isMention: boolean) =>
     (await readNewestUnread(bob, bobs.id, { isInThread, isMention }))?.text;
-  assert.deepEqual([await newest(true, true), await newest(true, false), await newest(false, true)], ["urgent", "later", undefined]);
+  assert.deepEqual(
+    [await newest(true, true), await newest(true, false), await newest(false, true)],
+    ["urgent", "later", undefined],
+  );
   await anns.moderation.edit(mention, "redacted");
   assert.equal((await readCurrent(bob, bobs.id, mention))?.text, "redacted");
   await anns.moderation.recall(mention);
@@ -58,7 +61,8 @@ test("an alert finds its reply, a mention that an edit adds, and what has become
   await eventually(() => bobs.view.get(named) !== undefined, "the messages");
   await bobs.markRead(named);
   for (const seq of [plain, named]) await anns.moderation.edit(seq, "for bob", { mentions: [idOf(bob)] });
-  const edited = async (since: number) => (await readEditMentions(bob, bobs.id, idOf(bob), since)).map(({ seq }) => seq);
+  const edited = async (since: number) =>
+    (await readEditMentions(bob, bobs.id, idOf(bob), since)).map(({ seq }) => seq);
   assert.deepEqual([await edited(0), await edited(Date.now() + 86_400_000)], [[plain], []]);
 });
 

@@ -189,9 +189,9 @@ function Banner({ news, onClose }: { news: Alert; onClose: () => void }) {
   }, [chat, group, message, onClose]);
   const open = (): void => {
     const { thread, seq } = message ?? {};
-    if (thread === undefined) return go(isEdit ? { group, message: seq } : { group, panel: isInThread ? "threads" : undefined });
-    if (news.isMention) threadTargets.set({ group, root: thread, seq });
-    go({ group, panel: "thread", thread });
+    if (thread !== undefined && news.isMention) threadTargets.set({ group, root: thread, seq });
+    if (thread !== undefined) go({ group, panel: "thread", thread });
+    else go(isEdit ? { group, message: seq } : { group, panel: isInThread ? "threads" : undefined });
   };
   const title = useTitle(conversation);
   const author =
@@ -204,9 +204,7 @@ function Banner({ news, onClose }: { news: Alert; onClose: () => void }) {
           <strong dir="auto">{title}</strong>
           <span className="last">
             {author && `${author}: `}
-            <bdi>
-              {message === undefined ? withoutText(news) : lineOf(message.text)}
-            </bdi>
+            <bdi>{message === undefined ? withoutText(news) : lineOf(message.text)}</bdi>
           </span>
         </span>
       </button>
