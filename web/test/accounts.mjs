@@ -294,7 +294,7 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.press("I already have an account");
     await bob.reads("Cannot sign in?", PAGE);
     await inspect(bob, "without-passwords");
-    await bob.press("Owners: sign in with a password");
+    await bob.press("Owners and guests: sign in with a password");
     await submit(bob, { name: "Ada Lovelace", password: PASSWORDS.ada });
     await bob.sees(`document.querySelector("${PAGE}") === null`, "the app");
   });

@@ -22,6 +22,7 @@ interface Admission {
   readonly off?: readonly string[] | undefined;
   readonly may?: readonly string[] | undefined;
   readonly reach?: readonly string[] | undefined;
+  readonly kind?: string | undefined;
   readonly until?: number | undefined;
 }
 
@@ -90,7 +91,7 @@ export class Chat {
     this.departures = new LocalValues(keptAs && `departures in ${keptAs}`);
     this.admission = new LocalValues(keptAs && `admission in ${keptAs}`);
     const admit = ({ team, rights }: Welcome): void =>
-      this.admission.update("own", { team: team?.name, off: team?.off, may: rights?.may, reach: rights?.reach, until: Number(rights?.untilMs) || undefined });
+      this.admission.update("own", { team: team?.name, off: team?.off, may: rights?.may, reach: rights?.reach, kind: rights?.kind, until: Number(rights?.untilMs) || undefined });
     if (client.welcome !== undefined) admit(client.welcome);
     client.on("welcome", admit);
     this.previews = new Previews(keptAs);

@@ -9,6 +9,7 @@ type Feature = NonNullable<GroupSettings["off"]>[number];
 export interface Rights {
   /** The name of the team, if the server has one. */
   readonly team: string | undefined;
+  readonly isGuest: boolean;
   /** When the user's time as a guest ends, in milliseconds since 1970. */
   readonly until: number | undefined;
   readonly hasDirectory: boolean;
@@ -21,10 +22,11 @@ export interface Rights {
 export function useRights(): Rights {
   const { admission } = useChat();
   useEvents(admission, "change");
-  const { team, off, may, reach, until } = admission.get("own") ?? {};
+  const { team, off, may, reach, kind, until } = admission.get("own") ?? {};
   const allows = (right: string): boolean => may?.includes(right) ?? true;
   return {
     team,
+    isGuest: kind === "guest",
     until,
     hasDirectory: team !== undefined && allows("directory"),
     reachesPeople: reach?.length !== 0,

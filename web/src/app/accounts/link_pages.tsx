@@ -90,7 +90,7 @@ function InvitationPage({ link, onSignedIn, config }: LinkProps & { config: Conf
     <Page title={name} above={w.invitedTo} picture={<Avatar id={found.group} name={found.name} size={64} group />}>
       <p className="lead">{t.memberCount(found.members)}{found.approval && <><br />{w.approval}</>}{found.kind === "guest" && <><br />{w.asGuest(found.untilAt ? dayAndTime(found.untilAt) : undefined)}</>}</p>
       <ProviderButtons providers={providers} />
-      {methods?.passwords !== false && (
+      {(methods?.passwords !== false || found.kind === "guest") && (
         <>
           {providers.length > 0 && <p className="or">{w.or}</p>}
           <Form action={found.approval ? w.createAndAsk : w.createAndJoin} work={async (fields) => onSignedIn(await call("sign-in/invitation", { ...fields, link }))}>

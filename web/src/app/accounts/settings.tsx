@@ -4,6 +4,7 @@ import { useLoaded } from "../hooks.ts";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
+import { useRights } from "../rights.ts";
 import { call, isRefusal, readMethods, type Profile } from "./api.ts";
 import { Form, KnownName, PasswordField, problemOf, useWork, type Fields } from "./form.tsx";
 import { addPasskey, canUsePasskeys } from "./passkeys.ts";
@@ -55,7 +56,8 @@ export function AccountSettings({ profile }: { profile: Profile }) {
   const w = words();
   const [shown, setShown] = useState<"password" | "passkeys" | "providers" | "devices">();
   const methods = useLoaded(readMethods, "").value;
-  const usesPassword = profile.hasPassword && (methods?.passwords !== false || profile.role === "owner");
+  const { isGuest } = useRights();
+  const usesPassword = profile.hasPassword && (methods?.passwords !== false || profile.role === "owner" || isGuest);
   const hasPasskeys = methods?.passkeys !== false && (usesPassword || profile.role !== null);
   const name = usesPassword ? profile.name : undefined;
   const close = (): void => setShown(undefined);
