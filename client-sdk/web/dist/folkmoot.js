@@ -13,86 +13,11 @@ var __export = (target, all) => {
     __defProp(target, name, { get: all[name], enumerable: true });
 };
 
-// src/expiry.ts
-var expiry_exports = {};
-__export(expiry_exports, {
-  expireGroup: () => expireGroup,
-  expireStore: () => expireStore
-});
-function runIn(owner, ms, run) {
-  clearTimeout(timers.get(owner));
-  if (ms === Infinity) return;
-  const timer = setTimeout(run, Math.min(ms, WAIT_MAX_MS));
-  timer.unref?.();
-  timers.set(owner, timer);
-}
-function expireGroup(group, floor, keepFor) {
-  const [now, entries] = [group.now(), group.entries()];
-  const recalled = new Set(entries.filter(({ kind }) => kind === "recall").map(({ header }) => Number(header.target)));
-  const expired = /* @__PURE__ */ new Set();
-  let next = Infinity;
-  for (const { seq, time, header } of entries) {
-    const timer = Number(header.eraseAtMs) || Infinity;
-    const at = Math.min(timer, time + (keepFor || Infinity));
-    if (seq <= floor || at <= now || timer < Infinity && recalled.has(seq)) expired.add(seq);
-    else next = Math.min(next, at);
-  }
-  runIn(group, next - now, () => expireGroup(group, floor, keepFor));
-  const state = `${floor} ${keepFor}`;
-  const isNew = written.get(group) !== state;
-  written.set(group, state);
-  if (expired.size > 0) group.drop(expired);
-  const { store, id } = group;
-  if (store === void 0 || !isNew && expired.size === 0) return;
-  void store.change(async (db, erase) => {
-    if (keepFor !== void 0) await db.setValue(EXPIRY + id, keepFor === 0 ? void 0 : new TextEncoder().encode(`${keepFor}`));
-    if (floor > 0) await db.deleteEntries(id, floor);
-    await expireStore(store, db, erase, now);
-  });
-}
-async function expireStore(store, db, erase, now = Date.now()) {
-  let next = Infinity;
-  for (const [key, bytes2] of await db.values(EXPIRY)) {
-    const [, group = "", seq] = key.split(" ");
-    const ms = Number(new TextDecoder().decode(bytes2));
-    if (seq === void 0) {
-      next = Math.min(next, await deleteUntil(db, group, now - ms) + ms);
-    } else if (ms > now) {
-      next = Math.min(next, ms);
-    } else {
-      await db.putEntries(await Promise.all((await db.entries(group, Number(seq), Number(seq))).map(erase)));
-      await db.setValue(key, void 0);
-    }
-  }
-  runIn(store, next - now, () => void store.change((later, eraseLater) => expireStore(store, later, eraseLater)));
-}
-async function deleteUntil(db, group, time) {
-  for (; ; ) {
-    const first = await db.firstSeq(group);
-    const rows = first === 0 ? [] : await db.entries(group, first, first + PAGE2 - 1);
-    const last = rows.findLast((row) => row.time <= time);
-    if (last === void 0) return rows[0]?.time ?? Infinity;
-    await db.deleteEntries(group, last.seq);
-  }
-}
-var EXPIRY, WAIT_MAX_MS, PAGE2, timers, written;
-var init_expiry = __esm({
-  "src/expiry.ts"() {
-    "use strict";
-    EXPIRY = "expiry ";
-    WAIT_MAX_MS = 6e4;
-    PAGE2 = 500;
-    timers = /* @__PURE__ */ new WeakMap();
-    written = /* @__PURE__ */ new WeakMap();
+// node_modules/@bufbuild/protobuf/dist/esm/types.js
+var init_types = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/types.js"() {
   }
 });
-
-// src/badge.ts
-var MANY = 99;
-function badge(unread) {
-  if (unread <= 0) return "";
-  return unread > MANY ? `${MANY}+` : String(unread);
-}
 
 // node_modules/@bufbuild/protobuf/dist/esm/is-message.js
 function isMessage(arg, schema) {
@@ -105,26 +30,34 @@ function isMessage(arg, schema) {
   }
   return schema.typeName === arg.$typeName;
 }
+var init_is_message = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/is-message.js"() {
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/descriptors.js
 var ScalarType;
-(function(ScalarType2) {
-  ScalarType2[ScalarType2["DOUBLE"] = 1] = "DOUBLE";
-  ScalarType2[ScalarType2["FLOAT"] = 2] = "FLOAT";
-  ScalarType2[ScalarType2["INT64"] = 3] = "INT64";
-  ScalarType2[ScalarType2["UINT64"] = 4] = "UINT64";
-  ScalarType2[ScalarType2["INT32"] = 5] = "INT32";
-  ScalarType2[ScalarType2["FIXED64"] = 6] = "FIXED64";
-  ScalarType2[ScalarType2["FIXED32"] = 7] = "FIXED32";
-  ScalarType2[ScalarType2["BOOL"] = 8] = "BOOL";
-  ScalarType2[ScalarType2["STRING"] = 9] = "STRING";
-  ScalarType2[ScalarType2["BYTES"] = 12] = "BYTES";
-  ScalarType2[ScalarType2["UINT32"] = 13] = "UINT32";
-  ScalarType2[ScalarType2["SFIXED32"] = 15] = "SFIXED32";
-  ScalarType2[ScalarType2["SFIXED64"] = 16] = "SFIXED64";
-  ScalarType2[ScalarType2["SINT32"] = 17] = "SINT32";
-  ScalarType2[ScalarType2["SINT64"] = 18] = "SINT64";
-})(ScalarType || (ScalarType = {}));
+var init_descriptors = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/descriptors.js"() {
+    (function(ScalarType2) {
+      ScalarType2[ScalarType2["DOUBLE"] = 1] = "DOUBLE";
+      ScalarType2[ScalarType2["FLOAT"] = 2] = "FLOAT";
+      ScalarType2[ScalarType2["INT64"] = 3] = "INT64";
+      ScalarType2[ScalarType2["UINT64"] = 4] = "UINT64";
+      ScalarType2[ScalarType2["INT32"] = 5] = "INT32";
+      ScalarType2[ScalarType2["FIXED64"] = 6] = "FIXED64";
+      ScalarType2[ScalarType2["FIXED32"] = 7] = "FIXED32";
+      ScalarType2[ScalarType2["BOOL"] = 8] = "BOOL";
+      ScalarType2[ScalarType2["STRING"] = 9] = "STRING";
+      ScalarType2[ScalarType2["BYTES"] = 12] = "BYTES";
+      ScalarType2[ScalarType2["UINT32"] = 13] = "UINT32";
+      ScalarType2[ScalarType2["SFIXED32"] = 15] = "SFIXED32";
+      ScalarType2[ScalarType2["SFIXED64"] = 16] = "SFIXED64";
+      ScalarType2[ScalarType2["SINT32"] = 17] = "SINT32";
+      ScalarType2[ScalarType2["SINT64"] = 18] = "SINT64";
+    })(ScalarType || (ScalarType = {}));
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
 function varint64read() {
@@ -182,7 +115,6 @@ function varint64write(lo, hi, bytes2) {
   }
   bytes2.push(hi >>> 31 & 1);
 }
-var TWO_PWR_32_DBL = 4294967296;
 function int64FromString(dec) {
   const minus = dec[0] === "-";
   if (minus) {
@@ -252,10 +184,6 @@ function negate(lowBits, highBits) {
   }
   return newBits(lowBits, highBits);
 }
-var decimalFrom1e7WithLeadingZeros = (digit1e7) => {
-  const partial = String(digit1e7);
-  return "0000000".slice(partial.length) + partial;
-};
 function varint32write(value, bytes2) {
   if (value >= 0) {
     while (value > 127) {
@@ -305,9 +233,18 @@ function varint32read() {
   this.assertBounds();
   return result2 >>> 0;
 }
+var TWO_PWR_32_DBL, decimalFrom1e7WithLeadingZeros;
+var init_varint = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js"() {
+    TWO_PWR_32_DBL = 4294967296;
+    decimalFrom1e7WithLeadingZeros = (digit1e7) => {
+      const partial = String(digit1e7);
+      return "0000000".slice(partial.length) + partial;
+    };
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
-var protoInt64 = /* @__PURE__ */ makeInt64Support();
 function makeInt64Support() {
   const dv = new DataView(new ArrayBuffer(8));
   const ok = typeof BigInt === "function" && typeof dv.getBigInt64 === "function" && typeof dv.getBigUint64 === "function" && typeof dv.setBigInt64 === "function" && typeof dv.setBigUint64 === "function" && (!!globalThis.Deno || typeof process != "object" || typeof process.env != "object" || process.env.BUF_BIGINT_DISABLE !== "1");
@@ -408,6 +345,13 @@ function assertUInt64String(value) {
     throw new Error("invalid uint64: " + value);
   }
 }
+var protoInt64;
+var init_proto_int64 = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js"() {
+    init_varint();
+    protoInt64 = /* @__PURE__ */ makeInt64Support();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js
 function scalarZeroValue(type, longAsString) {
@@ -443,10 +387,14 @@ function isScalarZeroValue(type, value) {
       return value == 0;
   }
 }
+var init_scalar = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js"() {
+    init_proto_int64();
+    init_descriptors();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
-var IMPLICIT = 2;
-var unsafeLocal = /* @__PURE__ */ Symbol.for("reflect unsafe local");
 function unsafeOneofCase(target, oneof) {
   const c = target[oneof.localName].case;
   if (c === void 0) {
@@ -523,6 +471,14 @@ function unsafeClear(target, field) {
     }
   }
 }
+var IMPLICIT, unsafeLocal;
+var init_unsafe = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js"() {
+    init_scalar();
+    IMPLICIT = 2;
+    unsafeLocal = /* @__PURE__ */ Symbol.for("reflect unsafe local");
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js
 function isObject(arg) {
@@ -554,6 +510,11 @@ function isReflectMap(arg, field) {
 function isReflectMessage(arg, messageDesc2) {
   return isObject(arg) && unsafeLocal in arg && "desc" in arg && isObject(arg.desc) && arg.desc.kind === "message" && (messageDesc2 === void 0 || arg.desc.typeName == messageDesc2.typeName);
 }
+var init_guard = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js"() {
+    init_unsafe();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
 function isWrapper(arg) {
@@ -576,11 +537,12 @@ function isWrapperTypeName(name) {
     "BytesValue"
   ].includes(name.substring(16));
 }
+var init_wrappers = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js"() {
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/create.js
-var EDITION_PROTO3 = 999;
-var EDITION_PROTO2 = 998;
-var IMPLICIT2 = 2;
 function create(schema, init) {
   if (isMessage(init, schema)) {
     return init;
@@ -678,8 +640,6 @@ function convertObjectValues(obj, fn) {
   }
   return ret;
 }
-var tokenZeroMessageField = /* @__PURE__ */ Symbol();
-var messagePrototypes = /* @__PURE__ */ new WeakMap();
 function createZeroMessage(desc) {
   let msg;
   if (!needsPrototypeChain(desc)) {
@@ -765,18 +725,38 @@ function createZeroField(field) {
   }
   return field.fieldKind == "scalar" ? scalarZeroValue(field.scalar, field.longAsString) : field.enum.values[0].number;
 }
+var EDITION_PROTO3, EDITION_PROTO2, IMPLICIT2, tokenZeroMessageField, messagePrototypes;
+var init_create = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/create.js"() {
+    init_is_message();
+    init_descriptors();
+    init_scalar();
+    init_guard();
+    init_unsafe();
+    init_wrappers();
+    EDITION_PROTO3 = 999;
+    EDITION_PROTO2 = 998;
+    IMPLICIT2 = 2;
+    tokenZeroMessageField = /* @__PURE__ */ Symbol();
+    messagePrototypes = /* @__PURE__ */ new WeakMap();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js
-var FieldError = class extends Error {
-  constructor(fieldOrOneof, message, name = "FieldValueInvalidError") {
-    super(message);
-    this.name = name;
-    this.field = () => fieldOrOneof;
+var FieldError;
+var init_error = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/error.js"() {
+    FieldError = class extends Error {
+      constructor(fieldOrOneof, message, name = "FieldValueInvalidError") {
+        super(message);
+        this.name = name;
+        this.field = () => fieldOrOneof;
+      }
+    };
   }
-};
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
-var symbol = /* @__PURE__ */ Symbol.for("@bufbuild/protobuf/text-encoding");
 function getTextEncoding() {
   if (globalThis[symbol] == void 0) {
     const te = new globalThis.TextEncoder();
@@ -800,386 +780,14 @@ function getTextEncoding() {
   }
   return globalThis[symbol];
 }
+var symbol;
+var init_text_encoding = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js"() {
+    symbol = /* @__PURE__ */ Symbol.for("@bufbuild/protobuf/text-encoding");
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
-var WireType;
-(function(WireType2) {
-  WireType2[WireType2["Varint"] = 0] = "Varint";
-  WireType2[WireType2["Bit64"] = 1] = "Bit64";
-  WireType2[WireType2["LengthDelimited"] = 2] = "LengthDelimited";
-  WireType2[WireType2["StartGroup"] = 3] = "StartGroup";
-  WireType2[WireType2["EndGroup"] = 4] = "EndGroup";
-  WireType2[WireType2["Bit32"] = 5] = "Bit32";
-})(WireType || (WireType = {}));
-var FLOAT32_MAX = 34028234663852886e22;
-var FLOAT32_MIN = -34028234663852886e22;
-var UINT32_MAX = 4294967295;
-var INT32_MAX = 2147483647;
-var INT32_MIN = -2147483648;
-var BinaryWriter = class {
-  constructor(encodeUtf8 = getTextEncoding().encodeUtf8) {
-    this.encodeUtf8 = encodeUtf8;
-    this.stack = [];
-    this.chunks = [];
-    this.buf = [];
-  }
-  /**
-   * Return all bytes written and reset this writer.
-   */
-  finish() {
-    if (this.buf.length) {
-      this.chunks.push(new Uint8Array(this.buf));
-      this.buf = [];
-    }
-    let len = 0;
-    for (let i = 0; i < this.chunks.length; i++)
-      len += this.chunks[i].length;
-    let bytes2 = new Uint8Array(len);
-    let offset = 0;
-    for (let i = 0; i < this.chunks.length; i++) {
-      bytes2.set(this.chunks[i], offset);
-      offset += this.chunks[i].length;
-    }
-    this.chunks = [];
-    return bytes2;
-  }
-  /**
-   * Start a new fork for length-delimited data like a message
-   * or a packed repeated field.
-   *
-   * Must be joined later with `join()`.
-   */
-  fork() {
-    this.stack.push({ chunks: this.chunks, buf: this.buf });
-    this.chunks = [];
-    this.buf = [];
-    return this;
-  }
-  /**
-   * Join the last fork. Write its length and bytes, then
-   * return to the previous state.
-   */
-  join() {
-    let chunk = this.finish();
-    let prev = this.stack.pop();
-    if (!prev)
-      throw new Error("invalid state, fork stack empty");
-    this.chunks = prev.chunks;
-    this.buf = prev.buf;
-    this.uint32(chunk.byteLength);
-    return this.raw(chunk);
-  }
-  /**
-   * Writes a tag (field number and wire type).
-   *
-   * Equivalent to `uint32( (fieldNo << 3 | type) >>> 0 )`.
-   *
-   * Generated code should compute the tag ahead of time and call `uint32()`.
-   */
-  tag(fieldNo, type) {
-    return this.uint32((fieldNo << 3 | type) >>> 0);
-  }
-  /**
-   * Write a chunk of raw bytes.
-   */
-  raw(chunk) {
-    if (this.buf.length) {
-      this.chunks.push(new Uint8Array(this.buf));
-      this.buf = [];
-    }
-    this.chunks.push(chunk);
-    return this;
-  }
-  /**
-   * Write a `uint32` value, an unsigned 32 bit varint.
-   */
-  uint32(value) {
-    assertUInt32(value);
-    while (value > 127) {
-      this.buf.push(value & 127 | 128);
-      value = value >>> 7;
-    }
-    this.buf.push(value);
-    return this;
-  }
-  /**
-   * Write a `int32` value, a signed 32 bit varint.
-   */
-  int32(value) {
-    assertInt32(value);
-    varint32write(value, this.buf);
-    return this;
-  }
-  /**
-   * Write a `bool` value, a variant.
-   */
-  bool(value) {
-    this.buf.push(value ? 1 : 0);
-    return this;
-  }
-  /**
-   * Write a `bytes` value, length-delimited arbitrary data.
-   */
-  bytes(value) {
-    this.uint32(value.byteLength);
-    return this.raw(value);
-  }
-  /**
-   * Write a `string` value, length-delimited data converted to UTF-8 text.
-   */
-  string(value) {
-    let chunk = this.encodeUtf8(value);
-    this.uint32(chunk.byteLength);
-    return this.raw(chunk);
-  }
-  /**
-   * Write a `float` value, 32-bit floating point number.
-   */
-  float(value) {
-    assertFloat32(value);
-    let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setFloat32(0, value, true);
-    return this.raw(chunk);
-  }
-  /**
-   * Write a `double` value, a 64-bit floating point number.
-   */
-  double(value) {
-    let chunk = new Uint8Array(8);
-    new DataView(chunk.buffer).setFloat64(0, value, true);
-    return this.raw(chunk);
-  }
-  /**
-   * Write a `fixed32` value, an unsigned, fixed-length 32-bit integer.
-   */
-  fixed32(value) {
-    assertUInt32(value);
-    let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setUint32(0, value, true);
-    return this.raw(chunk);
-  }
-  /**
-   * Write a `sfixed32` value, a signed, fixed-length 32-bit integer.
-   */
-  sfixed32(value) {
-    assertInt32(value);
-    let chunk = new Uint8Array(4);
-    new DataView(chunk.buffer).setInt32(0, value, true);
-    return this.raw(chunk);
-  }
-  /**
-   * Write a `sint32` value, a signed, zigzag-encoded 32-bit varint.
-   */
-  sint32(value) {
-    assertInt32(value);
-    value = (value << 1 ^ value >> 31) >>> 0;
-    varint32write(value, this.buf);
-    return this;
-  }
-  /**
-   * Write a `fixed64` value, a signed, fixed-length 64-bit integer.
-   */
-  sfixed64(value) {
-    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value);
-    view.setInt32(0, tc.lo, true);
-    view.setInt32(4, tc.hi, true);
-    return this.raw(chunk);
-  }
-  /**
-   * Write a `fixed64` value, an unsigned, fixed-length 64 bit integer.
-   */
-  fixed64(value) {
-    let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value);
-    view.setInt32(0, tc.lo, true);
-    view.setInt32(4, tc.hi, true);
-    return this.raw(chunk);
-  }
-  /**
-   * Write a `int64` value, a signed 64-bit varint.
-   */
-  int64(value) {
-    let tc = protoInt64.enc(value);
-    varint64write(tc.lo, tc.hi, this.buf);
-    return this;
-  }
-  /**
-   * Write a `sint64` value, a signed, zig-zag-encoded 64-bit varint.
-   */
-  sint64(value) {
-    const tc = protoInt64.enc(value), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
-    varint64write(lo, hi, this.buf);
-    return this;
-  }
-  /**
-   * Write a `uint64` value, an unsigned 64-bit varint.
-   */
-  uint64(value) {
-    const tc = protoInt64.uEnc(value);
-    varint64write(tc.lo, tc.hi, this.buf);
-    return this;
-  }
-};
-var BinaryReader = class {
-  constructor(buf, decodeUtf8 = getTextEncoding().decodeUtf8) {
-    this.decodeUtf8 = decodeUtf8;
-    this.varint64 = varint64read;
-    this.uint32 = varint32read;
-    this.buf = buf;
-    this.len = buf.length;
-    this.pos = 0;
-    this.view = new DataView(buf.buffer, buf.byteOffset, buf.byteLength);
-  }
-  /**
-   * Reads a tag - field number and wire type.
-   */
-  tag() {
-    let tag = this.uint32(), fieldNo = tag >>> 3, wireType = tag & 7;
-    if (fieldNo <= 0 || wireType < 0 || wireType > 5)
-      throw new Error("illegal tag: field no " + fieldNo + " wire type " + wireType);
-    return [fieldNo, wireType];
-  }
-  /**
-   * Skip one element and return the skipped data.
-   *
-   * When skipping StartGroup, provide the tags field number to check for
-   * matching field number in the EndGroup tag.
-   */
-  skip(wireType, fieldNo) {
-    let start = this.pos;
-    switch (wireType) {
-      case WireType.Varint:
-        while (this.buf[this.pos++] & 128) {
-        }
-        break;
-      // @ts-ignore TS7029: Fallthrough case in switch -- ignore instead of expect-error for compiler settings without noFallthroughCasesInSwitch: true
-      case WireType.Bit64:
-        this.pos += 4;
-      case WireType.Bit32:
-        this.pos += 4;
-        break;
-      case WireType.LengthDelimited:
-        let len = this.uint32();
-        this.pos += len;
-        break;
-      case WireType.StartGroup:
-        for (; ; ) {
-          const [fn, wt] = this.tag();
-          if (wt === WireType.EndGroup) {
-            if (fieldNo !== void 0 && fn !== fieldNo) {
-              throw new Error("invalid end group tag");
-            }
-            break;
-          }
-          this.skip(wt, fn);
-        }
-        break;
-      default:
-        throw new Error("cant skip wire type " + wireType);
-    }
-    this.assertBounds();
-    return this.buf.subarray(start, this.pos);
-  }
-  /**
-   * Throws error if position in byte array is out of range.
-   */
-  assertBounds() {
-    if (this.pos > this.len)
-      throw new RangeError("premature EOF");
-  }
-  /**
-   * Read a `int32` field, a signed 32 bit varint.
-   */
-  int32() {
-    return this.uint32() | 0;
-  }
-  /**
-   * Read a `sint32` field, a signed, zigzag-encoded 32-bit varint.
-   */
-  sint32() {
-    let zze = this.uint32();
-    return zze >>> 1 ^ -(zze & 1);
-  }
-  /**
-   * Read a `int64` field, a signed 64-bit varint.
-   */
-  int64() {
-    return protoInt64.dec(...this.varint64());
-  }
-  /**
-   * Read a `uint64` field, an unsigned 64-bit varint.
-   */
-  uint64() {
-    return protoInt64.uDec(...this.varint64());
-  }
-  /**
-   * Read a `sint64` field, a signed, zig-zag-encoded 64-bit varint.
-   */
-  sint64() {
-    let [lo, hi] = this.varint64();
-    let s = -(lo & 1);
-    lo = (lo >>> 1 | (hi & 1) << 31) ^ s;
-    hi = hi >>> 1 ^ s;
-    return protoInt64.dec(lo, hi);
-  }
-  /**
-   * Read a `bool` field, a variant.
-   */
-  bool() {
-    let [lo, hi] = this.varint64();
-    return lo !== 0 || hi !== 0;
-  }
-  /**
-   * Read a `fixed32` field, an unsigned, fixed-length 32-bit integer.
-   */
-  fixed32() {
-    return this.view.getUint32((this.pos += 4) - 4, true);
-  }
-  /**
-   * Read a `sfixed32` field, a signed, fixed-length 32-bit integer.
-   */
-  sfixed32() {
-    return this.view.getInt32((this.pos += 4) - 4, true);
-  }
-  /**
-   * Read a `fixed64` field, an unsigned, fixed-length 64 bit integer.
-   */
-  fixed64() {
-    return protoInt64.uDec(this.sfixed32(), this.sfixed32());
-  }
-  /**
-   * Read a `fixed64` field, a signed, fixed-length 64-bit integer.
-   */
-  sfixed64() {
-    return protoInt64.dec(this.sfixed32(), this.sfixed32());
-  }
-  /**
-   * Read a `float` field, 32-bit floating point number.
-   */
-  float() {
-    return this.view.getFloat32((this.pos += 4) - 4, true);
-  }
-  /**
-   * Read a `double` field, a 64-bit floating point number.
-   */
-  double() {
-    return this.view.getFloat64((this.pos += 8) - 8, true);
-  }
-  /**
-   * Read a `bytes` field, length-delimited arbitrary data.
-   */
-  bytes() {
-    let len = this.uint32(), start = this.pos;
-    this.pos += len;
-    this.assertBounds();
-    return this.buf.subarray(start, start + len);
-  }
-  /**
-   * Read a `string` field, length-delimited data converted to UTF-8 text.
-   */
-  string() {
-    return this.decodeUtf8(this.bytes());
-  }
-};
 function assertInt32(arg) {
   if (typeof arg == "string") {
     arg = Number(arg);
@@ -1211,6 +819,391 @@ function assertFloat32(arg) {
   if (Number.isFinite(arg) && (arg > FLOAT32_MAX || arg < FLOAT32_MIN))
     throw new Error("invalid float32: " + arg);
 }
+var WireType, FLOAT32_MAX, FLOAT32_MIN, UINT32_MAX, INT32_MAX, INT32_MIN, BinaryWriter, BinaryReader;
+var init_binary_encoding = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js"() {
+    init_varint();
+    init_proto_int64();
+    init_text_encoding();
+    (function(WireType2) {
+      WireType2[WireType2["Varint"] = 0] = "Varint";
+      WireType2[WireType2["Bit64"] = 1] = "Bit64";
+      WireType2[WireType2["LengthDelimited"] = 2] = "LengthDelimited";
+      WireType2[WireType2["StartGroup"] = 3] = "StartGroup";
+      WireType2[WireType2["EndGroup"] = 4] = "EndGroup";
+      WireType2[WireType2["Bit32"] = 5] = "Bit32";
+    })(WireType || (WireType = {}));
+    FLOAT32_MAX = 34028234663852886e22;
+    FLOAT32_MIN = -34028234663852886e22;
+    UINT32_MAX = 4294967295;
+    INT32_MAX = 2147483647;
+    INT32_MIN = -2147483648;
+    BinaryWriter = class {
+      constructor(encodeUtf8 = getTextEncoding().encodeUtf8) {
+        this.encodeUtf8 = encodeUtf8;
+        this.stack = [];
+        this.chunks = [];
+        this.buf = [];
+      }
+      /**
+       * Return all bytes written and reset this writer.
+       */
+      finish() {
+        if (this.buf.length) {
+          this.chunks.push(new Uint8Array(this.buf));
+          this.buf = [];
+        }
+        let len = 0;
+        for (let i = 0; i < this.chunks.length; i++)
+          len += this.chunks[i].length;
+        let bytes2 = new Uint8Array(len);
+        let offset = 0;
+        for (let i = 0; i < this.chunks.length; i++) {
+          bytes2.set(this.chunks[i], offset);
+          offset += this.chunks[i].length;
+        }
+        this.chunks = [];
+        return bytes2;
+      }
+      /**
+       * Start a new fork for length-delimited data like a message
+       * or a packed repeated field.
+       *
+       * Must be joined later with `join()`.
+       */
+      fork() {
+        this.stack.push({ chunks: this.chunks, buf: this.buf });
+        this.chunks = [];
+        this.buf = [];
+        return this;
+      }
+      /**
+       * Join the last fork. Write its length and bytes, then
+       * return to the previous state.
+       */
+      join() {
+        let chunk = this.finish();
+        let prev = this.stack.pop();
+        if (!prev)
+          throw new Error("invalid state, fork stack empty");
+        this.chunks = prev.chunks;
+        this.buf = prev.buf;
+        this.uint32(chunk.byteLength);
+        return this.raw(chunk);
+      }
+      /**
+       * Writes a tag (field number and wire type).
+       *
+       * Equivalent to `uint32( (fieldNo << 3 | type) >>> 0 )`.
+       *
+       * Generated code should compute the tag ahead of time and call `uint32()`.
+       */
+      tag(fieldNo, type) {
+        return this.uint32((fieldNo << 3 | type) >>> 0);
+      }
+      /**
+       * Write a chunk of raw bytes.
+       */
+      raw(chunk) {
+        if (this.buf.length) {
+          this.chunks.push(new Uint8Array(this.buf));
+          this.buf = [];
+        }
+        this.chunks.push(chunk);
+        return this;
+      }
+      /**
+       * Write a `uint32` value, an unsigned 32 bit varint.
+       */
+      uint32(value) {
+        assertUInt32(value);
+        while (value > 127) {
+          this.buf.push(value & 127 | 128);
+          value = value >>> 7;
+        }
+        this.buf.push(value);
+        return this;
+      }
+      /**
+       * Write a `int32` value, a signed 32 bit varint.
+       */
+      int32(value) {
+        assertInt32(value);
+        varint32write(value, this.buf);
+        return this;
+      }
+      /**
+       * Write a `bool` value, a variant.
+       */
+      bool(value) {
+        this.buf.push(value ? 1 : 0);
+        return this;
+      }
+      /**
+       * Write a `bytes` value, length-delimited arbitrary data.
+       */
+      bytes(value) {
+        this.uint32(value.byteLength);
+        return this.raw(value);
+      }
+      /**
+       * Write a `string` value, length-delimited data converted to UTF-8 text.
+       */
+      string(value) {
+        let chunk = this.encodeUtf8(value);
+        this.uint32(chunk.byteLength);
+        return this.raw(chunk);
+      }
+      /**
+       * Write a `float` value, 32-bit floating point number.
+       */
+      float(value) {
+        assertFloat32(value);
+        let chunk = new Uint8Array(4);
+        new DataView(chunk.buffer).setFloat32(0, value, true);
+        return this.raw(chunk);
+      }
+      /**
+       * Write a `double` value, a 64-bit floating point number.
+       */
+      double(value) {
+        let chunk = new Uint8Array(8);
+        new DataView(chunk.buffer).setFloat64(0, value, true);
+        return this.raw(chunk);
+      }
+      /**
+       * Write a `fixed32` value, an unsigned, fixed-length 32-bit integer.
+       */
+      fixed32(value) {
+        assertUInt32(value);
+        let chunk = new Uint8Array(4);
+        new DataView(chunk.buffer).setUint32(0, value, true);
+        return this.raw(chunk);
+      }
+      /**
+       * Write a `sfixed32` value, a signed, fixed-length 32-bit integer.
+       */
+      sfixed32(value) {
+        assertInt32(value);
+        let chunk = new Uint8Array(4);
+        new DataView(chunk.buffer).setInt32(0, value, true);
+        return this.raw(chunk);
+      }
+      /**
+       * Write a `sint32` value, a signed, zigzag-encoded 32-bit varint.
+       */
+      sint32(value) {
+        assertInt32(value);
+        value = (value << 1 ^ value >> 31) >>> 0;
+        varint32write(value, this.buf);
+        return this;
+      }
+      /**
+       * Write a `fixed64` value, a signed, fixed-length 64-bit integer.
+       */
+      sfixed64(value) {
+        let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value);
+        view.setInt32(0, tc.lo, true);
+        view.setInt32(4, tc.hi, true);
+        return this.raw(chunk);
+      }
+      /**
+       * Write a `fixed64` value, an unsigned, fixed-length 64 bit integer.
+       */
+      fixed64(value) {
+        let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value);
+        view.setInt32(0, tc.lo, true);
+        view.setInt32(4, tc.hi, true);
+        return this.raw(chunk);
+      }
+      /**
+       * Write a `int64` value, a signed 64-bit varint.
+       */
+      int64(value) {
+        let tc = protoInt64.enc(value);
+        varint64write(tc.lo, tc.hi, this.buf);
+        return this;
+      }
+      /**
+       * Write a `sint64` value, a signed, zig-zag-encoded 64-bit varint.
+       */
+      sint64(value) {
+        const tc = protoInt64.enc(value), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
+        varint64write(lo, hi, this.buf);
+        return this;
+      }
+      /**
+       * Write a `uint64` value, an unsigned 64-bit varint.
+       */
+      uint64(value) {
+        const tc = protoInt64.uEnc(value);
+        varint64write(tc.lo, tc.hi, this.buf);
+        return this;
+      }
+    };
+    BinaryReader = class {
+      constructor(buf, decodeUtf8 = getTextEncoding().decodeUtf8) {
+        this.decodeUtf8 = decodeUtf8;
+        this.varint64 = varint64read;
+        this.uint32 = varint32read;
+        this.buf = buf;
+        this.len = buf.length;
+        this.pos = 0;
+        this.view = new DataView(buf.buffer, buf.byteOffset, buf.byteLength);
+      }
+      /**
+       * Reads a tag - field number and wire type.
+       */
+      tag() {
+        let tag = this.uint32(), fieldNo = tag >>> 3, wireType = tag & 7;
+        if (fieldNo <= 0 || wireType < 0 || wireType > 5)
+          throw new Error("illegal tag: field no " + fieldNo + " wire type " + wireType);
+        return [fieldNo, wireType];
+      }
+      /**
+       * Skip one element and return the skipped data.
+       *
+       * When skipping StartGroup, provide the tags field number to check for
+       * matching field number in the EndGroup tag.
+       */
+      skip(wireType, fieldNo) {
+        let start = this.pos;
+        switch (wireType) {
+          case WireType.Varint:
+            while (this.buf[this.pos++] & 128) {
+            }
+            break;
+          // @ts-ignore TS7029: Fallthrough case in switch -- ignore instead of expect-error for compiler settings without noFallthroughCasesInSwitch: true
+          case WireType.Bit64:
+            this.pos += 4;
+          case WireType.Bit32:
+            this.pos += 4;
+            break;
+          case WireType.LengthDelimited:
+            let len = this.uint32();
+            this.pos += len;
+            break;
+          case WireType.StartGroup:
+            for (; ; ) {
+              const [fn, wt] = this.tag();
+              if (wt === WireType.EndGroup) {
+                if (fieldNo !== void 0 && fn !== fieldNo) {
+                  throw new Error("invalid end group tag");
+                }
+                break;
+              }
+              this.skip(wt, fn);
+            }
+            break;
+          default:
+            throw new Error("cant skip wire type " + wireType);
+        }
+        this.assertBounds();
+        return this.buf.subarray(start, this.pos);
+      }
+      /**
+       * Throws error if position in byte array is out of range.
+       */
+      assertBounds() {
+        if (this.pos > this.len)
+          throw new RangeError("premature EOF");
+      }
+      /**
+       * Read a `int32` field, a signed 32 bit varint.
+       */
+      int32() {
+        return this.uint32() | 0;
+      }
+      /**
+       * Read a `sint32` field, a signed, zigzag-encoded 32-bit varint.
+       */
+      sint32() {
+        let zze = this.uint32();
+        return zze >>> 1 ^ -(zze & 1);
+      }
+      /**
+       * Read a `int64` field, a signed 64-bit varint.
+       */
+      int64() {
+        return protoInt64.dec(...this.varint64());
+      }
+      /**
+       * Read a `uint64` field, an unsigned 64-bit varint.
+       */
+      uint64() {
+        return protoInt64.uDec(...this.varint64());
+      }
+      /**
+       * Read a `sint64` field, a signed, zig-zag-encoded 64-bit varint.
+       */
+      sint64() {
+        let [lo, hi] = this.varint64();
+        let s = -(lo & 1);
+        lo = (lo >>> 1 | (hi & 1) << 31) ^ s;
+        hi = hi >>> 1 ^ s;
+        return protoInt64.dec(lo, hi);
+      }
+      /**
+       * Read a `bool` field, a variant.
+       */
+      bool() {
+        let [lo, hi] = this.varint64();
+        return lo !== 0 || hi !== 0;
+      }
+      /**
+       * Read a `fixed32` field, an unsigned, fixed-length 32-bit integer.
+       */
+      fixed32() {
+        return this.view.getUint32((this.pos += 4) - 4, true);
+      }
+      /**
+       * Read a `sfixed32` field, a signed, fixed-length 32-bit integer.
+       */
+      sfixed32() {
+        return this.view.getInt32((this.pos += 4) - 4, true);
+      }
+      /**
+       * Read a `fixed64` field, an unsigned, fixed-length 64 bit integer.
+       */
+      fixed64() {
+        return protoInt64.uDec(this.sfixed32(), this.sfixed32());
+      }
+      /**
+       * Read a `fixed64` field, a signed, fixed-length 64-bit integer.
+       */
+      sfixed64() {
+        return protoInt64.dec(this.sfixed32(), this.sfixed32());
+      }
+      /**
+       * Read a `float` field, 32-bit floating point number.
+       */
+      float() {
+        return this.view.getFloat32((this.pos += 4) - 4, true);
+      }
+      /**
+       * Read a `double` field, a 64-bit floating point number.
+       */
+      double() {
+        return this.view.getFloat64((this.pos += 8) - 8, true);
+      }
+      /**
+       * Read a `bytes` field, length-delimited arbitrary data.
+       */
+      bytes() {
+        let len = this.uint32(), start = this.pos;
+        this.pos += len;
+        this.assertBounds();
+        return this.buf.subarray(start, start + len);
+      }
+      /**
+       * Read a `string` field, length-delimited data converted to UTF-8 text.
+       */
+      string() {
+        return this.decodeUtf8(this.bytes());
+      }
+    };
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
 function checkField(field, value) {
@@ -1428,242 +1421,27 @@ function scalarTypeDescription(scalar) {
       return "number (int32)";
   }
 }
+var init_reflect_check = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js"() {
+    init_descriptors();
+    init_is_message();
+    init_error();
+    init_guard();
+    init_binary_encoding();
+    init_text_encoding();
+    init_proto_int64();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
 function reflect(messageDesc2, message, check = true) {
   return new ReflectMessageImpl(messageDesc2, message, check);
 }
-var messageSortedFields = /* @__PURE__ */ new WeakMap();
-var ReflectMessageImpl = class {
-  get sortedFields() {
-    const cached = messageSortedFields.get(this.desc);
-    if (cached) {
-      return cached;
-    }
-    const sortedFields = this.desc.fields.concat().sort((a, b) => a.number - b.number);
-    messageSortedFields.set(this.desc, sortedFields);
-    return sortedFields;
-  }
-  constructor(messageDesc2, message, check = true) {
-    this.lists = /* @__PURE__ */ new Map();
-    this.maps = /* @__PURE__ */ new Map();
-    this.check = check;
-    this.desc = messageDesc2;
-    this.message = this[unsafeLocal] = message !== null && message !== void 0 ? message : create(messageDesc2);
-    this.fields = messageDesc2.fields;
-    this.oneofs = messageDesc2.oneofs;
-    this.members = messageDesc2.members;
-  }
-  findNumber(number) {
-    if (!this._fieldsByNumber) {
-      this._fieldsByNumber = new Map(this.desc.fields.map((f) => [f.number, f]));
-    }
-    return this._fieldsByNumber.get(number);
-  }
-  oneofCase(oneof) {
-    assertOwn(this.message, oneof);
-    return unsafeOneofCase(this.message, oneof);
-  }
-  isSet(field) {
-    assertOwn(this.message, field);
-    return unsafeIsSet(this.message, field);
-  }
-  clear(field) {
-    assertOwn(this.message, field);
-    unsafeClear(this.message, field);
-  }
-  get(field) {
-    assertOwn(this.message, field);
-    const value = unsafeGet(this.message, field);
-    switch (field.fieldKind) {
-      case "list":
-        let list = this.lists.get(field);
-        if (!list || list[unsafeLocal] !== value) {
-          this.lists.set(
-            field,
-            // biome-ignore lint/suspicious/noAssignInExpressions: no
-            list = new ReflectListImpl(field, value, this.check)
-          );
-        }
-        return list;
-      case "map":
-        let map = this.maps.get(field);
-        if (!map || map[unsafeLocal] !== value) {
-          this.maps.set(
-            field,
-            // biome-ignore lint/suspicious/noAssignInExpressions: no
-            map = new ReflectMapImpl(field, value, this.check)
-          );
-        }
-        return map;
-      case "message":
-        return messageToReflect(field, value, this.check);
-      case "scalar":
-        return value === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value);
-      case "enum":
-        return value !== null && value !== void 0 ? value : field.enum.values[0].number;
-    }
-  }
-  set(field, value) {
-    assertOwn(this.message, field);
-    if (this.check) {
-      const err = checkField(field, value);
-      if (err) {
-        throw err;
-      }
-    }
-    let local;
-    if (field.fieldKind == "message") {
-      local = messageToLocal(field, value);
-    } else if (isReflectMap(value) || isReflectList(value)) {
-      local = value[unsafeLocal];
-    } else {
-      local = longToLocal(field, value);
-    }
-    unsafeSet(this.message, field, local);
-  }
-  getUnknown() {
-    return this.message.$unknown;
-  }
-  setUnknown(value) {
-    this.message.$unknown = value;
-  }
-};
 function assertOwn(owner, member) {
   if (member.parent.typeName !== owner.$typeName) {
     throw new FieldError(member, `cannot use ${member.toString()} with message ${owner.$typeName}`, "ForeignFieldError");
   }
 }
-var ReflectListImpl = class {
-  field() {
-    return this._field;
-  }
-  get size() {
-    return this._arr.length;
-  }
-  constructor(field, unsafeInput, check) {
-    this._field = field;
-    this._arr = this[unsafeLocal] = unsafeInput;
-    this.check = check;
-  }
-  get(index) {
-    const item = this._arr[index];
-    return item === void 0 ? void 0 : listItemToReflect(this._field, item, this.check);
-  }
-  set(index, item) {
-    if (index < 0 || index >= this._arr.length) {
-      throw new FieldError(this._field, `list item #${index + 1}: out of range`);
-    }
-    if (this.check) {
-      const err = checkListItem(this._field, index, item);
-      if (err) {
-        throw err;
-      }
-    }
-    this._arr[index] = listItemToLocal(this._field, item);
-  }
-  add(item) {
-    if (this.check) {
-      const err = checkListItem(this._field, this._arr.length, item);
-      if (err) {
-        throw err;
-      }
-    }
-    this._arr.push(listItemToLocal(this._field, item));
-    return void 0;
-  }
-  clear() {
-    this._arr.splice(0, this._arr.length);
-  }
-  [Symbol.iterator]() {
-    return this.values();
-  }
-  keys() {
-    return this._arr.keys();
-  }
-  *values() {
-    for (const item of this._arr) {
-      yield listItemToReflect(this._field, item, this.check);
-    }
-  }
-  *entries() {
-    for (let i = 0; i < this._arr.length; i++) {
-      yield [i, listItemToReflect(this._field, this._arr[i], this.check)];
-    }
-  }
-};
-var ReflectMapImpl = class {
-  constructor(field, unsafeInput, check = true) {
-    this.obj = this[unsafeLocal] = unsafeInput !== null && unsafeInput !== void 0 ? unsafeInput : {};
-    this.check = check;
-    this._field = field;
-  }
-  field() {
-    return this._field;
-  }
-  set(key, value) {
-    if (this.check) {
-      const err = checkMapEntry(this._field, key, value);
-      if (err) {
-        throw err;
-      }
-    }
-    this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value);
-    return this;
-  }
-  delete(key) {
-    const k = mapKeyToLocal(key);
-    const has = Object.prototype.hasOwnProperty.call(this.obj, k);
-    if (has) {
-      delete this.obj[k];
-    }
-    return has;
-  }
-  clear() {
-    for (const key of Object.keys(this.obj)) {
-      delete this.obj[key];
-    }
-  }
-  get(key) {
-    let val = this.obj[mapKeyToLocal(key)];
-    if (val !== void 0) {
-      val = mapValueToReflect(this._field, val, this.check);
-    }
-    return val;
-  }
-  has(key) {
-    return Object.prototype.hasOwnProperty.call(this.obj, mapKeyToLocal(key));
-  }
-  *keys() {
-    for (const objKey of Object.keys(this.obj)) {
-      yield mapKeyToReflect(objKey, this._field.mapKey);
-    }
-  }
-  *entries() {
-    for (const objEntry of Object.entries(this.obj)) {
-      yield [
-        mapKeyToReflect(objEntry[0], this._field.mapKey),
-        mapValueToReflect(this._field, objEntry[1], this.check)
-      ];
-    }
-  }
-  [Symbol.iterator]() {
-    return this.entries();
-  }
-  get size() {
-    return Object.keys(this.obj).length;
-  }
-  *values() {
-    for (const val of Object.values(this.obj)) {
-      yield mapValueToReflect(this._field, val, this.check);
-    }
-  }
-  forEach(callbackfn, thisArg) {
-    for (const mapEntry of this.entries()) {
-      callbackfn.call(thisArg, mapEntry[1], mapEntry[0], this);
-    }
-  }
-};
 function messageToLocal(field, value) {
   if (!isReflectMessage(value)) {
     return value;
@@ -1870,6 +1648,252 @@ function wktValueToReflect(json) {
   }
   return value;
 }
+var messageSortedFields, ReflectMessageImpl, ReflectListImpl, ReflectMapImpl;
+var init_reflect = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js"() {
+    init_descriptors();
+    init_reflect_check();
+    init_error();
+    init_unsafe();
+    init_create();
+    init_wrappers();
+    init_scalar();
+    init_proto_int64();
+    init_guard();
+    messageSortedFields = /* @__PURE__ */ new WeakMap();
+    ReflectMessageImpl = class {
+      get sortedFields() {
+        const cached = messageSortedFields.get(this.desc);
+        if (cached) {
+          return cached;
+        }
+        const sortedFields = this.desc.fields.concat().sort((a, b) => a.number - b.number);
+        messageSortedFields.set(this.desc, sortedFields);
+        return sortedFields;
+      }
+      constructor(messageDesc2, message, check = true) {
+        this.lists = /* @__PURE__ */ new Map();
+        this.maps = /* @__PURE__ */ new Map();
+        this.check = check;
+        this.desc = messageDesc2;
+        this.message = this[unsafeLocal] = message !== null && message !== void 0 ? message : create(messageDesc2);
+        this.fields = messageDesc2.fields;
+        this.oneofs = messageDesc2.oneofs;
+        this.members = messageDesc2.members;
+      }
+      findNumber(number) {
+        if (!this._fieldsByNumber) {
+          this._fieldsByNumber = new Map(this.desc.fields.map((f) => [f.number, f]));
+        }
+        return this._fieldsByNumber.get(number);
+      }
+      oneofCase(oneof) {
+        assertOwn(this.message, oneof);
+        return unsafeOneofCase(this.message, oneof);
+      }
+      isSet(field) {
+        assertOwn(this.message, field);
+        return unsafeIsSet(this.message, field);
+      }
+      clear(field) {
+        assertOwn(this.message, field);
+        unsafeClear(this.message, field);
+      }
+      get(field) {
+        assertOwn(this.message, field);
+        const value = unsafeGet(this.message, field);
+        switch (field.fieldKind) {
+          case "list":
+            let list = this.lists.get(field);
+            if (!list || list[unsafeLocal] !== value) {
+              this.lists.set(
+                field,
+                // biome-ignore lint/suspicious/noAssignInExpressions: no
+                list = new ReflectListImpl(field, value, this.check)
+              );
+            }
+            return list;
+          case "map":
+            let map = this.maps.get(field);
+            if (!map || map[unsafeLocal] !== value) {
+              this.maps.set(
+                field,
+                // biome-ignore lint/suspicious/noAssignInExpressions: no
+                map = new ReflectMapImpl(field, value, this.check)
+              );
+            }
+            return map;
+          case "message":
+            return messageToReflect(field, value, this.check);
+          case "scalar":
+            return value === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value);
+          case "enum":
+            return value !== null && value !== void 0 ? value : field.enum.values[0].number;
+        }
+      }
+      set(field, value) {
+        assertOwn(this.message, field);
+        if (this.check) {
+          const err = checkField(field, value);
+          if (err) {
+            throw err;
+          }
+        }
+        let local;
+        if (field.fieldKind == "message") {
+          local = messageToLocal(field, value);
+        } else if (isReflectMap(value) || isReflectList(value)) {
+          local = value[unsafeLocal];
+        } else {
+          local = longToLocal(field, value);
+        }
+        unsafeSet(this.message, field, local);
+      }
+      getUnknown() {
+        return this.message.$unknown;
+      }
+      setUnknown(value) {
+        this.message.$unknown = value;
+      }
+    };
+    ReflectListImpl = class {
+      field() {
+        return this._field;
+      }
+      get size() {
+        return this._arr.length;
+      }
+      constructor(field, unsafeInput, check) {
+        this._field = field;
+        this._arr = this[unsafeLocal] = unsafeInput;
+        this.check = check;
+      }
+      get(index) {
+        const item = this._arr[index];
+        return item === void 0 ? void 0 : listItemToReflect(this._field, item, this.check);
+      }
+      set(index, item) {
+        if (index < 0 || index >= this._arr.length) {
+          throw new FieldError(this._field, `list item #${index + 1}: out of range`);
+        }
+        if (this.check) {
+          const err = checkListItem(this._field, index, item);
+          if (err) {
+            throw err;
+          }
+        }
+        this._arr[index] = listItemToLocal(this._field, item);
+      }
+      add(item) {
+        if (this.check) {
+          const err = checkListItem(this._field, this._arr.length, item);
+          if (err) {
+            throw err;
+          }
+        }
+        this._arr.push(listItemToLocal(this._field, item));
+        return void 0;
+      }
+      clear() {
+        this._arr.splice(0, this._arr.length);
+      }
+      [Symbol.iterator]() {
+        return this.values();
+      }
+      keys() {
+        return this._arr.keys();
+      }
+      *values() {
+        for (const item of this._arr) {
+          yield listItemToReflect(this._field, item, this.check);
+        }
+      }
+      *entries() {
+        for (let i = 0; i < this._arr.length; i++) {
+          yield [i, listItemToReflect(this._field, this._arr[i], this.check)];
+        }
+      }
+    };
+    ReflectMapImpl = class {
+      constructor(field, unsafeInput, check = true) {
+        this.obj = this[unsafeLocal] = unsafeInput !== null && unsafeInput !== void 0 ? unsafeInput : {};
+        this.check = check;
+        this._field = field;
+      }
+      field() {
+        return this._field;
+      }
+      set(key, value) {
+        if (this.check) {
+          const err = checkMapEntry(this._field, key, value);
+          if (err) {
+            throw err;
+          }
+        }
+        this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value);
+        return this;
+      }
+      delete(key) {
+        const k = mapKeyToLocal(key);
+        const has = Object.prototype.hasOwnProperty.call(this.obj, k);
+        if (has) {
+          delete this.obj[k];
+        }
+        return has;
+      }
+      clear() {
+        for (const key of Object.keys(this.obj)) {
+          delete this.obj[key];
+        }
+      }
+      get(key) {
+        let val = this.obj[mapKeyToLocal(key)];
+        if (val !== void 0) {
+          val = mapValueToReflect(this._field, val, this.check);
+        }
+        return val;
+      }
+      has(key) {
+        return Object.prototype.hasOwnProperty.call(this.obj, mapKeyToLocal(key));
+      }
+      *keys() {
+        for (const objKey of Object.keys(this.obj)) {
+          yield mapKeyToReflect(objKey, this._field.mapKey);
+        }
+      }
+      *entries() {
+        for (const objEntry of Object.entries(this.obj)) {
+          yield [
+            mapKeyToReflect(objEntry[0], this._field.mapKey),
+            mapValueToReflect(this._field, objEntry[1], this.check)
+          ];
+        }
+      }
+      [Symbol.iterator]() {
+        return this.entries();
+      }
+      get size() {
+        return Object.keys(this.obj).length;
+      }
+      *values() {
+        for (const val of Object.values(this.obj)) {
+          yield mapValueToReflect(this._field, val, this.check);
+        }
+      }
+      forEach(callbackfn, thisArg) {
+        for (const mapEntry of this.entries()) {
+          callbackfn.call(thisArg, mapEntry[1], mapEntry[0], this);
+        }
+      }
+    };
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/clone.js
+var init_clone = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/clone.js"() {
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
 function base64Decode(base64Str) {
@@ -1923,9 +1947,6 @@ function base64Decode(base64Str) {
     throw Error("invalid base64 string");
   return bytes2.subarray(0, bytePos);
 }
-var encodeTableStd;
-var encodeTableUrl;
-var decodeTable;
 function getEncodeTable(encoding) {
   if (!encodeTableStd) {
     encodeTableStd = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".split("");
@@ -1947,6 +1968,11 @@ function getDecodeTable() {
   }
   return decodeTable;
 }
+var encodeTableStd, encodeTableUrl, decodeTable;
+var init_base64_encoding = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js"() {
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js
 function protoCamelCase(snakeCase) {
@@ -1982,16 +2008,21 @@ function protoCamelCase(snakeCase) {
   }
   return b.join("");
 }
-var reservedObjectProperties = /* @__PURE__ */ new Set([
-  // names reserved by JavaScript
-  "constructor",
-  "toString",
-  "toJSON",
-  "valueOf"
-]);
 function safeObjectProperty(name) {
   return reservedObjectProperties.has(name) ? name + "$" : name;
 }
+var reservedObjectProperties;
+var init_names = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/names.js"() {
+    reservedObjectProperties = /* @__PURE__ */ new Set([
+      // names reserved by JavaScript
+      "constructor",
+      "toString",
+      "toJSON",
+      "valueOf"
+    ]);
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js
 function restoreJsonNames(message) {
@@ -2002,6 +2033,12 @@ function restoreJsonNames(message) {
   }
   message.nestedType.forEach(restoreJsonNames);
 }
+var init_restore_json_names = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/restore-json-names.js"() {
+    init_names();
+    init_unsafe();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js
 function parseTextFormatEnumValue(descEnum, value) {
@@ -2171,6 +2208,12 @@ function unescapeBytesDefaultValue(str) {
   }
   return new Uint8Array(b);
 }
+var init_text_format = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wire/text-format.js"() {
+    init_descriptors();
+    init_proto_int64();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js
 function* nestedTypes(desc) {
@@ -2194,6 +2237,10 @@ function* nestedTypes(desc) {
       break;
   }
 }
+var init_nested_types = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/nested-types.js"() {
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/registry.js
 function createFileRegistry(...args) {
@@ -2314,101 +2361,6 @@ function createBaseRegistry() {
     }
   };
 }
-var EDITION_PROTO22 = 998;
-var EDITION_PROTO32 = 999;
-var TYPE_STRING = 9;
-var TYPE_GROUP = 10;
-var TYPE_MESSAGE = 11;
-var TYPE_BYTES = 12;
-var TYPE_ENUM = 14;
-var LABEL_REPEATED = 3;
-var LABEL_REQUIRED = 2;
-var JS_STRING = 1;
-var IDEMPOTENCY_UNKNOWN = 0;
-var EXPLICIT = 1;
-var IMPLICIT3 = 2;
-var LEGACY_REQUIRED = 3;
-var PACKED = 1;
-var DELIMITED = 2;
-var OPEN = 1;
-var featureDefaults = {
-  // EDITION_PROTO2
-  998: {
-    fieldPresence: 1,
-    // EXPLICIT,
-    enumType: 2,
-    // CLOSED,
-    repeatedFieldEncoding: 2,
-    // EXPANDED,
-    utf8Validation: 3,
-    // NONE,
-    messageEncoding: 1,
-    // LENGTH_PREFIXED,
-    jsonFormat: 2,
-    // LEGACY_BEST_EFFORT,
-    enforceNamingStyle: 2,
-    // STYLE_LEGACY,
-    defaultSymbolVisibility: 1
-    // EXPORT_ALL,
-  },
-  // EDITION_PROTO3
-  999: {
-    fieldPresence: 2,
-    // IMPLICIT,
-    enumType: 1,
-    // OPEN,
-    repeatedFieldEncoding: 1,
-    // PACKED,
-    utf8Validation: 2,
-    // VERIFY,
-    messageEncoding: 1,
-    // LENGTH_PREFIXED,
-    jsonFormat: 1,
-    // ALLOW,
-    enforceNamingStyle: 2,
-    // STYLE_LEGACY,
-    defaultSymbolVisibility: 1
-    // EXPORT_ALL,
-  },
-  // EDITION_2023
-  1e3: {
-    fieldPresence: 1,
-    // EXPLICIT,
-    enumType: 1,
-    // OPEN,
-    repeatedFieldEncoding: 1,
-    // PACKED,
-    utf8Validation: 2,
-    // VERIFY,
-    messageEncoding: 1,
-    // LENGTH_PREFIXED,
-    jsonFormat: 1,
-    // ALLOW,
-    enforceNamingStyle: 2,
-    // STYLE_LEGACY,
-    defaultSymbolVisibility: 1
-    // EXPORT_ALL,
-  },
-  // EDITION_2024
-  1001: {
-    fieldPresence: 1,
-    // EXPLICIT,
-    enumType: 1,
-    // OPEN,
-    repeatedFieldEncoding: 1,
-    // PACKED,
-    utf8Validation: 2,
-    // VERIFY,
-    messageEncoding: 1,
-    // LENGTH_PREFIXED,
-    jsonFormat: 1,
-    // ALLOW,
-    enforceNamingStyle: 1,
-    // STYLE2024,
-    defaultSymbolVisibility: 2
-    // EXPORT_TOP_LEVEL,
-  }
-};
 function addFile(proto, reg) {
   var _a, _b;
   const file = {
@@ -2917,6 +2869,111 @@ function assert(condition, msg) {
     throw new Error(msg);
   }
 }
+var EDITION_PROTO22, EDITION_PROTO32, TYPE_STRING, TYPE_GROUP, TYPE_MESSAGE, TYPE_BYTES, TYPE_ENUM, LABEL_REPEATED, LABEL_REQUIRED, JS_STRING, IDEMPOTENCY_UNKNOWN, EXPLICIT, IMPLICIT3, LEGACY_REQUIRED, PACKED, DELIMITED, OPEN, featureDefaults;
+var init_registry = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/registry.js"() {
+    init_descriptors();
+    init_text_format();
+    init_nested_types();
+    init_unsafe();
+    init_names();
+    EDITION_PROTO22 = 998;
+    EDITION_PROTO32 = 999;
+    TYPE_STRING = 9;
+    TYPE_GROUP = 10;
+    TYPE_MESSAGE = 11;
+    TYPE_BYTES = 12;
+    TYPE_ENUM = 14;
+    LABEL_REPEATED = 3;
+    LABEL_REQUIRED = 2;
+    JS_STRING = 1;
+    IDEMPOTENCY_UNKNOWN = 0;
+    EXPLICIT = 1;
+    IMPLICIT3 = 2;
+    LEGACY_REQUIRED = 3;
+    PACKED = 1;
+    DELIMITED = 2;
+    OPEN = 1;
+    featureDefaults = {
+      // EDITION_PROTO2
+      998: {
+        fieldPresence: 1,
+        // EXPLICIT,
+        enumType: 2,
+        // CLOSED,
+        repeatedFieldEncoding: 2,
+        // EXPANDED,
+        utf8Validation: 3,
+        // NONE,
+        messageEncoding: 1,
+        // LENGTH_PREFIXED,
+        jsonFormat: 2,
+        // LEGACY_BEST_EFFORT,
+        enforceNamingStyle: 2,
+        // STYLE_LEGACY,
+        defaultSymbolVisibility: 1
+        // EXPORT_ALL,
+      },
+      // EDITION_PROTO3
+      999: {
+        fieldPresence: 2,
+        // IMPLICIT,
+        enumType: 1,
+        // OPEN,
+        repeatedFieldEncoding: 1,
+        // PACKED,
+        utf8Validation: 2,
+        // VERIFY,
+        messageEncoding: 1,
+        // LENGTH_PREFIXED,
+        jsonFormat: 1,
+        // ALLOW,
+        enforceNamingStyle: 2,
+        // STYLE_LEGACY,
+        defaultSymbolVisibility: 1
+        // EXPORT_ALL,
+      },
+      // EDITION_2023
+      1e3: {
+        fieldPresence: 1,
+        // EXPLICIT,
+        enumType: 1,
+        // OPEN,
+        repeatedFieldEncoding: 1,
+        // PACKED,
+        utf8Validation: 2,
+        // VERIFY,
+        messageEncoding: 1,
+        // LENGTH_PREFIXED,
+        jsonFormat: 1,
+        // ALLOW,
+        enforceNamingStyle: 2,
+        // STYLE_LEGACY,
+        defaultSymbolVisibility: 1
+        // EXPORT_ALL,
+      },
+      // EDITION_2024
+      1001: {
+        fieldPresence: 1,
+        // EXPLICIT,
+        enumType: 1,
+        // OPEN,
+        repeatedFieldEncoding: 1,
+        // PACKED,
+        utf8Validation: 2,
+        // VERIFY,
+        messageEncoding: 1,
+        // LENGTH_PREFIXED,
+        jsonFormat: 1,
+        // ALLOW,
+        enforceNamingStyle: 1,
+        // STYLE2024,
+        defaultSymbolVisibility: 2
+        // EXPORT_TOP_LEVEL,
+      }
+    };
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js
 function boot(boot2) {
@@ -2989,174 +3046,174 @@ function bootEnumDescriptorProto(init) {
     value: init.value.map((e) => Object.assign({ $typeName: "google.protobuf.EnumValueDescriptorProto" }, e))
   });
 }
+var init_boot = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/boot.js"() {
+    init_restore_json_names();
+    init_registry();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js
 function messageDesc(file, path, ...paths) {
   return paths.reduce((acc, cur) => acc.nestedMessages[cur], file.messages[path]);
 }
+var init_message = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js
+var init_enum = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/enum.js"() {
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
-var file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true" }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
-var FileDescriptorProtoSchema = /* @__PURE__ */ messageDesc(file_google_protobuf_descriptor, 1);
-var ExtensionRangeOptions_VerificationState;
-(function(ExtensionRangeOptions_VerificationState2) {
-  ExtensionRangeOptions_VerificationState2[ExtensionRangeOptions_VerificationState2["DECLARATION"] = 0] = "DECLARATION";
-  ExtensionRangeOptions_VerificationState2[ExtensionRangeOptions_VerificationState2["UNVERIFIED"] = 1] = "UNVERIFIED";
-})(ExtensionRangeOptions_VerificationState || (ExtensionRangeOptions_VerificationState = {}));
-var FieldDescriptorProto_Type;
-(function(FieldDescriptorProto_Type2) {
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["DOUBLE"] = 1] = "DOUBLE";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FLOAT"] = 2] = "FLOAT";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["INT64"] = 3] = "INT64";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["UINT64"] = 4] = "UINT64";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["INT32"] = 5] = "INT32";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FIXED64"] = 6] = "FIXED64";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FIXED32"] = 7] = "FIXED32";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["BOOL"] = 8] = "BOOL";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["STRING"] = 9] = "STRING";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["GROUP"] = 10] = "GROUP";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["MESSAGE"] = 11] = "MESSAGE";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["BYTES"] = 12] = "BYTES";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["UINT32"] = 13] = "UINT32";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["ENUM"] = 14] = "ENUM";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SFIXED32"] = 15] = "SFIXED32";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SFIXED64"] = 16] = "SFIXED64";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SINT32"] = 17] = "SINT32";
-  FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SINT64"] = 18] = "SINT64";
-})(FieldDescriptorProto_Type || (FieldDescriptorProto_Type = {}));
-var FieldDescriptorProto_Label;
-(function(FieldDescriptorProto_Label2) {
-  FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["OPTIONAL"] = 1] = "OPTIONAL";
-  FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["REPEATED"] = 3] = "REPEATED";
-  FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["REQUIRED"] = 2] = "REQUIRED";
-})(FieldDescriptorProto_Label || (FieldDescriptorProto_Label = {}));
-var FileOptions_OptimizeMode;
-(function(FileOptions_OptimizeMode2) {
-  FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["SPEED"] = 1] = "SPEED";
-  FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["CODE_SIZE"] = 2] = "CODE_SIZE";
-  FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["LITE_RUNTIME"] = 3] = "LITE_RUNTIME";
-})(FileOptions_OptimizeMode || (FileOptions_OptimizeMode = {}));
-var FieldOptions_CType;
-(function(FieldOptions_CType2) {
-  FieldOptions_CType2[FieldOptions_CType2["STRING"] = 0] = "STRING";
-  FieldOptions_CType2[FieldOptions_CType2["CORD"] = 1] = "CORD";
-  FieldOptions_CType2[FieldOptions_CType2["STRING_PIECE"] = 2] = "STRING_PIECE";
-})(FieldOptions_CType || (FieldOptions_CType = {}));
-var FieldOptions_JSType;
-(function(FieldOptions_JSType2) {
-  FieldOptions_JSType2[FieldOptions_JSType2["JS_NORMAL"] = 0] = "JS_NORMAL";
-  FieldOptions_JSType2[FieldOptions_JSType2["JS_STRING"] = 1] = "JS_STRING";
-  FieldOptions_JSType2[FieldOptions_JSType2["JS_NUMBER"] = 2] = "JS_NUMBER";
-})(FieldOptions_JSType || (FieldOptions_JSType = {}));
-var FieldOptions_OptionRetention;
-(function(FieldOptions_OptionRetention2) {
-  FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_UNKNOWN"] = 0] = "RETENTION_UNKNOWN";
-  FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_RUNTIME"] = 1] = "RETENTION_RUNTIME";
-  FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_SOURCE"] = 2] = "RETENTION_SOURCE";
-})(FieldOptions_OptionRetention || (FieldOptions_OptionRetention = {}));
-var FieldOptions_OptionTargetType;
-(function(FieldOptions_OptionTargetType2) {
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_UNKNOWN"] = 0] = "TARGET_TYPE_UNKNOWN";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_FILE"] = 1] = "TARGET_TYPE_FILE";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_EXTENSION_RANGE"] = 2] = "TARGET_TYPE_EXTENSION_RANGE";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_MESSAGE"] = 3] = "TARGET_TYPE_MESSAGE";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_FIELD"] = 4] = "TARGET_TYPE_FIELD";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ONEOF"] = 5] = "TARGET_TYPE_ONEOF";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ENUM"] = 6] = "TARGET_TYPE_ENUM";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ENUM_ENTRY"] = 7] = "TARGET_TYPE_ENUM_ENTRY";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_SERVICE"] = 8] = "TARGET_TYPE_SERVICE";
-  FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_METHOD"] = 9] = "TARGET_TYPE_METHOD";
-})(FieldOptions_OptionTargetType || (FieldOptions_OptionTargetType = {}));
-var MethodOptions_IdempotencyLevel;
-(function(MethodOptions_IdempotencyLevel2) {
-  MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["IDEMPOTENCY_UNKNOWN"] = 0] = "IDEMPOTENCY_UNKNOWN";
-  MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["NO_SIDE_EFFECTS"] = 1] = "NO_SIDE_EFFECTS";
-  MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["IDEMPOTENT"] = 2] = "IDEMPOTENT";
-})(MethodOptions_IdempotencyLevel || (MethodOptions_IdempotencyLevel = {}));
-var FeatureSet_VisibilityFeature_DefaultSymbolVisibility;
-(function(FeatureSet_VisibilityFeature_DefaultSymbolVisibility2) {
-  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["DEFAULT_SYMBOL_VISIBILITY_UNKNOWN"] = 0] = "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN";
-  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["EXPORT_ALL"] = 1] = "EXPORT_ALL";
-  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["EXPORT_TOP_LEVEL"] = 2] = "EXPORT_TOP_LEVEL";
-  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["LOCAL_ALL"] = 3] = "LOCAL_ALL";
-  FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["STRICT"] = 4] = "STRICT";
-})(FeatureSet_VisibilityFeature_DefaultSymbolVisibility || (FeatureSet_VisibilityFeature_DefaultSymbolVisibility = {}));
-var FeatureSet_FieldPresence;
-(function(FeatureSet_FieldPresence2) {
-  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["FIELD_PRESENCE_UNKNOWN"] = 0] = "FIELD_PRESENCE_UNKNOWN";
-  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["EXPLICIT"] = 1] = "EXPLICIT";
-  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["IMPLICIT"] = 2] = "IMPLICIT";
-  FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["LEGACY_REQUIRED"] = 3] = "LEGACY_REQUIRED";
-})(FeatureSet_FieldPresence || (FeatureSet_FieldPresence = {}));
-var FeatureSet_EnumType;
-(function(FeatureSet_EnumType2) {
-  FeatureSet_EnumType2[FeatureSet_EnumType2["ENUM_TYPE_UNKNOWN"] = 0] = "ENUM_TYPE_UNKNOWN";
-  FeatureSet_EnumType2[FeatureSet_EnumType2["OPEN"] = 1] = "OPEN";
-  FeatureSet_EnumType2[FeatureSet_EnumType2["CLOSED"] = 2] = "CLOSED";
-})(FeatureSet_EnumType || (FeatureSet_EnumType = {}));
-var FeatureSet_RepeatedFieldEncoding;
-(function(FeatureSet_RepeatedFieldEncoding2) {
-  FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["REPEATED_FIELD_ENCODING_UNKNOWN"] = 0] = "REPEATED_FIELD_ENCODING_UNKNOWN";
-  FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["PACKED"] = 1] = "PACKED";
-  FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["EXPANDED"] = 2] = "EXPANDED";
-})(FeatureSet_RepeatedFieldEncoding || (FeatureSet_RepeatedFieldEncoding = {}));
-var FeatureSet_Utf8Validation;
-(function(FeatureSet_Utf8Validation2) {
-  FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["UTF8_VALIDATION_UNKNOWN"] = 0] = "UTF8_VALIDATION_UNKNOWN";
-  FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["VERIFY"] = 2] = "VERIFY";
-  FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["NONE"] = 3] = "NONE";
-})(FeatureSet_Utf8Validation || (FeatureSet_Utf8Validation = {}));
-var FeatureSet_MessageEncoding;
-(function(FeatureSet_MessageEncoding2) {
-  FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["MESSAGE_ENCODING_UNKNOWN"] = 0] = "MESSAGE_ENCODING_UNKNOWN";
-  FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["LENGTH_PREFIXED"] = 1] = "LENGTH_PREFIXED";
-  FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["DELIMITED"] = 2] = "DELIMITED";
-})(FeatureSet_MessageEncoding || (FeatureSet_MessageEncoding = {}));
-var FeatureSet_JsonFormat;
-(function(FeatureSet_JsonFormat2) {
-  FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["JSON_FORMAT_UNKNOWN"] = 0] = "JSON_FORMAT_UNKNOWN";
-  FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["ALLOW"] = 1] = "ALLOW";
-  FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["LEGACY_BEST_EFFORT"] = 2] = "LEGACY_BEST_EFFORT";
-})(FeatureSet_JsonFormat || (FeatureSet_JsonFormat = {}));
-var FeatureSet_EnforceNamingStyle;
-(function(FeatureSet_EnforceNamingStyle2) {
-  FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["ENFORCE_NAMING_STYLE_UNKNOWN"] = 0] = "ENFORCE_NAMING_STYLE_UNKNOWN";
-  FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE2024"] = 1] = "STYLE2024";
-  FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE_LEGACY"] = 2] = "STYLE_LEGACY";
-})(FeatureSet_EnforceNamingStyle || (FeatureSet_EnforceNamingStyle = {}));
-var GeneratedCodeInfo_Annotation_Semantic;
-(function(GeneratedCodeInfo_Annotation_Semantic2) {
-  GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["NONE"] = 0] = "NONE";
-  GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["SET"] = 1] = "SET";
-  GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["ALIAS"] = 2] = "ALIAS";
-})(GeneratedCodeInfo_Annotation_Semantic || (GeneratedCodeInfo_Annotation_Semantic = {}));
-var Edition;
-(function(Edition2) {
-  Edition2[Edition2["EDITION_UNKNOWN"] = 0] = "EDITION_UNKNOWN";
-  Edition2[Edition2["EDITION_LEGACY"] = 900] = "EDITION_LEGACY";
-  Edition2[Edition2["EDITION_PROTO2"] = 998] = "EDITION_PROTO2";
-  Edition2[Edition2["EDITION_PROTO3"] = 999] = "EDITION_PROTO3";
-  Edition2[Edition2["EDITION_2023"] = 1e3] = "EDITION_2023";
-  Edition2[Edition2["EDITION_2024"] = 1001] = "EDITION_2024";
-  Edition2[Edition2["EDITION_UNSTABLE"] = 9999] = "EDITION_UNSTABLE";
-  Edition2[Edition2["EDITION_1_TEST_ONLY"] = 1] = "EDITION_1_TEST_ONLY";
-  Edition2[Edition2["EDITION_2_TEST_ONLY"] = 2] = "EDITION_2_TEST_ONLY";
-  Edition2[Edition2["EDITION_99997_TEST_ONLY"] = 99997] = "EDITION_99997_TEST_ONLY";
-  Edition2[Edition2["EDITION_99998_TEST_ONLY"] = 99998] = "EDITION_99998_TEST_ONLY";
-  Edition2[Edition2["EDITION_99999_TEST_ONLY"] = 99999] = "EDITION_99999_TEST_ONLY";
-  Edition2[Edition2["EDITION_MAX"] = 2147483647] = "EDITION_MAX";
-})(Edition || (Edition = {}));
-var SymbolVisibility;
-(function(SymbolVisibility2) {
-  SymbolVisibility2[SymbolVisibility2["VISIBILITY_UNSET"] = 0] = "VISIBILITY_UNSET";
-  SymbolVisibility2[SymbolVisibility2["VISIBILITY_LOCAL"] = 1] = "VISIBILITY_LOCAL";
-  SymbolVisibility2[SymbolVisibility2["VISIBILITY_EXPORT"] = 2] = "VISIBILITY_EXPORT";
-})(SymbolVisibility || (SymbolVisibility = {}));
+var file_google_protobuf_descriptor, FileDescriptorProtoSchema, ExtensionRangeOptions_VerificationState, FieldDescriptorProto_Type, FieldDescriptorProto_Label, FileOptions_OptimizeMode, FieldOptions_CType, FieldOptions_JSType, FieldOptions_OptionRetention, FieldOptions_OptionTargetType, MethodOptions_IdempotencyLevel, FeatureSet_VisibilityFeature_DefaultSymbolVisibility, FeatureSet_FieldPresence, FeatureSet_EnumType, FeatureSet_RepeatedFieldEncoding, FeatureSet_Utf8Validation, FeatureSet_MessageEncoding, FeatureSet_JsonFormat, FeatureSet_EnforceNamingStyle, GeneratedCodeInfo_Annotation_Semantic, Edition, SymbolVisibility;
+var init_descriptor_pb = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js"() {
+    init_boot();
+    init_message();
+    file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true" }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
+    FileDescriptorProtoSchema = /* @__PURE__ */ messageDesc(file_google_protobuf_descriptor, 1);
+    (function(ExtensionRangeOptions_VerificationState2) {
+      ExtensionRangeOptions_VerificationState2[ExtensionRangeOptions_VerificationState2["DECLARATION"] = 0] = "DECLARATION";
+      ExtensionRangeOptions_VerificationState2[ExtensionRangeOptions_VerificationState2["UNVERIFIED"] = 1] = "UNVERIFIED";
+    })(ExtensionRangeOptions_VerificationState || (ExtensionRangeOptions_VerificationState = {}));
+    (function(FieldDescriptorProto_Type2) {
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["DOUBLE"] = 1] = "DOUBLE";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FLOAT"] = 2] = "FLOAT";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["INT64"] = 3] = "INT64";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["UINT64"] = 4] = "UINT64";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["INT32"] = 5] = "INT32";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FIXED64"] = 6] = "FIXED64";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["FIXED32"] = 7] = "FIXED32";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["BOOL"] = 8] = "BOOL";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["STRING"] = 9] = "STRING";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["GROUP"] = 10] = "GROUP";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["MESSAGE"] = 11] = "MESSAGE";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["BYTES"] = 12] = "BYTES";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["UINT32"] = 13] = "UINT32";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["ENUM"] = 14] = "ENUM";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SFIXED32"] = 15] = "SFIXED32";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SFIXED64"] = 16] = "SFIXED64";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SINT32"] = 17] = "SINT32";
+      FieldDescriptorProto_Type2[FieldDescriptorProto_Type2["SINT64"] = 18] = "SINT64";
+    })(FieldDescriptorProto_Type || (FieldDescriptorProto_Type = {}));
+    (function(FieldDescriptorProto_Label2) {
+      FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["OPTIONAL"] = 1] = "OPTIONAL";
+      FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["REPEATED"] = 3] = "REPEATED";
+      FieldDescriptorProto_Label2[FieldDescriptorProto_Label2["REQUIRED"] = 2] = "REQUIRED";
+    })(FieldDescriptorProto_Label || (FieldDescriptorProto_Label = {}));
+    (function(FileOptions_OptimizeMode2) {
+      FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["SPEED"] = 1] = "SPEED";
+      FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["CODE_SIZE"] = 2] = "CODE_SIZE";
+      FileOptions_OptimizeMode2[FileOptions_OptimizeMode2["LITE_RUNTIME"] = 3] = "LITE_RUNTIME";
+    })(FileOptions_OptimizeMode || (FileOptions_OptimizeMode = {}));
+    (function(FieldOptions_CType2) {
+      FieldOptions_CType2[FieldOptions_CType2["STRING"] = 0] = "STRING";
+      FieldOptions_CType2[FieldOptions_CType2["CORD"] = 1] = "CORD";
+      FieldOptions_CType2[FieldOptions_CType2["STRING_PIECE"] = 2] = "STRING_PIECE";
+    })(FieldOptions_CType || (FieldOptions_CType = {}));
+    (function(FieldOptions_JSType2) {
+      FieldOptions_JSType2[FieldOptions_JSType2["JS_NORMAL"] = 0] = "JS_NORMAL";
+      FieldOptions_JSType2[FieldOptions_JSType2["JS_STRING"] = 1] = "JS_STRING";
+      FieldOptions_JSType2[FieldOptions_JSType2["JS_NUMBER"] = 2] = "JS_NUMBER";
+    })(FieldOptions_JSType || (FieldOptions_JSType = {}));
+    (function(FieldOptions_OptionRetention2) {
+      FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_UNKNOWN"] = 0] = "RETENTION_UNKNOWN";
+      FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_RUNTIME"] = 1] = "RETENTION_RUNTIME";
+      FieldOptions_OptionRetention2[FieldOptions_OptionRetention2["RETENTION_SOURCE"] = 2] = "RETENTION_SOURCE";
+    })(FieldOptions_OptionRetention || (FieldOptions_OptionRetention = {}));
+    (function(FieldOptions_OptionTargetType2) {
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_UNKNOWN"] = 0] = "TARGET_TYPE_UNKNOWN";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_FILE"] = 1] = "TARGET_TYPE_FILE";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_EXTENSION_RANGE"] = 2] = "TARGET_TYPE_EXTENSION_RANGE";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_MESSAGE"] = 3] = "TARGET_TYPE_MESSAGE";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_FIELD"] = 4] = "TARGET_TYPE_FIELD";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ONEOF"] = 5] = "TARGET_TYPE_ONEOF";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ENUM"] = 6] = "TARGET_TYPE_ENUM";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_ENUM_ENTRY"] = 7] = "TARGET_TYPE_ENUM_ENTRY";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_SERVICE"] = 8] = "TARGET_TYPE_SERVICE";
+      FieldOptions_OptionTargetType2[FieldOptions_OptionTargetType2["TARGET_TYPE_METHOD"] = 9] = "TARGET_TYPE_METHOD";
+    })(FieldOptions_OptionTargetType || (FieldOptions_OptionTargetType = {}));
+    (function(MethodOptions_IdempotencyLevel2) {
+      MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["IDEMPOTENCY_UNKNOWN"] = 0] = "IDEMPOTENCY_UNKNOWN";
+      MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["NO_SIDE_EFFECTS"] = 1] = "NO_SIDE_EFFECTS";
+      MethodOptions_IdempotencyLevel2[MethodOptions_IdempotencyLevel2["IDEMPOTENT"] = 2] = "IDEMPOTENT";
+    })(MethodOptions_IdempotencyLevel || (MethodOptions_IdempotencyLevel = {}));
+    (function(FeatureSet_VisibilityFeature_DefaultSymbolVisibility2) {
+      FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["DEFAULT_SYMBOL_VISIBILITY_UNKNOWN"] = 0] = "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN";
+      FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["EXPORT_ALL"] = 1] = "EXPORT_ALL";
+      FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["EXPORT_TOP_LEVEL"] = 2] = "EXPORT_TOP_LEVEL";
+      FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["LOCAL_ALL"] = 3] = "LOCAL_ALL";
+      FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["STRICT"] = 4] = "STRICT";
+    })(FeatureSet_VisibilityFeature_DefaultSymbolVisibility || (FeatureSet_VisibilityFeature_DefaultSymbolVisibility = {}));
+    (function(FeatureSet_FieldPresence2) {
+      FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["FIELD_PRESENCE_UNKNOWN"] = 0] = "FIELD_PRESENCE_UNKNOWN";
+      FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["EXPLICIT"] = 1] = "EXPLICIT";
+      FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["IMPLICIT"] = 2] = "IMPLICIT";
+      FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["LEGACY_REQUIRED"] = 3] = "LEGACY_REQUIRED";
+    })(FeatureSet_FieldPresence || (FeatureSet_FieldPresence = {}));
+    (function(FeatureSet_EnumType2) {
+      FeatureSet_EnumType2[FeatureSet_EnumType2["ENUM_TYPE_UNKNOWN"] = 0] = "ENUM_TYPE_UNKNOWN";
+      FeatureSet_EnumType2[FeatureSet_EnumType2["OPEN"] = 1] = "OPEN";
+      FeatureSet_EnumType2[FeatureSet_EnumType2["CLOSED"] = 2] = "CLOSED";
+    })(FeatureSet_EnumType || (FeatureSet_EnumType = {}));
+    (function(FeatureSet_RepeatedFieldEncoding2) {
+      FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["REPEATED_FIELD_ENCODING_UNKNOWN"] = 0] = "REPEATED_FIELD_ENCODING_UNKNOWN";
+      FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["PACKED"] = 1] = "PACKED";
+      FeatureSet_RepeatedFieldEncoding2[FeatureSet_RepeatedFieldEncoding2["EXPANDED"] = 2] = "EXPANDED";
+    })(FeatureSet_RepeatedFieldEncoding || (FeatureSet_RepeatedFieldEncoding = {}));
+    (function(FeatureSet_Utf8Validation2) {
+      FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["UTF8_VALIDATION_UNKNOWN"] = 0] = "UTF8_VALIDATION_UNKNOWN";
+      FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["VERIFY"] = 2] = "VERIFY";
+      FeatureSet_Utf8Validation2[FeatureSet_Utf8Validation2["NONE"] = 3] = "NONE";
+    })(FeatureSet_Utf8Validation || (FeatureSet_Utf8Validation = {}));
+    (function(FeatureSet_MessageEncoding2) {
+      FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["MESSAGE_ENCODING_UNKNOWN"] = 0] = "MESSAGE_ENCODING_UNKNOWN";
+      FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["LENGTH_PREFIXED"] = 1] = "LENGTH_PREFIXED";
+      FeatureSet_MessageEncoding2[FeatureSet_MessageEncoding2["DELIMITED"] = 2] = "DELIMITED";
+    })(FeatureSet_MessageEncoding || (FeatureSet_MessageEncoding = {}));
+    (function(FeatureSet_JsonFormat2) {
+      FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["JSON_FORMAT_UNKNOWN"] = 0] = "JSON_FORMAT_UNKNOWN";
+      FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["ALLOW"] = 1] = "ALLOW";
+      FeatureSet_JsonFormat2[FeatureSet_JsonFormat2["LEGACY_BEST_EFFORT"] = 2] = "LEGACY_BEST_EFFORT";
+    })(FeatureSet_JsonFormat || (FeatureSet_JsonFormat = {}));
+    (function(FeatureSet_EnforceNamingStyle2) {
+      FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["ENFORCE_NAMING_STYLE_UNKNOWN"] = 0] = "ENFORCE_NAMING_STYLE_UNKNOWN";
+      FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE2024"] = 1] = "STYLE2024";
+      FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE_LEGACY"] = 2] = "STYLE_LEGACY";
+    })(FeatureSet_EnforceNamingStyle || (FeatureSet_EnforceNamingStyle = {}));
+    (function(GeneratedCodeInfo_Annotation_Semantic2) {
+      GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["NONE"] = 0] = "NONE";
+      GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["SET"] = 1] = "SET";
+      GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["ALIAS"] = 2] = "ALIAS";
+    })(GeneratedCodeInfo_Annotation_Semantic || (GeneratedCodeInfo_Annotation_Semantic = {}));
+    (function(Edition2) {
+      Edition2[Edition2["EDITION_UNKNOWN"] = 0] = "EDITION_UNKNOWN";
+      Edition2[Edition2["EDITION_LEGACY"] = 900] = "EDITION_LEGACY";
+      Edition2[Edition2["EDITION_PROTO2"] = 998] = "EDITION_PROTO2";
+      Edition2[Edition2["EDITION_PROTO3"] = 999] = "EDITION_PROTO3";
+      Edition2[Edition2["EDITION_2023"] = 1e3] = "EDITION_2023";
+      Edition2[Edition2["EDITION_2024"] = 1001] = "EDITION_2024";
+      Edition2[Edition2["EDITION_UNSTABLE"] = 9999] = "EDITION_UNSTABLE";
+      Edition2[Edition2["EDITION_1_TEST_ONLY"] = 1] = "EDITION_1_TEST_ONLY";
+      Edition2[Edition2["EDITION_2_TEST_ONLY"] = 2] = "EDITION_2_TEST_ONLY";
+      Edition2[Edition2["EDITION_99997_TEST_ONLY"] = 99997] = "EDITION_99997_TEST_ONLY";
+      Edition2[Edition2["EDITION_99998_TEST_ONLY"] = 99998] = "EDITION_99998_TEST_ONLY";
+      Edition2[Edition2["EDITION_99999_TEST_ONLY"] = 99999] = "EDITION_99999_TEST_ONLY";
+      Edition2[Edition2["EDITION_MAX"] = 2147483647] = "EDITION_MAX";
+    })(Edition || (Edition = {}));
+    (function(SymbolVisibility2) {
+      SymbolVisibility2[SymbolVisibility2["VISIBILITY_UNSET"] = 0] = "VISIBILITY_UNSET";
+      SymbolVisibility2[SymbolVisibility2["VISIBILITY_LOCAL"] = 1] = "VISIBILITY_LOCAL";
+      SymbolVisibility2[SymbolVisibility2["VISIBILITY_EXPORT"] = 2] = "VISIBILITY_EXPORT";
+    })(SymbolVisibility || (SymbolVisibility = {}));
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
-var readDefaults = {
-  readUnknownFields: true
-};
 function makeReadOptions(options) {
   return options ? Object.assign(Object.assign({}, readDefaults), options) : readDefaults;
 }
@@ -3336,6 +3393,19 @@ function readScalar(reader, type) {
       return reader.sint32();
   }
 }
+var readDefaults;
+var init_from_binary = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/from-binary.js"() {
+    init_descriptors();
+    init_scalar();
+    init_reflect();
+    init_binary_encoding();
+    init_varint();
+    readDefaults = {
+      readUnknownFields: true
+    };
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js
 function fileDesc(b64, imports) {
@@ -3346,12 +3416,17 @@ function fileDesc(b64, imports) {
   const reg = createFileRegistry(root, (protoFileName) => imports === null || imports === void 0 ? void 0 : imports.find((f) => f.proto.name === protoFileName));
   return reg.getFile(root.name);
 }
+var init_file = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/file.js"() {
+    init_base64_encoding();
+    init_descriptor_pb();
+    init_registry();
+    init_restore_json_names();
+    init_from_binary();
+  }
+});
 
 // node_modules/@bufbuild/protobuf/dist/esm/to-binary.js
-var LEGACY_REQUIRED2 = 3;
-var writeDefaults = {
-  writeUnknownFields: true
-};
 function makeWriteOptions(options) {
   return options ? Object.assign(Object.assign({}, writeDefaults), options) : writeDefaults;
 }
@@ -3518,148 +3593,445 @@ function writeTypeOfScalar(type) {
       return WireType.Varint;
   }
 }
+var LEGACY_REQUIRED2, writeDefaults;
+var init_to_binary = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/to-binary.js"() {
+    init_reflect();
+    init_binary_encoding();
+    init_descriptors();
+    LEGACY_REQUIRED2 = 3;
+    writeDefaults = {
+      writeUnknownFields: true
+    };
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js
+var init_extension = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/extension.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/equals.js
+var init_equals = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/equals.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/fields.js
+var init_fields = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/fields.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/to-json.js
+var init_to_json = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/to-json.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/from-json.js
+var init_from_json = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/from-json.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/merge.js
+var init_merge = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/merge.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/index.js
+var init_esm = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/index.js"() {
+    init_types();
+    init_is_message();
+    init_create();
+    init_clone();
+    init_descriptors();
+    init_equals();
+    init_fields();
+    init_registry();
+    init_to_binary();
+    init_from_binary();
+    init_to_json();
+    init_from_json();
+    init_merge();
+    init_proto_int64();
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js
+var init_embed = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/embed.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js
+var init_service = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/service.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js
+var packageName, wktPublicImportPaths, symbols;
+var init_symbols = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js"() {
+    packageName = "@bufbuild/protobuf";
+    wktPublicImportPaths = {
+      "google/protobuf/compiler/plugin.proto": packageName + "/wkt",
+      "google/protobuf/any.proto": packageName + "/wkt",
+      "google/protobuf/api.proto": packageName + "/wkt",
+      "google/protobuf/cpp_features.proto": packageName + "/wkt",
+      "google/protobuf/descriptor.proto": packageName + "/wkt",
+      "google/protobuf/duration.proto": packageName + "/wkt",
+      "google/protobuf/empty.proto": packageName + "/wkt",
+      "google/protobuf/field_mask.proto": packageName + "/wkt",
+      "google/protobuf/go_features.proto": packageName + "/wkt",
+      "google/protobuf/java_features.proto": packageName + "/wkt",
+      "google/protobuf/source_context.proto": packageName + "/wkt",
+      "google/protobuf/struct.proto": packageName + "/wkt",
+      "google/protobuf/timestamp.proto": packageName + "/wkt",
+      "google/protobuf/type.proto": packageName + "/wkt",
+      "google/protobuf/wrappers.proto": packageName + "/wkt"
+    };
+    symbols = {
+      isMessage: { typeOnly: false, bootstrapWktFrom: "../../is-message.js", from: packageName },
+      Message: { typeOnly: true, bootstrapWktFrom: "../../types.js", from: packageName },
+      create: { typeOnly: false, bootstrapWktFrom: "../../create.js", from: packageName },
+      fromJson: { typeOnly: false, bootstrapWktFrom: "../../from-json.js", from: packageName },
+      fromJsonString: { typeOnly: false, bootstrapWktFrom: "../../from-json.js", from: packageName },
+      fromBinary: { typeOnly: false, bootstrapWktFrom: "../../from-binary.js", from: packageName },
+      toBinary: { typeOnly: false, bootstrapWktFrom: "../../to-binary.js", from: packageName },
+      toJson: { typeOnly: false, bootstrapWktFrom: "../../to-json.js", from: packageName },
+      toJsonString: { typeOnly: false, bootstrapWktFrom: "../../to-json.js", from: packageName },
+      protoInt64: { typeOnly: false, bootstrapWktFrom: "../../proto-int64.js", from: packageName },
+      JsonValue: { typeOnly: true, bootstrapWktFrom: "../../json-value.js", from: packageName },
+      JsonObject: { typeOnly: true, bootstrapWktFrom: "../../json-value.js", from: packageName },
+      codegen: {
+        boot: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/boot.js", from: packageName + "/codegenv2" },
+        fileDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/file.js", from: packageName + "/codegenv2" },
+        enumDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/enum.js", from: packageName + "/codegenv2" },
+        extDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/extension.js", from: packageName + "/codegenv2" },
+        messageDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/message.js", from: packageName + "/codegenv2" },
+        serviceDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/service.js", from: packageName + "/codegenv2" },
+        tsEnum: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/enum.js", from: packageName + "/codegenv2" },
+        GenFile: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenEnum: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenExtension: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenMessage: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenService: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" }
+      }
+    };
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js
+var init_scalar2 = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/scalar.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js
+var init_types2 = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/types.js"() {
+  }
+});
+
+// node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js
+var init_codegenv2 = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/index.js"() {
+    init_boot();
+    init_embed();
+    init_enum();
+    init_extension();
+    init_file();
+    init_message();
+    init_service();
+    init_symbols();
+    init_scalar2();
+    init_types2();
+  }
+});
 
 // src/gen/folkmoot/v1/accounts_pb.ts
-var file_folkmoot_v1_accounts = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9hY2NvdW50cy5wcm90bxILZm9sa21vb3QudjEi0AIKEENyZWRlbnRpYWxzVmFsdWUSDgoGY2hhbmdlGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIcGFzc3dvcmQYAyABKAkSJgoIcGFzc2tleXMYBCADKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5Eg4KBmlzc3VlchgFIAEoCRILCgNzdWIYBiABKAkSDQoFZW1haWwYByABKAkSEgoKY3JlYXRlZF9tcxgIIAEoBBIUCgtpbXBvcnRlZF9hcxiMASABKAkSJwoEbGluaxgJIAEoCzIZLmZvbGttb290LnYxLlBhc3N3b3JkTGluaxIUCgxsaW5rX21hZGVfbXMYCiABKAQSGwoTcGFzc3dvcmRfY2hhbmdlZF9tcxgLIAEoBBIyCgppZGVudGl0aWVzGPoBIAMoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHkigAEKEFByb3ZpZGVySWRlbnRpdHkSDQoFcmVhbG0YASABKAkSCwoDc3ViGAIgASgJEhAKCHByb3ZpZGVyGAMgASgJEgwKBG5hbWUYBCABKAkSEQoJdXNlcl9uYW1lGAUgASgJEg0KBWVtYWlsGAYgASgJEg4KBnBhdXNlZBgHIAEoCCJdCgdQYXNza2V5EgoKAmlkGAEgASgMEhIKCnB1YmxpY19rZXkYAiABKAwSDQoFbGFiZWwYAyABKAkSEgoKY3JlYXRlZF9tcxgEIAEoBBIPCgd1c2VkX21zGAUgASgEIk8KDFBhc3N3b3JkTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEh8KAmJ5GPABIAEoCzISLmZvbGttb290LnYxLk1ha2VyIk4KDVNlc3Npb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEi0KCHNlc3Npb25zGAIgAygLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24iygEKDkFjY291bnRTZXNzaW9uEgoKAmlkGAEgASgGEgwKBGhhc2gYAiABKAwSDgoGZGV2aWNlGAMgASgJEhIKCmNyZWF0ZWRfbXMYBCABKAQSDwoHdXNlZF9tcxgFIAEoBBIQCghwcm92aWRlchgGIAEoCRIYChBwcm92aWRlcl9zZXNzaW9uGAcgASgJEhEKCHVudGlsX21zGPABIAEoBBIqCgVncmFudBj6ASABKAsyGi5mb2xrbW9vdC52MS5Qcm92aWRlckdyYW50InsKDVByb3ZpZGVyR3JhbnQSFQoNcmVmcmVzaF90b2tlbhgBIAEoCRIOCgZjbGllbnQYAiABKAwSEgoKY2hlY2tlZF9tcxgDIAEoBBIMCgR0dXJuGAQgASgEEg0KBWNsYWltGAUgASgGEhIKCmNsYWltZWRfbXMYBiABKAQiygUKDENoYW5nZVNpZ25JbhIvCgZjcmVhdGUYASABKAsyHS5mb2xrbW9vdC52MS5DcmVkZW50aWFsc1ZhbHVlSAASMAoMc2V0X3Bhc3N3b3JkGAIgASgLMhguZm9sa21vb3QudjEuU2V0UGFzc3dvcmRIABIuCgltYWtlX2xpbmsYAyABKAsyGS5mb2xrbW9vdC52MS5QYXNzd29yZExpbmtIABIrCgthZGRfcGFzc2tleRgEIAEoCzIULmZvbGttb290LnYxLlBhc3NrZXlIABIYCg5yZW1vdmVfcGFzc2tleRgFIAEoDEgAEi4KC3VzZV9wYXNza2V5GAYgASgLMhcuZm9sa21vb3QudjEuVXNlUGFzc2tleUgAEjIKDWJlZ2luX3Nlc3Npb24YByABKAsyGS5mb2xrbW9vdC52MS5CZWdpblNlc3Npb25IABIVCgt1c2Vfc2Vzc2lvbhgIIAEoBkgAEjAKDGVuZF9zZXNzaW9ucxgJIAEoCzIYLmZvbGttb290LnYxLkVuZFNlc3Npb25zSAASOQoPYXR0YWNoX2lkZW50aXR5GPoBIAEoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHlIABI7ChFkZXNjcmliZV9pZGVudGl0eRj7ASABKAsyHS5mb2xrbW9vdC52MS5Qcm92aWRlcklkZW50aXR5SAASNwoPZGV0YWNoX2lkZW50aXR5GPwBIAEoCzIbLmZvbGttb290LnYxLkRldGFjaElkZW50aXR5SAASLwoLY2xhaW1fZ3JhbnQY/QEgASgLMhcuZm9sa21vb3QudjEuQ2xhaW1HcmFudEgAEjEKDHJldHVybl9ncmFudBj+ASABKAsyGC5mb2xrbW9vdC52MS5SZXR1cm5HcmFudEgAEhQKCXNldF9lbWFpbBjeAiABKAlIAEIICgZjaGFuZ2UiWAoLU2V0UGFzc3dvcmQSEAoIcGFzc3dvcmQYASABKAkSDgoGZm9ybWVyGAIgASgJEhEKCWxpbmtfaGFzaBgDIAEoDBIUCgxrZXB0X3Nlc3Npb24YBCABKAYiLgoKVXNlUGFzc2tleRIKCgJpZBgBIAEoDBIUCgxjaGFsbGVuZ2VfbXMYAiABKAQinAEKDEJlZ2luU2Vzc2lvbhIsCgdzZXNzaW9uGAEgASgLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24SEAoIcGFzc3dvcmQYAiABKAkSDwoHcGFzc2tleRgDIAEoDBIPCgZwYXJlbnQY8AEgASgGEioKBWdyYW50GPoBIAEoCzIaLmZvbGttb290LnYxLlByb3ZpZGVyR3JhbnQiGgoLRW5kU2Vzc2lvbnMSCwoDaWRzGAEgAygGIjIKDkRldGFjaElkZW50aXR5Eg4KBnJlYWxtcxgBIAMoCRIQCghwcm92aWRlchgCIAEoCSI6CgpDbGFpbUdyYW50Eg8KB3Nlc3Npb24YASABKAYSDAoEdHVybhgCIAEoBBINCgVjbGFpbRgDIAEoBiJXCgtSZXR1cm5HcmFudBIPCgdzZXNzaW9uGAEgASgGEg0KBWNsYWltGAIgASgGEhUKDXJlZnJlc2hfdG9rZW4YAyABKAkSEQoJY29uZmlybWVkGAQgASgIIloKCU93bmVyTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEgwKBHVzZXIYAyABKAwSHwoCYnkY8AEgASgLMhIuZm9sa21vb3QudjEuTWFrZXIiQgoFTWFrZXISDAoEdXNlchgBIAEoDBILCgNrZXkYAiABKAkSDwoHY2xhaW1lZBgDIAEoCRINCgVhdF9tcxgEIAEoBGIGcHJvdG8z");
+var file_folkmoot_v1_accounts;
+var init_accounts_pb = __esm({
+  "src/gen/folkmoot/v1/accounts_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_accounts = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9hY2NvdW50cy5wcm90bxILZm9sa21vb3QudjEi0AIKEENyZWRlbnRpYWxzVmFsdWUSDgoGY2hhbmdlGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIcGFzc3dvcmQYAyABKAkSJgoIcGFzc2tleXMYBCADKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5Eg4KBmlzc3VlchgFIAEoCRILCgNzdWIYBiABKAkSDQoFZW1haWwYByABKAkSEgoKY3JlYXRlZF9tcxgIIAEoBBIUCgtpbXBvcnRlZF9hcxiMASABKAkSJwoEbGluaxgJIAEoCzIZLmZvbGttb290LnYxLlBhc3N3b3JkTGluaxIUCgxsaW5rX21hZGVfbXMYCiABKAQSGwoTcGFzc3dvcmRfY2hhbmdlZF9tcxgLIAEoBBIyCgppZGVudGl0aWVzGPoBIAMoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHkigAEKEFByb3ZpZGVySWRlbnRpdHkSDQoFcmVhbG0YASABKAkSCwoDc3ViGAIgASgJEhAKCHByb3ZpZGVyGAMgASgJEgwKBG5hbWUYBCABKAkSEQoJdXNlcl9uYW1lGAUgASgJEg0KBWVtYWlsGAYgASgJEg4KBnBhdXNlZBgHIAEoCCJdCgdQYXNza2V5EgoKAmlkGAEgASgMEhIKCnB1YmxpY19rZXkYAiABKAwSDQoFbGFiZWwYAyABKAkSEgoKY3JlYXRlZF9tcxgEIAEoBBIPCgd1c2VkX21zGAUgASgEIk8KDFBhc3N3b3JkTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEh8KAmJ5GPABIAEoCzISLmZvbGttb290LnYxLk1ha2VyIk4KDVNlc3Npb25zVmFsdWUSDgoGY2hhbmdlGAEgASgEEi0KCHNlc3Npb25zGAIgAygLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24iygEKDkFjY291bnRTZXNzaW9uEgoKAmlkGAEgASgGEgwKBGhhc2gYAiABKAwSDgoGZGV2aWNlGAMgASgJEhIKCmNyZWF0ZWRfbXMYBCABKAQSDwoHdXNlZF9tcxgFIAEoBBIQCghwcm92aWRlchgGIAEoCRIYChBwcm92aWRlcl9zZXNzaW9uGAcgASgJEhEKCHVudGlsX21zGPABIAEoBBIqCgVncmFudBj6ASABKAsyGi5mb2xrbW9vdC52MS5Qcm92aWRlckdyYW50InsKDVByb3ZpZGVyR3JhbnQSFQoNcmVmcmVzaF90b2tlbhgBIAEoCRIOCgZjbGllbnQYAiABKAwSEgoKY2hlY2tlZF9tcxgDIAEoBBIMCgR0dXJuGAQgASgEEg0KBWNsYWltGAUgASgGEhIKCmNsYWltZWRfbXMYBiABKAQiygUKDENoYW5nZVNpZ25JbhIvCgZjcmVhdGUYASABKAsyHS5mb2xrbW9vdC52MS5DcmVkZW50aWFsc1ZhbHVlSAASMAoMc2V0X3Bhc3N3b3JkGAIgASgLMhguZm9sa21vb3QudjEuU2V0UGFzc3dvcmRIABIuCgltYWtlX2xpbmsYAyABKAsyGS5mb2xrbW9vdC52MS5QYXNzd29yZExpbmtIABIrCgthZGRfcGFzc2tleRgEIAEoCzIULmZvbGttb290LnYxLlBhc3NrZXlIABIYCg5yZW1vdmVfcGFzc2tleRgFIAEoDEgAEi4KC3VzZV9wYXNza2V5GAYgASgLMhcuZm9sa21vb3QudjEuVXNlUGFzc2tleUgAEjIKDWJlZ2luX3Nlc3Npb24YByABKAsyGS5mb2xrbW9vdC52MS5CZWdpblNlc3Npb25IABIVCgt1c2Vfc2Vzc2lvbhgIIAEoBkgAEjAKDGVuZF9zZXNzaW9ucxgJIAEoCzIYLmZvbGttb290LnYxLkVuZFNlc3Npb25zSAASOQoPYXR0YWNoX2lkZW50aXR5GPoBIAEoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHlIABI7ChFkZXNjcmliZV9pZGVudGl0eRj7ASABKAsyHS5mb2xrbW9vdC52MS5Qcm92aWRlcklkZW50aXR5SAASNwoPZGV0YWNoX2lkZW50aXR5GPwBIAEoCzIbLmZvbGttb290LnYxLkRldGFjaElkZW50aXR5SAASLwoLY2xhaW1fZ3JhbnQY/QEgASgLMhcuZm9sa21vb3QudjEuQ2xhaW1HcmFudEgAEjEKDHJldHVybl9ncmFudBj+ASABKAsyGC5mb2xrbW9vdC52MS5SZXR1cm5HcmFudEgAEhQKCXNldF9lbWFpbBjeAiABKAlIAEIICgZjaGFuZ2UiWAoLU2V0UGFzc3dvcmQSEAoIcGFzc3dvcmQYASABKAkSDgoGZm9ybWVyGAIgASgJEhEKCWxpbmtfaGFzaBgDIAEoDBIUCgxrZXB0X3Nlc3Npb24YBCABKAYiLgoKVXNlUGFzc2tleRIKCgJpZBgBIAEoDBIUCgxjaGFsbGVuZ2VfbXMYAiABKAQinAEKDEJlZ2luU2Vzc2lvbhIsCgdzZXNzaW9uGAEgASgLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24SEAoIcGFzc3dvcmQYAiABKAkSDwoHcGFzc2tleRgDIAEoDBIPCgZwYXJlbnQY8AEgASgGEioKBWdyYW50GPoBIAEoCzIaLmZvbGttb290LnYxLlByb3ZpZGVyR3JhbnQiGgoLRW5kU2Vzc2lvbnMSCwoDaWRzGAEgAygGIjIKDkRldGFjaElkZW50aXR5Eg4KBnJlYWxtcxgBIAMoCRIQCghwcm92aWRlchgCIAEoCSI6CgpDbGFpbUdyYW50Eg8KB3Nlc3Npb24YASABKAYSDAoEdHVybhgCIAEoBBINCgVjbGFpbRgDIAEoBiJXCgtSZXR1cm5HcmFudBIPCgdzZXNzaW9uGAEgASgGEg0KBWNsYWltGAIgASgGEhUKDXJlZnJlc2hfdG9rZW4YAyABKAkSEQoJY29uZmlybWVkGAQgASgIIloKCU93bmVyTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEgwKBHVzZXIYAyABKAwSHwoCYnkY8AEgASgLMhIuZm9sa21vb3QudjEuTWFrZXIiQgoFTWFrZXISDAoEdXNlchgBIAEoDBILCgNrZXkYAiABKAkSDwoHY2xhaW1lZBgDIAEoCRINCgVhdF9tcxgEIAEoBGIGcHJvdG8z");
+  }
+});
 
 // src/gen/folkmoot/v1/push_pb.ts
-var file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLUAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCEIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwiVwoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDGIGcHJvdG8z");
-var GetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 3);
-var SetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 5);
+var file_folkmoot_v1_push, GetPushSchema, SetPushSchema;
+var init_push_pb = __esm({
+  "src/gen/folkmoot/v1/push_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLUAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCEIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJGCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZSJnCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBiJ2CgpDaGFuZ2VQdXNoEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg0KBWVuZGVkGAMgASgIEg8KB2NsYWltZWQYBCABKAgSDwoHc2Vzc2lvbhgFIAEoBiJCCg5DbGFpbVB1c2hUb2tlbhISCgp0b2tlbl9oYXNoGAEgASgJEgwKBHVzZXIYAiABKAwSDgoGZm9ybWVyGAMgASgMInIKCkFic2VudE5ld3MSDQoFc2hhcmQYASABKA0SDQoFZ3JvdXAYAiABKAwSDAoEbmFtZRgDIAEoCRIpCghtZXNzYWdlcxgEIAMoCzIXLmZvbGttb290LnYxLk5ld01lc3NhZ2USDQoFdXNlcnMYBSADKAwifAoKTmV3TWVzc2FnZRILCgNzZXEYASABKAQSDgoGc2VuZGVyGAIgASgMEgwKBG5pY2sYAyABKAkSDAoEdGV4dBgEIAEoCRIQCghtZW50aW9ucxgFIAMoDBIPCgZ0aHJlYWQY8AEgASgEEhIKCWluX3RocmVhZBjxASABKAhiBnByb3RvMw");
+    GetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 3);
+    SetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 5);
+  }
+});
 
 // src/gen/folkmoot/v1/notes_pb.ts
-var file_folkmoot_v1_notes = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9ub3Rlcy5wcm90bxILZm9sa21vb3QudjEi5wEKCU5vdGVWYWx1ZRIOCgZjaGFuZ2UYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoBBIPCgdjaGFuZ2VzGAMgAygMEg0KBXRpdGxlGAQgASgJEg8KB3ByZXZpZXcYBSABKAkSDwoHY3JlYXRvchgGIAEoDBIPCgdkZWxldGVkGAcgASgIEhIKCmNoYW5nZWRfbXMYCCABKAQSKAoHd3JpdGVycxgJIAMoCzIXLmZvbGttb290LnYxLk5vdGVXcml0ZXISDgoGd3JpdGVzGAogAygGEhUKDWJ1c3lfdW50aWxfbXMYCyABKAQiOAoKTm90ZVdyaXRlchIMCgR1c2VyGAEgASgMEg0KBWNhcmV0GAIgASgJEg0KBWF0X21zGAMgASgEIhkKCEdldE5vdGVzEg0KBWdyb3VwGAEgASgMIkcKB0dldE5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBINCgVrbm93bhgEIAEoDSJ7CglXcml0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBIPCgdjaGFuZ2VzGAQgAygMEg0KBXdyaXRlGAUgASgGEhAKCHByZXZpb3VzGAYgASgGEg0KBWNhcmV0GAcgASgJIicKCkRlbGV0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYiTQoFTm90ZXMSDQoFZ3JvdXAYASABKAwSJQoFbm90ZXMYAiADKAsyFi5mb2xrbW9vdC52MS5Ob3RlU3RhdGUSDgoGbm93X21zGAMgASgEIk8KCU5vdGVTdGF0ZRIKCgJpZBgBIAEoBhIlCgV2YWx1ZRgCIAEoCzIWLmZvbGttb290LnYxLk5vdGVWYWx1ZRIPCgdza2lwcGVkGAMgASgNYgZwcm90bzM");
-var GetNotesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 2);
-var GetNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 3);
-var WriteNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 4);
-var DeleteNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 5);
+var file_folkmoot_v1_notes, GetNotesSchema, GetNoteSchema, WriteNoteSchema, DeleteNoteSchema;
+var init_notes_pb = __esm({
+  "src/gen/folkmoot/v1/notes_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_notes = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9ub3Rlcy5wcm90bxILZm9sa21vb3QudjEi5wEKCU5vdGVWYWx1ZRIOCgZjaGFuZ2UYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoBBIPCgdjaGFuZ2VzGAMgAygMEg0KBXRpdGxlGAQgASgJEg8KB3ByZXZpZXcYBSABKAkSDwoHY3JlYXRvchgGIAEoDBIPCgdkZWxldGVkGAcgASgIEhIKCmNoYW5nZWRfbXMYCCABKAQSKAoHd3JpdGVycxgJIAMoCzIXLmZvbGttb290LnYxLk5vdGVXcml0ZXISDgoGd3JpdGVzGAogAygGEhUKDWJ1c3lfdW50aWxfbXMYCyABKAQiOAoKTm90ZVdyaXRlchIMCgR1c2VyGAEgASgMEg0KBWNhcmV0GAIgASgJEg0KBWF0X21zGAMgASgEIhkKCEdldE5vdGVzEg0KBWdyb3VwGAEgASgMIkcKB0dldE5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBINCgVrbm93bhgEIAEoDSJ7CglXcml0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBIPCgdjaGFuZ2VzGAQgAygMEg0KBXdyaXRlGAUgASgGEhAKCHByZXZpb3VzGAYgASgGEg0KBWNhcmV0GAcgASgJIicKCkRlbGV0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYiTQoFTm90ZXMSDQoFZ3JvdXAYASABKAwSJQoFbm90ZXMYAiADKAsyFi5mb2xrbW9vdC52MS5Ob3RlU3RhdGUSDgoGbm93X21zGAMgASgEIk8KCU5vdGVTdGF0ZRIKCgJpZBgBIAEoBhIlCgV2YWx1ZRgCIAEoCzIWLmZvbGttb290LnYxLk5vdGVWYWx1ZRIPCgdza2lwcGVkGAMgASgNYgZwcm90bzM");
+    GetNotesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 2);
+    GetNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 3);
+    WriteNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 4);
+    DeleteNoteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_notes, 5);
+  }
+});
 
 // src/gen/folkmoot/v1/scheduled_pb.ts
-var file_folkmoot_v1_scheduled = /* @__PURE__ */ fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi2gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiRQoKUmVzY2hlZHVsZRINCgVncm91cBgBIAEoDBIKCgJpZBgCIAEoBhISCgVhdF9tcxgDIAEoBEgAiAEBQggKBl9hdF9tc2IGcHJvdG8z");
-var GetScheduledSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 2);
-var ScheduleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 3);
-var RescheduleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 4);
+var file_folkmoot_v1_scheduled, GetScheduledSchema, ScheduleSchema, RescheduleSchema;
+var init_scheduled_pb = __esm({
+  "src/gen/folkmoot/v1/scheduled_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_scheduled = /* @__PURE__ */ fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi8gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBBIWCg1hbHNvX2luX2dyb3VwGPEBIAEoCCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiRQoKUmVzY2hlZHVsZRINCgVncm91cBgBIAEoDBIKCgJpZBgCIAEoBhISCgVhdF9tcxgDIAEoBEgAiAEBQggKBl9hdF9tc2IGcHJvdG8z");
+    GetScheduledSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 2);
+    ScheduleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 3);
+    RescheduleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_scheduled, 4);
+  }
+});
 
 // src/gen/folkmoot/v1/stickers_pb.ts
-var file_folkmoot_v1_stickers = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9zdGlja2Vycy5wcm90bxILZm9sa21vb3QudjEiRwoNU3RpY2tlcnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJgoIc3RpY2tlcnMYAiADKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIn0KB1N0aWNrZXISDAoEbmFtZRgBIAEoCRINCgVlbW9qaRgCIAEoCBIKCgJieRgDIAEoDBIOCgZvYmplY3QYBCABKAwSDAoEdHlwZRgFIAEoCRIMCgRzaXplGAYgASgEEg0KBXdpZHRoGAcgASgNEg4KBmhlaWdodBgIIAEoDSIcCgtHZXRTdGlja2VycxINCgVncm91cBgBIAEoDCJCCgpBZGRTdGlja2VyEg0KBWdyb3VwGAEgASgMEiUKB3N0aWNrZXIYAiABKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIiwKDVJlbW92ZVN0aWNrZXISDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCWIGcHJvdG8z");
-var GetStickersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 2);
-var AddStickerSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 3);
-var RemoveStickerSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 4);
+var file_folkmoot_v1_stickers, GetStickersSchema, AddStickerSchema, RemoveStickerSchema;
+var init_stickers_pb = __esm({
+  "src/gen/folkmoot/v1/stickers_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_stickers = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9zdGlja2Vycy5wcm90bxILZm9sa21vb3QudjEiRwoNU3RpY2tlcnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSJgoIc3RpY2tlcnMYAiADKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIn0KB1N0aWNrZXISDAoEbmFtZRgBIAEoCRINCgVlbW9qaRgCIAEoCBIKCgJieRgDIAEoDBIOCgZvYmplY3QYBCABKAwSDAoEdHlwZRgFIAEoCRIMCgRzaXplGAYgASgEEg0KBXdpZHRoGAcgASgNEg4KBmhlaWdodBgIIAEoDSIcCgtHZXRTdGlja2VycxINCgVncm91cBgBIAEoDCJCCgpBZGRTdGlja2VyEg0KBWdyb3VwGAEgASgMEiUKB3N0aWNrZXIYAiABKAsyFC5mb2xrbW9vdC52MS5TdGlja2VyIiwKDVJlbW92ZVN0aWNrZXISDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCWIGcHJvdG8z");
+    GetStickersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 2);
+    AddStickerSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 3);
+    RemoveStickerSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_stickers, 4);
+  }
+});
+
+// src/gen/folkmoot/v1/threads_pb.ts
+var file_folkmoot_v1_threads, MarkThreadSchema, GetInboxSchema, ThreadStateSchema;
+var init_threads_pb = __esm({
+  "src/gen/folkmoot/v1/threads_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_threads = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS90aHJlYWRzLnByb3RvEgtmb2xrbW9vdC52MSJXCgpNYXJrVGhyZWFkEg0KBWdyb3VwGAEgASgMEgwKBHJvb3QYAiABKAQSDAoEcmVhZBgDIAEoBBITCgZmb2xsb3cYBCABKAhIAIgBAUIJCgdfZm9sbG93IhoKCEdldEluYm94Eg4KBmdyb3VwcxgBIAMoDCJBCgVJbmJveBInCgZncm91cHMYASADKAsyFy5mb2xrbW9vdC52MS5Hcm91cEluYm94Eg8KB3Vua25vd24YAiADKAwicQoKR3JvdXBJbmJveBINCgVncm91cBgBIAEoDBIQCghtZW50aW9ucxgCIAMoBBIXCg91bnJlYWRfbWVudGlvbnMYAyABKA0SKQoHdGhyZWFkcxgEIAMoCzIYLmZvbGttb290LnYxLlRocmVhZFN0YXRlImMKC1RocmVhZFN0YXRlEgwKBHJvb3QYASABKAQSDAoEcmVhZBgCIAEoBBINCgVuYW1lZBgDIAEoBBILCgNvZmYYBCABKAgSDgoGdW5yZWFkGAUgASgNEgwKBGxhc3QYBiABKAQiHwoOVGhyZWFkc0NoYW5nZWQSDQoFZ3JvdXAYASABKAwiZQoNRm9sbG93ZWRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiwKB3RocmVhZHMYAiADKAsyGy5mb2xrbW9vdC52MS5Gb2xsb3dlZFRocmVhZBIVCg1lZGl0X21lbnRpb25zGAMgAygEIlkKDkZvbGxvd2VkVGhyZWFkEgwKBHJvb3QYASABKAQSDAoEcmVhZBgCIAEoBBINCgVuYW1lZBgDIAEoBBILCgNvZmYYBCABKAgSDwoHZGVjaWRlZBgFIAEoBiIwCg5Gb2xsb3dlcnNWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBXVzZXJzGAIgAygMYgZwcm90bzM");
+    MarkThreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_threads, 0);
+    GetInboxSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_threads, 1);
+    ThreadStateSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_threads, 4);
+  }
+});
 
 // src/gen/folkmoot/v1/entry_pb.ts
-var file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIqEECgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIYCg9obGNfaW5fZXZlbnRfaWQYmAIgASgIEg8KB3N1YmplY3QYFCABKAwSDQoFaG9sZHMYFiABKA0SEgoJc2NoZWR1bGVkGKABIAEoCBIQCghrZXlfbmFtZRgXIAEoCRIUCgx3ZWJob29rX25hbWUYGCABKAkiKQoITWVudGlvbnMSDQoFbmFtZWQYASADKAwSDgoGdG9fYWxsGAIgAygMIlsKC1NlYWxlZEVudHJ5Eg4KBmhlYWRlchgBIAEoDBIMCgRzYWx0GAIgASgMEgwKBGJvZHkYAyABKAwSEQoJYm9keV9oYXNoGAQgASgMEg0KBWNoYWluGAUgASgMIvgBCgdDb250ZW50EgwKBHRleHQYASABKAkSEAoIZmFsbGJhY2sYAiABKAgSLAoLYXR0YWNobWVudHMYAyADKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhEKCWZvcndhcmRlZBgEIAEoDRIfCgRwb2xsGAUgASgLMhEuZm9sa21vb3QudjEuUG9sbBIjCgZwYWNrZXQYBiABKAsyEy5mb2xrbW9vdC52MS5QYWNrZXQSDAoEa2luZBgHIAEoCRIMCgRkYXRhGAggASgJEioKB3ByZXZpZXcYlgEgASgLMhguZm9sa21vb3QudjEuTGlua1ByZXZpZXciTwoLTGlua1ByZXZpZXcSCwoDdXJsGAEgASgJEg0KBXRpdGxlGAIgASgJEhMKC2Rlc2NyaXB0aW9uGAMgASgJEg8KB3BpY3R1cmUYBCABKAwiSAoGUGFja2V0EhAKCGdyZWV0aW5nGAEgASgJEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCCJbCgtQYWNrZXRSdWxlcxIKCgJpZBgBIAEoDBINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgSEgoKZW5kc19hdF9tcxgFIAEoBCJjCgRQb2xsEhAKCHF1ZXN0aW9uGAEgASgJEg8KB29wdGlvbnMYAiADKAkSDwoHc2V2ZXJhbBgDIAEoCBIRCglhbm9ueW1vdXMYBCABKAgSFAoMY2xvc2VzX2F0X21zGAUgASgEIlYKCVBvbGxSdWxlcxIPCgdvcHRpb25zGAEgASgNEg8KB3NldmVyYWwYAiABKAgSEQoJYW5vbnltb3VzGAMgASgIEhQKDGNsb3Nlc19hdF9tcxgEIAEoBCKyAQoKQXR0YWNobWVudBIOCgZvYmplY3QYASABKAwSDAoEdHlwZRgCIAEoCRIMCgRuYW1lGAMgASgJEgwKBHNpemUYBCABKAQSDQoFd2lkdGgYBSABKA0SDgoGaGVpZ2h0GAYgASgNEhEKCXRodW1iaGFzaBgHIAEoDBITCgtkdXJhdGlvbl9tcxgIIAEoDRIQCgh3YXZlZm9ybRgJIAEoDBIRCgl0aHVtYm5haWwYCiABKAwiJgoISm9pbkJvZHkSDAoEbmljaxgBIAEoCRIMCgRyb2xlGAIgASgNIiYKClJlbmFtZUJvZHkSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCSKLAQoKQ3JlYXRlQm9keRIkCgRraW5kGAEgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEgwKBG5hbWUYAiABKAkSEgoKbWVtYmVyX2NhcBgDIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgEIAEoCBIMCgRuaWNrGAUgASgJEgwKBG9wZW4YBiABKAgiGAoIUm9sZUJvZHkSDAoEcm9sZRgBIAEoDSItCghNdXRlQm9keRIQCgh1bnRpbF9tcxgBIAEoBBIPCgZyZWFzb24YqgEgASgJIisKB0JhbkJvZHkSEAoIdW50aWxfbXMYASABKAQSDgoGcmVhc29uGAIgASgJIjAKCFNsb3dCb2R5EhMKC2ludGVydmFsX21zGAEgASgEEg8KBnJlYXNvbhiqASABKAkiUwoLUHJvZmlsZUJvZHkSDwoHY2hhbmdlcxgBIAMoDBItCghzZXR0aW5ncxgCIAEoCzIbLmZvbGttb290LnYxLlNldHRpbmdzQ2hhbmdlSgQIAxAEIisKDUdyb3VwRGF0YUJvZHkSEQoEZGF0YRgDIAEoCUgAiAEBQgcKBV9kYXRhIpYDCg5TZXR0aW5nc0NoYW5nZRIRCgRuYW1lGAEgASgJSACIAQESEgoFdG9waWMYAiABKAlIAYgBARIZCgxhbm5vdW5jZW1lbnQYAyABKAlIAogBARIcChRhbm5vdW5jZW1lbnRfdmVyc2lvbhgEIAEoDBILCgNwaW4YBSABKAQSDQoFdW5waW4YBiABKAQSKAoHcGljdHVyZRgKIAEoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoEb3BlbhgHIAEoCEgDiAEBEhcKCm1lbWJlcl9jYXAYCCABKA1IBIgBARImCgVydWxlcxgJIAEoCzIXLmZvbGttb290LnYxLkdyb3VwUnVsZXMSFAoHa2VlcF9tcxhuIAEoBEgFiAEBEhoKDWtlZXBfbWVzc2FnZXMYbyABKARIBogBAUIHCgVfbmFtZUIICgZfdG9waWNCDwoNX2Fubm91bmNlbWVudEIHCgVfb3BlbkINCgtfbWVtYmVyX2NhcEIKCghfa2VlcF9tc0IQCg5fa2VlcF9tZXNzYWdlcyJoCgpHcm91cFJ1bGVzEhMKC2FkbWluc19wb3N0GAEgASgIEhMKC21lbWJlcnNfYWRkGAIgASgIEhYKDmVkaXRfd2l0aGluX21zGAMgASgEEhgKEHJlY2FsbF93aXRoaW5fbXMYBCABKAQigwEKCkxpc3RlZEJvZHkSDQoFZ3JvdXAYASABKAwSDgoGbGlzdGVkGAIgASgIEhIKCnNvdXJjZV9zZXEYAyABKAQSDAoEbmFtZRgEIAEoCRIUCgxzb3VyY2VfcXVpZXQYBSABKAQSDAoEcGVlchgGIAEoDBIQCgdsZWZ0X21zGIwBIAEoBCIiCgZDb3ZlcnMSDAoEZnJvbRgBIAEoBBIKCgJ0bxgCIAEoBCJCCgVGbG9vchILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDQoFY2hhaW4YAyABKAwSDgoGYXRfYWxsGAQgASgEIoUCCgRIZWFkEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSDQoFY2hhaW4YAyABKAwSDQoFY291bnQYBCABKAQSDgoGYXRfYWxsGAUgASgEEiEKBWVwb2NoGAYgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSIQoFZmxvb3IYByABKAsyEi5mb2xrbW9vdC52MS5GbG9vchIPCgd2ZXJzaW9uGAggASgEEhMKC3Jvd3NfZGlnZXN0GAkgASgMEhIKCnJvd3NfY291bnQYCiABKAQSEgoKdG9tYnN0b25lcxgLIAEoBBIhCgVzdGFydBgMIAEoCzISLmZvbGttb290LnYxLkZsb29yIkoKC0N1cnNvclZhbHVlEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBIOCgZhdF9hbGwYAyABKAQSDwoGaGlkZGVuGJYBIAEoBCIdCg5EZWxpdmVyZWRWYWx1ZRILCgNzZXEYASABKAQikgIKD01lbWJlckF1dGhvcml0eRILCgNzZXEYASABKAQSKQoGc3RhdHVzGAIgASgOMhkuZm9sa21vb3QudjEuTWVtYmVyU3RhdHVzEh8KBHJvbGUYAyABKA4yES5mb2xrbW9vdC52MS5Sb2xlEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDHZpc2libGVfZnJvbRgFIAEoBBINCgVxdWlldBgGIAEoBBITCgtjdXJzb3JfYmFzZRgHIAEoBBIRCglwb3N0ZWRfbXMYCCABKAQSEwoLY2hhbmdlZF9zZXEYCSABKAQSEgoKb25seV9hZGRlZBgKIAEoCBIYCg9iYW5uZWRfdW50aWxfbXMYqgEgASgEIo4BCgpNZW1iZXJTZWxmEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5pY2sYAyABKAkSDQoFbXV0ZWQYBCABKAgSDgoGcGlubmVkGAUgASgIEg4KBmhpZGRlbhgGIAEoCBIoCgZub3RpZnkYByABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dCJlCgtNZW1iZXJWYWx1ZRIvCglhdXRob3JpdHkYASABKAsyHC5mb2xrbW9vdC52MS5NZW1iZXJBdXRob3JpdHkSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYilAMKCkdyb3VwVmFsdWUSCwoDc2VxGAEgASgEEiQKBGtpbmQYAiABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSEQoJZGlzc29sdmVkGAMgASgIEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIUCgxtZW1iZXJfY291bnQYByABKA0SDAoEbmFtZRgIIAEoCRINCgVvd25lchgJIAEoDBIRCghpbXBvcnRlZBiMASABKAgSGgoRaW1wb3J0ZWRfbWVzc2FnZXMYmAIgASgEEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB2tlZXBfbXMYbiABKAQSFQoNa2VlcF9tZXNzYWdlcxhvIAEoBBIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0SDAoEZGF0YRgPIAEoCSJECgxJbnZpdGVzVmFsdWUSDgoGY2hhbmdlGAEgASgEEiQKB2ludml0ZXMYAiADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUilgEKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgSEAoIYWNjb3VudHMYCCABKAgSEAoHbWFkZV9tcxjwASABKAQiWQoJQm90c1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIuCgh3ZWJob29rcxgCIAMoCzIcLmZvbGttb290LnYxLkluY29taW5nV2ViaG9vaxIMCgRib3RzGAMgAygJIk0KD0luY29taW5nV2ViaG9vaxIMCgRoYXNoGAEgASgMEgwKBG5hbWUYAiABKAkSCgoCYnkYAyABKAwSEgoKY3JlYXRlZF9tcxgEIAEoBCJrCg5BcHBsaWNhbnRWYWx1ZRILCgNzZXEYASABKAQSDQoFcXVpZXQYAiABKAQSDQoFd2FpdHMYAyABKAgSDAoEbmFtZRgEIAEoCRIOCgZyZWFzb24YBSABKAkSEAoIYXNrZWRfbXMYBiABKAQiVQoLTGlzdGVkVmFsdWUSEgoKc291cmNlX3NlcRgBIAEoBBIOCgZsaXN0ZWQYAiABKAgSDAoEbmFtZRgDIAEoCRIUCgxzb3VyY2VfcXVpZXQYBCABKAQiLwoORGVwYXJ0dXJlVmFsdWUSDwoHbGVmdF9tcxgBIAEoBBIMCgRuYW1lGAIgASgJItQCCgtQZXJzb25WYWx1ZRILCgNobGMYASABKAYSDAoEbm9kZRgCIAEoDRIMCgRuYW1lGAMgASgJEg4KBmNob3NlbhgEIAEoCBIQCgh1bmxpc3RlZBgFIAEoCBIUCgxmcmllbmRzX29ubHkYBiABKAgSEAoIZGlzYWJsZWQYByABKAgSFQoNc2lnbmVkX291dF9tcxgIIAEoBBILCgNzdWIYCSABKAkSDwoHcGljdHVyZRgKIAEoDBITCgtwaWN0dXJlX2hsYxgLIAEoBhIOCgZzdGF0dXMYDCABKAkSEgoKc3RhdHVzX2hsYxgNIAEoBhIXCg5oaWRlc19yZWNlaXB0cxiWASABKAgSFQoMcmVjZWlwdHNfaGxjGJcBIAEoBhIMCgRkYXRhGA4gASgJEhAKCGRhdGFfaGxjGA8gASgGEhQKC2Rpc2FibGVkX21zGPABIAEoBCKAAgoMQ29udGFjdFZhbHVlEg8KB2NoYW5nZWQYASABKAYSJgoEbWluZRgCIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEigKBnRoZWlycxgDIAEoCzIYLmZvbGttb290LnYxLkNvbnRhY3RIYWxmEhAKCGFuc3dlcmVkGAQgASgGEg4KBnJlbWFyaxgFIAEoCRISCgpyZW1hcmtfaGxjGAYgASgGEg8KB2Jsb2NrZWQYByABKAgSEwoLYmxvY2tlZF9obGMYCCABKAYSMQoLaW52aXRhdGlvbnMYCSADKAsyHC5mb2xrbW9vdC52MS5JbnZpdGF0aW9uVmFsdWUiUAoPSW52aXRhdGlvblZhbHVlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSEAoIdW50aWxfbXMYAyABKAQSDgoGY2hhbmdlGAQgASgEIlQKC0NvbnRhY3RIYWxmEgsKA2hsYxgBIAEoBhINCgV3YW50cxgCIAEoCBIMCgR0ZXh0GAMgASgJEgwKBG5hbWUYBCABKAkSDQoFZW5kZWQYBSABKAYiDAoKVGltZXJWYWx1ZSIRCg9MYXRlSW1wb3J0VmFsdWUi5gEKCE93blZhbHVlEg8KB2NoYW5nZWQYASABKAYSDQoFZHJhZnQYAiABKAkSDwoHZHJhZnRlZBgDIAEoBhIoCgZoaWRkZW4YBCADKAsyGC5mb2xrbW9vdC52MS5IaWRkZW5SYW5nZRIrCgdub3RpY2VzGAUgAygLMhouZm9sa21vb3QudjEuUHJpdmF0ZU5vdGljZRIWCg5tdXRlZF91bnRpbF9tcxgGIAEoBBIRCgltdXRlZF9obGMYByABKAYSDwoGZm9sZGVyGKoBIAEoCRIWCg1tYXJrZWRfdW5yZWFkGKsBIAEoCCJKCgtIaWRkZW5SYW5nZRIMCgRmcm9tGAEgASgEEgwKBG1vcmUYAiABKAQSDgoGYmVmb3JlGAMgASgEEg8KB2NvdW50ZWQYBCABKAQidwoNUHJpdmF0ZU5vdGljZRIKCgJpZBgBIAEoDBIOCgZzZW5kZXIYAiABKAwSDAoEdGV4dBgDIAEoCRIOCgZiZWhpbmQYBCABKAQSDQoFYXRfbXMYBSABKAQSEAoIdW50aWxfbXMYBiABKAQSCwoDYm90GAcgASgJIqwBCg5SZWFjdGlvbnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIOCgZjbG9zZWQYAyABKAgSJAoEcG9sbBgEIAEoCzIWLmZvbGttb290LnYxLlBvbGxWYWx1ZRIoCgZwYWNrZXQYBSABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSKbAQoLUGFja2V0VmFsdWUSJwoFcnVsZXMYASABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRSdWxlcxInCgVzdGF0ZRgCIAEoDjIYLmZvbGttb290LnYxLlBhY2tldFN0YXRlEg0KBXRha2VuGAMgASgNEhMKC3Rha2VuX2NlbnRzGAQgASgEEhYKDnJldHVybmVkX2NlbnRzGAUgASgEImEKCVBvbGxWYWx1ZRIlCgVydWxlcxgBIAEoCzIWLmZvbGttb290LnYxLlBvbGxSdWxlcxINCgV2b3RlcxgCIAMoBBIOCgZ2b3RlcnMYAyABKAQSDgoGY2xvc2VkGAQgASgIIkAKBVRha2VuEg0KBWNlbnRzGAEgASgEEigKBnBhY2tldBgCIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIi0KDVJlYWN0aW9uQ291bnQSDQoFZW1vamkYASABKAkSDQoFY291bnQYAiABKAQilwEKDVJlYWN0aW9uVmFsdWUSDgoGY2hhbmdlGAEgASgEEigKCXJlYWN0aW9ucxgCIAMoCzIVLmZvbGttb290LnYxLlJlYWN0aW9uEg8KB2Nob2ljZXMYAyADKA0SEQoJdm90ZWRfaGxjGAQgASgGEhMKC3NoYXJlX2NlbnRzGAUgASgEEhMKC3NoYXJlX2F0X21zGAYgASgEIk8KDEFjY291bnRWYWx1ZRIOCgZjaGFuZ2UYASABKAQSDQoFY2VudHMYAiABKAQSIAoFaG9sZHMYAyADKAsyES5mb2xrbW9vdC52MS5Ib2xkIjkKBEhvbGQSDgoGcGFja2V0GAEgASgMEg0KBWNlbnRzGAIgASgEEhIKCmVuZHNfYXRfbXMYAyABKAQiLAoMUGF5bWVudFZhbHVlEg0KBWNlbnRzGAEgASgEEg0KBWF0X21zGAIgASgEIjcKCFJlYWN0aW9uEg0KBWVtb2ppGAEgASgJEgsKA2hsYxgCIAEoBhIPCgdyZW1vdmVkGAMgASgIIoMJCgNSb3cSCwoDa2V5GAEgASgMEigKBWdyb3VwGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZUgAEioKBm1lbWJlchgDIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlSAASKgoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWVIABIxCglkZWxpdmVyZWQYlgEgASgLMhsuZm9sa21vb3QudjEuRGVsaXZlcmVkVmFsdWVIABIRCgdwcm9maWxlGAUgASgMSAASKgoGbGlzdGVkGAYgASgLMhguZm9sa21vb3QudjEuTGlzdGVkVmFsdWVIABIxCglkZXBhcnR1cmUYjAEgASgLMhsuZm9sa21vb3QudjEuRGVwYXJ0dXJlVmFsdWVIABIqCgZwZXJzb24YByABKAsyGC5mb2xrbW9vdC52MS5QZXJzb25WYWx1ZUgAEiwKB2NvbnRhY3QYCCABKAsyGS5mb2xrbW9vdC52MS5Db250YWN0VmFsdWVIABIkCgNvd24YCSABKAsyFS5mb2xrbW9vdC52MS5Pd25WYWx1ZUgAEjAKCXJlYWN0aW9ucxgKIAEoCzIbLmZvbGttb290LnYxLlJlYWN0aW9uc1ZhbHVlSAASLgoIcmVhY3Rpb24YCyABKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvblZhbHVlSAASKAoFdGltZXIYbiABKAsyFy5mb2xrbW9vdC52MS5UaW1lclZhbHVlSAASNAoLbGF0ZV9pbXBvcnQYmAIgASgLMhwuZm9sa21vb3QudjEuTGF0ZUltcG9ydFZhbHVlSAASLAoHYWNjb3VudBgMIAEoCzIZLmZvbGttb290LnYxLkFjY291bnRWYWx1ZUgAEiwKB3BheW1lbnQYDSABKAsyGS5mb2xrbW9vdC52MS5QYXltZW50VmFsdWVIABIsCgdpbnZpdGVzGA4gASgLMhkuZm9sa21vb3QudjEuSW52aXRlc1ZhbHVlSAASMAoJYXBwbGljYW50GA8gASgLMhsuZm9sa21vb3QudjEuQXBwbGljYW50VmFsdWVIABImCgRwdXNoGBAgASgLMhYuZm9sa21vb3QudjEuUHVzaFZhbHVlSAASJgoEYm90cxgRIAEoCzIWLmZvbGttb290LnYxLkJvdHNWYWx1ZUgAEicKBG5vdGUYoAEgASgLMhYuZm9sa21vb3QudjEuTm90ZVZhbHVlSAASLwoIc3RpY2tlcnMYoQEgASgLMhouZm9sa21vb3QudjEuU3RpY2tlcnNWYWx1ZUgAEjEKCXNjaGVkdWxlZBiiASABKAsyGy5mb2xrbW9vdC52MS5TY2hlZHVsZWRWYWx1ZUgAEjQKC2NyZWRlbnRpYWxzGBIgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEi4KCHNlc3Npb25zGBMgASgLMhouZm9sa21vb3QudjEuU2Vzc2lvbnNWYWx1ZUgAQgcKBXZhbHVlIjQKCVRvbWJzdG9uZRILCgNrZXkYASABKAwSCwoDc2VxGAIgASgEEg0KBXF1aWV0GAMgASgEKsoCCgRLaW5kEhQKEEtJTkRfVU5TUEVDSUZJRUQQABIQCgxLSU5EX01FU1NBR0UQARIPCgtLSU5EX0FDVElPThACEg0KCUtJTkRfSk9JThADEg4KCktJTkRfTEVBVkUQBBIPCgtLSU5EX1JFTkFNRRAFEg8KC0tJTkRfTk9USUNFEAYSDwoLS0lORF9DUkVBVEUQBxINCglLSU5EX1JPTEUQCBINCglLSU5EX01VVEUQCRIMCghLSU5EX0JBThAKEg4KCktJTkRfVU5CQU4QCxIQCgxLSU5EX1BST0ZJTEUQDBINCglLSU5EX0VESVQQDRIPCgtLSU5EX1JFQ0FMTBAOEhEKDUtJTkRfRElTU09MVkUQDxIPCgtLSU5EX0xJU1RFRBAQEg0KCUtJTkRfU0xPVxARIgQIEhASIgQIExATIgQIGRAZIgQIGhAaKikKBkNpcGhlchIPCgtDSVBIRVJfTk9ORRAAEg4KCkNJUEhFUl9NTFMQASppCglHcm91cEtpbmQSGgoWR1JPVVBfS0lORF9VTlNQRUNJRklFRBAAEhQKEEdST1VQX0tJTkRfR1JPVVAQARIVChFHUk9VUF9LSU5EX0RJUkVDVBACEhMKD0dST1VQX0tJTkRfU0VMRhADKnIKDE1lbWJlclN0YXR1cxIWChJNRU1CRVJfU1RBVFVTX05PTkUQABIYChRNRU1CRVJfU1RBVFVTX01FTUJFUhABEhYKEk1FTUJFUl9TVEFUVVNfTEVGVBACEhgKFE1FTUJFUl9TVEFUVVNfQkFOTkVEEAMqWgoEUm9sZRINCglST0xFX05PTkUQABISCg5ST0xFX1JFQURfT05MWRABEg8KC1JPTEVfTUVNQkVSEAISDgoKUk9MRV9BRE1JThADEg4KClJPTEVfT1dORVIQBCpyCgtOb3RpZnlBYm91dBIYChROT1RJRllfQUJPVVRfREVGQVVMVBAAEhQKEE5PVElGWV9BQk9VVF9BTEwQARIZChVOT1RJRllfQUJPVVRfTUVOVElPTlMQAhIYChROT1RJRllfQUJPVVRfTk9USElORxADKm8KC1BhY2tldFN0YXRlEhgKFFBBQ0tFVF9TVEFURV9XQUlUSU5HEAASFQoRUEFDS0VUX1NUQVRFX09QRU4QARIWChJQQUNLRVRfU1RBVEVfRU5ERUQQAhIXChNQQUNLRVRfU1RBVEVfVU5QQUlEEANiBnByb3RvMw", [file_folkmoot_v1_accounts, file_folkmoot_v1_push, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers]);
-var EntryHeaderSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 1);
-var SealedEntrySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 3);
-var ContentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 4);
-var PollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 8);
-var AttachmentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 10);
-var JoinBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 11);
-var RenameBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 12);
-var RoleBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 14);
-var MuteBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 15);
-var BanBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 16);
-var SlowBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 17);
-var ProfileBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 18);
-var SettingsChangeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 20);
-var GroupRulesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 21);
-var PacketValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 49);
-var Role = /* @__PURE__ */ ((Role2) => {
-  Role2[Role2["NONE"] = 0] = "NONE";
-  Role2[Role2["READ_ONLY"] = 1] = "READ_ONLY";
-  Role2[Role2["MEMBER"] = 2] = "MEMBER";
-  Role2[Role2["ADMIN"] = 3] = "ADMIN";
-  Role2[Role2["OWNER"] = 4] = "OWNER";
-  return Role2;
-})(Role || {});
+var file_folkmoot_v1_entry, EntryHeaderSchema, SealedEntrySchema, ContentSchema, PollSchema, AttachmentSchema, JoinBodySchema, RenameBodySchema, RoleBodySchema, MuteBodySchema, BanBodySchema, SlowBodySchema, ProfileBodySchema, SettingsChangeSchema, GroupRulesSchema, PacketValueSchema, Role;
+var init_entry_pb = __esm({
+  "src/gen/folkmoot/v1/entry_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    init_accounts_pb();
+    init_push_pb();
+    init_notes_pb();
+    init_scheduled_pb();
+    init_stickers_pb();
+    init_threads_pb();
+    file_folkmoot_v1_entry = /* @__PURE__ */ fileDesc("Chdmb2xrbW9vdC92MS9lbnRyeS5wcm90bxILZm9sa21vb3QudjEiKQoFRXBvY2gSEgoKZ2VuZXJhdGlvbhgBIAEoDRIMCgR0ZXJtGAIgASgEIvcECgtFbnRyeUhlYWRlchILCgNzZXEYASABKAQSCwoDaGxjGAIgASgGEiEKBWVwb2NoGAMgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSCgoCaWQYBCABKAwSHwoEa2luZBgFIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAYgASgMEgwKBG5pY2sYByABKAkSDgoGZGV2aWNlGAggASgGEhUKDWNsaWVudF9tc2dfaWQYCSABKAwSEQoJY291bnRhYmxlGAogASgIEg0KBWNvdW50GAsgASgEEg4KBmF0X2FsbBgMIAEoBBIUCgxtZW50aW9uc19hbGwYDSABKAgSEAoIbWVudGlvbnMYDiADKAwSDgoGdGhyZWFkGA8gASgEEg4KBnRhcmdldBgQIAEoBBIQCghyZXBseV90bxgRIAEoBBIVCg1leHBpcmVzX2F0X21zGBIgASgEEhMKC2VyYXNlX2F0X21zGG4gASgEEiMKBmNpcGhlchgTIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIQCgdzYWlkX21zGIwBIAEoBBIYCg9obGNfaW5fZXZlbnRfaWQYmAIgASgIEg8KB3N1YmplY3QYFCABKAwSDQoFaG9sZHMYFiABKA0SEgoJc2NoZWR1bGVkGKABIAEoCBIQCghrZXlfbmFtZRgXIAEoCRIUCgx3ZWJob29rX25hbWUYGCABKAkSEAoHYW5zd2VycxjwASABKAwSEgoJaW5fdGhyZWFkGPEBIAEoCBIWCg1hbHNvX2luX2dyb3VwGPIBIAEoCBIWCg1hZGRzX21lbnRpb25zGPMBIAEoCCIpCghNZW50aW9ucxINCgVuYW1lZBgBIAMoDBIOCgZ0b19hbGwYAiADKAwiWwoLU2VhbGVkRW50cnkSDgoGaGVhZGVyGAEgASgMEgwKBHNhbHQYAiABKAwSDAoEYm9keRgDIAEoDBIRCglib2R5X2hhc2gYBCABKAwSDQoFY2hhaW4YBSABKAwikQIKB0NvbnRlbnQSDAoEdGV4dBgBIAEoCRIQCghmYWxsYmFjaxgCIAEoCBIsCgthdHRhY2htZW50cxgDIAMoCzIXLmZvbGttb290LnYxLkF0dGFjaG1lbnQSEQoJZm9yd2FyZGVkGAQgASgNEh8KBHBvbGwYBSABKAsyES5mb2xrbW9vdC52MS5Qb2xsEiMKBnBhY2tldBgGIAEoCzITLmZvbGttb290LnYxLlBhY2tldBIMCgRraW5kGAcgASgJEgwKBGRhdGEYCCABKAkSKgoHcHJldmlldxiWASABKAsyGC5mb2xrbW9vdC52MS5MaW5rUHJldmlldxIXCg5mb3J3YXJkZWRfZnJvbRjwASABKAkiTwoLTGlua1ByZXZpZXcSCwoDdXJsGAEgASgJEg0KBXRpdGxlGAIgASgJEhMKC2Rlc2NyaXB0aW9uGAMgASgJEg8KB3BpY3R1cmUYBCABKAwiSAoGUGFja2V0EhAKCGdyZWV0aW5nGAEgASgJEg0KBWNlbnRzGAIgASgEEg4KBnNoYXJlcxgDIAEoDRINCgVlcXVhbBgEIAEoCCJbCgtQYWNrZXRSdWxlcxIKCgJpZBgBIAEoDBINCgVjZW50cxgCIAEoBBIOCgZzaGFyZXMYAyABKA0SDQoFZXF1YWwYBCABKAgSEgoKZW5kc19hdF9tcxgFIAEoBCJjCgRQb2xsEhAKCHF1ZXN0aW9uGAEgASgJEg8KB29wdGlvbnMYAiADKAkSDwoHc2V2ZXJhbBgDIAEoCBIRCglhbm9ueW1vdXMYBCABKAgSFAoMY2xvc2VzX2F0X21zGAUgASgEIlYKCVBvbGxSdWxlcxIPCgdvcHRpb25zGAEgASgNEg8KB3NldmVyYWwYAiABKAgSEQoJYW5vbnltb3VzGAMgASgIEhQKDGNsb3Nlc19hdF9tcxgEIAEoBCKyAQoKQXR0YWNobWVudBIOCgZvYmplY3QYASABKAwSDAoEdHlwZRgCIAEoCRIMCgRuYW1lGAMgASgJEgwKBHNpemUYBCABKAQSDQoFd2lkdGgYBSABKA0SDgoGaGVpZ2h0GAYgASgNEhEKCXRodW1iaGFzaBgHIAEoDBITCgtkdXJhdGlvbl9tcxgIIAEoDRIQCgh3YXZlZm9ybRgJIAEoDBIRCgl0aHVtYm5haWwYCiABKAwiJgoISm9pbkJvZHkSDAoEbmljaxgBIAEoCRIMCgRyb2xlGAIgASgNIiYKClJlbmFtZUJvZHkSDAoEZnJvbRgBIAEoCRIKCgJ0bxgCIAEoCSLPAQoKQ3JlYXRlQm9keRIkCgRraW5kGAEgASgOMhYuZm9sa21vb3QudjEuR3JvdXBLaW5kEgwKBG5hbWUYAiABKAkSEgoKbWVtYmVyX2NhcBgDIAEoDRIZChFoaXN0b3J5X2Zyb21fam9pbhgEIAEoCBIMCgRuaWNrGAUgASgJEgwKBG9wZW4YBiABKAgSFgoNdGhyZWFkc19hcGFydBjwASABKAgSFAoLbWVtYmVyc19waW4Y8QEgASgIEhQKC21lbWJlcnNfYWRkGPIBIAEoCCIYCghSb2xlQm9keRIMCgRyb2xlGAEgASgNIi0KCE11dGVCb2R5EhAKCHVudGlsX21zGAEgASgEEg8KBnJlYXNvbhiqASABKAkiKwoHQmFuQm9keRIQCgh1bnRpbF9tcxgBIAEoBBIOCgZyZWFzb24YAiABKAkiMAoIU2xvd0JvZHkSEwoLaW50ZXJ2YWxfbXMYASABKAQSDwoGcmVhc29uGKoBIAEoCSJTCgtQcm9maWxlQm9keRIPCgdjaGFuZ2VzGAEgAygMEi0KCHNldHRpbmdzGAIgASgLMhsuZm9sa21vb3QudjEuU2V0dGluZ3NDaGFuZ2VKBAgDEAQiKwoNR3JvdXBEYXRhQm9keRIRCgRkYXRhGAMgASgJSACIAQFCBwoFX2RhdGEi2QMKDlNldHRpbmdzQ2hhbmdlEhEKBG5hbWUYASABKAlIAIgBARISCgV0b3BpYxgCIAEoCUgBiAEBEhkKDGFubm91bmNlbWVudBgDIAEoCUgCiAEBEhwKFGFubm91bmNlbWVudF92ZXJzaW9uGAQgASgMEgsKA3BpbhgFIAEoBBINCgV1bnBpbhgGIAEoBBIoCgdwaWN0dXJlGAogASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBIRCgRvcGVuGAcgASgISAOIAQESFwoKbWVtYmVyX2NhcBgIIAEoDUgEiAEBEiYKBXJ1bGVzGAkgASgLMhcuZm9sa21vb3QudjEuR3JvdXBSdWxlcxIUCgdrZWVwX21zGG4gASgESAWIAQESGgoNa2VlcF9tZXNzYWdlcxhvIAEoBEgGiAEBEhYKDXRocmVhZHNfYXBhcnQY8AEgASgIEhkKC21lbWJlcnNfcGluGPEBIAEoCEgHiAEBQgcKBV9uYW1lQggKBl90b3BpY0IPCg1fYW5ub3VuY2VtZW50QgcKBV9vcGVuQg0KC19tZW1iZXJfY2FwQgoKCF9rZWVwX21zQhAKDl9rZWVwX21lc3NhZ2VzQg4KDF9tZW1iZXJzX3BpbiJoCgpHcm91cFJ1bGVzEhMKC2FkbWluc19wb3N0GAEgASgIEhMKC21lbWJlcnNfYWRkGAIgASgIEhYKDmVkaXRfd2l0aGluX21zGAMgASgEEhgKEHJlY2FsbF93aXRoaW5fbXMYBCABKAQigwEKCkxpc3RlZEJvZHkSDQoFZ3JvdXAYASABKAwSDgoGbGlzdGVkGAIgASgIEhIKCnNvdXJjZV9zZXEYAyABKAQSDAoEbmFtZRgEIAEoCRIUCgxzb3VyY2VfcXVpZXQYBSABKAQSDAoEcGVlchgGIAEoDBIQCgdsZWZ0X21zGIwBIAEoBCIiCgZDb3ZlcnMSDAoEZnJvbRgBIAEoBBIKCgJ0bxgCIAEoBCJCCgVGbG9vchILCgNzZXEYASABKAQSDQoFY291bnQYAiABKAQSDQoFY2hhaW4YAyABKAwSDgoGYXRfYWxsGAQgASgEIoUCCgRIZWFkEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSDQoFY2hhaW4YAyABKAwSDQoFY291bnQYBCABKAQSDgoGYXRfYWxsGAUgASgEEiEKBWVwb2NoGAYgASgLMhIuZm9sa21vb3QudjEuRXBvY2gSIQoFZmxvb3IYByABKAsyEi5mb2xrbW9vdC52MS5GbG9vchIPCgd2ZXJzaW9uGAggASgEEhMKC3Jvd3NfZGlnZXN0GAkgASgMEhIKCnJvd3NfY291bnQYCiABKAQSEgoKdG9tYnN0b25lcxgLIAEoBBIhCgVzdGFydBgMIAEoCzISLmZvbGttb290LnYxLkZsb29yIkoKC0N1cnNvclZhbHVlEgsKA3NlcRgBIAEoBBINCgVjb3VudBgCIAEoBBIOCgZhdF9hbGwYAyABKAQSDwoGaGlkZGVuGJYBIAEoBCIdCg5EZWxpdmVyZWRWYWx1ZRILCgNzZXEYASABKAQikgIKD01lbWJlckF1dGhvcml0eRILCgNzZXEYASABKAQSKQoGc3RhdHVzGAIgASgOMhkuZm9sa21vb3QudjEuTWVtYmVyU3RhdHVzEh8KBHJvbGUYAyABKA4yES5mb2xrbW9vdC52MS5Sb2xlEhYKDm11dGVkX3VudGlsX21zGAQgASgEEhQKDHZpc2libGVfZnJvbRgFIAEoBBINCgVxdWlldBgGIAEoBBITCgtjdXJzb3JfYmFzZRgHIAEoBBIRCglwb3N0ZWRfbXMYCCABKAQSEwoLY2hhbmdlZF9zZXEYCSABKAQSEgoKb25seV9hZGRlZBgKIAEoCBIYCg9iYW5uZWRfdW50aWxfbXMYqgEgASgEIo4BCgpNZW1iZXJTZWxmEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5pY2sYAyABKAkSDQoFbXV0ZWQYBCABKAgSDgoGcGlubmVkGAUgASgIEg4KBmhpZGRlbhgGIAEoCBIoCgZub3RpZnkYByABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dCJlCgtNZW1iZXJWYWx1ZRIvCglhdXRob3JpdHkYASABKAsyHC5mb2xrbW9vdC52MS5NZW1iZXJBdXRob3JpdHkSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYi6wMKCkdyb3VwVmFsdWUSCwoDc2VxGAEgASgEEiQKBGtpbmQYAiABKA4yFi5mb2xrbW9vdC52MS5Hcm91cEtpbmQSEQoJZGlzc29sdmVkGAMgASgIEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIUCgxtZW1iZXJfY291bnQYByABKA0SDAoEbmFtZRgIIAEoCRINCgVvd25lchgJIAEoDBIRCghpbXBvcnRlZBiMASABKAgSGgoRaW1wb3J0ZWRfbWVzc2FnZXMYmAIgASgEEg0KBXF1aWV0GAogASgEEg8KB3Nsb3dfbXMYCyABKAQSJgoFcnVsZXMYDCABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFJ1bGVzEg8KB2tlZXBfbXMYbiABKAQSFQoNa2VlcF9tZXNzYWdlcxhvIAEoBBIPCgdwaWN0dXJlGA0gASgMEhIKCmFwcGxpY2FudHMYDiABKA0SDAoEZGF0YRgPIAEoCRIWCg10aHJlYWRzX2FwYXJ0GPABIAEoCBIUCgttZW1iZXJzX3BpbhjxASABKAgSJwoDb2ZmGIQCIAMoDjIZLmZvbGttb290LnYxLkdyb3VwRmVhdHVyZSJECgxJbnZpdGVzVmFsdWUSDgoGY2hhbmdlGAEgASgEEiQKB2ludml0ZXMYAiADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUiyAEKBkludml0ZRIOCgZzZWNyZXQYASABKAwSDAoEdXNlchgCIAEoDBIKCgJieRgDIAEoDBIQCgh1bnRpbF9tcxgEIAEoBBIMCgR1c2VzGAUgASgNEgwKBHVzZWQYBiABKA0SEAoIYXBwcm92YWwYByABKAgSEAoIYWNjb3VudHMYCCABKAgSEAoHbWFkZV9tcxjwASABKAQSFQoMYWNjb3VudF9raW5kGPEBIAEoCRIZChBhY2NvdW50X3VudGlsX21zGPIBIAEoBCJZCglCb3RzVmFsdWUSDgoGY2hhbmdlGAEgASgEEi4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rEgwKBGJvdHMYAyADKAkiTQoPSW5jb21pbmdXZWJob29rEgwKBGhhc2gYASABKAwSDAoEbmFtZRgCIAEoCRIKCgJieRgDIAEoDBISCgpjcmVhdGVkX21zGAQgASgEImsKDkFwcGxpY2FudFZhbHVlEgsKA3NlcRgBIAEoBBINCgVxdWlldBgCIAEoBBINCgV3YWl0cxgDIAEoCBIMCgRuYW1lGAQgASgJEg4KBnJlYXNvbhgFIAEoCRIQCghhc2tlZF9tcxgGIAEoBCJVCgtMaXN0ZWRWYWx1ZRISCgpzb3VyY2Vfc2VxGAEgASgEEg4KBmxpc3RlZBgCIAEoCBIMCgRuYW1lGAMgASgJEhQKDHNvdXJjZV9xdWlldBgEIAEoBCIvCg5EZXBhcnR1cmVWYWx1ZRIPCgdsZWZ0X21zGAEgASgEEgwKBG5hbWUYAiABKAkiygMKC1BlcnNvblZhbHVlEgsKA2hsYxgBIAEoBhIMCgRub2RlGAIgASgNEgwKBG5hbWUYAyABKAkSDgoGY2hvc2VuGAQgASgIEhAKCHVubGlzdGVkGAUgASgIEhQKDGZyaWVuZHNfb25seRgGIAEoCBIQCghkaXNhYmxlZBgHIAEoCBIVCg1zaWduZWRfb3V0X21zGAggASgEEgsKA3N1YhgJIAEoCRIPCgdwaWN0dXJlGAogASgMEhMKC3BpY3R1cmVfaGxjGAsgASgGEg4KBnN0YXR1cxgMIAEoCRISCgpzdGF0dXNfaGxjGA0gASgGEhcKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCBIVCgxyZWNlaXB0c19obGMYlwEgASgGEgwKBGRhdGEYDiABKAkSEAoIZGF0YV9obGMYDyABKAYSFAoLZGlzYWJsZWRfbXMY8AEgASgEEg0KBGtpbmQYhAIgASgJEhEKCHVudGlsX21zGIUCIAEoBBIRCghraW5kX2hsYxiGAiABKAYSKwoKcXVpZXRfdGltZRjxASABKAsyFi5mb2xrbW9vdC52MS5RdWlldFRpbWUSEgoJcXVpZXRfaGxjGPIBIAEoBiJvCglRdWlldFRpbWUSEwoLZnJvbV9taW51dGUYASABKA0SEQoJdG9fbWludXRlGAIgASgNEgwKBHpvbmUYAyABKAkSGgoSdXRjX29mZnNldF9taW51dGVzGAQgASgREhAKCHVudGlsX21zGAUgASgEIoACCgxDb250YWN0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhImCgRtaW5lGAIgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSKAoGdGhlaXJzGAMgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSEAoIYW5zd2VyZWQYBCABKAYSDgoGcmVtYXJrGAUgASgJEhIKCnJlbWFya19obGMYBiABKAYSDwoHYmxvY2tlZBgHIAEoCBITCgtibG9ja2VkX2hsYxgIIAEoBhIxCgtpbnZpdGF0aW9ucxgJIAMoCzIcLmZvbGttb290LnYxLkludml0YXRpb25WYWx1ZSJQCg9JbnZpdGF0aW9uVmFsdWUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBBIOCgZjaGFuZ2UYBCABKAQiVAoLQ29udGFjdEhhbGYSCwoDaGxjGAEgASgGEg0KBXdhbnRzGAIgASgIEgwKBHRleHQYAyABKAkSDAoEbmFtZRgEIAEoCRINCgVlbmRlZBgFIAEoBiIMCgpUaW1lclZhbHVlIhEKD0xhdGVJbXBvcnRWYWx1ZSL8AQoIT3duVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhINCgVkcmFmdBgCIAEoCRIPCgdkcmFmdGVkGAMgASgGEigKBmhpZGRlbhgEIAMoCzIYLmZvbGttb290LnYxLkhpZGRlblJhbmdlEisKB25vdGljZXMYBSADKAsyGi5mb2xrbW9vdC52MS5Qcml2YXRlTm90aWNlEhYKDm11dGVkX3VudGlsX21zGAYgASgEEhEKCW11dGVkX2hsYxgHIAEoBhIPCgZmb2xkZXIYqgEgASgJEhYKDW1hcmtlZF91bnJlYWQYqwEgASgIEhQKC3VucmVhZF9mcm9tGPABIAEoBCJKCgtIaWRkZW5SYW5nZRIMCgRmcm9tGAEgASgEEgwKBG1vcmUYAiABKAQSDgoGYmVmb3JlGAMgASgEEg8KB2NvdW50ZWQYBCABKAQidwoNUHJpdmF0ZU5vdGljZRIKCgJpZBgBIAEoDBIOCgZzZW5kZXIYAiABKAwSDAoEdGV4dBgDIAEoCRIOCgZiZWhpbmQYBCABKAQSDQoFYXRfbXMYBSABKAQSEAoIdW50aWxfbXMYBiABKAQSCwoDYm90GAcgASgJIqwBCg5SZWFjdGlvbnNWYWx1ZRIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIOCgZjbG9zZWQYAyABKAgSJAoEcG9sbBgEIAEoCzIWLmZvbGttb290LnYxLlBvbGxWYWx1ZRIoCgZwYWNrZXQYBSABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZSKbAQoLUGFja2V0VmFsdWUSJwoFcnVsZXMYASABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRSdWxlcxInCgVzdGF0ZRgCIAEoDjIYLmZvbGttb290LnYxLlBhY2tldFN0YXRlEg0KBXRha2VuGAMgASgNEhMKC3Rha2VuX2NlbnRzGAQgASgEEhYKDnJldHVybmVkX2NlbnRzGAUgASgEImEKCVBvbGxWYWx1ZRIlCgVydWxlcxgBIAEoCzIWLmZvbGttb290LnYxLlBvbGxSdWxlcxINCgV2b3RlcxgCIAMoBBIOCgZ2b3RlcnMYAyABKAQSDgoGY2xvc2VkGAQgASgIIkAKBVRha2VuEg0KBWNlbnRzGAEgASgEEigKBnBhY2tldBgCIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIi0KDVJlYWN0aW9uQ291bnQSDQoFZW1vamkYASABKAkSDQoFY291bnQYAiABKAQilwEKDVJlYWN0aW9uVmFsdWUSDgoGY2hhbmdlGAEgASgEEigKCXJlYWN0aW9ucxgCIAMoCzIVLmZvbGttb290LnYxLlJlYWN0aW9uEg8KB2Nob2ljZXMYAyADKA0SEQoJdm90ZWRfaGxjGAQgASgGEhMKC3NoYXJlX2NlbnRzGAUgASgEEhMKC3NoYXJlX2F0X21zGAYgASgEIk8KDEFjY291bnRWYWx1ZRIOCgZjaGFuZ2UYASABKAQSDQoFY2VudHMYAiABKAQSIAoFaG9sZHMYAyADKAsyES5mb2xrbW9vdC52MS5Ib2xkIjkKBEhvbGQSDgoGcGFja2V0GAEgASgMEg0KBWNlbnRzGAIgASgEEhIKCmVuZHNfYXRfbXMYAyABKAQiLAoMUGF5bWVudFZhbHVlEg0KBWNlbnRzGAEgASgEEg0KBWF0X21zGAIgASgEIjcKCFJlYWN0aW9uEg0KBWVtb2ppGAEgASgJEgsKA2hsYxgCIAEoBhIPCgdyZW1vdmVkGAMgASgIIucJCgNSb3cSCwoDa2V5GAEgASgMEigKBWdyb3VwGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZUgAEioKBm1lbWJlchgDIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlSAASKgoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWVIABIxCglkZWxpdmVyZWQYlgEgASgLMhsuZm9sa21vb3QudjEuRGVsaXZlcmVkVmFsdWVIABIRCgdwcm9maWxlGAUgASgMSAASKgoGbGlzdGVkGAYgASgLMhguZm9sa21vb3QudjEuTGlzdGVkVmFsdWVIABIxCglkZXBhcnR1cmUYjAEgASgLMhsuZm9sa21vb3QudjEuRGVwYXJ0dXJlVmFsdWVIABIqCgZwZXJzb24YByABKAsyGC5mb2xrbW9vdC52MS5QZXJzb25WYWx1ZUgAEiwKB2NvbnRhY3QYCCABKAsyGS5mb2xrbW9vdC52MS5Db250YWN0VmFsdWVIABIkCgNvd24YCSABKAsyFS5mb2xrbW9vdC52MS5Pd25WYWx1ZUgAEjAKCXJlYWN0aW9ucxgKIAEoCzIbLmZvbGttb290LnYxLlJlYWN0aW9uc1ZhbHVlSAASLgoIcmVhY3Rpb24YCyABKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvblZhbHVlSAASKAoFdGltZXIYbiABKAsyFy5mb2xrbW9vdC52MS5UaW1lclZhbHVlSAASNAoLbGF0ZV9pbXBvcnQYmAIgASgLMhwuZm9sa21vb3QudjEuTGF0ZUltcG9ydFZhbHVlSAASLAoHYWNjb3VudBgMIAEoCzIZLmZvbGttb290LnYxLkFjY291bnRWYWx1ZUgAEiwKB3BheW1lbnQYDSABKAsyGS5mb2xrbW9vdC52MS5QYXltZW50VmFsdWVIABIsCgdpbnZpdGVzGA4gASgLMhkuZm9sa21vb3QudjEuSW52aXRlc1ZhbHVlSAASMAoJYXBwbGljYW50GA8gASgLMhsuZm9sa21vb3QudjEuQXBwbGljYW50VmFsdWVIABImCgRwdXNoGBAgASgLMhYuZm9sa21vb3QudjEuUHVzaFZhbHVlSAASJgoEYm90cxgRIAEoCzIWLmZvbGttb290LnYxLkJvdHNWYWx1ZUgAEicKBG5vdGUYoAEgASgLMhYuZm9sa21vb3QudjEuTm90ZVZhbHVlSAASLwoIc3RpY2tlcnMYoQEgASgLMhouZm9sa21vb3QudjEuU3RpY2tlcnNWYWx1ZUgAEjEKCXNjaGVkdWxlZBiiASABKAsyGy5mb2xrbW9vdC52MS5TY2hlZHVsZWRWYWx1ZUgAEjQKC2NyZWRlbnRpYWxzGBIgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEi4KCHNlc3Npb25zGBMgASgLMhouZm9sa21vb3QudjEuU2Vzc2lvbnNWYWx1ZUgAEi8KCGZvbGxvd2VkGPABIAEoCzIaLmZvbGttb290LnYxLkZvbGxvd2VkVmFsdWVIABIxCglmb2xsb3dlcnMY8QEgASgLMhsuZm9sa21vb3QudjEuRm9sbG93ZXJzVmFsdWVIAEIHCgV2YWx1ZSI0CglUb21ic3RvbmUSCwoDa2V5GAEgASgMEgsKA3NlcRgCIAEoBBINCgVxdWlldBgDIAEoBCrKAgoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASEAoMS0lORF9NRVNTQUdFEAESDwoLS0lORF9BQ1RJT04QAhINCglLSU5EX0pPSU4QAxIOCgpLSU5EX0xFQVZFEAQSDwoLS0lORF9SRU5BTUUQBRIPCgtLSU5EX05PVElDRRAGEg8KC0tJTkRfQ1JFQVRFEAcSDQoJS0lORF9ST0xFEAgSDQoJS0lORF9NVVRFEAkSDAoIS0lORF9CQU4QChIOCgpLSU5EX1VOQkFOEAsSEAoMS0lORF9QUk9GSUxFEAwSDQoJS0lORF9FRElUEA0SDwoLS0lORF9SRUNBTEwQDhIRCg1LSU5EX0RJU1NPTFZFEA8SDwoLS0lORF9MSVNURUQQEBINCglLSU5EX1NMT1cQESIECBIQEiIECBMQEyIECBkQGSIECBoQGiopCgZDaXBoZXISDwoLQ0lQSEVSX05PTkUQABIOCgpDSVBIRVJfTUxTEAEqaQoJR3JvdXBLaW5kEhoKFkdST1VQX0tJTkRfVU5TUEVDSUZJRUQQABIUChBHUk9VUF9LSU5EX0dST1VQEAESFQoRR1JPVVBfS0lORF9ESVJFQ1QQAhITCg9HUk9VUF9LSU5EX1NFTEYQAypyCgxNZW1iZXJTdGF0dXMSFgoSTUVNQkVSX1NUQVRVU19OT05FEAASGAoUTUVNQkVSX1NUQVRVU19NRU1CRVIQARIWChJNRU1CRVJfU1RBVFVTX0xFRlQQAhIYChRNRU1CRVJfU1RBVFVTX0JBTk5FRBADKloKBFJvbGUSDQoJUk9MRV9OT05FEAASEgoOUk9MRV9SRUFEX09OTFkQARIPCgtST0xFX01FTUJFUhACEg4KClJPTEVfQURNSU4QAxIOCgpST0xFX09XTkVSEAQqcgoLTm90aWZ5QWJvdXQSGAoUTk9USUZZX0FCT1VUX0RFRkFVTFQQABIUChBOT1RJRllfQUJPVVRfQUxMEAESGQoVTk9USUZZX0FCT1VUX01FTlRJT05TEAISGAoUTk9USUZZX0FCT1VUX05PVEhJTkcQAyqCAgoMR3JvdXBGZWF0dXJlEh0KGUdST1VQX0ZFQVRVUkVfVU5TUEVDSUZJRUQQABIXChNHUk9VUF9GRUFUVVJFX1BPTExTEAESGQoVR1JPVVBfRkVBVFVSRV9QQUNLRVRTEAISFwoTR1JPVVBfRkVBVFVSRV9OT1RFUxADEhoKFkdST1VQX0ZFQVRVUkVfU1RJQ0tFUlMQBBIYChRHUk9VUF9GRUFUVVJFX1RJTUVSUxAFEhkKFUdST1VQX0ZFQVRVUkVfVEhSRUFEUxAGEhwKGEdST1VQX0ZFQVRVUkVfU0NIRURVTElORxAHEhcKE0dST1VQX0ZFQVRVUkVfRklMRVMQCCpvCgtQYWNrZXRTdGF0ZRIYChRQQUNLRVRfU1RBVEVfV0FJVElORxAAEhUKEVBBQ0tFVF9TVEFURV9PUEVOEAESFgoSUEFDS0VUX1NUQVRFX0VOREVEEAISFwoTUEFDS0VUX1NUQVRFX1VOUEFJRBADYgZwcm90bzM", [file_folkmoot_v1_accounts, file_folkmoot_v1_push, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers, file_folkmoot_v1_threads]);
+    EntryHeaderSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 1);
+    SealedEntrySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 3);
+    ContentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 4);
+    PollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 8);
+    AttachmentSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 10);
+    JoinBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 11);
+    RenameBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 12);
+    RoleBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 14);
+    MuteBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 15);
+    BanBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 16);
+    SlowBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 17);
+    ProfileBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 18);
+    SettingsChangeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 20);
+    GroupRulesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 21);
+    PacketValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_entry, 50);
+    Role = /* @__PURE__ */ ((Role2) => {
+      Role2[Role2["NONE"] = 0] = "NONE";
+      Role2[Role2["READ_ONLY"] = 1] = "READ_ONLY";
+      Role2[Role2["MEMBER"] = 2] = "MEMBER";
+      Role2[Role2["ADMIN"] = 3] = "ADMIN";
+      Role2[Role2["OWNER"] = 4] = "OWNER";
+      return Role2;
+    })(Role || {});
+  }
+});
 
 // src/gen/folkmoot/v1/bots_pb.ts
-var file_folkmoot_v1_bots = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9ib3RzLnByb3RvEgtmb2xrbW9vdC52MSIYCgdHZXRCb3RzEg0KBWdyb3VwGAEgASgMIlsKCUdyb3VwQm90cxIeCgRib3RzGAEgAygLMhAuZm9sa21vb3QudjEuQm90Ei4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rIj4KA0JvdBIMCgRuYW1lGAEgASgJEikKCGNvbW1hbmRzGAIgAygLMhcuZm9sa21vb3QudjEuQm90Q29tbWFuZCIoCgpCb3RDb21tYW5kEgwKBG5hbWUYASABKAkSDAoEaGludBgCIAEoCSI8Cg1DcmVhdGVXZWJob29rEg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuYW1lGAMgASgJIhoKCk5ld1dlYmhvb2sSDAoEcGF0aBgBIAEoCSIsCg1SZXZva2VXZWJob29rEg0KBWdyb3VwGAEgASgMEgwKBGhhc2gYAiABKAxiBnByb3RvMw", [file_folkmoot_v1_entry]);
-var GetBotsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 0);
-var CreateWebhookSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 4);
-var RevokeWebhookSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 6);
+var file_folkmoot_v1_bots, GetBotsSchema, CreateWebhookSchema, RevokeWebhookSchema;
+var init_bots_pb = __esm({
+  "src/gen/folkmoot/v1/bots_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    init_entry_pb();
+    file_folkmoot_v1_bots = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9ib3RzLnByb3RvEgtmb2xrbW9vdC52MSIYCgdHZXRCb3RzEg0KBWdyb3VwGAEgASgMIlsKCUdyb3VwQm90cxIeCgRib3RzGAEgAygLMhAuZm9sa21vb3QudjEuQm90Ei4KCHdlYmhvb2tzGAIgAygLMhwuZm9sa21vb3QudjEuSW5jb21pbmdXZWJob29rIj4KA0JvdBIMCgRuYW1lGAEgASgJEikKCGNvbW1hbmRzGAIgAygLMhcuZm9sa21vb3QudjEuQm90Q29tbWFuZCIoCgpCb3RDb21tYW5kEgwKBG5hbWUYASABKAkSDAoEaGludBgCIAEoCSI8Cg1DcmVhdGVXZWJob29rEg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuYW1lGAMgASgJIhoKCk5ld1dlYmhvb2sSDAoEcGF0aBgBIAEoCSIsCg1SZXZva2VXZWJob29rEg0KBWdyb3VwGAEgASgMEgwKBGhhc2gYAiABKAxiBnByb3RvMw", [file_folkmoot_v1_entry]);
+    GetBotsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 0);
+    CreateWebhookSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 4);
+    RevokeWebhookSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_bots, 6);
+  }
+});
+
+// src/gen/folkmoot/v1/contacts_pb.ts
+var file_folkmoot_v1_contacts, SetCardSchema, UpdateContactSchema, GetContactsSchema;
+var init_contacts_pb = __esm({
+  "src/gen/folkmoot/v1/contacts_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_contacts = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9jb250YWN0cy5wcm90bxILZm9sa21vb3QudjEiZwoHU2V0Q2FyZBIMCgRuYW1lGAEgASgJEhUKCHVubGlzdGVkGAIgASgISACIAQESGQoMZnJpZW5kc19vbmx5GAMgASgISAGIAQFCCwoJX3VubGlzdGVkQg8KDV9mcmllbmRzX29ubHkingEKDVVwZGF0ZUNvbnRhY3QSDAoEdXNlchgBIAEoDBITCgZmcmllbmQYAiABKAhIAIgBARIMCgR0ZXh0GAMgASgJEhMKBnJlbWFyaxgEIAEoCUgBiAEBEhQKB2Jsb2NrZWQYBSABKAhIAogBARIPCgdkZWNsaW5lGAYgASgMQgkKB19mcmllbmRCCQoHX3JlbWFya0IKCghfYmxvY2tlZCIqCgtHZXRDb250YWN0cxINCgVzaW5jZRgBIAEoBhIMCgRwYWdlGAIgASgMInMKCENvbnRhY3RzEiYKCGNvbnRhY3RzGAEgAygLMhQuZm9sa21vb3QudjEuQ29udGFjdBINCgVzaW5jZRgCIAEoBhIMCgRuZXh0GAMgASgMEiIKBGNhcmQYBCABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkIuEBCgdDb250YWN0EgwKBHVzZXIYASABKAwSKAoFc3RhdGUYAiABKA4yGS5mb2xrbW9vdC52MS5Db250YWN0U3RhdGUSDAoEbmFtZRgDIAEoCRIMCgR0ZXh0GAQgASgJEgsKA2hsYxgFIAEoBhIQCgh1bnRpbF9tcxgGIAEoBBIOCgZyZW1hcmsYByABKAkSDwoHYmxvY2tlZBgIIAEoCBIPCgdjaGFuZ2VkGAkgASgGEjEKC2ludml0YXRpb25zGAogAygLMhwuZm9sa21vb3QudjEuR3JvdXBJbnZpdGF0aW9uIkAKD0dyb3VwSW52aXRhdGlvbhINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEhAKCHVudGlsX21zGAMgASgEKnEKDENvbnRhY3RTdGF0ZRIWChJDT05UQUNUX1NUQVRFX05PTkUQABIYChRDT05UQUNUX1NUQVRFX0ZSSUVORBABEhcKE0NPTlRBQ1RfU1RBVEVfQVNLRUQQAhIWChJDT05UQUNUX1NUQVRFX0FTS1MQA2IGcHJvdG8z");
+    SetCardSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_contacts, 0);
+    UpdateContactSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_contacts, 1);
+    GetContactsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_contacts, 2);
+  }
+});
 
 // src/gen/folkmoot/v1/invites_pb.ts
-var file_folkmoot_v1_invites = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIn4KDEdyb3VwUHJldmlldxINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB3BpY3R1cmUYAyABKAwSDwoHbWVtYmVycxgEIAEoDRIQCghhcHByb3ZhbBgFIAEoCBIOCgZtZW1iZXIYBiABKAgSDQoFYXNrZWQYByABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIpEBCgxDaGFuZ2VJbnZpdGUSDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMEgwKBHVzZXIYAyABKAwSEAoIdmFsaWRfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIQCghhcHByb3ZhbBgGIAEoCBIQCgh3aXRoZHJhdxgHIAEoCBIQCghhY2NvdW50cxgIIAEoCCIpCgpHZXRJbnZpdGVzEg0KBWdyb3VwGAEgASgMEgwKBHBhZ2UYAiABKAwiaQoHSW52aXRlcxIkCgdpbnZpdGVzGAEgAygLMhMuZm9sa21vb3QudjEuSW52aXRlEioKCmFwcGxpY2FudHMYAiADKAsyFi5mb2xrbW9vdC52MS5BcHBsaWNhbnQSDAoEbmV4dBgDIAEoDCJJCglBcHBsaWNhbnQSDAoEdXNlchgBIAEoDBIMCgRuYW1lGAIgASgJEg4KBnJlYXNvbhgDIAEoCRIQCghhc2tlZF9tcxgEIAEoBCI7Cg9BbnN3ZXJBcHBsaWNhbnQSDQoFZ3JvdXAYASABKAwSDAoEdXNlchgCIAEoDBILCgNhZGQYAyABKAhiBnByb3RvMw", [file_folkmoot_v1_entry]);
-var PreviewGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 0);
-var JoinBySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 2);
-var ChangeInviteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 4);
-var GetInvitesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 5);
-var AnswerApplicantSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 8);
+var file_folkmoot_v1_invites, PreviewGroupSchema, JoinBySchema, ChangeInviteSchema, GetInvitesSchema, AnswerApplicantSchema;
+var init_invites_pb = __esm({
+  "src/gen/folkmoot/v1/invites_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    init_entry_pb();
+    file_folkmoot_v1_invites = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIn4KDEdyb3VwUHJldmlldxINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEg8KB3BpY3R1cmUYAyABKAwSDwoHbWVtYmVycxgEIAEoDRIQCghhcHByb3ZhbBgFIAEoCBIOCgZtZW1iZXIYBiABKAgSDQoFYXNrZWQYByABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIsMBCgxDaGFuZ2VJbnZpdGUSDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMEgwKBHVzZXIYAyABKAwSEAoIdmFsaWRfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIQCghhcHByb3ZhbBgGIAEoCBIQCgh3aXRoZHJhdxgHIAEoCBIQCghhY2NvdW50cxgIIAEoCBIVCgxhY2NvdW50X2tpbmQY8AEgASgJEhkKEGFjY291bnRfdW50aWxfbXMY8QEgASgEIikKCkdldEludml0ZXMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDCJpCgdJbnZpdGVzEiQKB2ludml0ZXMYASADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUSKgoKYXBwbGljYW50cxgCIAMoCzIWLmZvbGttb290LnYxLkFwcGxpY2FudBIMCgRuZXh0GAMgASgMIkkKCUFwcGxpY2FudBIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEhAKCGFza2VkX21zGAQgASgEIjsKD0Fuc3dlckFwcGxpY2FudBINCgVncm91cBgBIAEoDBIMCgR1c2VyGAIgASgMEgsKA2FkZBgDIAEoCGIGcHJvdG8z", [file_folkmoot_v1_entry]);
+    PreviewGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 0);
+    JoinBySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 2);
+    ChangeInviteSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 4);
+    GetInvitesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 5);
+    AnswerApplicantSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_invites, 8);
+  }
+});
 
 // src/gen/folkmoot/v1/nearby_pb.ts
-var file_folkmoot_v1_nearby = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9uZWFyYnkucHJvdG8SC2ZvbGttb290LnYxIjkKBE1lZXQSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPgoFUGxhY2USEAoIbGF0aXR1ZGUYASABKAESEQoJbG9uZ2l0dWRlGAIgASgBEhAKCGFjY3VyYWN5GAMgASgBIkEKDEVudGVyTWVldGluZxIOCgZkaWdpdHMYASABKAkSIQoFcGxhY2UYAiABKAsyEi5mb2xrbW9vdC52MS5QbGFjZSJBCgxMZWF2ZU1lZXRpbmcSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPwoHTWVldGluZxIlCgZwZW9wbGUYASADKAsyFS5mb2xrbW9vdC52MS5BdHRlbmRlZRINCgVjb3VudBgCIAEoDSI3CghBdHRlbmRlZRIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDwoHZW50ZXJlZBgDIAEoCGIGcHJvdG8z");
-var MeetSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 0);
-var EnterMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 2);
-var LeaveMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 3);
+var file_folkmoot_v1_nearby, MeetSchema, EnterMeetingSchema, LeaveMeetingSchema;
+var init_nearby_pb = __esm({
+  "src/gen/folkmoot/v1/nearby_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_nearby = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9uZWFyYnkucHJvdG8SC2ZvbGttb290LnYxIjkKBE1lZXQSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPgoFUGxhY2USEAoIbGF0aXR1ZGUYASABKAESEQoJbG9uZ2l0dWRlGAIgASgBEhAKCGFjY3VyYWN5GAMgASgBIkEKDEVudGVyTWVldGluZxIOCgZkaWdpdHMYASABKAkSIQoFcGxhY2UYAiABKAsyEi5mb2xrbW9vdC52MS5QbGFjZSJBCgxMZWF2ZU1lZXRpbmcSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPwoHTWVldGluZxIlCgZwZW9wbGUYASADKAsyFS5mb2xrbW9vdC52MS5BdHRlbmRlZRINCgVjb3VudBgCIAEoDSI3CghBdHRlbmRlZRIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDwoHZW50ZXJlZBgDIAEoCGIGcHJvdG8z");
+    MeetSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 0);
+    EnterMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 2);
+    LeaveMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 3);
+  }
+});
 
 // src/gen/folkmoot/v1/own_pb.ts
-var file_folkmoot_v1_own = /* @__PURE__ */ fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIuEBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQFCCAoGX2RyYWZ0Qg4KDF9tdXRlX2Zvcl9tc0IJCgdfZm9sZGVyQhAKDl9tYXJrZWRfdW5yZWFkIiUKBkdldE93bhINCgVzaW5jZRgBIAEoBhIMCgRwYWdlGAIgASgMIk8KCU93blN0YXRlcxIlCgZncm91cHMYASADKAsyFS5mb2xrbW9vdC52MS5Pd25TdGF0ZRINCgVzaW5jZRgCIAEoBhIMCgRuZXh0GAMgASgMIj8KCE93blN0YXRlEg0KBWdyb3VwGAEgASgMEiQKBXZhbHVlGAIgASgLMhUuZm9sa21vb3QudjEuT3duVmFsdWUiTgoKVGVsbE1lbWJlchINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEgwKBHVzZXIYAyABKAwSDAoEdGV4dBgEIAEoCWIGcHJvdG8z", [file_folkmoot_v1_entry]);
-var UpdateOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 0);
-var GetOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 1);
-var TellMemberSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 4);
+var file_folkmoot_v1_own, UpdateOwnSchema, GetOwnSchema, TellMemberSchema;
+var init_own_pb = __esm({
+  "src/gen/folkmoot/v1/own_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    init_entry_pb();
+    file_folkmoot_v1_own = /* @__PURE__ */ fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIvcBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQESFAoLdW5yZWFkX2Zyb20Y8AEgASgEQggKBl9kcmFmdEIOCgxfbXV0ZV9mb3JfbXNCCQoHX2ZvbGRlckIQCg5fbWFya2VkX3VucmVhZCIlCgZHZXRPd24SDQoFc2luY2UYASABKAYSDAoEcGFnZRgCIAEoDCJPCglPd25TdGF0ZXMSJQoGZ3JvdXBzGAEgAygLMhUuZm9sa21vb3QudjEuT3duU3RhdGUSDQoFc2luY2UYAiABKAYSDAoEbmV4dBgDIAEoDCI/CghPd25TdGF0ZRINCgVncm91cBgBIAEoDBIkCgV2YWx1ZRgCIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlIk4KClRlbGxNZW1iZXISDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgR1c2VyGAMgASgMEgwKBHRleHQYBCABKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+    UpdateOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 0);
+    GetOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 1);
+    TellMemberSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 4);
+  }
+});
 
 // src/gen/folkmoot/v1/search_pb.ts
-var file_folkmoot_v1_search = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJfCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkijQEKCVNlYXJjaEhpdBINCgVncm91cBgBIAEoDBInCgVlbnRyeRgCIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EigKBmNoYW5nZRgDIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eg8KB3NpbWlsYXIYBCABKAgSDQoFd29yZHMYBSADKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
-var SearchSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 0);
+var file_folkmoot_v1_search, SearchSchema;
+var init_search_pb = __esm({
+  "src/gen/folkmoot/v1/search_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    init_entry_pb();
+    file_folkmoot_v1_search = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJfCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkijQEKCVNlYXJjaEhpdBINCgVncm91cBgBIAEoDBInCgVlbnRyeRgCIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EigKBmNoYW5nZRgDIAEoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eg8KB3NpbWlsYXIYBCABKAgSDQoFd29yZHMYBSADKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+    SearchSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_search, 0);
+  }
+});
+
+// src/gen/folkmoot/v1/team_pb.ts
+var file_folkmoot_v1_team, GetDirectorySchema;
+var init_team_pb = __esm({
+  "src/gen/folkmoot/v1/team_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    file_folkmoot_v1_team = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS90ZWFtLnByb3RvEgtmb2xrbW9vdC52MSIlCghUZWFtSW5mbxIMCgRuYW1lGAEgASgJEgsKA29mZhgCIAMoCSJECgZSaWdodHMSDAoEa2luZBgBIAEoCRILCgNtYXkYAiADKAkSDQoFcmVhY2gYAyADKAkSEAoIdW50aWxfbXMYBCABKAQiSwoMR2V0RGlyZWN0b3J5Eg4KBmdyb3VwcxgBIAEoCBIOCgZzZWFyY2gYAiABKAkSDAoEcGFnZRgDIAEoDBINCgVsaW1pdBgEIAEoDSJWCglEaXJlY3RvcnkSLAoHZW50cmllcxgBIAMoCzIbLmZvbGttb290LnYxLkRpcmVjdG9yeUVudHJ5EgwKBG5leHQYAiABKAwSDQoFdG90YWwYAyABKA0iawoORGlyZWN0b3J5RW50cnkSCgoCaWQYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg4KBnN0YXR1cxgEIAEoCRIPCgdtZW1iZXJzGAUgASgNEg0KBXRvcGljGAYgASgJYgZwcm90bzM");
+    GetDirectorySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_team, 2);
+  }
+});
 
 // src/gen/folkmoot/v1/client_pb.ts
-var file_folkmoot_v1_client = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9jbGllbnQucHJvdG8SC2ZvbGttb290LnYxItcaCgtDbGllbnRGcmFtZRIKCgJpZBgBIAEoBBIjCgVoZWxsbxgCIAEoCzISLmZvbGttb290LnYxLkhlbGxvSAASIQoEcGluZxgDIAEoCzIRLmZvbGttb290LnYxLlBpbmdIABIhCgRzZW5kGAQgASgLMhEuZm9sa21vb3QudjEuU2VuZEgAEikKCGFjdGl2YXRlGAUgASgLMhUuZm9sa21vb3QudjEuQWN0aXZhdGVIABItCgpkZWFjdGl2YXRlGAYgASgLMhcuZm9sa21vb3QudjEuRGVhY3RpdmF0ZUgAEicKB2hpc3RvcnkYByABKAsyFC5mb2xrbW9vdC52MS5IaXN0b3J5SAASKgoJbWFya19yZWFkGAggASgLMhUuZm9sa21vb3QudjEuTWFya1JlYWRIABIuCgtnZXRfY3Vyc29ycxgJIAEoCzIXLmZvbGttb290LnYxLkdldEN1cnNvcnNIABIuCgtnZXRfbWVtYmVycxgKIAEoCzIXLmZvbGttb290LnYxLkdldE1lbWJlcnNIABIwCgxjcmVhdGVfZ3JvdXAYCyABKAsyGC5mb2xrbW9vdC52MS5DcmVhdGVHcm91cEgAEioKCWdldF9ncm91cBgMIAEoCzIVLmZvbGttb290LnYxLkdldEdyb3VwSAASLgoLbGlzdF9ncm91cHMYDSABKAsyFy5mb2xrbW9vdC52MS5MaXN0R3JvdXBzSAASLgoLZ2V0X3Byb2ZpbGUYDiABKAsyFy5mb2xrbW9vdC52MS5HZXRQcm9maWxlSAASNAoOdXBkYXRlX3Byb2ZpbGUYDyABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVQcm9maWxlSAASJwoHZ29vZGJ5ZRgQIAEoCzIULmZvbGttb290LnYxLkdvb2RieWVIABIuCgtvcGVuX2RpcmVjdBgRIAEoCzIXLmZvbGttb290LnYxLk9wZW5EaXJlY3RIABIuCgt1cGRhdGVfc2VsZhgSIAEoCzIXLmZvbGttb290LnYxLlVwZGF0ZVNlbGZIABIuCgtkaWdlc3Rfcm93cxgTIAEoCzIXLmZvbGttb290LnYxLkRpZ2VzdFJvd3NIABIsCgpnZXRfdW5yZWFkGBQgASgLMhYuZm9sa21vb3QudjEuR2V0VW5yZWFkSAASMAoMZ2V0X3JlY2VpcHRzGBUgASgLMhguZm9sa21vb3QudjEuR2V0UmVjZWlwdHNIABIuCgtnZXRfcmVhZGVycxgWIAEoCzIXLmZvbGttb290LnYxLkdldFJlYWRlcnNIABI0Cg53YXRjaF9wcmVzZW5jZRgXIAEoCzIaLmZvbGttb290LnYxLldhdGNoUHJlc2VuY2VIABIlCgZ0eXBpbmcYGCABKAsyEy5mb2xrbW9vdC52MS5UeXBpbmdIABIsCgpmaW5kX2VkZ2VzGBkgASgLMhYuZm9sa21vb3QudjEuRmluZEVkZ2VzSAASKAoIcmVhY3RfdG8YGiABKAsyFC5mb2xrbW9vdC52MS5SZWFjdFRvSAASMgoNZ2V0X3Jlc3BvbnNlcxgbIAEoCzIZLmZvbGttb290LnYxLkdldFJlc3BvbnNlc0gAEjAKDGdldF9yZWFjdG9ycxgcIAEoCzIYLmZvbGttb290LnYxLkdldFJlYWN0b3JzSAASMAoMZ2V0X21lc3NhZ2VzGB0gASgLMhguZm9sa21vb3QudjEuR2V0TWVzc2FnZXNIABIxCgxwcmV2aWV3X2xpbmsYlgEgASgLMhguZm9sa21vb3QudjEuUHJldmlld0xpbmtIABImCgZzZWFyY2gYggEgASgLMhMuZm9sa21vb3QudjEuU2VhcmNoSAASLAoKZ2V0X3Blb3BsZRgeIAEoCzIWLmZvbGttb290LnYxLkdldFBlb3BsZUgAEioKCWZpbmRfdXNlchgfIAEoCzIVLmZvbGttb290LnYxLkZpbmRVc2VySAASKAoIc2V0X2NhcmQYICABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkSAASJgoHdm90ZV9pbhghIAEoCzITLmZvbGttb290LnYxLlZvdGVJbkgAEigKCGVuZF9wb2xsGCIgASgLMhQuZm9sa21vb3QudjEuRW5kUG9sbEgAEjAKDGdldF9zZXR0aW5ncxgjIAEoCzIYLmZvbGttb290LnYxLkdldFNldHRpbmdzSAASNgoPY2hhbmdlX3NldHRpbmdzGCQgASgLMhsuZm9sa21vb3QudjEuQ2hhbmdlU2V0dGluZ3NIABIzCg5zZXRfZ3JvdXBfZGF0YRgqIAEoCzIZLmZvbGttb290LnYxLlNldEdyb3VwRGF0YUgAEi4KC2dldF9kZXRhaWxzGCsgASgLMhcuZm9sa21vb3QudjEuR2V0RGV0YWlsc0gAEjQKDnVwZGF0ZV9kZXRhaWxzGCwgASgLMhouZm9sa21vb3QudjEuVXBkYXRlRGV0YWlsc0gAEi4KC3NlbmRfcGFja2V0GC0gASgLMhcuZm9sa21vb3QudjEuU2VuZFBhY2tldEgAEiwKCnRha2Vfc2hhcmUYLiABKAsyFi5mb2xrbW9vdC52MS5UYWtlU2hhcmVIABIuCgtnZXRfYmFsYW5jZRgvIAEoCzIXLmZvbGttb290LnYxLkdldEJhbGFuY2VIABI0Cg51cGRhdGVfY29udGFjdBgoIAEoCzIaLmZvbGttb290LnYxLlVwZGF0ZUNvbnRhY3RIABIwCgxnZXRfY29udGFjdHMYKSABKAsyGC5mb2xrbW9vdC52MS5HZXRDb250YWN0c0gAEiwKCnVwZGF0ZV9vd24YMiABKAsyFi5mb2xrbW9vdC52MS5VcGRhdGVPd25IABImCgdnZXRfb3duGDMgASgLMhMuZm9sa21vb3QudjEuR2V0T3duSAASLgoLdGVsbF9tZW1iZXIYNCABKAsyFy5mb2xrbW9vdC52MS5UZWxsTWVtYmVySAASMgoNcHJldmlld19ncm91cBg3IAEoCzIZLmZvbGttb290LnYxLlByZXZpZXdHcm91cEgAEiYKB2pvaW5fYnkYOCABKAsyEy5mb2xrbW9vdC52MS5Kb2luQnlIABIyCg1jaGFuZ2VfaW52aXRlGDkgASgLMhkuZm9sa21vb3QudjEuQ2hhbmdlSW52aXRlSAASLgoLZ2V0X2ludml0ZXMYOiABKAsyFy5mb2xrbW9vdC52MS5HZXRJbnZpdGVzSAASOAoQYW5zd2VyX2FwcGxpY2FudBg7IAEoCzIcLmZvbGttb290LnYxLkFuc3dlckFwcGxpY2FudEgAEiEKBG1lZXQYPCABKAsyES5mb2xrbW9vdC52MS5NZWV0SAASMgoNZW50ZXJfbWVldGluZxg9IAEoCzIZLmZvbGttb290LnYxLkVudGVyTWVldGluZ0gAEjIKDWxlYXZlX21lZXRpbmcYPiABKAsyGS5mb2xrbW9vdC52MS5MZWF2ZU1lZXRpbmdIABIoCghnZXRfcHVzaBg/IAEoCzIULmZvbGttb290LnYxLkdldFB1c2hIABIoCghzZXRfcHVzaBhAIAEoCzIULmZvbGttb290LnYxLlNldFB1c2hIABIoCghnZXRfYm90cxhBIAEoCzIULmZvbGttb290LnYxLkdldEJvdHNIABI0Cg5jcmVhdGVfd2ViaG9vaxhCIAEoCzIaLmZvbGttb290LnYxLkNyZWF0ZVdlYmhvb2tIABI0Cg5yZXZva2Vfd2ViaG9vaxhDIAEoCzIaLmZvbGttb290LnYxLlJldm9rZVdlYmhvb2tIABIrCglnZXRfbm90ZXMYoAEgASgLMhUuZm9sa21vb3QudjEuR2V0Tm90ZXNIABIpCghnZXRfbm90ZRihASABKAsyFC5mb2xrbW9vdC52MS5HZXROb3RlSAASLQoKd3JpdGVfbm90ZRiiASABKAsyFi5mb2xrbW9vdC52MS5Xcml0ZU5vdGVIABIvCgtkZWxldGVfbm90ZRijASABKAsyFy5mb2xrbW9vdC52MS5EZWxldGVOb3RlSAASMQoMZ2V0X3N0aWNrZXJzGKQBIAEoCzIYLmZvbGttb290LnYxLkdldFN0aWNrZXJzSAASLwoLYWRkX3N0aWNrZXIYpQEgASgLMhcuZm9sa21vb3QudjEuQWRkU3RpY2tlckgAEjUKDnJlbW92ZV9zdGlja2VyGKYBIAEoCzIaLmZvbGttb290LnYxLlJlbW92ZVN0aWNrZXJIABIzCg1nZXRfc2NoZWR1bGVkGKcBIAEoCzIZLmZvbGttb290LnYxLkdldFNjaGVkdWxlZEgAEioKCHNjaGVkdWxlGKgBIAEoCzIVLmZvbGttb290LnYxLlNjaGVkdWxlSAASLgoKcmVzY2hlZHVsZRipASABKAsyFy5mb2xrbW9vdC52MS5SZXNjaGVkdWxlSAASKAoIc2V0X2F3YXkYJSABKAsyFC5mb2xrbW9vdC52MS5TZXRBd2F5SABCCQoHcmVxdWVzdCKmEwoLU2VydmVyRnJhbWUSCgoCaWQYASABKAQSIwoFZXJyb3IYAiABKAsyEi5mb2xrbW9vdC52MS5FcnJvckgAEicKB3dlbGNvbWUYAyABKAsyFC5mb2xrbW9vdC52MS5XZWxjb21lSAASIQoEcG9uZxgEIAEoCzIRLmZvbGttb290LnYxLlBvbmdIABIhCgRzZW50GAUgASgLMhEuZm9sa21vb3QudjEuU2VudEgAEisKCWFjdGl2YXRlZBgGIAEoCzIWLmZvbGttb290LnYxLkFjdGl2YXRlZEgAEh0KAm9rGAcgASgLMg8uZm9sa21vb3QudjEuT2tIABIkCgNsb2cYCCABKAsyFS5mb2xrbW9vdC52MS5Mb2dTbGljZUgAEicKB2N1cnNvcnMYCSABKAsyFC5mb2xrbW9vdC52MS5DdXJzb3JzSAASJwoHbWVtYmVycxgKIAEoCzIULmZvbGttb290LnYxLk1lbWJlcnNIABIyCg1ncm91cF9jcmVhdGVkGAsgASgLMhkuZm9sa21vb3QudjEuR3JvdXBDcmVhdGVkSAASJwoFZ3JvdXAYDCABKAsyFi5mb2xrbW9vdC52MS5Hcm91cEluZm9IABIlCgZncm91cHMYDSABKAsyEy5mb2xrbW9vdC52MS5Hcm91cHNIABInCgdwcm9maWxlGA4gASgLMhQuZm9sa21vb3QudjEuUHJvZmlsZUgAEiUKBmRpZ2VzdBgPIAEoCzITLmZvbGttb290LnYxLkRpZ2VzdEgAEiUKBnVucmVhZBgQIAEoCzITLmZvbGttb290LnYxLlVucmVhZEgAEikKCHJlY2VpcHRzGBEgASgLMhUuZm9sa21vb3QudjEuUmVjZWlwdHNIABInCgdyZWFkZXJzGBIgASgLMhQuZm9sa21vb3QudjEuUmVhZGVyc0gAEisKCXByZXNlbmNlcxgTIAEoCzIWLmZvbGttb290LnYxLlByZXNlbmNlc0gAEiMKBWVkZ2VzGBQgASgLMhIuZm9sa21vb3QudjEuRWRnZXNIABIrCglyZXNwb25zZXMYFSABKAsyFi5mb2xrbW9vdC52MS5SZXNwb25zZXNIABIpCghyZWFjdG9ycxgWIAEoCzIVLmZvbGttb290LnYxLlJlYWN0b3JzSAASKQoIbWVzc2FnZXMYFyABKAsyFS5mb2xrbW9vdC52MS5NZXNzYWdlc0gAEjEKDGxpbmtfcHJldmlldxiWASABKAsyGC5mb2xrbW9vdC52MS5MaW5rUHJldmlld0gAEjUKDnNlYXJjaF9yZXN1bHRzGIIBIAEoCzIaLmZvbGttb290LnYxLlNlYXJjaFJlc3VsdHNIABIlCgZwZW9wbGUYGCABKAsyEy5mb2xrbW9vdC52MS5QZW9wbGVIABIpCghzZXR0aW5ncxgZIAEoCzIVLmZvbGttb290LnYxLlNldHRpbmdzSAASJQoDb3duGBogASgLMhYuZm9sa21vb3QudjEuT3duU3RhdGVzSAASIwoFdGFrZW4YHSABKAsyEi5mb2xrbW9vdC52MS5UYWtlbkgAEicKB2JhbGFuY2UYHiABKAsyFC5mb2xrbW9vdC52MS5CYWxhbmNlSAASKQoIY29udGFjdHMYGyABKAsyFS5mb2xrbW9vdC52MS5Db250YWN0c0gAEjIKDWdyb3VwX3ByZXZpZXcYMyABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByZXZpZXdIABIlCgZqb2luZWQYNCABKAsyEy5mb2xrbW9vdC52MS5Kb2luZWRIABInCgdpbnZpdGVzGDUgASgLMhQuZm9sa21vb3QudjEuSW52aXRlc0gAEicKB21lZXRpbmcYOCABKAsyFC5mb2xrbW9vdC52MS5NZWV0aW5nSAASLAoKcHVzaF9vZmZlchg5IAEoCzIWLmZvbGttb290LnYxLlB1c2hPZmZlckgAEiwKCmdyb3VwX2JvdHMYOiABKAsyFi5mb2xrbW9vdC52MS5Hcm91cEJvdHNIABIkCgVub3RlcxigASABKAsyEi5mb2xrbW9vdC52MS5Ob3Rlc0gAEi8KCHN0aWNrZXJzGKEBIAEoCzIaLmZvbGttb290LnYxLlN0aWNrZXJzVmFsdWVIABIxCglzY2hlZHVsZWQYogEgASgLMhsuZm9sa21vb3QudjEuU2NoZWR1bGVkVmFsdWVIABIuCgtuZXdfd2ViaG9vaxg7IAEoCzIXLmZvbGttb290LnYxLk5ld1dlYmhvb2tIABISCghkZWZsYXRlZBhRIAEoDEgAEicKB2RlbGl2ZXIYICABKAsyFC5mb2xrbW9vdC52MS5EZWxpdmVySAASIQoEYnVtcBghIAEoCzIRLmZvbGttb290LnYxLkJ1bXBIABIjCgVidW1wcxhQIAEoCzISLmZvbGttb290LnYxLkJ1bXBzSAASHwoDZ2FwGCIgASgLMhAuZm9sa21vb3QudjEuR2FwSAASMAoMcm93c19jaGFuZ2VkGCMgASgLMhguZm9sa21vb3QudjEuUm93c0NoYW5nZWRIABInCgdjbG9zaW5nGCQgASgLMhQuZm9sa21vb3QudjEuQ2xvc2luZ0gAEi4KC2FjY2Vzc19sb3N0GCUgASgLMhcuZm9sa21vb3QudjEuQWNjZXNzTG9zdEgAEisKCXRlbnRhdGl2ZRgmIAEoCzIWLmZvbGttb290LnYxLlRlbnRhdGl2ZUgAEjIKEHByZXNlbmNlX2NoYW5nZWQYJyABKAsyFi5mb2xrbW9vdC52MS5QcmVzZW5jZXNIABInCgdiYXJyaWVyGCggASgLMhQuZm9sa21vb3QudjEuQmFycmllckgAEjIKDXN0cmVhbV9oZWFkZXIYKSABKAsyGS5mb2xrbW9vdC52MS5TdHJlYW1IZWFkZXJIABIzChFyZXNwb25zZXNfY2hhbmdlZBgqIAEoCzIWLmZvbGttb290LnYxLlJlc3BvbnNlc0gAEjQKD3Byb2ZpbGVfY2hhbmdlZBgrIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJvZmlsZUgAEiwKDW5vdGVzX2NoYW5nZWQYowEgASgLMhIuZm9sa21vb3QudjEuTm90ZXNIABIxChBjb250YWN0c19jaGFuZ2VkGC0gASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHNIABItCgtvd25fY2hhbmdlZBguIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlc0gAQgYKBGJvZHkiXwoFRXJyb3ISDAoEY29kZRgBIAEoDRIMCgRuYW1lGAIgASgJEg8KB21lc3NhZ2UYAyABKAkSEQoJdGVtcG9yYXJ5GAQgASgIEhYKDnJldHJ5X2FmdGVyX21zGAUgASgEIssBCgVIZWxsbxITCgt2ZXJzaW9uX21pbhgBIAEoDRITCgt2ZXJzaW9uX21heBgCIAEoDRIQCghmZWF0dXJlcxgDIAMoCRINCgV0b2tlbhgEIAEoCRIOCgZkZXZpY2UYBSABKAYSDgoGY2xpZW50GAYgASgJEhUKDWNoYW5nZWRfc2luY2UYByABKAwSIwoGYWN0aXZlGAggAygLMhMuZm9sa21vb3QudjEuUmVzdW1lEgwKBGF3YXkYCSABKAgSDQoFdmlzaXQYCiABKAgiMwoGUmVzdW1lEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVjaGFpbhgDIAEoDCKSAgoHV2VsY29tZRIPCgd2ZXJzaW9uGAEgASgNEhAKCGZlYXR1cmVzGAIgAygJEgwKBHVzZXIYAyABKAwSDAoEbm9kZRgEIAEoDRIOCgZyZWdpb24YBSABKAkSDQoFc3RhbXAYBiABKAYSFAoMaGVhcnRiZWF0X21zGAcgASgNEiQKB2NoYW5nZWQYCCABKAsyEy5mb2xrbW9vdC52MS5Hcm91cHMSJgoGYWN0aXZlGAkgAygLMhYuZm9sa21vb3QudjEuQWN0aXZhdGVkEhEKCW1heF9mcmFtZRgKIAEoDRIPCgdjbHVzdGVyGAsgASgJEiEKBWVkZ2VzGAwgASgLMhIuZm9sa21vb3QudjEuRWRnZXMiBgoEUGluZyIVCgRQb25nEg0KBXN0YW1wGAEgASgGIgQKAk9rIgkKB0dvb2RieWUiFwoHU2V0QXdheRIMCgRhd2F5GAEgASgIIjgKCUZpbmRFZGdlcxIrCgtyb3VuZF90cmlwcxgBIAMoCzIWLmZvbGttb290LnYxLlJvdW5kVHJpcCIlCglSb3VuZFRyaXASDAoEbm9kZRgBIAEoDRIKCgJtcxgCIAEoDSI+CgVFZGdlcxIkCgVlZGdlcxgBIAMoCzIVLmZvbGttb290LnYxLkVkZ2VJbmZvEg8KB21lYXN1cmUYAiABKAgiYwoIRWRnZUluZm8SDAoEbm9kZRgBIAEoDRIPCgdhZGRyZXNzGAIgASgJEg4KBnJlZ2lvbhgDIAEoCRIVCg1yb3VuZF90cmlwX21zGAQgASgNEhEKCWNob3Nlbl9ieRgFIAEoCSKTAgoEU2VuZBINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEh8KBGtpbmQYAyABKA4yES5mb2xrbW9vdC52MS5LaW5kEgwKBGJvZHkYBCABKAwSEAoIbWVudGlvbnMYBSADKAwSFAoMbWVudGlvbnNfYWxsGAYgASgIEg4KBnRocmVhZBgHIAEoBBIOCgZ0YXJnZXQYCCABKAQSEAoIcmVwbHlfdG8YCSABKAQSFQoNZXhwaXJlc19hdF9tcxgKIAEoBBIPCgdrZWVwX21zGG4gASgEEiMKBmNpcGhlchgLIAEoDjITLmZvbGttb290LnYxLkNpcGhlchIPCgdzdWJqZWN0GAwgASgMIlEKBFNlbnQSCwoDc2VxGAEgASgEEgsKA2hsYxgCIAEoBhIKCgJpZBgDIAEoDBIRCglkdXBsaWNhdGUYBCABKAgSEAoIYWNjZXB0ZWQYBSABKAgiLwoIQWN0aXZhdGUSIwoGZ3JvdXBzGAEgAygLMhMuZm9sa21vb3QudjEuUmVzdW1lIhwKCkRlYWN0aXZhdGUSDgoGZ3JvdXBzGAEgAygMItMBCglBY3RpdmF0ZWQSDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDwoHcmVzdW1lZBgDIAEoCBIRCglsaXZlX2Zyb20YBCABKAQSKAoGY3Vyc29yGAUgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUSFAoMdmlzaWJsZV9mcm9tGAYgASgEEiEKBWVycm9yGAcgASgLMhIuZm9sa21vb3QudjEuRXJyb3ISDwoHa2VlcF9tcxhuIAEoBCJYCgdIaXN0b3J5Eg0KBWdyb3VwGAEgASgMEg0KBWFmdGVyGAIgASgEEg4KBmJlZm9yZRgDIAEoBBINCgVsaW1pdBgEIAEoDRIQCghiYWNrd2FyZBgFIAEoCCKuAQoITG9nU2xpY2USDQoFZ3JvdXAYASABKAwSIwoGY292ZXJzGAIgASgLMhMuZm9sa21vb3QudjEuQ292ZXJzEhQKDGNoYWluX2JlZm9yZRgDIAEoDBIpCgdlbnRyaWVzGAQgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSHwoEaGVhZBgFIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDAoEZ29uZRgGIAEoCCImCghNYXJrUmVhZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiKgoKR2V0Q3Vyc29ycxINCgVncm91cBgBIAEoDBINCgV1c2VycxgCIAMoDCJECgpVc2VyQ3Vyc29yEgwKBHVzZXIYASABKAwSKAoGY3Vyc29yGAIgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUiaAoHQ3Vyc29ycxINCgVncm91cBgBIAEoDBIoCgdjdXJzb3JzGAIgAygLMhcuZm9sa21vb3QudjEuVXNlckN1cnNvchIkCglkZWxpdmVyZWQYlgEgAygLMhAuZm9sa21vb3QudjEuUm93IioKC0dldFJlY2VpcHRzEg0KBWdyb3VwGAEgASgMEgwKBHNlcXMYAiADKAQiOwoIUmVjZWlwdHMSDQoFZ3JvdXAYASABKAwSDwoHcmVhZGVycxgCIAMoBBIPCgdtZW1iZXJzGAMgASgEIlUKCkdldFJlYWRlcnMSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg4KBnVucmVhZBgDIAEoCBIMCgRwYWdlGAQgASgMEg0KBWxpbWl0GAUgASgNIkwKB1JlYWRlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMIkQKB1JlYWN0VG8SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWVtb2ppGAMgASgJEg4KBnJlbW92ZRgEIAEoCCI1CgZWb3RlSW4SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg8KB2Nob2ljZXMYAyADKA0iJQoHRW5kUG9sbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQigwEKClNlbmRQYWNrZXQSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIQCghncmVldGluZxgDIAEoCRINCgVjZW50cxgEIAEoBBIOCgZzaGFyZXMYBSABKA0SDQoFZXF1YWwYBiABKAgSDwoHc2Vjb25kcxgHIAEoDSInCglUYWtlU2hhcmUSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIgwKCkdldEJhbGFuY2UiJwoHQmFsYW5jZRISCgVjZW50cxgBIAEoBEgAiAEBQggKBl9jZW50cyI3CgxHZXRSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJfCglSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSLwoIbWVzc2FnZXMYAiADKAsyHS5mb2xrbW9vdC52MS5NZXNzYWdlUmVzcG9uc2VzEhIKCmNvdW50ZWRfdG8YAyABKAQingEKEE1lc3NhZ2VSZXNwb25zZXMSCwoDc2VxGAEgASgEEjAKCXJlYWN0aW9ucxgCIAEoCzIdLmZvbGttb290LnYxLk1lc3NhZ2VSZWFjdGlvbnMSJgoDb3duGAMgASgLMhkuZm9sa21vb3QudjEuT3duUmVhY3Rpb25zEg8KB3JlcGxpZXMYBCABKAQSEgoKbGFzdF9yZXBseRgFIAEoBCKeAQoQTWVzc2FnZVJlYWN0aW9ucxIOCgZjaGFuZ2UYASABKAQSKgoGY291bnRzGAIgAygLMhouZm9sa21vb3QudjEuUmVhY3Rpb25Db3VudBIkCgRwb2xsGAMgASgLMhYuZm9sa21vb3QudjEuUG9sbFZhbHVlEigKBnBhY2tldBgEIAEoCzIYLmZvbGttb290LnYxLlBhY2tldFZhbHVlIlMKDE93blJlYWN0aW9ucxIOCgZjaGFuZ2UYASABKAQSDQoFZW1vamkYAiADKAkSDwoHY2hvaWNlcxgDIAMoDRITCgtzaGFyZV9jZW50cxgEIAEoBCJGCgtHZXRSZWFjdG9ycxINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDQoFZW1vamkYAyABKAkSDAoEcGFnZRgEIAEoDCJPCghSZWFjdG9ycxINCgVncm91cBgBIAEoDBImCghyZWFjdG9ycxgCIAMoCzIULmZvbGttb290LnYxLlJlYWN0b3ISDAoEbmV4dBgDIAEoDCJhCgdSZWFjdG9yEgwKBHVzZXIYASABKAwSDQoFZW1vamkYAiADKAkSDwoHY2hvaWNlcxgDIAMoDRITCgtzaGFyZV9jZW50cxgEIAEoBBITCgtzaGFyZV9hdF9tcxgFIAEoBCJZCgtHZXRNZXNzYWdlcxINCgVncm91cBgBIAEoDBIMCgRzZXFzGAIgAygEEg4KBnRocmVhZBgDIAEoBBIOCgZiZWZvcmUYBCABKAQSDQoFbGltaXQYBSABKA0ifQoITWVzc2FnZXMSDQoFZ3JvdXAYASABKAwSKQoHZW50cmllcxgCIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EikKB2NoYW5nZXMYAyADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIMCgRtb3JlGAQgASgIIhoKC1ByZXZpZXdMaW5rEgsKA3VybBgBIAEoCSIaCglHZXRQZW9wbGUSDQoFdXNlcnMYASADKAwiGwoKR2V0RGV0YWlscxINCgV1c2VycxgBIAMoDCKKAQoNVXBkYXRlRGV0YWlscxIoCgdwaWN0dXJlGAEgASgLMhcuZm9sa21vb3QudjEuQXR0YWNobWVudBITCgZzdGF0dXMYAiABKAlIAIgBARIcCg5oaWRlc19yZWNlaXB0cxiWASABKAhIAYgBAUIJCgdfc3RhdHVzQhEKD19oaWRlc19yZWNlaXB0cyIbCghGaW5kVXNlchIPCgdzdWJqZWN0GAEgASgJIi0KBlBlb3BsZRIjCgZwZW9wbGUYASADKAsyEy5mb2xrbW9vdC52MS5QZXJzb24ifwoGUGVyc29uEgwKBHVzZXIYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg4KBnN0YXR1cxgEIAEoCRIMCgRkYXRhGAUgASgJEhcKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCBIRCghkaXNhYmxlZBiEAiABKAgiZwoHU2V0Q2FyZBIMCgRuYW1lGAEgASgJEhUKCHVubGlzdGVkGAIgASgISACIAQESGQoMZnJpZW5kc19vbmx5GAMgASgISAGIAQFCCwoJX3VubGlzdGVkQg8KDV9mcmllbmRzX29ubHkingEKDVVwZGF0ZUNvbnRhY3QSDAoEdXNlchgBIAEoDBITCgZmcmllbmQYAiABKAhIAIgBARIMCgR0ZXh0GAMgASgJEhMKBnJlbWFyaxgEIAEoCUgBiAEBEhQKB2Jsb2NrZWQYBSABKAhIAogBARIPCgdkZWNsaW5lGAYgASgMQgkKB19mcmllbmRCCQoHX3JlbWFya0IKCghfYmxvY2tlZCIqCgtHZXRDb250YWN0cxINCgVzaW5jZRgBIAEoBhIMCgRwYWdlGAIgASgMInMKCENvbnRhY3RzEiYKCGNvbnRhY3RzGAEgAygLMhQuZm9sa21vb3QudjEuQ29udGFjdBINCgVzaW5jZRgCIAEoBhIMCgRuZXh0GAMgASgMEiIKBGNhcmQYBCABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkIuEBCgdDb250YWN0EgwKBHVzZXIYASABKAwSKAoFc3RhdGUYAiABKA4yGS5mb2xrbW9vdC52MS5Db250YWN0U3RhdGUSDAoEbmFtZRgDIAEoCRIMCgR0ZXh0GAQgASgJEgsKA2hsYxgFIAEoBhIQCgh1bnRpbF9tcxgGIAEoBBIOCgZyZW1hcmsYByABKAkSDwoHYmxvY2tlZBgIIAEoCBIPCgdjaGFuZ2VkGAkgASgGEjEKC2ludml0YXRpb25zGAogAygLMhwuZm9sa21vb3QudjEuR3JvdXBJbnZpdGF0aW9uIkAKD0dyb3VwSW52aXRhdGlvbhINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEhAKCHVudGlsX21zGAMgASgEIqMBCgpHZXRNZW1iZXJzEg0KBWdyb3VwGAEgASgMEgwKBHBhZ2UYAiABKAwSDQoFbGltaXQYAyABKA0SJwoFb3JkZXIYBCABKA4yGC5mb2xrbW9vdC52MS5NZW1iZXJPcmRlchIfCgRyb2xlGAUgASgOMhEuZm9sa21vb3QudjEuUm9sZRIOCgZwcmVmaXgYBiABKAkSDwoGYmFubmVkGKoBIAEoCCI9CglSb2xlQ291bnQSHwoEcm9sZRgBIAEoDjIRLmZvbGttb290LnYxLlJvbGUSDwoHbWVtYmVycxgCIAEoBCI/CgZNZW1iZXISDAoEdXNlchgBIAEoDBInCgV2YWx1ZRgCIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlInQKB01lbWJlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMEiYKBmNvdW50cxgEIAMoCzIWLmZvbGttb290LnYxLlJvbGVDb3VudCItCg1XYXRjaFByZXNlbmNlEg0KBWdyb3VwGAEgASgMEg0KBXVzZXJzGAIgAygMIkQKCVByZXNlbmNlcxINCgVncm91cBgBIAEoDBIoCgV1c2VycxgCIAMoCzIZLmZvbGttb290LnYxLlVzZXJQcmVzZW5jZSI8CgxVc2VyUHJlc2VuY2USDAoEdXNlchgBIAEoDBIOCgZvbmxpbmUYAiABKAgSDgoGdHlwaW5nGAMgASgIIigKBlR5cGluZxINCgVncm91cBgBIAEoDBIPCgdzdG9wcGVkGAIgASgIIo0BCgtDcmVhdGVHcm91cBIVCg1jbGllbnRfbXNnX2lkGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVnaW9uGAMgASgJEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIMCgRuaWNrGAcgASgJIioKDEdyb3VwQ3JlYXRlZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiMQoKT3BlbkRpcmVjdBIMCgRwZWVyGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwiGQoIR2V0R3JvdXASDQoFZ3JvdXAYASABKAwiwQEKCUdyb3VwSW5mbxINCgVncm91cBgBIAEoDBImCgV2YWx1ZRgCIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWUSHwoEaGVhZBgDIAEoCzIRLmZvbGttb290LnYxLkhlYWQSDAoEaG9tZRgEIAEoCRIkCgJtZRgFIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlEigKBmN1cnNvchgGIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlIlAKCkxpc3RHcm91cHMSDAoEcGFnZRgBIAEoDBINCgVsaW1pdBgCIAEoDRIVCg1sYXN0X21lc3NhZ2VzGAMgASgIEg4KBmdyb3VwcxgEIAMoDCL6AgoMR3JvdXBTdW1tYXJ5Eg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSHwoEaGVhZBgDIAEoCzIRLmZvbGttb290LnYxLkhlYWQSKAoGY3Vyc29yGAQgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUSDgoGdW5yZWFkGAUgASgEEg4KBmxpc3RlZBgGIAEoCBIOCgZhdF9hbGwYByABKAQSEAoIbWVudGlvbnMYCCABKAQSJgoEbGFzdBgJIAEoCzIYLmZvbGttb290LnYxLkxhc3RNZXNzYWdlEgwKBHBlZXIYCiABKAwSDQoFbXV0ZWQYCyABKAgSDgoGcGlubmVkGAwgASgIEg4KBmhpZGRlbhgNIAEoCBIPCgdwaWN0dXJlGBQgASgMEgwKBGRhdGEYFyABKAkSKAoGbm90aWZ5GBYgASgOMhguZm9sa21vb3QudjEuTm90aWZ5QWJvdXQSEgoKYXBwbGljYW50cxgVIAEoDSKbAQoLTGFzdE1lc3NhZ2USCwoDc2VxGAEgASgEEgsKA2hsYxgCIAEoBhIfCgRraW5kGAMgASgOMhEuZm9sa21vb3QudjEuS2luZBIOCgZzZW5kZXIYBCABKAwSDAoEbmljaxgFIAEoCRIMCgR0ZXh0GAYgASgJEhMKC2VyYXNlX2F0X21zGG4gASgEEhAKCHJlY2FsbGVkGAcgASgIImcKBkdyb3VwcxIpCgZncm91cHMYASADKAsyGS5mb2xrbW9vdC52MS5Hcm91cFN1bW1hcnkSFQoNY2hhbmdlZF9zaW5jZRgCIAEoDBIMCgRuZXh0GAMgASgMEg0KBXdob2xlGAQgASgIIhkKCUdldFVucmVhZBIMCgRwYWdlGAEgASgMIk4KC1VucmVhZENvdW50Eg0KBWdyb3VwGAEgASgMEg4KBnVucmVhZBgCIAEoBBIOCgZhdF9hbGwYAyABKAQSEAoIbWVudGlvbnMYBCABKAQiUQoGVW5yZWFkEigKBmdyb3VwcxgBIAMoCzIYLmZvbGttb290LnYxLlVucmVhZENvdW50Eg8KB3Vua25vd24YAiADKAwSDAoEbmV4dBgDIAEoDCIcCgtHZXRTZXR0aW5ncxINCgVncm91cBgBIAEoDCJeCghTZXR0aW5ncxImCgV2YWx1ZRgBIAEoCzIXLmZvbGttb290LnYxLkdyb3VwVmFsdWUSKgoHcHJvZmlsZRgCIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJvZmlsZSJvCgxHcm91cFByb2ZpbGUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRINCgV0b3BpYxgDIAEoCRIUCgxhbm5vdW5jZW1lbnQYBCABKAkSDAoEcGlucxgFIAMoBBIPCgd2ZXJzaW9uGAYgASgMIkIKDFNldEdyb3VwRGF0YRINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEgwKBGRhdGEYAyABKAkiYwoOQ2hhbmdlU2V0dGluZ3MSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIrCgZjaGFuZ2UYAyABKAsyGy5mb2xrbW9vdC52MS5TZXR0aW5nc0NoYW5nZSIbCgpHZXRQcm9maWxlEg0KBWdyb3VwGAEgASgMIioKB1Byb2ZpbGUSDQoFZ3JvdXAYASABKAwSEAoIZG9jdW1lbnQYAiABKAwiRgoNVXBkYXRlUHJvZmlsZRINCgVncm91cBgBIAEoDBIVCg1jbGllbnRfbXNnX2lkGAIgASgMEg8KB2NoYW5nZXMYAyADKAwiQgoKVXBkYXRlU2VsZhINCgVncm91cBgBIAEoDBIlCgRzZWxmGAIgASgLMhcuZm9sa21vb3QudjEuTWVtYmVyU2VsZiIbCgpEaWdlc3RSb3dzEg0KBWdyb3VwGAEgASgMImcKBkRpZ2VzdBINCgVncm91cBgBIAEoDBIMCgRyb3dzGAIgASgMEg8KB21lbWJlcnMYAyABKAwSDwoHY3Vyc29ycxgEIAEoDBIPCgdwcm9maWxlGAUgASgMEg0KBWNvdW50GAYgASgEImgKB0RlbGl2ZXISDQoFZ3JvdXAYASABKAwSIwoGY292ZXJzGAIgASgLMhMuZm9sa21vb3QudjEuQ292ZXJzEikKB2VudHJpZXMYAyADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeSJZCgRCdW1wEg0KBWdyb3VwGAEgASgMEh8KBGhlYWQYAiABKAsyES5mb2xrbW9vdC52MS5IZWFkEg4KBnVucmVhZBgDIAEoBBIRCgltZW50aW9uZWQYBCABKAgiKQoFQnVtcHMSIAoFYnVtcHMYASADKAsyES5mb2xrbW9vdC52MS5CdW1wIjUKA0dhcBINCgVncm91cBgBIAEoDBIfCgRoZWFkGAIgASgLMhEuZm9sa21vb3QudjEuSGVhZCI8CgtSb3dzQ2hhbmdlZBINCgVncm91cBgBIAEoDBIeCgRyb3dzGAIgAygLMhAuZm9sa21vb3QudjEuUm93ImIKB0Nsb3NpbmcSDAoEY29kZRgBIAEoDRIOCgZyZWFzb24YAiABKAkSFgoOcmV0cnlfYWZ0ZXJfbXMYAyABKAQSIQoFZWRnZXMYBCABKAsyEi5mb2xrbW9vdC52MS5FZGdlcyIpCgpBY2Nlc3NMb3N0Eg0KBWdyb3VwGAEgASgMEgwKBGNvZGUYAiABKA0iMAoMU3RyZWFtSGVhZGVyEg4KBnN0cmVhbRgBIAEoDRIQCghiYXJyaWVycxgCIAEoDSIZCgdCYXJyaWVyEg4KBnN0cmVhbRgBIAEoDSJsCglUZW50YXRpdmUSDQoFZ3JvdXAYASABKAwSKQoHZW50cmllcxgCIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5EiUKB3NldHRsZWQYAyADKAsyFC5mb2xrbW9vdC52MS5TZXR0bGVkIokBCgdTZXR0bGVkEg4KBnNlbmRlchgBIAEoDBIOCgZkZXZpY2UYAiABKAYSFQoNY2xpZW50X21zZ19pZBgDIAEoDBILCgNzZXEYBCABKAQSCwoDaGxjGAUgASgGEgoKAmlkGAYgASgMEiEKBWVycm9yGAcgASgLMhIuZm9sa21vb3QudjEuRXJyb3IqcQoMQ29udGFjdFN0YXRlEhYKEkNPTlRBQ1RfU1RBVEVfTk9ORRAAEhgKFENPTlRBQ1RfU1RBVEVfRlJJRU5EEAESFwoTQ09OVEFDVF9TVEFURV9BU0tFRBACEhYKEkNPTlRBQ1RfU1RBVEVfQVNLUxADKlIKC01lbWJlck9yZGVyEhUKEU1FTUJFUl9PUkRFUl9VU0VSEAASFQoRTUVNQkVSX09SREVSX1JPTEUQARIVChFNRU1CRVJfT1JERVJfTklDSxACYgZwcm90bzM", [file_folkmoot_v1_bots, file_folkmoot_v1_entry, file_folkmoot_v1_invites, file_folkmoot_v1_nearby, file_folkmoot_v1_own, file_folkmoot_v1_push, file_folkmoot_v1_search, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers]);
-var ClientFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 0);
-var ServerFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 1);
-var ErrorSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 2);
-var HelloSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 3);
-var ResumeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 4);
-var WelcomeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 5);
-var PingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 6);
-var FindEdgesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 11);
-var RoundTripSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 12);
-var SendSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 15);
-var ActivateSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 17);
-var DeactivateSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 18);
-var HistorySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 20);
-var MarkReadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 22);
-var GetCursorsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 23);
-var GetReceiptsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 26);
-var GetReadersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 28);
-var ReactToSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 30);
-var VoteInSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 31);
-var EndPollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 32);
-var SendPacketSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 33);
-var TakeShareSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 34);
-var GetBalanceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 35);
-var GetResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 37);
-var ResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 38);
-var GetReactorsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 42);
-var GetMessagesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 45);
-var PreviewLinkSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 47);
-var GetPeopleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 48);
-var GetDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 49);
-var UpdateDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 50);
-var FindUserSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 51);
-var SetCardSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 54);
-var UpdateContactSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 55);
-var GetContactsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 56);
-var GetMembersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 60);
-var WatchPresenceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 64);
-var TypingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 67);
-var CreateGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 68);
-var OpenDirectSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 70);
-var GetGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 71);
-var ListGroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 73);
-var GetUnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 77);
-var UnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 79);
-var GetSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 80);
-var SetGroupDataSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 83);
-var ChangeSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 84);
-var UpdateSelfSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 88);
+var file_folkmoot_v1_client, ClientFrameSchema, ServerFrameSchema, ErrorSchema, HelloSchema, ResumeSchema, WelcomeSchema, PingSchema, FindEdgesSchema, RoundTripSchema, SendSchema, ActivateSchema, DeactivateSchema, HistorySchema, MarkReadSchema, GetCursorsSchema, GetReceiptsSchema, GetReadersSchema, ReactToSchema, VoteInSchema, EndPollSchema, SendPacketSchema, TakeShareSchema, GetBalanceSchema, GetResponsesSchema, ResponsesSchema, GetReactorsSchema, GetMessagesSchema, PreviewLinkSchema, GetPeopleSchema, GetDetailsSchema, UpdateDetailsSchema, FindUserSchema, GetMembersSchema, WatchPresenceSchema, TypingSchema, CreateGroupSchema, OpenDirectSchema, GetBanSchema, GetGroupSchema, ListGroupsSchema, GetUnreadSchema, UnreadSchema, GetSettingsSchema, SetGroupDataSchema, ChangeSettingsSchema, UpdateSelfSchema;
+var init_client_pb = __esm({
+  "src/gen/folkmoot/v1/client_pb.ts"() {
+    "use strict";
+    init_codegenv2();
+    init_bots_pb();
+    init_contacts_pb();
+    init_entry_pb();
+    init_invites_pb();
+    init_nearby_pb();
+    init_own_pb();
+    init_push_pb();
+    init_search_pb();
+    init_notes_pb();
+    init_scheduled_pb();
+    init_stickers_pb();
+    init_team_pb();
+    init_threads_pb();
+    file_folkmoot_v1_client = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9jbGllbnQucHJvdG8SC2ZvbGttb290LnYxIpMcCgtDbGllbnRGcmFtZRIKCgJpZBgBIAEoBBIjCgVoZWxsbxgCIAEoCzISLmZvbGttb290LnYxLkhlbGxvSAASIQoEcGluZxgDIAEoCzIRLmZvbGttb290LnYxLlBpbmdIABIhCgRzZW5kGAQgASgLMhEuZm9sa21vb3QudjEuU2VuZEgAEikKCGFjdGl2YXRlGAUgASgLMhUuZm9sa21vb3QudjEuQWN0aXZhdGVIABItCgpkZWFjdGl2YXRlGAYgASgLMhcuZm9sa21vb3QudjEuRGVhY3RpdmF0ZUgAEicKB2hpc3RvcnkYByABKAsyFC5mb2xrbW9vdC52MS5IaXN0b3J5SAASKgoJbWFya19yZWFkGAggASgLMhUuZm9sa21vb3QudjEuTWFya1JlYWRIABIuCgtnZXRfY3Vyc29ycxgJIAEoCzIXLmZvbGttb290LnYxLkdldEN1cnNvcnNIABIuCgtnZXRfbWVtYmVycxgKIAEoCzIXLmZvbGttb290LnYxLkdldE1lbWJlcnNIABIwCgxjcmVhdGVfZ3JvdXAYCyABKAsyGC5mb2xrbW9vdC52MS5DcmVhdGVHcm91cEgAEioKCWdldF9ncm91cBgMIAEoCzIVLmZvbGttb290LnYxLkdldEdyb3VwSAASLgoLbGlzdF9ncm91cHMYDSABKAsyFy5mb2xrbW9vdC52MS5MaXN0R3JvdXBzSAASLgoLZ2V0X3Byb2ZpbGUYDiABKAsyFy5mb2xrbW9vdC52MS5HZXRQcm9maWxlSAASNAoOdXBkYXRlX3Byb2ZpbGUYDyABKAsyGi5mb2xrbW9vdC52MS5VcGRhdGVQcm9maWxlSAASJwoHZ29vZGJ5ZRgQIAEoCzIULmZvbGttb290LnYxLkdvb2RieWVIABIuCgtvcGVuX2RpcmVjdBgRIAEoCzIXLmZvbGttb290LnYxLk9wZW5EaXJlY3RIABIuCgt1cGRhdGVfc2VsZhgSIAEoCzIXLmZvbGttb290LnYxLlVwZGF0ZVNlbGZIABIuCgtkaWdlc3Rfcm93cxgTIAEoCzIXLmZvbGttb290LnYxLkRpZ2VzdFJvd3NIABIsCgpnZXRfdW5yZWFkGBQgASgLMhYuZm9sa21vb3QudjEuR2V0VW5yZWFkSAASMAoMZ2V0X3JlY2VpcHRzGBUgASgLMhguZm9sa21vb3QudjEuR2V0UmVjZWlwdHNIABIuCgtnZXRfcmVhZGVycxgWIAEoCzIXLmZvbGttb290LnYxLkdldFJlYWRlcnNIABI0Cg53YXRjaF9wcmVzZW5jZRgXIAEoCzIaLmZvbGttb290LnYxLldhdGNoUHJlc2VuY2VIABIlCgZ0eXBpbmcYGCABKAsyEy5mb2xrbW9vdC52MS5UeXBpbmdIABIsCgpmaW5kX2VkZ2VzGBkgASgLMhYuZm9sa21vb3QudjEuRmluZEVkZ2VzSAASKAoIcmVhY3RfdG8YGiABKAsyFC5mb2xrbW9vdC52MS5SZWFjdFRvSAASMgoNZ2V0X3Jlc3BvbnNlcxgbIAEoCzIZLmZvbGttb290LnYxLkdldFJlc3BvbnNlc0gAEjAKDGdldF9yZWFjdG9ycxgcIAEoCzIYLmZvbGttb290LnYxLkdldFJlYWN0b3JzSAASMAoMZ2V0X21lc3NhZ2VzGB0gASgLMhguZm9sa21vb3QudjEuR2V0TWVzc2FnZXNIABIxCgxwcmV2aWV3X2xpbmsYlgEgASgLMhguZm9sa21vb3QudjEuUHJldmlld0xpbmtIABImCgZzZWFyY2gYggEgASgLMhMuZm9sa21vb3QudjEuU2VhcmNoSAASLAoKZ2V0X3Blb3BsZRgeIAEoCzIWLmZvbGttb290LnYxLkdldFBlb3BsZUgAEioKCWZpbmRfdXNlchgfIAEoCzIVLmZvbGttb290LnYxLkZpbmRVc2VySAASKAoIc2V0X2NhcmQYICABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkSAASJgoHdm90ZV9pbhghIAEoCzITLmZvbGttb290LnYxLlZvdGVJbkgAEigKCGVuZF9wb2xsGCIgASgLMhQuZm9sa21vb3QudjEuRW5kUG9sbEgAEjAKDGdldF9zZXR0aW5ncxgjIAEoCzIYLmZvbGttb290LnYxLkdldFNldHRpbmdzSAASNgoPY2hhbmdlX3NldHRpbmdzGCQgASgLMhsuZm9sa21vb3QudjEuQ2hhbmdlU2V0dGluZ3NIABIzCg5zZXRfZ3JvdXBfZGF0YRgqIAEoCzIZLmZvbGttb290LnYxLlNldEdyb3VwRGF0YUgAEi4KC2dldF9kZXRhaWxzGCsgASgLMhcuZm9sa21vb3QudjEuR2V0RGV0YWlsc0gAEjQKDnVwZGF0ZV9kZXRhaWxzGCwgASgLMhouZm9sa21vb3QudjEuVXBkYXRlRGV0YWlsc0gAEi4KC3NlbmRfcGFja2V0GC0gASgLMhcuZm9sa21vb3QudjEuU2VuZFBhY2tldEgAEiwKCnRha2Vfc2hhcmUYLiABKAsyFi5mb2xrbW9vdC52MS5UYWtlU2hhcmVIABIuCgtnZXRfYmFsYW5jZRgvIAEoCzIXLmZvbGttb290LnYxLkdldEJhbGFuY2VIABI0Cg51cGRhdGVfY29udGFjdBgoIAEoCzIaLmZvbGttb290LnYxLlVwZGF0ZUNvbnRhY3RIABIwCgxnZXRfY29udGFjdHMYKSABKAsyGC5mb2xrbW9vdC52MS5HZXRDb250YWN0c0gAEiwKCnVwZGF0ZV9vd24YMiABKAsyFi5mb2xrbW9vdC52MS5VcGRhdGVPd25IABImCgdnZXRfb3duGDMgASgLMhMuZm9sa21vb3QudjEuR2V0T3duSAASLgoLdGVsbF9tZW1iZXIYNCABKAsyFy5mb2xrbW9vdC52MS5UZWxsTWVtYmVySAASMgoNcHJldmlld19ncm91cBg3IAEoCzIZLmZvbGttb290LnYxLlByZXZpZXdHcm91cEgAEiYKB2pvaW5fYnkYOCABKAsyEy5mb2xrbW9vdC52MS5Kb2luQnlIABIyCg1jaGFuZ2VfaW52aXRlGDkgASgLMhkuZm9sa21vb3QudjEuQ2hhbmdlSW52aXRlSAASLgoLZ2V0X2ludml0ZXMYOiABKAsyFy5mb2xrbW9vdC52MS5HZXRJbnZpdGVzSAASOAoQYW5zd2VyX2FwcGxpY2FudBg7IAEoCzIcLmZvbGttb290LnYxLkFuc3dlckFwcGxpY2FudEgAEiEKBG1lZXQYPCABKAsyES5mb2xrbW9vdC52MS5NZWV0SAASMgoNZW50ZXJfbWVldGluZxg9IAEoCzIZLmZvbGttb290LnYxLkVudGVyTWVldGluZ0gAEjIKDWxlYXZlX21lZXRpbmcYPiABKAsyGS5mb2xrbW9vdC52MS5MZWF2ZU1lZXRpbmdIABIoCghnZXRfcHVzaBg/IAEoCzIULmZvbGttb290LnYxLkdldFB1c2hIABIoCghzZXRfcHVzaBhAIAEoCzIULmZvbGttb290LnYxLlNldFB1c2hIABIoCghnZXRfYm90cxhBIAEoCzIULmZvbGttb290LnYxLkdldEJvdHNIABI0Cg5jcmVhdGVfd2ViaG9vaxhCIAEoCzIaLmZvbGttb290LnYxLkNyZWF0ZVdlYmhvb2tIABI0Cg5yZXZva2Vfd2ViaG9vaxhDIAEoCzIaLmZvbGttb290LnYxLlJldm9rZVdlYmhvb2tIABIrCglnZXRfbm90ZXMYoAEgASgLMhUuZm9sa21vb3QudjEuR2V0Tm90ZXNIABIpCghnZXRfbm90ZRihASABKAsyFC5mb2xrbW9vdC52MS5HZXROb3RlSAASLQoKd3JpdGVfbm90ZRiiASABKAsyFi5mb2xrbW9vdC52MS5Xcml0ZU5vdGVIABIvCgtkZWxldGVfbm90ZRijASABKAsyFy5mb2xrbW9vdC52MS5EZWxldGVOb3RlSAASMQoMZ2V0X3N0aWNrZXJzGKQBIAEoCzIYLmZvbGttb290LnYxLkdldFN0aWNrZXJzSAASLwoLYWRkX3N0aWNrZXIYpQEgASgLMhcuZm9sa21vb3QudjEuQWRkU3RpY2tlckgAEjUKDnJlbW92ZV9zdGlja2VyGKYBIAEoCzIaLmZvbGttb290LnYxLlJlbW92ZVN0aWNrZXJIABIzCg1nZXRfc2NoZWR1bGVkGKcBIAEoCzIZLmZvbGttb290LnYxLkdldFNjaGVkdWxlZEgAEioKCHNjaGVkdWxlGKgBIAEoCzIVLmZvbGttb290LnYxLlNjaGVkdWxlSAASLgoKcmVzY2hlZHVsZRipASABKAsyFy5mb2xrbW9vdC52MS5SZXNjaGVkdWxlSAASKAoIc2V0X2F3YXkYJSABKAsyFC5mb2xrbW9vdC52MS5TZXRBd2F5SAASLwoLbWFya190aHJlYWQY8AEgASgLMhcuZm9sa21vb3QudjEuTWFya1RocmVhZEgAEisKCWdldF9pbmJveBjxASABKAsyFS5mb2xrbW9vdC52MS5HZXRJbmJveEgAEjMKDWdldF9kaXJlY3RvcnkY8gEgASgLMhkuZm9sa21vb3QudjEuR2V0RGlyZWN0b3J5SAASJwoHZ2V0X2JhbhjzASABKAsyEy5mb2xrbW9vdC52MS5HZXRCYW5IAEIJCgdyZXF1ZXN0ItUUCgtTZXJ2ZXJGcmFtZRIKCgJpZBgBIAEoBBIjCgVlcnJvchgCIAEoCzISLmZvbGttb290LnYxLkVycm9ySAASJwoHd2VsY29tZRgDIAEoCzIULmZvbGttb290LnYxLldlbGNvbWVIABIhCgRwb25nGAQgASgLMhEuZm9sa21vb3QudjEuUG9uZ0gAEiEKBHNlbnQYBSABKAsyES5mb2xrbW9vdC52MS5TZW50SAASKwoJYWN0aXZhdGVkGAYgASgLMhYuZm9sa21vb3QudjEuQWN0aXZhdGVkSAASHQoCb2sYByABKAsyDy5mb2xrbW9vdC52MS5Pa0gAEiQKA2xvZxgIIAEoCzIVLmZvbGttb290LnYxLkxvZ1NsaWNlSAASJwoHY3Vyc29ycxgJIAEoCzIULmZvbGttb290LnYxLkN1cnNvcnNIABInCgdtZW1iZXJzGAogASgLMhQuZm9sa21vb3QudjEuTWVtYmVyc0gAEjIKDWdyb3VwX2NyZWF0ZWQYCyABKAsyGS5mb2xrbW9vdC52MS5Hcm91cENyZWF0ZWRIABInCgVncm91cBgMIAEoCzIWLmZvbGttb290LnYxLkdyb3VwSW5mb0gAEiUKBmdyb3VwcxgNIAEoCzITLmZvbGttb290LnYxLkdyb3Vwc0gAEicKB3Byb2ZpbGUYDiABKAsyFC5mb2xrbW9vdC52MS5Qcm9maWxlSAASJQoGZGlnZXN0GA8gASgLMhMuZm9sa21vb3QudjEuRGlnZXN0SAASJQoGdW5yZWFkGBAgASgLMhMuZm9sa21vb3QudjEuVW5yZWFkSAASKQoIcmVjZWlwdHMYESABKAsyFS5mb2xrbW9vdC52MS5SZWNlaXB0c0gAEicKB3JlYWRlcnMYEiABKAsyFC5mb2xrbW9vdC52MS5SZWFkZXJzSAASKwoJcHJlc2VuY2VzGBMgASgLMhYuZm9sa21vb3QudjEuUHJlc2VuY2VzSAASIwoFZWRnZXMYFCABKAsyEi5mb2xrbW9vdC52MS5FZGdlc0gAEisKCXJlc3BvbnNlcxgVIAEoCzIWLmZvbGttb290LnYxLlJlc3BvbnNlc0gAEikKCHJlYWN0b3JzGBYgASgLMhUuZm9sa21vb3QudjEuUmVhY3RvcnNIABIpCghtZXNzYWdlcxgXIAEoCzIVLmZvbGttb290LnYxLk1lc3NhZ2VzSAASMQoMbGlua19wcmV2aWV3GJYBIAEoCzIYLmZvbGttb290LnYxLkxpbmtQcmV2aWV3SAASNQoOc2VhcmNoX3Jlc3VsdHMYggEgASgLMhouZm9sa21vb3QudjEuU2VhcmNoUmVzdWx0c0gAEiUKBnBlb3BsZRgYIAEoCzITLmZvbGttb290LnYxLlBlb3BsZUgAEikKCHNldHRpbmdzGBkgASgLMhUuZm9sa21vb3QudjEuU2V0dGluZ3NIABIlCgNvd24YGiABKAsyFi5mb2xrbW9vdC52MS5Pd25TdGF0ZXNIABIjCgV0YWtlbhgdIAEoCzISLmZvbGttb290LnYxLlRha2VuSAASJwoHYmFsYW5jZRgeIAEoCzIULmZvbGttb290LnYxLkJhbGFuY2VIABIpCghjb250YWN0cxgbIAEoCzIVLmZvbGttb290LnYxLkNvbnRhY3RzSAASMgoNZ3JvdXBfcHJldmlldxgzIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJldmlld0gAEiUKBmpvaW5lZBg0IAEoCzITLmZvbGttb290LnYxLkpvaW5lZEgAEicKB2ludml0ZXMYNSABKAsyFC5mb2xrbW9vdC52MS5JbnZpdGVzSAASJwoHbWVldGluZxg4IAEoCzIULmZvbGttb290LnYxLk1lZXRpbmdIABIsCgpwdXNoX29mZmVyGDkgASgLMhYuZm9sa21vb3QudjEuUHVzaE9mZmVySAASLAoKZ3JvdXBfYm90cxg6IAEoCzIWLmZvbGttb290LnYxLkdyb3VwQm90c0gAEiQKBW5vdGVzGKABIAEoCzISLmZvbGttb290LnYxLk5vdGVzSAASLwoIc3RpY2tlcnMYoQEgASgLMhouZm9sa21vb3QudjEuU3RpY2tlcnNWYWx1ZUgAEjEKCXNjaGVkdWxlZBiiASABKAsyGy5mb2xrbW9vdC52MS5TY2hlZHVsZWRWYWx1ZUgAEi4KC25ld193ZWJob29rGDsgASgLMhcuZm9sa21vb3QudjEuTmV3V2ViaG9va0gAEiQKBWluYm94GPABIAEoCzISLmZvbGttb290LnYxLkluYm94SAASLAoJZGlyZWN0b3J5GPEBIAEoCzIWLmZvbGttb290LnYxLkRpcmVjdG9yeUgAEiAKA2JhbhjyASABKAsyEC5mb2xrbW9vdC52MS5CYW5IABISCghkZWZsYXRlZBhRIAEoDEgAEicKB2RlbGl2ZXIYICABKAsyFC5mb2xrbW9vdC52MS5EZWxpdmVySAASIQoEYnVtcBghIAEoCzIRLmZvbGttb290LnYxLkJ1bXBIABIjCgVidW1wcxhQIAEoCzISLmZvbGttb290LnYxLkJ1bXBzSAASHwoDZ2FwGCIgASgLMhAuZm9sa21vb3QudjEuR2FwSAASMAoMcm93c19jaGFuZ2VkGCMgASgLMhguZm9sa21vb3QudjEuUm93c0NoYW5nZWRIABInCgdjbG9zaW5nGCQgASgLMhQuZm9sa21vb3QudjEuQ2xvc2luZ0gAEi4KC2FjY2Vzc19sb3N0GCUgASgLMhcuZm9sa21vb3QudjEuQWNjZXNzTG9zdEgAEisKCXRlbnRhdGl2ZRgmIAEoCzIWLmZvbGttb290LnYxLlRlbnRhdGl2ZUgAEjIKEHByZXNlbmNlX2NoYW5nZWQYJyABKAsyFi5mb2xrbW9vdC52MS5QcmVzZW5jZXNIABInCgdiYXJyaWVyGCggASgLMhQuZm9sa21vb3QudjEuQmFycmllckgAEjIKDXN0cmVhbV9oZWFkZXIYKSABKAsyGS5mb2xrbW9vdC52MS5TdHJlYW1IZWFkZXJIABIzChFyZXNwb25zZXNfY2hhbmdlZBgqIAEoCzIWLmZvbGttb290LnYxLlJlc3BvbnNlc0gAEjQKD3Byb2ZpbGVfY2hhbmdlZBgrIAEoCzIZLmZvbGttb290LnYxLkdyb3VwUHJvZmlsZUgAEiwKDW5vdGVzX2NoYW5nZWQYowEgASgLMhIuZm9sa21vb3QudjEuTm90ZXNIABIxChBjb250YWN0c19jaGFuZ2VkGC0gASgLMhUuZm9sa21vb3QudjEuQ29udGFjdHNIABItCgtvd25fY2hhbmdlZBguIAEoCzIWLmZvbGttb290LnYxLk93blN0YXRlc0gAEjcKD3RocmVhZHNfY2hhbmdlZBjzASABKAsyGy5mb2xrbW9vdC52MS5UaHJlYWRzQ2hhbmdlZEgAQgYKBGJvZHkiXwoFRXJyb3ISDAoEY29kZRgBIAEoDRIMCgRuYW1lGAIgASgJEg8KB21lc3NhZ2UYAyABKAkSEQoJdGVtcG9yYXJ5GAQgASgIEhYKDnJldHJ5X2FmdGVyX21zGAUgASgEIssBCgVIZWxsbxITCgt2ZXJzaW9uX21pbhgBIAEoDRITCgt2ZXJzaW9uX21heBgCIAEoDRIQCghmZWF0dXJlcxgDIAMoCRINCgV0b2tlbhgEIAEoCRIOCgZkZXZpY2UYBSABKAYSDgoGY2xpZW50GAYgASgJEhUKDWNoYW5nZWRfc2luY2UYByABKAwSIwoGYWN0aXZlGAggAygLMhMuZm9sa21vb3QudjEuUmVzdW1lEgwKBGF3YXkYCSABKAgSDQoFdmlzaXQYCiABKAgiMwoGUmVzdW1lEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVjaGFpbhgDIAEoDCLeAgoHV2VsY29tZRIPCgd2ZXJzaW9uGAEgASgNEhAKCGZlYXR1cmVzGAIgAygJEgwKBHVzZXIYAyABKAwSDAoEbm9kZRgEIAEoDRIOCgZyZWdpb24YBSABKAkSDQoFc3RhbXAYBiABKAYSFAoMaGVhcnRiZWF0X21zGAcgASgNEiQKB2NoYW5nZWQYCCABKAsyEy5mb2xrbW9vdC52MS5Hcm91cHMSJgoGYWN0aXZlGAkgAygLMhYuZm9sa21vb3QudjEuQWN0aXZhdGVkEhEKCW1heF9mcmFtZRgKIAEoDRIPCgdjbHVzdGVyGAsgASgJEiEKBWVkZ2VzGAwgASgLMhIuZm9sa21vb3QudjEuRWRnZXMSJAoEdGVhbRjwASABKAsyFS5mb2xrbW9vdC52MS5UZWFtSW5mbxIkCgZyaWdodHMY8QEgASgLMhMuZm9sa21vb3QudjEuUmlnaHRzIgYKBFBpbmciFQoEUG9uZxINCgVzdGFtcBgBIAEoBiIECgJPayIJCgdHb29kYnllIhcKB1NldEF3YXkSDAoEYXdheRgBIAEoCCI4CglGaW5kRWRnZXMSKwoLcm91bmRfdHJpcHMYASADKAsyFi5mb2xrbW9vdC52MS5Sb3VuZFRyaXAiJQoJUm91bmRUcmlwEgwKBG5vZGUYASABKA0SCgoCbXMYAiABKA0iPgoFRWRnZXMSJAoFZWRnZXMYASADKAsyFS5mb2xrbW9vdC52MS5FZGdlSW5mbxIPCgdtZWFzdXJlGAIgASgIImMKCEVkZ2VJbmZvEgwKBG5vZGUYASABKA0SDwoHYWRkcmVzcxgCIAEoCRIOCgZyZWdpb24YAyABKAkSFQoNcm91bmRfdHJpcF9tcxgEIAEoDRIRCgljaG9zZW5fYnkYBSABKAkiqwIKBFNlbmQSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIfCgRraW5kGAMgASgOMhEuZm9sa21vb3QudjEuS2luZBIMCgRib2R5GAQgASgMEhAKCG1lbnRpb25zGAUgAygMEhQKDG1lbnRpb25zX2FsbBgGIAEoCBIOCgZ0aHJlYWQYByABKAQSDgoGdGFyZ2V0GAggASgEEhAKCHJlcGx5X3RvGAkgASgEEhUKDWV4cGlyZXNfYXRfbXMYCiABKAQSDwoHa2VlcF9tcxhuIAEoBBIjCgZjaXBoZXIYCyABKA4yEy5mb2xrbW9vdC52MS5DaXBoZXISDwoHc3ViamVjdBgMIAEoDBIWCg1hbHNvX2luX2dyb3VwGPABIAEoCCJRCgRTZW50EgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSCgoCaWQYAyABKAwSEQoJZHVwbGljYXRlGAQgASgIEhAKCGFjY2VwdGVkGAUgASgIIi8KCEFjdGl2YXRlEiMKBmdyb3VwcxgBIAMoCzITLmZvbGttb290LnYxLlJlc3VtZSIcCgpEZWFjdGl2YXRlEg4KBmdyb3VwcxgBIAMoDCLTAQoJQWN0aXZhdGVkEg0KBWdyb3VwGAEgASgMEh8KBGhlYWQYAiABKAsyES5mb2xrbW9vdC52MS5IZWFkEg8KB3Jlc3VtZWQYAyABKAgSEQoJbGl2ZV9mcm9tGAQgASgEEigKBmN1cnNvchgFIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlEhQKDHZpc2libGVfZnJvbRgGIAEoBBIhCgVlcnJvchgHIAEoCzISLmZvbGttb290LnYxLkVycm9yEg8KB2tlZXBfbXMYbiABKAQiWAoHSGlzdG9yeRINCgVncm91cBgBIAEoDBINCgVhZnRlchgCIAEoBBIOCgZiZWZvcmUYAyABKAQSDQoFbGltaXQYBCABKA0SEAoIYmFja3dhcmQYBSABKAgirgEKCExvZ1NsaWNlEg0KBWdyb3VwGAEgASgMEiMKBmNvdmVycxgCIAEoCzITLmZvbGttb290LnYxLkNvdmVycxIUCgxjaGFpbl9iZWZvcmUYAyABKAwSKQoHZW50cmllcxgEIAMoCzIYLmZvbGttb290LnYxLlNlYWxlZEVudHJ5Eh8KBGhlYWQYBSABKAsyES5mb2xrbW9vdC52MS5IZWFkEgwKBGdvbmUYBiABKAgiJgoITWFya1JlYWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIioKCkdldEN1cnNvcnMSDQoFZ3JvdXAYASABKAwSDQoFdXNlcnMYAiADKAwiRAoKVXNlckN1cnNvchIMCgR1c2VyGAEgASgMEigKBmN1cnNvchgCIAEoCzIYLmZvbGttb290LnYxLkN1cnNvclZhbHVlImgKB0N1cnNvcnMSDQoFZ3JvdXAYASABKAwSKAoHY3Vyc29ycxgCIAMoCzIXLmZvbGttb290LnYxLlVzZXJDdXJzb3ISJAoJZGVsaXZlcmVkGJYBIAMoCzIQLmZvbGttb290LnYxLlJvdyIqCgtHZXRSZWNlaXB0cxINCgVncm91cBgBIAEoDBIMCgRzZXFzGAIgAygEIjsKCFJlY2VpcHRzEg0KBWdyb3VwGAEgASgMEg8KB3JlYWRlcnMYAiADKAQSDwoHbWVtYmVycxgDIAEoBCJVCgpHZXRSZWFkZXJzEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIOCgZ1bnJlYWQYAyABKAgSDAoEcGFnZRgEIAEoDBINCgVsaW1pdBgFIAEoDSJMCgdSZWFkZXJzEg0KBWdyb3VwGAEgASgMEiQKB21lbWJlcnMYAiADKAsyEy5mb2xrbW9vdC52MS5NZW1iZXISDAoEbmV4dBgDIAEoDCJECgdSZWFjdFRvEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVlbW9qaRgDIAEoCRIOCgZyZW1vdmUYBCABKAgiNQoGVm90ZUluEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIPCgdjaG9pY2VzGAMgAygNIiUKB0VuZFBvbGwSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIoMBCgpTZW5kUGFja2V0Eg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSEAoIZ3JlZXRpbmcYAyABKAkSDQoFY2VudHMYBCABKAQSDgoGc2hhcmVzGAUgASgNEg0KBWVxdWFsGAYgASgIEg8KB3NlY29uZHMYByABKA0iJwoJVGFrZVNoYXJlEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBCIMCgpHZXRCYWxhbmNlIicKB0JhbGFuY2USEgoFY2VudHMYASABKARIAIgBAUIICgZfY2VudHMiNwoMR2V0UmVzcG9uc2VzEg0KBWdyb3VwGAEgASgMEgwKBGZyb20YAiABKAQSCgoCdG8YAyABKAQiXwoJUmVzcG9uc2VzEg0KBWdyb3VwGAEgASgMEi8KCG1lc3NhZ2VzGAIgAygLMh0uZm9sa21vb3QudjEuTWVzc2FnZVJlc3BvbnNlcxISCgpjb3VudGVkX3RvGAMgASgEIrEBChBNZXNzYWdlUmVzcG9uc2VzEgsKA3NlcRgBIAEoBBIwCglyZWFjdGlvbnMYAiABKAsyHS5mb2xrbW9vdC52MS5NZXNzYWdlUmVhY3Rpb25zEiYKA293bhgDIAEoCzIZLmZvbGttb290LnYxLk93blJlYWN0aW9ucxIPCgdyZXBsaWVzGAQgASgEEhIKCmxhc3RfcmVwbHkYBSABKAQSEQoIcmVwbGllcnMY8AEgAygMIp4BChBNZXNzYWdlUmVhY3Rpb25zEg4KBmNoYW5nZRgBIAEoBBIqCgZjb3VudHMYAiADKAsyGi5mb2xrbW9vdC52MS5SZWFjdGlvbkNvdW50EiQKBHBvbGwYAyABKAsyFi5mb2xrbW9vdC52MS5Qb2xsVmFsdWUSKAoGcGFja2V0GAQgASgLMhguZm9sa21vb3QudjEuUGFja2V0VmFsdWUiUwoMT3duUmVhY3Rpb25zEg4KBmNoYW5nZRgBIAEoBBINCgVlbW9qaRgCIAMoCRIPCgdjaG9pY2VzGAMgAygNEhMKC3NoYXJlX2NlbnRzGAQgASgEIkYKC0dldFJlYWN0b3JzEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBINCgVlbW9qaRgDIAEoCRIMCgRwYWdlGAQgASgMIk8KCFJlYWN0b3JzEg0KBWdyb3VwGAEgASgMEiYKCHJlYWN0b3JzGAIgAygLMhQuZm9sa21vb3QudjEuUmVhY3RvchIMCgRuZXh0GAMgASgMImEKB1JlYWN0b3ISDAoEdXNlchgBIAEoDBINCgVlbW9qaRgCIAMoCRIPCgdjaG9pY2VzGAMgAygNEhMKC3NoYXJlX2NlbnRzGAQgASgEEhMKC3NoYXJlX2F0X21zGAUgASgEImkKC0dldE1lc3NhZ2VzEg0KBWdyb3VwGAEgASgMEgwKBHNlcXMYAiADKAQSDgoGdGhyZWFkGAMgASgEEg4KBmJlZm9yZRgEIAEoBBINCgVsaW1pdBgFIAEoDRIOCgVhdF9tcxjwASABKAQikwEKCE1lc3NhZ2VzEg0KBWdyb3VwGAEgASgMEikKB2VudHJpZXMYAiADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIpCgdjaGFuZ2VzGAMgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkSDAoEbW9yZRgEIAEoCBIUCgtzZXFfYXRfdGltZRjwASABKAQiGgoLUHJldmlld0xpbmsSCwoDdXJsGAEgASgJIhoKCUdldFBlb3BsZRINCgV1c2VycxgBIAMoDCIbCgpHZXREZXRhaWxzEg0KBXVzZXJzGAEgAygMIrcBCg1VcGRhdGVEZXRhaWxzEigKB3BpY3R1cmUYASABKAsyFy5mb2xrbW9vdC52MS5BdHRhY2htZW50EhMKBnN0YXR1cxgCIAEoCUgAiAEBEhwKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCEgBiAEBEisKCnF1aWV0X3RpbWUY8AEgASgLMhYuZm9sa21vb3QudjEuUXVpZXRUaW1lQgkKB19zdGF0dXNCEQoPX2hpZGVzX3JlY2VpcHRzIhsKCEZpbmRVc2VyEg8KB3N1YmplY3QYASABKAkiLQoGUGVvcGxlEiMKBnBlb3BsZRgBIAMoCzITLmZvbGttb290LnYxLlBlcnNvbiLOAQoGUGVyc29uEgwKBHVzZXIYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg4KBnN0YXR1cxgEIAEoCRIMCgRkYXRhGAUgASgJEhcKDmhpZGVzX3JlY2VpcHRzGJYBIAEoCBIRCghkaXNhYmxlZBiEAiABKAgSDQoEa2luZBiFAiABKAkSEQoIdW50aWxfbXMYhgIgASgEEisKCnF1aWV0X3RpbWUY8AEgASgLMhYuZm9sa21vb3QudjEuUXVpZXRUaW1lIqMBCgpHZXRNZW1iZXJzEg0KBWdyb3VwGAEgASgMEgwKBHBhZ2UYAiABKAwSDQoFbGltaXQYAyABKA0SJwoFb3JkZXIYBCABKA4yGC5mb2xrbW9vdC52MS5NZW1iZXJPcmRlchIfCgRyb2xlGAUgASgOMhEuZm9sa21vb3QudjEuUm9sZRIOCgZwcmVmaXgYBiABKAkSDwoGYmFubmVkGKoBIAEoCCI9CglSb2xlQ291bnQSHwoEcm9sZRgBIAEoDjIRLmZvbGttb290LnYxLlJvbGUSDwoHbWVtYmVycxgCIAEoBCI/CgZNZW1iZXISDAoEdXNlchgBIAEoDBInCgV2YWx1ZRgCIAEoCzIYLmZvbGttb290LnYxLk1lbWJlclZhbHVlInQKB01lbWJlcnMSDQoFZ3JvdXAYASABKAwSJAoHbWVtYmVycxgCIAMoCzITLmZvbGttb290LnYxLk1lbWJlchIMCgRuZXh0GAMgASgMEiYKBmNvdW50cxgEIAMoCzIWLmZvbGttb290LnYxLlJvbGVDb3VudCItCg1XYXRjaFByZXNlbmNlEg0KBWdyb3VwGAEgASgMEg0KBXVzZXJzGAIgAygMIkQKCVByZXNlbmNlcxINCgVncm91cBgBIAEoDBIoCgV1c2VycxgCIAMoCzIZLmZvbGttb290LnYxLlVzZXJQcmVzZW5jZSI8CgxVc2VyUHJlc2VuY2USDAoEdXNlchgBIAEoDBIOCgZvbmxpbmUYAiABKAgSDgoGdHlwaW5nGAMgASgIIigKBlR5cGluZxINCgVncm91cBgBIAEoDBIPCgdzdG9wcGVkGAIgASgIIqUBCgtDcmVhdGVHcm91cBIVCg1jbGllbnRfbXNnX2lkGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVnaW9uGAMgASgJEhIKCm1lbWJlcl9jYXAYBCABKA0SGQoRaGlzdG9yeV9mcm9tX2pvaW4YBSABKAgSDAoEb3BlbhgGIAEoCBIMCgRuaWNrGAcgASgJEhYKDXRocmVhZHNfYXBhcnQY8AEgASgIIioKDEdyb3VwQ3JlYXRlZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiSQoKT3BlbkRpcmVjdBIMCgRwZWVyGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSFgoNdGhyZWFkc19hcGFydBjwASABKAgiFwoGR2V0QmFuEg0KBWdyb3VwGAEgASgMIjUKA0JhbhIMCgRuYW1lGAEgASgJEg4KBnJlYXNvbhgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBCIZCghHZXRHcm91cBINCgVncm91cBgBIAEoDCLBAQoJR3JvdXBJbmZvEg0KBWdyb3VwGAEgASgMEiYKBXZhbHVlGAIgASgLMhcuZm9sa21vb3QudjEuR3JvdXBWYWx1ZRIfCgRoZWFkGAMgASgLMhEuZm9sa21vb3QudjEuSGVhZBIMCgRob21lGAQgASgJEiQKAm1lGAUgASgLMhguZm9sa21vb3QudjEuTWVtYmVyVmFsdWUSKAoGY3Vyc29yGAYgASgLMhguZm9sa21vb3QudjEuQ3Vyc29yVmFsdWUiYgoKTGlzdEdyb3VwcxIMCgRwYWdlGAEgASgMEg0KBWxpbWl0GAIgASgNEhUKDWxhc3RfbWVzc2FnZXMYAyABKAgSDgoGZ3JvdXBzGAQgAygMEhAKB3RocmVhZHMY8AEgASgIIqYDCgxHcm91cFN1bW1hcnkSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIfCgRoZWFkGAMgASgLMhEuZm9sa21vb3QudjEuSGVhZBIoCgZjdXJzb3IYBCABKAsyGC5mb2xrbW9vdC52MS5DdXJzb3JWYWx1ZRIOCgZ1bnJlYWQYBSABKAQSDgoGbGlzdGVkGAYgASgIEg4KBmF0X2FsbBgHIAEoBBIQCghtZW50aW9ucxgIIAEoBBImCgRsYXN0GAkgASgLMhguZm9sa21vb3QudjEuTGFzdE1lc3NhZ2USDAoEcGVlchgKIAEoDBINCgVtdXRlZBgLIAEoCBIOCgZwaW5uZWQYDCABKAgSDgoGaGlkZGVuGA0gASgIEg8KB3BpY3R1cmUYFCABKAwSDAoEZGF0YRgXIAEoCRIoCgZub3RpZnkYFiABKA4yGC5mb2xrbW9vdC52MS5Ob3RpZnlBYm91dBISCgphcHBsaWNhbnRzGBUgASgNEhAKB3RocmVhZHMY8AEgASgNEhgKD3RocmVhZF9tZW50aW9ucxjxASABKA0imwEKC0xhc3RNZXNzYWdlEgsKA3NlcRgBIAEoBBILCgNobGMYAiABKAYSHwoEa2luZBgDIAEoDjIRLmZvbGttb290LnYxLktpbmQSDgoGc2VuZGVyGAQgASgMEgwKBG5pY2sYBSABKAkSDAoEdGV4dBgGIAEoCRITCgtlcmFzZV9hdF9tcxhuIAEoBBIQCghyZWNhbGxlZBgHIAEoCCJnCgZHcm91cHMSKQoGZ3JvdXBzGAEgAygLMhkuZm9sa21vb3QudjEuR3JvdXBTdW1tYXJ5EhUKDWNoYW5nZWRfc2luY2UYAiABKAwSDAoEbmV4dBgDIAEoDBINCgV3aG9sZRgEIAEoCCIZCglHZXRVbnJlYWQSDAoEcGFnZRgBIAEoDCJOCgtVbnJlYWRDb3VudBINCgVncm91cBgBIAEoDBIOCgZ1bnJlYWQYAiABKAQSDgoGYXRfYWxsGAMgASgEEhAKCG1lbnRpb25zGAQgASgEIlEKBlVucmVhZBIoCgZncm91cHMYASADKAsyGC5mb2xrbW9vdC52MS5VbnJlYWRDb3VudBIPCgd1bmtub3duGAIgAygMEgwKBG5leHQYAyABKAwiHAoLR2V0U2V0dGluZ3MSDQoFZ3JvdXAYASABKAwiXgoIU2V0dGluZ3MSJgoFdmFsdWUYASABKAsyFy5mb2xrbW9vdC52MS5Hcm91cFZhbHVlEioKB3Byb2ZpbGUYAiABKAsyGS5mb2xrbW9vdC52MS5Hcm91cFByb2ZpbGUibwoMR3JvdXBQcm9maWxlEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSDQoFdG9waWMYAyABKAkSFAoMYW5ub3VuY2VtZW50GAQgASgJEgwKBHBpbnMYBSADKAQSDwoHdmVyc2lvbhgGIAEoDCJCCgxTZXRHcm91cERhdGESDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgRkYXRhGAMgASgJImMKDkNoYW5nZVNldHRpbmdzEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSKwoGY2hhbmdlGAMgASgLMhsuZm9sa21vb3QudjEuU2V0dGluZ3NDaGFuZ2UiGwoKR2V0UHJvZmlsZRINCgVncm91cBgBIAEoDCIqCgdQcm9maWxlEg0KBWdyb3VwGAEgASgMEhAKCGRvY3VtZW50GAIgASgMIkYKDVVwZGF0ZVByb2ZpbGUSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIPCgdjaGFuZ2VzGAMgAygMIkIKClVwZGF0ZVNlbGYSDQoFZ3JvdXAYASABKAwSJQoEc2VsZhgCIAEoCzIXLmZvbGttb290LnYxLk1lbWJlclNlbGYiGwoKRGlnZXN0Um93cxINCgVncm91cBgBIAEoDCJnCgZEaWdlc3QSDQoFZ3JvdXAYASABKAwSDAoEcm93cxgCIAEoDBIPCgdtZW1iZXJzGAMgASgMEg8KB2N1cnNvcnMYBCABKAwSDwoHcHJvZmlsZRgFIAEoDBINCgVjb3VudBgGIAEoBCJoCgdEZWxpdmVyEg0KBWdyb3VwGAEgASgMEiMKBmNvdmVycxgCIAEoCzITLmZvbGttb290LnYxLkNvdmVycxIpCgdlbnRyaWVzGAMgAygLMhguZm9sa21vb3QudjEuU2VhbGVkRW50cnkiWQoEQnVtcBINCgVncm91cBgBIAEoDBIfCgRoZWFkGAIgASgLMhEuZm9sa21vb3QudjEuSGVhZBIOCgZ1bnJlYWQYAyABKAQSEQoJbWVudGlvbmVkGAQgASgIIikKBUJ1bXBzEiAKBWJ1bXBzGAEgAygLMhEuZm9sa21vb3QudjEuQnVtcCI1CgNHYXASDQoFZ3JvdXAYASABKAwSHwoEaGVhZBgCIAEoCzIRLmZvbGttb290LnYxLkhlYWQiPAoLUm93c0NoYW5nZWQSDQoFZ3JvdXAYASABKAwSHgoEcm93cxgCIAMoCzIQLmZvbGttb290LnYxLlJvdyJiCgdDbG9zaW5nEgwKBGNvZGUYASABKA0SDgoGcmVhc29uGAIgASgJEhYKDnJldHJ5X2FmdGVyX21zGAMgASgEEiEKBWVkZ2VzGAQgASgLMhIuZm9sa21vb3QudjEuRWRnZXMiKQoKQWNjZXNzTG9zdBINCgVncm91cBgBIAEoDBIMCgRjb2RlGAIgASgNIjAKDFN0cmVhbUhlYWRlchIOCgZzdHJlYW0YASABKA0SEAoIYmFycmllcnMYAiABKA0iGQoHQmFycmllchIOCgZzdHJlYW0YASABKA0ibAoJVGVudGF0aXZlEg0KBWdyb3VwGAEgASgMEikKB2VudHJpZXMYAiADKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIlCgdzZXR0bGVkGAMgAygLMhQuZm9sa21vb3QudjEuU2V0dGxlZCKJAQoHU2V0dGxlZBIOCgZzZW5kZXIYASABKAwSDgoGZGV2aWNlGAIgASgGEhUKDWNsaWVudF9tc2dfaWQYAyABKAwSCwoDc2VxGAQgASgEEgsKA2hsYxgFIAEoBhIKCgJpZBgGIAEoDBIhCgVlcnJvchgHIAEoCzISLmZvbGttb290LnYxLkVycm9yKlIKC01lbWJlck9yZGVyEhUKEU1FTUJFUl9PUkRFUl9VU0VSEAASFQoRTUVNQkVSX09SREVSX1JPTEUQARIVChFNRU1CRVJfT1JERVJfTklDSxACYgZwcm90bzM", [file_folkmoot_v1_bots, file_folkmoot_v1_contacts, file_folkmoot_v1_entry, file_folkmoot_v1_invites, file_folkmoot_v1_nearby, file_folkmoot_v1_own, file_folkmoot_v1_push, file_folkmoot_v1_search, file_folkmoot_v1_notes, file_folkmoot_v1_scheduled, file_folkmoot_v1_stickers, file_folkmoot_v1_team, file_folkmoot_v1_threads]);
+    ClientFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 0);
+    ServerFrameSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 1);
+    ErrorSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 2);
+    HelloSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 3);
+    ResumeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 4);
+    WelcomeSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 5);
+    PingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 6);
+    FindEdgesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 11);
+    RoundTripSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 12);
+    SendSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 15);
+    ActivateSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 17);
+    DeactivateSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 18);
+    HistorySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 20);
+    MarkReadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 22);
+    GetCursorsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 23);
+    GetReceiptsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 26);
+    GetReadersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 28);
+    ReactToSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 30);
+    VoteInSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 31);
+    EndPollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 32);
+    SendPacketSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 33);
+    TakeShareSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 34);
+    GetBalanceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 35);
+    GetResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 37);
+    ResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 38);
+    GetReactorsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 42);
+    GetMessagesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 45);
+    PreviewLinkSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 47);
+    GetPeopleSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 48);
+    GetDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 49);
+    UpdateDetailsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 50);
+    FindUserSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 51);
+    GetMembersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 54);
+    WatchPresenceSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 58);
+    TypingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 61);
+    CreateGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 62);
+    OpenDirectSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 64);
+    GetBanSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 65);
+    GetGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 67);
+    ListGroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 69);
+    GetUnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 73);
+    UnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 75);
+    GetSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 76);
+    SetGroupDataSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 79);
+    ChangeSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 80);
+    UpdateSelfSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 84);
+  }
+});
 
 // src/ids.ts
-var ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
-var PLACED_LEN = 16;
-var MESSAGE_ID_LEN = 12;
-var OBJECT_ID_LEN = 20;
-var CLASS_AT = 4;
-var CLASSES = { 1: "g", 2: "d", 3: "s", 4: "u" };
 function base32Encode(bytes2) {
   let text = "";
   let window = 0;
@@ -3717,10 +4089,6 @@ function placedBytes(text, what, classes) {
   id.set(rest.subarray(CLASS_AT), CLASS_AT + 1);
   return id;
 }
-var userIdText = (id) => placedText(id, "user id", "u");
-var userIdBytes = (text) => placedBytes(text, "user id", "u");
-var groupIdText = (id) => placedText(id, "group id", "gds");
-var groupIdBytes = (text) => placedBytes(text, "group id", "gds");
 function selfGroupBytes(user) {
   const group = user.slice();
   group[CLASS_AT] = 3;
@@ -3746,14 +4114,12 @@ function objectIdBytes(text) {
   if (id === void 0) throw new TypeError(`not an object id: ${JSON.stringify(text)} (f and 32 characters of 0-9 a-z without i l o u)`);
   return id;
 }
-var clientMsgIdText = (id) => `c${base32Encode(id)}`;
 function newClientMsgId(stamp, random = randomBytes(8)) {
   const id = new Uint8Array(16);
   new DataView(id.buffer).setBigUint64(0, stamp);
   id.set(random.subarray(0, 8), 8);
   return id;
 }
-var fillRandom;
 function setRandomSource(fill) {
   fillRandom = fill;
 }
@@ -3768,14 +4134,1996 @@ function newDevice() {
   const bytes2 = isSecure ? randomBytes(8) : new Uint8Array(8).map(() => Math.random() * 256);
   return new DataView(bytes2.buffer).getBigUint64(0);
 }
-var hlcMillis = (hlc2) => Number(hlc2 >> 16n);
-var hlcText = (hlc2) => hlc2.toString(16).padStart(16, "0");
-var hex = (bytes2) => Array.from(bytes2, (b) => b.toString(16).padStart(2, "0")).join("");
 function sameBytes(a, b) {
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
+var ALPHABET, PLACED_LEN, MESSAGE_ID_LEN, OBJECT_ID_LEN, CLASS_AT, CLASSES, userIdText, userIdBytes, groupIdText, groupIdBytes, clientMsgIdText, fillRandom, hlcMillis, hlcText, hex;
+var init_ids = __esm({
+  "src/ids.ts"() {
+    "use strict";
+    ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
+    PLACED_LEN = 16;
+    MESSAGE_ID_LEN = 12;
+    OBJECT_ID_LEN = 20;
+    CLASS_AT = 4;
+    CLASSES = { 1: "g", 2: "d", 3: "s", 4: "u" };
+    userIdText = (id) => placedText(id, "user id", "u");
+    userIdBytes = (text) => placedBytes(text, "user id", "u");
+    groupIdText = (id) => placedText(id, "group id", "gds");
+    groupIdBytes = (text) => placedBytes(text, "group id", "gds");
+    clientMsgIdText = (id) => `c${base32Encode(id)}`;
+    hlcMillis = (hlc2) => Number(hlc2 >> 16n);
+    hlcText = (hlc2) => hlc2.toString(16).padStart(16, "0");
+    hex = (bytes2) => Array.from(bytes2, (b) => b.toString(16).padStart(2, "0")).join("");
+  }
+});
+
+// src/limits.ts
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES;
+var init_limits = __esm({
+  "src/limits.ts"() {
+    "use strict";
+    VERSION_MIN = 1;
+    VERSION_MAX = 1;
+    CONNECT_DEADLINE_MS = 1e4;
+    CARRIER_DEADLINE_MS = 4e3;
+    HTTP_STREAM_MS = 3e3;
+    TOKEN_DEADLINE_MS = 3e4;
+    REQUEST_DEADLINE_MS = 15e3;
+    DEFAULT_PORT = 7443;
+    LOOK_SPREAD_MS = 5e3;
+    STAY_MS = 6e5;
+    HEARTBEAT_MS = 3e4;
+    PONG_DEADLINE_MS = 1e4;
+    CHECK_DEADLINE_MS = 5e3;
+    BACKGROUND_MS = 1e4;
+    AWAY_MS = 18e4;
+    AWAY_CHECK_MS = 5e3;
+    AWAY_RETRY_MS = 5e3;
+    CLOCK_ERROR_MS = 12e4;
+    FRAME_MAX = 256 * 1024;
+    OPEN_REQUESTS = 256;
+    BACKOFF_BASE_MS = 250;
+    BACKOFF_CAP_MS = 1e4;
+    OUTBOX_MAX = 1e4;
+    PAGE = 200;
+    FIRST_PAGE = 50;
+    PAGE_MESSAGES = 50;
+    LARGE_PAGE = 500;
+    SCANNED_ENTRIES = 5e3;
+    TIMELINE_ENTRIES = 5e3;
+    CATCH_UP_ENTRIES = 1e3;
+    PUSHES_AHEAD = 100;
+    FETCH_TRIES = 6;
+    CHAIN_TRIES = 3;
+    MEMBERS_MAX = 2e3;
+    ACCEPTED_ASK_MS = 3e4;
+    TENTATIVE_MAX = 1e3;
+    STORE_BYTES = 5e8;
+    STORE_AGE_MS = 365 * 24 * 36e5;
+    STORE_CHECK_EVERY = 1e3;
+    STORE_SHARES = [0.1, 0.2, 0.4, 0.7, 1];
+    STORE_FULL_PAUSE_MS = 6e4;
+    STORE_RETRY_MS = 5e3;
+    TAB_ANSWER_MS = 3e3;
+    TAB_SILENCE_MS = 75e3;
+    STORE_SCAN = 500;
+    SQLITE_ROWS = 150;
+    QUEUED_REQUEST_MS = 3e4;
+    KEEP_RESPONSES_MS = 500;
+    DEFERRED_MAX = 1e3;
+    CANCELLED_WATCH_MS = 24 * 36e5;
+    CANCELLED_LAST_LOOK_MS = 3e4;
+    REACTION_ECHO_MS = 5e3;
+    RESPONSES_MAX = 1e3;
+    MEETING_ASK_MS = 2e3;
+    MEETING_MS = 18e4;
+    ENTER_MS = 3e4;
+    NAMED_PEOPLE = 100;
+    UPLOAD_PIECE = 8 * 1024 * 1024;
+    UPLOAD_PIECE_MIN = 64 * 1024;
+    TRANSFERS_AT_ONCE = 3;
+    UPLOAD_TRIES = 10;
+    UPLOAD_WAIT_MS = 6e4;
+    MEDIA_KEY_MS = 18e5;
+    FORWARDS = 5;
+    FORWARDED_OFTEN = 5;
+    ATTACHMENTS_MAX = 10;
+    STICKER_KIND = "folkmoot.sticker";
+    POLL_OPTIONS_MIN = 2;
+    POLL_OPTIONS_MAX = 12;
+    HOLDS_POLL = 8;
+    HOLDS_PACKET = 16;
+    DRAFT_MAX = 4096;
+    DRAFT_PAUSE_MS = 3e3;
+    HIDE_AT_ONCE = 100;
+    OWN_WAIT_MS = 1e3;
+    NAMED_GROUPS = 50;
+    THREAD_MARKS_MAX = 1e3;
+    INBOX_GROUPS = 50;
+    INBOX_GROUPS_MAX = 200;
+    INBOX_READ_ITEMS = 10;
+    INBOX_REFRESH_MS = 3e4;
+    MESSAGES_AT_ONCE = 100;
+    REPLIERS = 3;
+    LIST_PAGES = 500;
+    LIST_PAUSE_MS = 1e3;
+    LIST_RETRY_MS = 5e3;
+    PUSH_TRIES = 4;
+  }
+});
+
+// src/gen/codes.ts
+var CODES, Code;
+var init_codes = __esm({
+  "src/gen/codes.ts"() {
+    "use strict";
+    CODES = {
+      100: { name: "malformed_frame", temporary: false, message: "the received data is not a frame of this protocol" },
+      101: { name: "frame_too_large", temporary: false, message: "the frame exceeds the limit in Welcome.max_frame" },
+      102: { name: "unsupported_version", temporary: false, message: "client and node have no protocol version in common: update the older one" },
+      103: { name: "unknown_request", temporary: false, message: "this node does not know the request: it may be older than the client" },
+      104: { name: "hello_expected", temporary: false, message: "the first frame of a session must be Hello" },
+      105: { name: "hello_timeout", temporary: true, message: "no Hello arrived in time: send it immediately after connecting" },
+      106: { name: "draining", temporary: true, message: "this node is shutting down: connect to another node" },
+      107: { name: "too_many_requests", temporary: true, message: "too many requests: wait for retry_after" },
+      108: { name: "idle_timeout", temporary: true, message: "the client sent nothing for too long: connect again" },
+      109: { name: "slow_consumer", temporary: true, message: "the client reads too slowly: connect again and fetch the missing entries" },
+      110: { name: "duplicate_request", temporary: false, message: "another open request of this session has the same id" },
+      200: { name: "token_missing", temporary: false, message: "the token is missing: get one from the server of your application" },
+      201: { name: "token_malformed", temporary: false, message: "the token is not a valid JWT" },
+      202: { name: "token_expired", temporary: false, message: "the token has expired: get a new one" },
+      203: { name: "token_audience", temporary: false, message: "the token is for another audience" },
+      204: { name: "token_issuer", temporary: false, message: "this cluster does not trust the issuer of the token" },
+      205: { name: "token_signature", temporary: false, message: "the signature of the token is invalid, or its algorithm is not accepted" },
+      206: { name: "token_not_yet_valid", temporary: true, message: "the token is not valid yet: check the clocks of the servers" },
+      207: { name: "user_disabled", temporary: false, message: "the application has disabled this user" },
+      300: { name: "not_found", temporary: false, message: "there is no such group, or you are not a member of it" },
+      301: { name: "forbidden", temporary: false, message: "your role in the group does not allow this" },
+      302: { name: "banned", temporary: false, message: "you are banned from this group" },
+      303: { name: "muted", temporary: true, message: "you are muted in this group: after retry_after, send the message again with a new client_msg_id" },
+      304: { name: "dissolved", temporary: false, message: "the group was dissolved" },
+      305: { name: "group_full", temporary: false, message: "the group has reached its maximum number of members" },
+      306: { name: "slow_mode", temporary: false, message: "the group is in slow mode: send the message again after retry_after" },
+      400: { name: "invalid", temporary: false, message: "a field is missing or has an invalid value" },
+      401: { name: "not_utf8", temporary: false, message: "text must be UTF-8" },
+      402: { name: "too_large", temporary: false, message: "the content exceeds the size limit" },
+      403: { name: "conflict", temporary: false, message: "this client_msg_id was already used for other content" },
+      404: { name: "expired", temporary: false, message: "this client_msg_id is too old: send the message with a new id" },
+      405: { name: "cursor_ahead", temporary: false, message: "a cursor cannot be beyond the last entry" },
+      406: { name: "already_exists", temporary: false, message: "the object already exists" },
+      407: { name: "gone", temporary: false, message: "this part of the log was deleted" },
+      408: { name: "target_not_found", temporary: false, message: "the target entry does not exist, or its kind does not allow this" },
+      500: { name: "busy", temporary: true, message: "the node is overloaded: retry after retry_after" },
+      501: { name: "unavailable", temporary: true, message: "the home of the group is unreachable: retry with the same client_msg_id" },
+      502: { name: "not_leader", temporary: true, message: "another node leads this shard" },
+      503: { name: "internal", temporary: true, message: "the node had an internal error: see its log" },
+      504: { name: "clock_drift", temporary: true, message: "a clock is wrong by more than the limit: check the time synchronisation" },
+      505: { name: "deadline", temporary: true, message: "no answer arrived in time, and the request may have succeeded: retry with the same client_msg_id" },
+      506: { name: "not_here", temporary: true, message: "this node does not have this part of the log" },
+      507: { name: "storage_failed", temporary: false, message: "the disk of this node failed, and the node is stopping: retry at another node with the same client_msg_id" },
+      508: { name: "moved", temporary: true, message: "the group has moved to another region: retry" },
+      600: { name: "join_refused", temporary: false, message: "`folkmoot start` created this cluster for development, and it accepts no other nodes: create one with `folkmoot init`" },
+      601: { name: "join_token_unknown", temporary: false, message: "the join token is unknown: create one with `folkmoot token create`" },
+      602: { name: "join_token_expired", temporary: false, message: "the join token has expired: create a new one" },
+      603: { name: "join_token_used", temporary: false, message: "the join token was already used: create a new one" },
+      604: { name: "wrong_cluster", temporary: false, message: "the peer belongs to another cluster" },
+      605: { name: "unknown_region", temporary: false, message: "the region does not exist" }
+    };
+    Code = {
+      MalformedFrame: 100,
+      FrameTooLarge: 101,
+      UnsupportedVersion: 102,
+      UnknownRequest: 103,
+      HelloExpected: 104,
+      HelloTimeout: 105,
+      Draining: 106,
+      TooManyRequests: 107,
+      IdleTimeout: 108,
+      SlowConsumer: 109,
+      DuplicateRequest: 110,
+      TokenMissing: 200,
+      TokenMalformed: 201,
+      TokenExpired: 202,
+      TokenAudience: 203,
+      TokenIssuer: 204,
+      TokenSignature: 205,
+      TokenNotYetValid: 206,
+      UserDisabled: 207,
+      NotFound: 300,
+      Forbidden: 301,
+      Banned: 302,
+      Muted: 303,
+      Dissolved: 304,
+      GroupFull: 305,
+      SlowMode: 306,
+      Invalid: 400,
+      NotUtf8: 401,
+      TooLarge: 402,
+      Conflict: 403,
+      Expired: 404,
+      CursorAhead: 405,
+      AlreadyExists: 406,
+      Gone: 407,
+      TargetNotFound: 408,
+      Busy: 500,
+      Unavailable: 501,
+      NotLeader: 502,
+      Internal: 503,
+      ClockDrift: 504,
+      Deadline: 505,
+      NotHere: 506,
+      StorageFailed: 507,
+      Moved: 508,
+      JoinRefused: 600,
+      JoinTokenUnknown: 601,
+      JoinTokenExpired: 602,
+      JoinTokenUsed: 603,
+      WrongCluster: 604,
+      UnknownRegion: 605
+    };
+  }
+});
+
+// src/errors.ts
+function asError(thrown) {
+  if (thrown instanceof FolkmootError) return thrown;
+  const text = thrown instanceof Error ? thrown.message : String(thrown);
+  return new FolkmootError(Code.Internal, "internal", text, false);
+}
+var LocalCode, FolkmootError, disconnected, closedError, protocolError, deadlineError, canSucceedLater;
+var init_errors = __esm({
+  "src/errors.ts"() {
+    "use strict";
+    init_codes();
+    init_codes();
+    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5 };
+    FolkmootError = class _FolkmootError extends Error {
+      /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
+      code;
+      /** Whether the same request can succeed later. */
+      temporary;
+      /** Milliseconds to wait before a retry; 0 if the server does not say. */
+      retryAfterMs;
+      constructor(code, name, message, temporary, retryAfterMs = 0) {
+        super(message);
+        this.code = code;
+        this.name = name;
+        this.temporary = temporary;
+        this.retryAfterMs = retryAfterMs;
+      }
+      /** Makes the error that an error frame describes. */
+      static fromWire(error) {
+        return new _FolkmootError(error.code, error.name, error.message, error.temporary, Number(error.retryAfterMs));
+      }
+      /** Makes the error for one of the protocol's codes. */
+      static of(code, retryAfterMs = 0) {
+        const known = CODES[code] ?? {
+          name: "unknown",
+          temporary: false,
+          message: `this client does not know the error code ${code}`
+        };
+        return new _FolkmootError(code, known.name, known.message, known.temporary, retryAfterMs);
+      }
+    };
+    disconnected = (why) => new FolkmootError(LocalCode.Disconnected, "disconnected", `the connection ended: ${why}`, true);
+    closedError = (what = "this client was closed") => new FolkmootError(LocalCode.Closed, "closed", what, false);
+    protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
+    deadlineError = () => FolkmootError.of(Code.Deadline);
+    canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
+  }
+});
+
+// src/emitter.ts
+var Emitter;
+var init_emitter = __esm({
+  "src/emitter.ts"() {
+    "use strict";
+    Emitter = class {
+      #listeners = /* @__PURE__ */ new Map();
+      /** Calls `listener` for each event. Returns a function that removes the listener. */
+      on(name, listener) {
+        let set2 = this.#listeners.get(name);
+        if (set2 === void 0) this.#listeners.set(name, set2 = /* @__PURE__ */ new Set());
+        set2.add(listener);
+        return () => set2.delete(listener);
+      }
+      emit(name, event) {
+        for (const listener of [...this.#listeners.get(name) ?? []]) {
+          try {
+            listener(event);
+          } catch (error) {
+            queueMicrotask(() => {
+              throw error;
+            });
+          }
+        }
+      }
+    };
+  }
+});
+
+// src/app_data.ts
+function dataFromWire(text) {
+  try {
+    return text.trimStart().startsWith("{") ? JSON.parse(text) : void 0;
+  } catch {
+    return void 0;
+  }
+}
+var dataToWire;
+var init_app_data = __esm({
+  "src/app_data.ts"() {
+    "use strict";
+    dataToWire = (data) => data ? JSON.stringify(data) : "";
+  }
+});
+
+// node_modules/@noble/hashes/_u64.js
+var fromNumH, fromNumL;
+var init_u64 = __esm({
+  "node_modules/@noble/hashes/_u64.js"() {
+    fromNumH = (n) => n / 2 ** 32 | 0;
+    fromNumL = (n) => n >>> 0;
+  }
+});
+
+// node_modules/@noble/hashes/utils.js
+function isBytes(a) {
+  return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
+}
+function anumber(n, title = "") {
+  if (typeof n !== "number")
+    throw new TypeError(atitle(title) + "expected number, got " + typeof n);
+  if (!Number.isSafeInteger(n) || n < 0)
+    throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
+  return n;
+}
+function abytes(value, length, title = "") {
+  if (isBytes(value) && (length === void 0 || value.length === length))
+    return value;
+  if (length !== void 0)
+    anumber(length, "length");
+  const bytes2 = isBytes(value);
+  const ofLen = length !== void 0 ? ` of length ${length}` : "";
+  const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
+  const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
+  if (!bytes2)
+    throw new TypeError(message);
+  throw new RangeError(message);
+}
+function copyBytes(bytes2) {
+  return Uint8Array.from(abytes(bytes2));
+}
+function aexists(instance, checkFinished = true) {
+  if (instance.destroyed)
+    throw new Error("hash was destroyed");
+  if (checkFinished && instance.finished)
+    throw new Error("digest() was already called");
+}
+function aoutput(out, instance) {
+  abytes(out, void 0, "output");
+  const min = instance.outputLen;
+  if (!(out.length >= min)) {
+    throw new RangeError('"output" expected length >= ' + min);
+  }
+}
+function u8(arr) {
+  return new Uint8Array(arr.buffer, arr.byteOffset, arr.byteLength);
+}
+function u32(arr) {
+  return new Uint32Array(arr.buffer, arr.byteOffset, Math.floor(arr.byteLength / 4));
+}
+function clean(...arrays) {
+  for (let i = 0; i < arrays.length; i++) {
+    arrays[i].fill(0);
+  }
+}
+function rotr(word, shift) {
+  return word << 32 - shift | word >>> shift;
+}
+function byteSwap(word) {
+  return word << 24 & 4278190080 | word << 8 & 16711680 | word >>> 8 & 65280 | word >>> 24 & 255;
+}
+function byteSwap32(arr) {
+  for (let i = 0; i < arr.length; i++) {
+    arr[i] = byteSwap(arr[i]);
+  }
+  return arr;
+}
+function checkOpts(defaults, opts, title = "opts") {
+  aopts(defaults, "defaults");
+  if (opts !== void 0)
+    aopts(opts, title);
+  const merged = Object.assign(/* @__PURE__ */ Object.create(null), defaults, opts);
+  return merged;
+}
+function createHasher(hashCons, info = {}) {
+  if (typeof hashCons !== "function")
+    throw new TypeError('"hashCons" expected function, got type=' + typeof hashCons);
+  info = checkOpts({}, info, "info");
+  const hashC = (msg, opts) => hashCons(opts).update(msg).digest();
+  const tmp = hashCons(void 0);
+  hashC.outputLen = tmp.outputLen;
+  hashC.blockLen = tmp.blockLen;
+  hashC.canXOF = tmp.canXOF;
+  hashC.create = (opts) => hashCons(opts);
+  Object.assign(hashC, info);
+  return Object.freeze(hashC);
+}
+var atitle, aobject, aopts, isLE, swap8IfBE, swap32IfBE;
+var init_utils = __esm({
+  "node_modules/@noble/hashes/utils.js"() {
+    atitle = (title) => title ? `"${title}" ` : "";
+    aobject = (value, label) => {
+      if (value === null || typeof value !== "object" || Array.isArray(value))
+        throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value);
+    };
+    aopts = (value, label) => {
+      aobject(value, label);
+      const proto = Object.getPrototypeOf(value);
+      if (proto !== Object.prototype && proto !== null)
+        throw new TypeError(`"${label}" expected plain object`);
+      if (Object.hasOwn(value, "__proto__"))
+        throw new TypeError(`"${label}.__proto__" is not allowed`);
+    };
+    isLE = /* @__PURE__ */ (() => new Uint8Array(new Uint32Array([287454020]).buffer)[0] === 68)();
+    swap8IfBE = isLE ? (n) => n : (n) => byteSwap(n) >>> 0;
+    swap32IfBE = isLE ? (u) => u : byteSwap32;
+  }
+});
+
+// node_modules/@noble/hashes/_md.js
+var SHA256_IV;
+var init_md = __esm({
+  "node_modules/@noble/hashes/_md.js"() {
+    SHA256_IV = /* @__PURE__ */ Uint32Array.from([
+      1779033703,
+      3144134277,
+      1013904242,
+      2773480762,
+      1359893119,
+      2600822924,
+      528734635,
+      1541459225
+    ]);
+  }
+});
+
+// node_modules/@noble/hashes/_blake.js
+function G1s(a, b, c, d, x) {
+  a = a + b + x | 0;
+  d = rotr(d ^ a, 16);
+  c = c + d | 0;
+  b = rotr(b ^ c, 12);
+  return { a, b, c, d };
+}
+function G2s(a, b, c, d, x) {
+  a = a + b + x | 0;
+  d = rotr(d ^ a, 8);
+  c = c + d | 0;
+  b = rotr(b ^ c, 7);
+  return { a, b, c, d };
+}
+var init_blake = __esm({
+  "node_modules/@noble/hashes/_blake.js"() {
+    init_utils();
+  }
+});
+
+// node_modules/@noble/hashes/blake2.js
+function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15) {
+  let j = 0;
+  for (let i = 0; i < rounds; i++) {
+    ({ a: v0, b: v4, c: v8, d: v12 } = G1s(v0, v4, v8, v12, msg[offset + s[j++]]));
+    ({ a: v0, b: v4, c: v8, d: v12 } = G2s(v0, v4, v8, v12, msg[offset + s[j++]]));
+    ({ a: v1, b: v5, c: v9, d: v13 } = G1s(v1, v5, v9, v13, msg[offset + s[j++]]));
+    ({ a: v1, b: v5, c: v9, d: v13 } = G2s(v1, v5, v9, v13, msg[offset + s[j++]]));
+    ({ a: v2, b: v6, c: v10, d: v14 } = G1s(v2, v6, v10, v14, msg[offset + s[j++]]));
+    ({ a: v2, b: v6, c: v10, d: v14 } = G2s(v2, v6, v10, v14, msg[offset + s[j++]]));
+    ({ a: v3, b: v7, c: v11, d: v15 } = G1s(v3, v7, v11, v15, msg[offset + s[j++]]));
+    ({ a: v3, b: v7, c: v11, d: v15 } = G2s(v3, v7, v11, v15, msg[offset + s[j++]]));
+    ({ a: v0, b: v5, c: v10, d: v15 } = G1s(v0, v5, v10, v15, msg[offset + s[j++]]));
+    ({ a: v0, b: v5, c: v10, d: v15 } = G2s(v0, v5, v10, v15, msg[offset + s[j++]]));
+    ({ a: v1, b: v6, c: v11, d: v12 } = G1s(v1, v6, v11, v12, msg[offset + s[j++]]));
+    ({ a: v1, b: v6, c: v11, d: v12 } = G2s(v1, v6, v11, v12, msg[offset + s[j++]]));
+    ({ a: v2, b: v7, c: v8, d: v13 } = G1s(v2, v7, v8, v13, msg[offset + s[j++]]));
+    ({ a: v2, b: v7, c: v8, d: v13 } = G2s(v2, v7, v8, v13, msg[offset + s[j++]]));
+    ({ a: v3, b: v4, c: v9, d: v14 } = G1s(v3, v4, v9, v14, msg[offset + s[j++]]));
+    ({ a: v3, b: v4, c: v9, d: v14 } = G2s(v3, v4, v9, v14, msg[offset + s[j++]]));
+  }
+  return { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 };
+}
+var _BLAKE2;
+var init_blake2 = __esm({
+  "node_modules/@noble/hashes/blake2.js"() {
+    init_blake();
+    init_utils();
+    _BLAKE2 = class {
+      buffer;
+      buffer32;
+      finished = false;
+      destroyed = false;
+      length = 0;
+      pos = 0;
+      blockLen;
+      outputLen;
+      canXOF = false;
+      constructor(blockLen, outputLen) {
+        anumber(blockLen);
+        anumber(outputLen);
+        this.blockLen = blockLen;
+        this.outputLen = outputLen;
+        this.buffer = new Uint8Array(blockLen);
+        this.buffer32 = u32(this.buffer);
+      }
+      update(data) {
+        aexists(this);
+        abytes(data);
+        const { blockLen, buffer, buffer32 } = this;
+        const len = data.length;
+        const offset = data.byteOffset;
+        const buf = data.buffer;
+        for (let pos = 0; pos < len; ) {
+          if (this.pos === blockLen) {
+            swap32IfBE(buffer32);
+            this.compress(buffer32, 0, false);
+            swap32IfBE(buffer32);
+            this.pos = 0;
+          }
+          const take = Math.min(blockLen - this.pos, len - pos);
+          const dataOffset = offset + pos;
+          if (take === blockLen && !(dataOffset % 4) && pos + take < len) {
+            const data32 = new Uint32Array(buf, dataOffset, Math.floor((len - pos) / 4));
+            swap32IfBE(data32);
+            for (let pos32 = 0; pos + blockLen < len; pos32 += buffer32.length, pos += blockLen) {
+              this.length += blockLen;
+              this.compress(data32, pos32, false);
+            }
+            swap32IfBE(data32);
+            continue;
+          }
+          buffer.set(pos === 0 && take === len ? data : data.subarray(pos, pos + take), this.pos);
+          this.pos += take;
+          this.length += take;
+          pos += take;
+        }
+        return this;
+      }
+      digestInto(out) {
+        aexists(this);
+        aoutput(out, this);
+        if (out.byteOffset & 3)
+          throw new RangeError('"output" expected 4-byte aligned byteOffset, got ' + out.byteOffset);
+        const { pos, buffer32 } = this;
+        this.finished = true;
+        this.buffer.fill(0, pos);
+        swap32IfBE(buffer32);
+        this.compress(buffer32, 0, true);
+        swap32IfBE(buffer32);
+        const state = this.get();
+        const out32 = out === this.buffer ? buffer32 : u32(out);
+        const full = Math.floor(this.outputLen / 4);
+        for (let i = 0; i < full; i++)
+          out32[i] = swap8IfBE(state[i]);
+        const tail = this.outputLen % 4;
+        if (!tail)
+          return;
+        const off = full * 4;
+        const word = state[full];
+        for (let i = 0; i < tail; i++)
+          out[off + i] = word >>> 8 * i;
+      }
+      digest() {
+        const { buffer, outputLen } = this;
+        this.digestInto(buffer);
+        const res = buffer.slice(0, outputLen);
+        this.destroy();
+        return res;
+      }
+      _cloneInto(to) {
+        const { buffer, length, finished, destroyed, outputLen, pos } = this;
+        to ||= new this.constructor({ dkLen: outputLen });
+        to.set(...this.get());
+        to.buffer.set(buffer);
+        to.destroyed = destroyed;
+        to.finished = finished;
+        to.length = length;
+        to.pos = pos;
+        to.outputLen = outputLen;
+        return to;
+      }
+      clone() {
+        return this._cloneInto();
+      }
+    };
+  }
+});
+
+// node_modules/@noble/hashes/blake3.js
+var B3_Flags, B3_IV, B3_SIGMA, _BLAKE3, blake3;
+var init_blake3 = __esm({
+  "node_modules/@noble/hashes/blake3.js"() {
+    init_md();
+    init_u64();
+    init_blake2();
+    init_utils();
+    B3_Flags = {
+      CHUNK_START: 1,
+      CHUNK_END: 2,
+      PARENT: 4,
+      ROOT: 8,
+      KEYED_HASH: 16,
+      DERIVE_KEY_CONTEXT: 32,
+      DERIVE_KEY_MATERIAL: 64
+    };
+    B3_IV = /* @__PURE__ */ SHA256_IV.slice();
+    B3_SIGMA = /* @__PURE__ */ (() => {
+      const Id = Array.from({ length: 16 }, (_, i) => i);
+      const permute = (arr) => [2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8].map((i) => arr[i]);
+      const res = [];
+      for (let i = 0, v = Id; i < 7; i++, v = permute(v))
+        res.push(...v);
+      return Uint8Array.from(res);
+    })();
+    _BLAKE3 = class __BLAKE3 extends _BLAKE2 {
+      canXOF = true;
+      chunkPos = 0;
+      // Position of current block in chunk
+      // How many chunks we already have; exact while this stays within
+      // JS's safe-integer range.
+      chunksDone = 0;
+      flags = 0 | 0;
+      IV;
+      state;
+      stack = [];
+      // Output
+      posOut = 0;
+      bufferOut32 = new Uint32Array(16);
+      bufferOut;
+      // Index of output chunk; exact while this stays within JS's
+      // safe-integer range.
+      chunkOut = 0;
+      enableXOF = true;
+      constructor(opts = {}, flags = 0) {
+        opts = checkOpts({}, opts);
+        super(64, opts.dkLen === void 0 ? 32 : opts.dkLen);
+        const { key, context } = opts;
+        const hasContext = context !== void 0;
+        if (key !== void 0) {
+          if (hasContext)
+            throw new Error('cannot use both "key" and "context"');
+          abytes(key, 32, "key");
+          const k = copyBytes(key);
+          this.IV = u32(k);
+          swap32IfBE(this.IV);
+          this.flags = flags | B3_Flags.KEYED_HASH;
+        } else if (hasContext) {
+          abytes(context, void 0, "context");
+          const ctx = context;
+          const contextKey = new __BLAKE3({ dkLen: 32 }, B3_Flags.DERIVE_KEY_CONTEXT).update(ctx).digest();
+          this.IV = u32(contextKey);
+          swap32IfBE(this.IV);
+          this.flags = flags | B3_Flags.DERIVE_KEY_MATERIAL;
+        } else {
+          this.IV = B3_IV;
+          this.flags = flags;
+        }
+        this.state = this.IV.slice();
+        this.bufferOut = u8(this.bufferOut32);
+      }
+      // _BLAKE2's scalar-state hooks are unused here: BLAKE3 keeps its tree/XOF state in arrays and
+      // copies it directly in _cloneInto().
+      get() {
+        return [];
+      }
+      set() {
+      }
+      // Truncated chunk/parent compression: seed v8..v15 as IV[0..3], t0, t1,
+      // block length, and flags, then keep only the first 8 output words.
+      b2Compress(counter, flags, buf, bufPos = 0) {
+        const { state: s, pos } = this;
+        const t0 = fromNumL(counter);
+        const t1 = fromNumH(counter);
+        const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, bufPos, buf, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
+        s[0] = v0 ^ v8;
+        s[1] = v1 ^ v9;
+        s[2] = v2 ^ v10;
+        s[3] = v3 ^ v11;
+        s[4] = v4 ^ v12;
+        s[5] = v5 ^ v13;
+        s[6] = v6 ^ v14;
+        s[7] = v7 ^ v15;
+      }
+      compress(buf, bufPos = 0, isLast = false) {
+        let flags = this.flags;
+        if (!this.chunkPos)
+          flags |= B3_Flags.CHUNK_START;
+        if (this.chunkPos === 15 || isLast)
+          flags |= B3_Flags.CHUNK_END;
+        if (!isLast)
+          this.pos = this.blockLen;
+        this.b2Compress(this.chunksDone, flags, buf, bufPos);
+        this.chunkPos += 1;
+        if (this.chunkPos === 16 || isLast) {
+          let chunk = this.state;
+          this.state = this.IV.slice();
+          for (let last, chunks = this.chunksDone + 1; isLast || !(chunks & 1); chunks = Math.floor(chunks / 2)) {
+            if (!(last = this.stack.pop()))
+              break;
+            this.buffer32.set(last, 0);
+            this.buffer32.set(chunk, 8);
+            this.pos = this.blockLen;
+            this.b2Compress(0, this.flags | B3_Flags.PARENT, this.buffer32, 0);
+            chunk = this.state;
+            this.state = this.IV.slice();
+          }
+          this.chunksDone++;
+          this.chunkPos = 0;
+          this.stack.push(chunk);
+        }
+        this.pos = 0;
+      }
+      // Overriding hides _BLAKE2's flat implementation, which would otherwise be inherited
+      // and silently miss the tree state (CV stack, chunk counters; get()/set() are stubs here).
+      _cloneInto(to) {
+        const staleOutput = !!to && to.finished && !to.destroyed;
+        to = super._cloneInto(to);
+        const { IV: IV2, flags, state, chunkPos, posOut, chunkOut, stack, chunksDone } = this;
+        to.state.set(state);
+        to.stack = stack.map((i) => Uint32Array.from(i));
+        if (IV2 === B3_IV) {
+          if (to.IV !== B3_IV)
+            clean(to.IV);
+          to.IV = B3_IV;
+        } else if (to.IV === B3_IV) {
+          to.IV = IV2.slice();
+        } else {
+          to.IV.set(IV2);
+        }
+        to.flags = flags;
+        to.chunkPos = chunkPos;
+        to.chunksDone = chunksDone;
+        to.posOut = posOut;
+        to.chunkOut = chunkOut;
+        to.enableXOF = this.enableXOF;
+        if (this.finished) {
+          to.bufferOut32.set(this.bufferOut32);
+        } else if (staleOutput) {
+          clean(to.bufferOut32);
+        }
+        return to;
+      }
+      destroy() {
+        this.destroyed = true;
+        clean(this.state, this.buffer32, this.bufferOut32);
+        if (this.IV !== B3_IV)
+          clean(this.IV);
+        clean(...this.stack);
+      }
+      // Root/XOF compression: rerun the same ROOT inputs with incrementing output
+      // counter `t` and materialize all 16 output words.
+      // Same as b2Compress, but doesn't modify state and returns 16 u32 array (instead of 8)
+      b2CompressOut() {
+        const { state: s, pos, flags, buffer32, bufferOut32: out32 } = this;
+        const outCounter = this.chunkOut++;
+        const t0 = fromNumL(outCounter);
+        const t1 = fromNumH(outCounter);
+        swap32IfBE(buffer32);
+        const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, 0, buffer32, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
+        out32[0] = v0 ^ v8;
+        out32[1] = v1 ^ v9;
+        out32[2] = v2 ^ v10;
+        out32[3] = v3 ^ v11;
+        out32[4] = v4 ^ v12;
+        out32[5] = v5 ^ v13;
+        out32[6] = v6 ^ v14;
+        out32[7] = v7 ^ v15;
+        out32[8] = s[0] ^ v8;
+        out32[9] = s[1] ^ v9;
+        out32[10] = s[2] ^ v10;
+        out32[11] = s[3] ^ v11;
+        out32[12] = s[4] ^ v12;
+        out32[13] = s[5] ^ v13;
+        out32[14] = s[6] ^ v14;
+        out32[15] = s[7] ^ v15;
+        swap32IfBE(buffer32);
+        swap32IfBE(out32);
+        this.posOut = 0;
+      }
+      finish() {
+        if (this.finished)
+          return;
+        this.finished = true;
+        this.buffer.fill(0, this.pos);
+        let flags = this.flags | B3_Flags.ROOT;
+        if (this.stack.length) {
+          flags |= B3_Flags.PARENT;
+          swap32IfBE(this.buffer32);
+          this.compress(this.buffer32, 0, true);
+          swap32IfBE(this.buffer32);
+          this.chunksDone = 0;
+          this.pos = this.blockLen;
+        } else {
+          flags |= (!this.chunkPos ? B3_Flags.CHUNK_START : 0) | B3_Flags.CHUNK_END;
+        }
+        this.flags = flags;
+        this.b2CompressOut();
+      }
+      writeInto(out) {
+        aexists(this, false);
+        abytes(out);
+        this.finish();
+        const { blockLen, bufferOut } = this;
+        for (let pos = 0, len = out.length; pos < len; ) {
+          if (this.posOut >= blockLen)
+            this.b2CompressOut();
+          const take = Math.min(blockLen - this.posOut, len - pos);
+          out.set(bufferOut.subarray(this.posOut, this.posOut + take), pos);
+          this.posOut += take;
+          pos += take;
+        }
+        return out;
+      }
+      xofInto(out) {
+        if (!this.enableXOF)
+          throw new Error("no XOF after digest()");
+        return this.writeInto(out);
+      }
+      xof(bytes2) {
+        anumber(bytes2);
+        return this.xofInto(new Uint8Array(bytes2));
+      }
+      digestInto(out) {
+        aoutput(out, this);
+        if (this.finished)
+          throw new Error("digest() was already called");
+        this.enableXOF = false;
+        this.writeInto(out.length === this.outputLen ? out : out.subarray(0, this.outputLen));
+        this.destroy();
+      }
+      digest() {
+        const out = new Uint8Array(this.outputLen);
+        this.digestInto(out);
+        return out;
+      }
+    };
+    blake3 = /* @__PURE__ */ createHasher((opts = {}) => new _BLAKE3(opts));
+  }
+});
+
+// src/polls.ts
+function pollOf({ question, options, several = false, anonymous = false, closesAt }) {
+  const texts = options.map((text) => ({ text, votes: 0, own: false }));
+  return { question, options: texts, several, anonymous, closesAt, voters: 0, closed: false };
+}
+function pollAgain({ question, options, several, anonymous }) {
+  return { question, options: options.map(({ text }) => text), several, anonymous };
+}
+function counted(poll, told, own) {
+  const options = poll.options.map(({ text }, at) => ({ text, votes: Number(told.votes[at] ?? 0n), own: own.includes(at) }));
+  return { ...poll, options, voters: Number(told.voters), closed: told.closed };
+}
+function samePoll(one, other) {
+  if (one === void 0 || other === void 0) return one === other;
+  const isSame = ({ votes, own }, at) => votes === other.options[at]?.votes && own === other.options[at].own;
+  return one.closed === other.closed && one.voters === other.voters && one.options.every(isSame);
+}
+function pollFromWire({ question, options, several, anonymous, closesAtMs }) {
+  return { question, options, several, anonymous, closesAt: closesAtMs === 0n ? void 0 : Number(closesAtMs) };
+}
+function pollToWire({ question, options, several = false, anonymous = false, closesAt = 0 }) {
+  return create(PollSchema, { question, options: [...options], several, anonymous, closesAtMs: BigInt(Math.round(closesAt)) });
+}
+function pollInWords({ question, options }) {
+  return [`📊 ${question}`, ...options.map((option) => `• ${option}`)].join("\n");
+}
+var init_polls = __esm({
+  "src/polls.ts"() {
+    "use strict";
+    init_esm();
+    init_entry_pb();
+  }
+});
+
+// src/attachments.ts
+function attachmentOf(wire) {
+  return {
+    object: objectIdText(wire.object),
+    type: wire.type,
+    name: wire.name,
+    size: Number(wire.size),
+    width: wire.width || void 0,
+    height: wire.height || void 0,
+    thumbhash: some(wire.thumbhash),
+    duration: wire.durationMs || void 0,
+    waveform: some(wire.waveform),
+    thumbnail: wire.thumbnail.length === 0 ? void 0 : objectIdText(wire.thumbnail)
+  };
+}
+function toWire(attachment) {
+  const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
+  return create(AttachmentSchema, {
+    object: objectIdBytes(object),
+    type,
+    name,
+    size: BigInt(size),
+    width: width ?? 0,
+    height: height ?? 0,
+    thumbhash: thumbhash ?? new Uint8Array(),
+    durationMs: Math.round(duration ?? 0),
+    waveform: waveform ?? new Uint8Array(),
+    thumbnail: thumbnail === void 0 ? new Uint8Array() : objectIdBytes(thumbnail)
+  });
+}
+function inWords(attachments) {
+  const words = attachments.map(({ type, name, waveform }) => {
+    if (waveform !== void 0) return "[voice message]";
+    const [kind] = type.split("/");
+    if (kind === "image") return "[photo]";
+    return kind === "video" ? "[video]" : `[file: ${name}]`;
+  });
+  const [first] = words;
+  return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
+}
+function contentOf(text, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }) {
+  const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
+  const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
+  return create(ContentSchema, {
+    text: fallback ? words : text,
+    fallback,
+    attachments: attachments.map(toWire),
+    forwarded,
+    forwardedFrom,
+    kind: contentKind,
+    data: dataToWire(data),
+    ...poll && { poll: pollToWire(poll) },
+    ...preview && { preview }
+  });
+}
+var NO_EXTRAS, some;
+var init_attachments = __esm({
+  "src/attachments.ts"() {
+    "use strict";
+    init_esm();
+    init_app_data();
+    init_entry_pb();
+    init_ids();
+    init_polls();
+    NO_EXTRAS = { attachments: [], forwarded: 0, forwardedFrom: void 0, poll: void 0, preview: void 0, contentKind: void 0, data: void 0 };
+    some = (bytes2) => bytes2.length === 0 ? void 0 : bytes2;
+  }
+});
+
+// src/group_settings.ts
+function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }) {
+  const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
+  return create(SettingsChangeSchema, {
+    ...given,
+    announcementVersion: since?.version ?? new Uint8Array(),
+    pin: BigInt(pin ?? 0),
+    unpin: BigInt(unpin ?? 0),
+    ...keepFor !== void 0 && { keepMs: BigInt(keepFor) },
+    ...keepMessages !== void 0 && { keepMessages: BigInt(keepMessages) },
+    ...picture !== void 0 && { picture: picture === null ? create(AttachmentSchema) : toWire(picture) },
+    ...rules && {
+      rules: create(GroupRulesSchema, {
+        adminsPost: rules.adminsPost,
+        membersAdd: rules.membersAdd,
+        editWithinMs: BigInt(rules.editWithin),
+        recallWithinMs: BigInt(rules.recallWithin)
+      })
+    }
+  });
+}
+function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin }) {
+  return {
+    name,
+    topic,
+    announcement,
+    open,
+    memberCap,
+    pin: Number(pin) || void 0,
+    unpin: Number(unpin) || void 0,
+    rules: rules && rulesOf(rules),
+    ...threadsApart && { threadsApart },
+    ...membersPin !== void 0 && { membersPin },
+    ...keepMs !== void 0 && { keepFor: Number(keepMs) },
+    ...keepMessages !== void 0 && { keepMessages: Number(keepMessages) },
+    picture: picture && (picture.object.length === 0 ? null : attachmentOf(picture))
+  };
+}
+var MINUTE, DAY, Rules, FEATURES, rulesOf, isOlder, LiveSettings;
+var init_group_settings = __esm({
+  "src/group_settings.ts"() {
+    "use strict";
+    init_esm();
+    init_client_pb();
+    init_entry_pb();
+    init_app_data();
+    init_attachments();
+    init_errors();
+    init_ids();
+    MINUTE = 6e4;
+    DAY = 24 * 60 * MINUTE;
+    Rules = {
+      /** The rules of a new group. */
+      none: { adminsPost: false, membersAdd: false, editWithin: 0, recallWithin: 0 },
+      chat: { adminsPost: false, membersAdd: true, editWithin: 15 * MINUTE, recallWithin: 2 * DAY },
+      channel: { adminsPost: true, membersAdd: false, editWithin: 2 * DAY, recallWithin: 0 }
+    };
+    FEATURES = ["polls", "packets", "notes", "stickers", "timers", "threads", "scheduling", "files"];
+    rulesOf = (rules) => ({
+      adminsPost: rules?.adminsPost ?? false,
+      membersAdd: rules?.membersAdd ?? false,
+      editWithin: Number(rules?.editWithinMs ?? 0n),
+      recallWithin: Number(rules?.recallWithinMs ?? 0n)
+    });
+    isOlder = (one, other) => one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
+    LiveSettings = class {
+      #group;
+      #changed;
+      #value;
+      #profile;
+      /** The latest profile that arrived during a request, whose answer can be older. */
+      #pushed;
+      /** `Group` makes it. */
+      constructor(group, changed2) {
+        this.#group = group;
+        this.#changed = changed2;
+      }
+      /** The settings, as far as this client has read them. */
+      get known() {
+        const [value, profile] = [this.#value, this.#profile];
+        if (value === void 0 || profile === void 0) return void 0;
+        return {
+          name: profile.name || value.name,
+          topic: profile.topic,
+          announcement: profile.announcement,
+          pins: profile.pins.map(Number),
+          slowMode: Number(value.slowMs),
+          open: value.open,
+          memberCap: value.memberCap,
+          members: value.memberCount,
+          applicants: value.applicants,
+          rules: rulesOf(value.rules),
+          keepFor: Number(value.keepMs),
+          keepMessages: Number(value.keepMessages),
+          picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
+          data: dataFromWire(value.data),
+          dissolved: value.dissolved,
+          direct: value.kind === 2 /* DIRECT */,
+          threadsApart: value.threadsApart,
+          membersPin: value.membersPin,
+          off: value.off.flatMap((feature) => FEATURES[feature - 1] ?? []),
+          version: profile.version
+        };
+      }
+      async read(session) {
+        this.#pushed = void 0;
+        const value = create(GetSettingsSchema, { group: this.#group });
+        const answer = await session.request({ case: "getSettings", value }, "settings");
+        if (answer.value !== void 0 && !(this.#value && isOlder(answer.value, this.#value))) this.#value = answer.value;
+        this.#profile = this.#pushed ?? answer.profile;
+        const { known } = this;
+        if (known === void 0) throw FolkmootError.of(Code.NotFound);
+        this.#changed(known);
+        return known;
+      }
+      /** Lets the next row of the group replace the known one, even if its version is earlier. */
+      forgetVersion() {
+        if (this.#value !== void 0) this.#value = { ...this.#value, seq: 0n, quiet: 0n };
+      }
+      /** Takes a changed profile from the server. */
+      profile(profile) {
+        this.#pushed = profile;
+        if (this.#profile === void 0) return;
+        this.#profile = profile;
+        this.#tell();
+      }
+      /** Takes changed rows of the group. */
+      rows(rows) {
+        for (const { value } of rows) {
+          if (value.case !== "group" || this.#value === void 0 || isOlder(value.value, this.#value)) continue;
+          this.#value = value.value;
+          this.#tell();
+        }
+      }
+      #tell() {
+        const { known } = this;
+        if (known !== void 0) this.#changed(known);
+      }
+    };
+  }
+});
+
+// src/link_preview.ts
+function previewOf(wire) {
+  if (wire === void 0 || !/^https?:\/\//i.test(wire.url)) return void 0;
+  const { url, title, description, picture } = wire;
+  return { url, title, description, picture };
+}
+var init_link_preview = __esm({
+  "src/link_preview.ts"() {
+    "use strict";
+  }
+});
+
+// src/packets.ts
+function packetFromWire({ greeting, cents, shares, equal }) {
+  return { greeting, cents: Number(cents), shares, equal, state: "waiting", taken: 0, takenCents: 0, endsAt: 0, own: void 0 };
+}
+function packetToWire({ state, taken, takenCents, endsAt }) {
+  const code = Object.entries(STATES).find(([, name]) => name === state)?.[0];
+  return create(PacketValueSchema, { state: Number(code), taken, takenCents: BigInt(takenCents), rules: { endsAtMs: BigInt(endsAt) } });
+}
+function sharedOut(packet, told, own) {
+  return {
+    ...packet,
+    state: STATES[told.state] ?? "ended",
+    taken: told.taken,
+    takenCents: Number(told.takenCents),
+    endsAt: Number(told.rules?.endsAtMs ?? 0n),
+    own: own === 0n ? void 0 : Number(own)
+  };
+}
+function samePacket(one, other) {
+  if (one === void 0 || other === void 0) return one === other;
+  return one.state === other.state && one.taken === other.taken && one.endsAt === other.endsAt && one.own === other.own;
+}
+var STATES;
+var init_packets = __esm({
+  "src/packets.ts"() {
+    "use strict";
+    init_esm();
+    init_entry_pb();
+    STATES = {
+      [0 /* WAITING */]: "waiting",
+      [1 /* OPEN */]: "open",
+      [2 /* ENDED */]: "ended",
+      [3 /* UNPAID */]: "unpaid"
+    };
+  }
+});
+
+// src/entry.ts
+function genesis(cluster, group) {
+  const hasher = blake3.create({ context: utf8.encode("folkmoot v1 chain") });
+  return hasher.update(cluster).update(group).digest();
+}
+function bodyHash(salt, body) {
+  const length = new Uint8Array(8);
+  new DataView(length.buffer).setBigUint64(0, BigInt(salt.length));
+  return blake3.create().update(length).update(salt).update(body).digest();
+}
+function link(previous, header, hash) {
+  const length = new Uint8Array(4);
+  new DataView(length.buffer).setUint32(0, header.length);
+  return blake3.create().update(previous).update(length).update(header).update(hash).digest();
+}
+function follows(sealed, previous) {
+  const erased2 = sealed.bodyHash.length > 0;
+  if (erased2 && sealed.bodyHash.length !== CHAIN_LEN) return false;
+  const hash = erased2 ? sealed.bodyHash : bodyHash(sealed.salt, sealed.body);
+  return sameBytes(link(previous, sealed.header, hash), sealed.chain);
+}
+function readBody(kind, body, holds) {
+  switch (kind) {
+    case "message":
+    case "action":
+    case "notice":
+    case "edit": {
+      const { text, fallback, kind: contentKind, data, attachments, preview, forwarded, forwardedFrom, poll, packet } = fromBinary(ContentSchema, body);
+      const uncounted = poll !== void 0 && (holds & HOLDS_POLL) === 0;
+      const unpaid = packet !== void 0 && (holds & HOLDS_PACKET) === 0;
+      return {
+        text,
+        fallback: fallback && !uncounted && !unpaid,
+        attachments: attachments.map(attachmentOf),
+        forwarded,
+        forwardedFrom: forwardedFrom || void 0,
+        contentKind: contentKind || void 0,
+        data: dataFromWire(data),
+        preview: previewOf(preview),
+        poll: poll === void 0 || uncounted ? void 0 : pollFromWire(poll),
+        packet: packet === void 0 || unpaid ? void 0 : packetFromWire(packet)
+      };
+    }
+    case "join":
+      return { ...EMPTY, text: fromBinary(JoinBodySchema, body).nick };
+    case "rename":
+      return { ...EMPTY, text: fromBinary(RenameBodySchema, body).to };
+    case "mute": {
+      const { untilMs, reason } = fromBinary(MuteBodySchema, body);
+      return { ...EMPTY, text: reason, mutedUntil: Number(untilMs) };
+    }
+    case "ban": {
+      const { untilMs, reason } = fromBinary(BanBodySchema, body);
+      return { ...EMPTY, text: reason, bannedUntil: Number(untilMs) || void 0 };
+    }
+    case "slow": {
+      const { intervalMs, reason } = fromBinary(SlowBodySchema, body);
+      return { ...EMPTY, text: reason, slowMode: Number(intervalMs) };
+    }
+    case "profile": {
+      const { settings } = fromBinary(ProfileBodySchema, body);
+      return { ...EMPTY, settings: settings && changeFromWire(settings) };
+    }
+    default:
+      return EMPTY;
+  }
+}
+function readEntry(sealed) {
+  const header = fromBinary(EntryHeaderSchema, sealed.header);
+  const kind = KINDS[header.kind] ?? "unknown";
+  const erased2 = sealed.bodyHash.length > 0;
+  let body = EMPTY;
+  try {
+    if (!erased2 && header.cipher === 0 /* NONE */) body = readBody(kind, sealed.body, header.holds);
+  } catch {
+  }
+  return {
+    seq: Number(header.seq),
+    hlc: header.hlc,
+    time: Number(header.saidMs) || hlcMillis(header.hlc),
+    id: header.id.length === 0 ? "" : messageIdText(header.id),
+    kind,
+    sender: userText(header.sender),
+    nick: header.nick,
+    subject: userText(header.subject),
+    ...body,
+    erased: erased2,
+    mentions: header.mentions.map(userText),
+    mentionsAll: header.mentionsAll,
+    answers: userText(header.answers) || void 0,
+    count: Number(header.count),
+    atAll: Number(header.atAll),
+    clientMsgId: header.clientMsgId,
+    device: header.device,
+    chain: sealed.chain,
+    header
+  };
+}
+var CHAIN_LEN, utf8, KINDS, userText, EMPTY;
+var init_entry = __esm({
+  "src/entry.ts"() {
+    "use strict";
+    init_esm();
+    init_blake3();
+    init_entry_pb();
+    init_app_data();
+    init_attachments();
+    init_group_settings();
+    init_ids();
+    init_limits();
+    init_link_preview();
+    init_packets();
+    init_polls();
+    CHAIN_LEN = 32;
+    utf8 = new TextEncoder();
+    KINDS = {
+      [1 /* MESSAGE */]: "message",
+      [2 /* ACTION */]: "action",
+      [3 /* JOIN */]: "join",
+      [4 /* LEAVE */]: "leave",
+      [5 /* RENAME */]: "rename",
+      [6 /* NOTICE */]: "notice",
+      [7 /* CREATE */]: "create",
+      [8 /* ROLE */]: "role",
+      [9 /* MUTE */]: "mute",
+      [10 /* BAN */]: "ban",
+      [11 /* UNBAN */]: "unban",
+      [12 /* PROFILE */]: "profile",
+      [13 /* EDIT */]: "edit",
+      [14 /* RECALL */]: "recall",
+      [15 /* DISSOLVE */]: "dissolve",
+      [16 /* LISTED */]: "listed",
+      [17 /* SLOW */]: "slow"
+    };
+    userText = (id) => id.length === 0 ? "" : userIdText(id);
+    EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
+  }
+});
+
+// src/responses.ts
+function sameReactions(some2, others) {
+  return some2.length === others.length && some2.every((one, at) => {
+    const other = others[at];
+    return one.emoji === other?.emoji && one.count === other.count && one.own === other.own;
+  });
+}
+function withExpected(reactions, { emoji, on }) {
+  const known = reactions.find((one) => one.emoji === emoji);
+  if ((known?.own ?? false) === on) return reactions;
+  const changed2 = { emoji, count: (known?.count ?? 0) + (on ? 1 : -1), own: on };
+  return known === void 0 ? [...reactions, changed2] : reactions.map((one) => one === known ? changed2 : one).filter(({ count }) => count > 0);
+}
+var NOT_COUNTED, NO_REPLIES, NO_REACTIONS, Latest, Responses;
+var init_responses = __esm({
+  "src/responses.ts"() {
+    "use strict";
+    init_ids();
+    init_limits();
+    init_packets();
+    init_polls();
+    NOT_COUNTED = { replies: 0, to: 0, last: 0, repliers: [] };
+    NO_REPLIES = { replies: 0, lastReply: void 0, repliers: [] };
+    NO_REACTIONS = [];
+    Latest = class {
+      #values = /* @__PURE__ */ new Map();
+      get(seq) {
+        return this.#values.get(seq)?.value;
+      }
+      put(seq, value, moment) {
+        if (value === void 0 || value.change <= (this.get(seq)?.change ?? -1n)) return;
+        this.#values.set(seq, { value, moment });
+      }
+      /** Removes what an answer leaves out, unless it arrived after the request. Returns the messages. */
+      leaveOut({ from, to, since }, told) {
+        const gone = [...this.#values].filter(([seq, { moment }]) => seq >= from && seq <= to && moment <= since && !told.has(seq));
+        for (const [seq] of gone) this.#values.delete(seq);
+        return gone.map(([seq]) => seq);
+      }
+      forget(first) {
+        for (const seq of this.#values.keys()) if (seq < first) this.#values.delete(seq);
+      }
+    };
+    Responses = class {
+      #expected = [];
+      #reactions = new Latest();
+      #own = new Latest();
+      #counted = /* @__PURE__ */ new Map();
+      /** The replies of the view with their senders, by the first message of their thread. */
+      #threads = /* @__PURE__ */ new Map();
+      #moment = 0;
+      /** Number of answers and pushes until now. */
+      get moment() {
+        return this.#moment;
+      }
+      /** Takes a push, or the answer to a request. Returns the messages that may have changed. */
+      take({ messages, countedTo }, asked) {
+        this.#moment++;
+        const seqs2 = /* @__PURE__ */ new Set();
+        for (const { seq, reactions, own } of messages) {
+          seqs2.add(Number(seq));
+          this.#reactions.put(Number(seq), reactions, this.#moment);
+          this.#own.put(Number(seq), own, this.#moment);
+          if (own !== void 0) this.#confirm(Number(seq));
+        }
+        if (asked === void 0) return seqs2;
+        const having = (field) => new Set(messages.filter((message) => message[field] !== void 0).map(({ seq }) => Number(seq)));
+        for (const seq of this.#reactions.leaveOut(asked, having("reactions"))) seqs2.add(seq);
+        for (const seq of this.#own.leaveOut(asked, having("own"))) seqs2.add(seq);
+        for (const seq of this.#counted.keys()) {
+          if (seq < asked.from || seq > asked.to) continue;
+          this.#counted.delete(seq);
+          seqs2.add(seq);
+        }
+        for (const seq of this.#threads.keys()) {
+          if (seq < asked.from || seq > asked.to) continue;
+          this.#counted.set(seq, { ...NOT_COUNTED, to: Number(countedTo) });
+          seqs2.add(seq);
+        }
+        for (const { seq, replies, lastReply, repliers } of messages) {
+          if (replies === 0n) continue;
+          const users = repliers.filter((user) => user.length > 0).map(userIdText);
+          this.#counted.set(Number(seq), { replies: Number(replies), to: Number(countedTo), last: Number(lastReply), repliers: users });
+        }
+        return seqs2;
+      }
+      /** Returns the function that ends the expectation. It replaces an earlier one for the same emoji. */
+      expect(seq, emoji, on) {
+        const expected = { seq, emoji, on };
+        this.#expected = [...this.#expected.filter((one) => one.seq !== seq || one.emoji !== emoji), expected];
+        return () => void (this.#expected = this.#expected.filter((one) => one !== expected));
+      }
+      /** Ends the expectations that the server's state fulfils, so that a change on another device shows. */
+      #confirm(seq) {
+        const own = this.#own.get(seq)?.emoji ?? [];
+        this.#expected = this.#expected.filter((one) => one.seq !== seq || own.includes(one.emoji) !== one.on);
+      }
+      reactions(seq) {
+        return this.#expected.filter((one) => one.seq === seq).reduce(withExpected, this.confirmed(seq));
+      }
+      confirmed(seq) {
+        const all = this.#reactions.get(seq);
+        if (all === void 0) return NO_REACTIONS;
+        const own = this.#own.get(seq)?.emoji ?? [];
+        return all.counts.map(({ emoji, count }) => ({ emoji, count: Number(count), own: own.includes(emoji) }));
+      }
+      /** Returns the poll of a message with its current votes. */
+      poll(seq, poll) {
+        const told = this.#reactions.get(seq)?.poll;
+        return poll === void 0 || told === void 0 ? poll : counted(poll, told, this.#own.get(seq)?.choices ?? []);
+      }
+      /** Returns the red packet of a message with what was taken. */
+      packet(seq, packet) {
+        const told = this.#reactions.get(seq)?.packet;
+        return packet === void 0 || told === void 0 ? packet : sharedOut(packet, told, this.#own.get(seq)?.shareCents ?? 0n);
+      }
+      /** Adds a reply of the view. */
+      reply(thread, seq, sender) {
+        if (thread >= seq) return;
+        const replies = this.#threads.get(thread);
+        if (replies === void 0) this.#threads.set(thread, /* @__PURE__ */ new Map([[seq, sender]]));
+        else replies.set(seq, sender);
+      }
+      /**
+       * Counts the replies in the thread that begins with this message. The server's number can be older or newer than the
+       * view. `recallOf` returns the seq of the entry that recalled a message, or 0 if it is unknown.
+       */
+      replies(thread, recallOf) {
+        const [counted2, known] = [this.#counted.get(thread) ?? NOT_COUNTED, this.#threads.get(thread)];
+        if (counted2 === NOT_COUNTED && known === void 0) return NO_REPLIES;
+        let { replies, last } = counted2;
+        if (recallOf(last) !== void 0) last = 0;
+        const senders = [];
+        for (const [seq, sender] of known ?? []) {
+          const recall2 = recallOf(seq);
+          if (recall2 === void 0 && sender !== "") senders.push([seq, sender]);
+          if (recall2 === void 0) last = Math.max(last, seq);
+          if (recall2 === void 0 && seq > counted2.to) replies++;
+          if (recall2 !== void 0 && seq <= counted2.to && recall2 > counted2.to) replies--;
+        }
+        if (replies <= 0) return NO_REPLIES;
+        const latest = senders.sort(([a], [b]) => b - a).map(([, sender]) => sender);
+        const repliers = [...new Set(latest.length >= replies ? latest : [...latest, ...counted2.repliers])].slice(0, REPLIERS);
+        return { replies, lastReply: last === 0 ? void 0 : last, repliers };
+      }
+      /** Forgets the messages before `first`. */
+      forget(first) {
+        this.#reactions.forget(first);
+        this.#own.forget(first);
+        for (const seq of this.#counted.keys()) if (seq < first) this.#counted.delete(seq);
+        for (const [thread, replies] of this.#threads) {
+          for (const seq of replies.keys()) if (seq < first) replies.delete(seq);
+          if (replies.size === 0) this.#threads.delete(thread);
+        }
+      }
+    };
+  }
+});
+
+// src/view.ts
+function messageOf(entry) {
+  return {
+    seq: entry.seq,
+    kind: entry.kind,
+    sender: entry.sender,
+    nick: entry.nick,
+    time: entry.time,
+    text: shown(entry),
+    attachments: entry.attachments,
+    forwarded: entry.forwarded,
+    poll: entry.poll && pollOf(entry.poll),
+    packet: entry.packet,
+    contentKind: entry.contentKind,
+    data: entry.data,
+    preview: entry.preview,
+    edited: void 0,
+    recalled: entry.erased,
+    replyTo: set(entry.header.replyTo),
+    thread: set(entry.header.thread),
+    disappears: set(entry.header.eraseAtMs),
+    reactions: NO_REACTIONS,
+    replies: 0,
+    lastReply: void 0,
+    repliers: NO_REPLIES.repliers,
+    entry,
+    forwardedFrom: entry.forwardedFrom,
+    mentions: entry.mentions,
+    alsoInGroup: entry.header.alsoInGroup
+  };
+}
+function changed(message, by) {
+  if (message.recalled) return message;
+  if (by.kind === "recall") return withdrawn(message);
+  if (by.erased) return message;
+  const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
+  const mentions = by.mentions.length === 0 ? message.mentions : [.../* @__PURE__ */ new Set([...message.mentions, ...by.mentions])];
+  return { ...message, mentions, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
+}
+var set, withdrawn, shown, isChange, isReply, isHidden, fillsPage, View;
+var init_view = __esm({
+  "src/view.ts"() {
+    "use strict";
+    init_attachments();
+    init_emitter();
+    init_packets();
+    init_polls();
+    init_responses();
+    set = (seq) => seq === 0n ? void 0 : Number(seq);
+    withdrawn = (message) => ({
+      ...message,
+      text: "",
+      ...NO_EXTRAS,
+      poll: void 0,
+      packet: void 0,
+      recalled: true,
+      reactions: NO_REACTIONS,
+      entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: void 0, erased: true }
+    });
+    shown = ({ text, fallback }) => fallback ? "" : text;
+    isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
+    isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
+    isHidden = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.erased && entry.header.eraseAtMs > 0n;
+    fillsPage = (entry) => !isHidden(entry) && !isChange(entry) && (entry.header.thread === 0n || entry.header.alsoInGroup);
+    View = class _View extends Emitter {
+      #messages = [];
+      /** The edits and recalls, by the message that they change. Some of these messages may be on older pages. */
+      #changes = /* @__PURE__ */ new Map();
+      #responses = new Responses();
+      #isHidden;
+      /** The messages that the user has not deleted, and all of them. */
+      #shown;
+      #unsent = [];
+      #isUnsentNew = false;
+      /** The messages, oldest first. Unchanged messages are the same objects as before. */
+      get messages() {
+        const [all, isHidden3] = [this.#messages, this.#isHidden];
+        if (isHidden3 === void 0) return all;
+        if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden3(seq)) };
+        return this.#shown.messages;
+      }
+      /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
+      get unsent() {
+        return this.#unsent;
+      }
+      /** @internal Listeners learn it a moment later, when a message that has left the outbox is in `messages`. */
+      showUnsent(unsent) {
+        if (unsent.length === 0 && this.#unsent.length === 0) return;
+        this.#unsent = [...unsent];
+        if (this.#isUnsentNew) return;
+        this.#isUnsentNew = true;
+        queueMicrotask(() => {
+          this.#isUnsentNew = false;
+          this.emit("change", [{ kind: "unsent" }]);
+        });
+      }
+      /** @internal Leaves out the messages that the user has deleted. */
+      hide(isHidden3) {
+        this.#isHidden = isHidden3;
+        this.#shown = void 0;
+        this.emit("change", [{ kind: "hidden" }]);
+      }
+      /** @internal Forgets entries that have expired. */
+      drop(seqs2) {
+        this.#messages = this.#messages.filter(({ seq }) => !seqs2.has(seq));
+        for (const seq of seqs2) this.#changes.delete(seq);
+        this.emit("change", [{ kind: "expired" }]);
+      }
+      /** Returns the message with this seq, if the view has it. */
+      get(seq) {
+        if (this.#isHidden?.(seq) === true) return void 0;
+        const at = this.#place(this.#messages, seq);
+        return at === void 0 ? void 0 : this.#messages[at];
+      }
+      /** @internal Adds the next entries of the log, and forgets those before `first`. */
+      append(entries, first) {
+        const messages = [...this.#messages];
+        const changes = [];
+        const answered = /* @__PURE__ */ new Set();
+        for (const entry of entries) {
+          if (isHidden(entry)) continue;
+          if (!isChange(entry)) {
+            const message = messageOf(entry);
+            messages.push(message);
+            changes.push({ kind: "added", seq: entry.seq });
+            answered.add(entry.seq);
+            if (!isReply(message)) continue;
+            this.#responses.reply(message.thread, entry.seq, entry.sender);
+            answered.add(message.thread);
+            continue;
+          }
+          const target = Number(entry.header.target);
+          this.#changes.set(target, [...this.#changes.get(target) ?? [], entry]);
+          const at = this.#place(messages, target);
+          const before = at === void 0 ? void 0 : messages[at];
+          if (at === void 0 || before === void 0) continue;
+          const after = changed(before, entry);
+          if (after.recalled && after.thread !== void 0) answered.add(after.thread);
+          if (after === before) continue;
+          messages[at] = after;
+          changes.push({ kind: after.recalled ? "recalled" : "edited", seq: target });
+        }
+        const full = (messages[0]?.seq ?? first) < first;
+        if (full) this.#forget(first);
+        this.#messages = full ? messages.filter((message) => message.seq >= first) : messages;
+        const added = entries[0]?.seq ?? 0;
+        changes.push(...this.#refresh(answered).filter((change) => change.seq < added));
+        if (changes.length > 0) this.emit("change", changes);
+      }
+      /** @internal Adds the entries before the first one. */
+      prepend(entries) {
+        const older2 = new _View();
+        older2.append(entries, 0);
+        const messages = older2.messages.map((message) => (this.#changes.get(message.seq) ?? []).reduce(changed, message));
+        for (const [target, changes] of older2.#changes) {
+          this.#changes.set(target, [...changes, ...this.#changes.get(target) ?? []]);
+        }
+        for (const { thread, seq, sender } of messages.filter(isReply)) this.#responses.reply(thread, seq, sender);
+        this.#messages = [...messages, ...this.#messages];
+        this.#refresh(messages.map((message) => message.seq));
+        this.emit("change", [{ kind: "older" }]);
+      }
+      /** @internal The `since` of a request for reactions and replies. */
+      get moment() {
+        return this.#responses.moment;
+      }
+      /** @internal Takes reactions and replies: a push, or the answer to a request. */
+      respond(answer, asked) {
+        this.#report(this.#responses.take(answer, asked));
+      }
+      /** @internal Shows a reaction of this user, or its removal, until a server confirms it or the result is called. */
+      expectReaction(seq, emoji, on) {
+        const end2 = this.#responses.expect(seq, emoji, on);
+        this.#report([seq]);
+        return () => {
+          end2();
+          this.#report([seq]);
+        };
+      }
+      /** @internal The reactions to a message that a server has confirmed. */
+      confirmedReactions({ seq, recalled }) {
+        return recalled ? NO_REACTIONS : this.#responses.confirmed(seq);
+      }
+      #report(seqs2) {
+        const changes = this.#refresh(seqs2);
+        if (changes.length > 0) this.emit("change", changes);
+      }
+      /** @internal Removes everything: the client reads the log again. */
+      restart() {
+        this.#messages = [];
+        this.#changes.clear();
+        this.#responses.forget(Infinity);
+        this.emit("change", [{ kind: "restarted" }]);
+      }
+      /** Shows the current reactions and replies of these messages. Returns what changed. */
+      #refresh(seqs2) {
+        const before = this.#messages;
+        const after = /* @__PURE__ */ new Map();
+        const changes = [];
+        for (const seq of seqs2) {
+          const at = this.#place(before, seq);
+          const message = at === void 0 ? void 0 : before[at];
+          if (at === void 0 || message === void 0) continue;
+          const reactions = message.recalled ? NO_REACTIONS : this.#responses.reactions(seq);
+          const { replies, lastReply, repliers } = this.#responses.replies(seq, (reply) => this.#recallOf(reply));
+          const poll = this.#responses.poll(seq, message.poll);
+          const packet = this.#responses.packet(seq, message.packet);
+          const isSame = replies === message.replies && lastReply === message.lastReply && repliers.join() === message.repliers.join() && samePoll(poll, message.poll) && samePacket(packet, message.packet);
+          if (isSame && sameReactions(reactions, message.reactions)) continue;
+          after.set(at, { ...message, reactions, poll, packet, replies, lastReply, repliers });
+          changes.push({ kind: "responses", seq });
+        }
+        if (changes.length > 0) this.#messages = before.map((message, at) => after.get(at) ?? message);
+        return changes;
+      }
+      /** The seq of the entry that recalled a message, or 0 if the view does not have this entry. */
+      #recallOf(seq) {
+        const recall2 = this.#changes.get(seq)?.find((entry) => entry.kind === "recall");
+        const message = this.#messages[this.#place(this.#messages, seq) ?? -1];
+        return recall2?.seq ?? (message?.recalled === true ? 0 : void 0);
+      }
+      /** Forgets the changes before `first`. Later ones stay: their messages can be loaded again. */
+      #forget(first) {
+        this.#responses.forget(first);
+        for (const [target, changes] of this.#changes) {
+          const kept = changes.filter((entry) => entry.seq >= first);
+          if (kept.length === 0) this.#changes.delete(target);
+          else if (kept.length < changes.length) this.#changes.set(target, kept);
+        }
+      }
+      #place(messages, seq) {
+        let [low, high] = [0, messages.length];
+        while (low < high) {
+          const middle = low + high >> 1;
+          if (messages[middle].seq < seq) low = middle + 1;
+          else high = middle;
+        }
+        return messages[low]?.seq === seq ? low : void 0;
+      }
+    };
+  }
+});
+
+// src/messages.ts
+function messagesOf({ entries, changes }) {
+  const view = new View();
+  view.append([...entries, ...changes].map((sealed) => readEntry(sealed)), 0);
+  return view.messages;
+}
+async function readThread(session, group, thread, { before = 0, limit = 0 }) {
+  const value = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
+  const answer = await session.request({ case: "getMessages", value }, "messages");
+  return { messages: messagesOf(answer), more: answer.more };
+}
+async function readSeqAt(session, group, time) {
+  const value = create(GetMessagesSchema, { group, atMs: BigInt(Math.max(1, Math.floor(time))) });
+  return Number((await session.request({ case: "getMessages", value }, "messages")).seqAtTime) || void 0;
+}
+async function readMessages(session, group, seqs2) {
+  const value = create(GetMessagesSchema, { group, seqs: seqs2.map(BigInt) });
+  return messagesOf(await session.request({ case: "getMessages", value }, "messages"));
+}
+var init_messages = __esm({
+  "src/messages.ts"() {
+    "use strict";
+    init_esm();
+    init_entry();
+    init_client_pb();
+    init_view();
+  }
+});
+
+// src/own_values.ts
+function keptOf({ group, value }) {
+  const hidden = (value?.hidden ?? []).map(({ from, more, before, counted: counted2 }) => ({ from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted2) }));
+  const notices = (value?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
+    id: hex(id),
+    text,
+    sender: sender.length === 0 ? "" : userIdText(sender),
+    behind: Number(behind),
+    time: Number(atMs),
+    until: Number(untilMs),
+    ...bot === "" ? {} : { bot }
+  }));
+  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom } = value ?? {};
+  return [groupIdText(group), {
+    changed: hlcText(changed2),
+    drafted: hlcText(drafted),
+    draft,
+    hidden,
+    notices,
+    mutedUntil: Number(mutedUntilMs),
+    folder,
+    markedUnread,
+    unreadFrom: Number(unreadFrom) || void 0
+  }];
+}
+function both(mine, theirs) {
+  if (theirs.includes(mine)) return theirs;
+  return mine.includes(theirs) ? mine : `${theirs}
+${mine}`;
+}
+var NOTHING, DOUBTED2, isHidden2, clearedTo, hiddenUnread, OwnValues;
+var init_own_values = __esm({
+  "src/own_values.ts"() {
+    "use strict";
+    init_ids();
+    init_limits();
+    NOTHING = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
+    DOUBTED2 = hlcText(0n);
+    isHidden2 = ({ hidden }, seq) => hidden.some(({ from, to }) => from <= seq && seq <= to);
+    clearedTo = ({ hidden: [first] }) => first !== void 0 && first.from <= 1 ? first.to : 0;
+    hiddenUnread = ({ hidden }, read) => hidden.reduce((sum, { before, count }) => sum + Math.max(0, count - Math.max(before, read)), 0);
+    OwnValues = class {
+      groups = /* @__PURE__ */ new Map();
+      #unsaved = /* @__PURE__ */ new Map();
+      get(group) {
+        return this.groups.get(group) ?? NOTHING;
+      }
+      draft(group) {
+        return this.#unsaved.get(group)?.text ?? this.get(group).draft;
+      }
+      /** The user has written this. */
+      write(group, text) {
+        this.#unsaved.set(group, { text, sent: this.#unsaved.get(group)?.sent });
+      }
+      /** Continues with a draft from an earlier visit, unless the user has already written something else. */
+      restore(group, text) {
+        if (!this.#unsaved.has(group)) this.write(group, text);
+      }
+      /** The text that the server does not have. */
+      unsaved(group) {
+        return this.#unsaved.get(group)?.text;
+      }
+      forget(group) {
+        this.#unsaved.delete(group);
+      }
+      /** The groups whose drafts the server should get. Long ones stay on this device. */
+      get toSave() {
+        const encoder = new TextEncoder();
+        return [...this.#unsaved].filter(([group, { text }]) => text !== this.get(group).draft && encoder.encode(text).length <= DRAFT_MAX).map(([group]) => group);
+      }
+      /** The client sends the draft of a group. */
+      sending(group) {
+        const text = this.draft(group);
+        this.#unsaved.set(group, { text, sent: text });
+        return text;
+      }
+      /** From now on, each state of the server replaces the known one, even an older state. */
+      doubt() {
+        for (const [group, kept] of this.groups) this.groups.set(group, { ...kept, changed: DOUBTED2 });
+      }
+      /** Empty states for the groups of which the server has sent none since `doubt`. */
+      get unconfirmed() {
+        return [...this.groups].filter(([, { changed: changed2 }]) => changed2 === DOUBTED2).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
+      }
+      /** Takes a state of the server. Returns false if this client knows it, or a later one. */
+      take(group, now) {
+        const before = this.get(group);
+        if (before.changed >= now.changed) return false;
+        this.groups.set(group, now);
+        const unsaved = this.#unsaved.get(group);
+        if (unsaved === void 0 || before.drafted === now.drafted) return true;
+        let { text } = unsaved;
+        if (unsaved.sent !== now.draft) text = text === before.draft ? now.draft : both(text, now.draft);
+        if (text === now.draft) this.#unsaved.delete(group);
+        else this.#unsaved.set(group, { text, sent: void 0 });
+        return true;
+      }
+    };
+  }
+});
+
+// src/expiry.ts
+var expiry_exports = {};
+__export(expiry_exports, {
+  expireGroup: () => expireGroup,
+  expireStore: () => expireStore
+});
+function runIn(owner, ms, run) {
+  clearTimeout(timers.get(owner));
+  if (ms === Infinity) return;
+  const timer = setTimeout(run, Math.min(ms, WAIT_MAX_MS));
+  timer.unref?.();
+  timers.set(owner, timer);
+}
+function expireGroup(group, floor, keepFor) {
+  const [now, entries] = [group.now(), group.entries()];
+  const recalled = new Set(entries.filter(({ kind }) => kind === "recall").map(({ header }) => Number(header.target)));
+  const expired = /* @__PURE__ */ new Set();
+  let next = Infinity;
+  for (const { seq, time, header } of entries) {
+    const timer = Number(header.eraseAtMs) || Infinity;
+    const at = Math.min(timer, time + (keepFor || Infinity));
+    if (seq <= floor || at <= now || timer < Infinity && recalled.has(seq)) expired.add(seq);
+    else next = Math.min(next, at);
+  }
+  runIn(group, next - now, () => expireGroup(group, floor, keepFor));
+  const state = `${floor} ${keepFor}`;
+  const isNew = written.get(group) !== state;
+  written.set(group, state);
+  if (expired.size > 0) group.drop(expired);
+  const { store, id } = group;
+  if (store === void 0 || !isNew && expired.size === 0) return;
+  void store.change(async (db, erase) => {
+    if (keepFor !== void 0) await db.setValue(EXPIRY + id, keepFor === 0 ? void 0 : new TextEncoder().encode(`${keepFor}`));
+    if (floor > 0) await db.deleteEntries(id, floor);
+    await expireStore(store, db, erase, now);
+  });
+}
+async function expireStore(store, db, erase, now = Date.now()) {
+  let next = Infinity;
+  for (const [key, bytes2] of await db.values(EXPIRY)) {
+    const [, group = "", seq] = key.split(" ");
+    const ms = Number(new TextDecoder().decode(bytes2));
+    if (seq === void 0) {
+      next = Math.min(next, await deleteUntil(db, group, now - ms) + ms);
+    } else if (ms > now) {
+      next = Math.min(next, ms);
+    } else {
+      await db.putEntries(await Promise.all((await db.entries(group, Number(seq), Number(seq))).map(erase)));
+      await db.setValue(key, void 0);
+    }
+  }
+  runIn(store, next - now, () => void store.change((later, eraseLater) => expireStore(store, later, eraseLater)));
+}
+async function deleteUntil(db, group, time) {
+  for (; ; ) {
+    const first = await db.firstSeq(group);
+    const rows = first === 0 ? [] : await db.entries(group, first, first + PAGE2 - 1);
+    const last = rows.findLast((row) => row.time <= time);
+    if (last === void 0) return rows[0]?.time ?? Infinity;
+    await db.deleteEntries(group, last.seq);
+  }
+}
+var EXPIRY, WAIT_MAX_MS, PAGE2, timers, written;
+var init_expiry = __esm({
+  "src/expiry.ts"() {
+    "use strict";
+    EXPIRY = "expiry ";
+    WAIT_MAX_MS = 6e4;
+    PAGE2 = 500;
+    timers = /* @__PURE__ */ new WeakMap();
+    written = /* @__PURE__ */ new WeakMap();
+  }
+});
+
+// src/inbox.ts
+var inbox_exports = {};
+__export(inbox_exports, {
+  readInbox: () => readInbox
+});
+function inParts(all, size) {
+  return Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.slice(at * size, (at + 1) * size));
+}
+function groupsToAsk(conversations) {
+  const hasItems = ({ mentions, threads = 0 }) => mentions + threads > 0;
+  const unread = conversations.filter(hasItems).slice(0, INBOX_GROUPS_MAX);
+  const recent = conversations.filter((one) => !hasItems(one)).slice(0, Math.max(0, INBOX_GROUPS - unread.length));
+  return [...unread, ...recent].map(({ group }) => group);
+}
+async function itemsOf({ session, marks, own }, inbox) {
+  const group = groupIdText(inbox.group);
+  const threads = inbox.threads.map((state) => marks.apply(group, state)).filter(({ isFollowed, lastReply }) => isFollowed && lastReply !== void 0).map(({ root, unread, mention, lastReply = 0 }) => ({ seq: mention ?? lastReply, thread: root, unread }));
+  const mentions = inbox.mentions.map((seq, at) => ({
+    seq: Number(seq),
+    thread: void 0,
+    unread: Number(at >= inbox.mentions.length - inbox.unreadMentions)
+  }));
+  const all = [...mentions, ...threads].sort((a, b) => b.seq - a.seq);
+  const wanted = [
+    ...all.filter(({ unread }) => unread > 0),
+    ...all.filter(({ unread }) => unread === 0).slice(0, INBOX_READ_ITEMS)
+  ];
+  const seqs2 = new Set(wanted.flatMap(({ seq, thread }) => [seq, thread ?? seq]));
+  const messages = /* @__PURE__ */ new Map();
+  for (const part of inParts([...seqs2], MESSAGES_AT_ONCE)) {
+    for (const message of await readMessages(session, inbox.group, part)) {
+      if (!isHidden2(own.get(group), message.seq)) messages.set(message.seq, message);
+    }
+  }
+  const me = userIdText(session.welcome.user);
+  return wanted.flatMap(({ seq, thread, unread }) => {
+    const message = messages.get(seq);
+    if ((message === void 0 || message.recalled) && (thread === void 0 || unread === 0)) return [];
+    const isAnswer = message?.entry.answers === me;
+    const isMention = message?.mentions.includes(me) || thread === void 0 && !isAnswer;
+    const kind = isMention ? "mention" : isAnswer ? "answer" : "thread";
+    return [{ group, kind, seq, message, thread, first: messages.get(thread), unread }];
+  });
+}
+async function readInbox(sources, conversations) {
+  const items = [];
+  const unknown = [];
+  for (const groups of inParts(groupsToAsk(conversations), INBOX_GROUPS)) {
+    const value = create(GetInboxSchema, { groups: groups.map(groupIdBytes) });
+    const answer = await sources.session.request({ case: "getInbox", value }, "inbox");
+    unknown.push(...answer.unknown.map(groupIdText));
+    const read = async (inbox) => {
+      try {
+        items.push(...await itemsOf(sources, inbox));
+      } catch (error) {
+        if (!sources.session.alive) throw error;
+        if (asError(error).temporary) unknown.push(groupIdText(inbox.group));
+      }
+    };
+    for (const part of inParts(answer.groups, PARALLEL_GROUPS2)) await Promise.all(part.map(read));
+  }
+  const timeOf = ({ message, first }) => (message ?? first)?.time ?? 0;
+  return { items: items.sort((a, b) => timeOf(b) - timeOf(a) || b.seq - a.seq), unknown };
+}
+var PARALLEL_GROUPS2;
+var init_inbox = __esm({
+  "src/inbox.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_threads_pb();
+    init_ids();
+    init_limits();
+    init_messages();
+    init_own_values();
+    PARALLEL_GROUPS2 = 8;
+  }
+});
+
+// src/badge.ts
+var MANY = 99;
+function badge(unread) {
+  if (unread <= 0) return "";
+  return unread > MANY ? `${MANY}+` : String(unread);
+}
+
+// src/client.ts
+init_esm();
 
 // src/act.ts
+init_esm();
+init_client_pb();
+init_ids();
 async function act(session, group, kind, what = {}) {
   const value = create(SendSchema, {
     group,
@@ -3783,88 +6131,15 @@ async function act(session, group, kind, what = {}) {
     kind,
     target: BigInt(what.target ?? 0),
     subject: what.user === void 0 ? new Uint8Array() : userIdBytes(what.user),
-    body: what.body ?? new Uint8Array()
+    body: what.body ?? new Uint8Array(),
+    mentions: what.mentions?.map(userIdBytes) ?? []
   });
   const sent = await session.request({ case: "send", value }, "sent");
   return Number(sent.seq);
 }
 
-// src/limits.ts
-var VERSION_MIN = 1;
-var VERSION_MAX = 1;
-var CONNECT_DEADLINE_MS = 1e4;
-var CARRIER_DEADLINE_MS = 4e3;
-var HTTP_STREAM_MS = 3e3;
-var TOKEN_DEADLINE_MS = 3e4;
-var REQUEST_DEADLINE_MS = 15e3;
-var DEFAULT_PORT = 7443;
-var LOOK_SPREAD_MS = 5e3;
-var STAY_MS = 6e5;
-var HEARTBEAT_MS = 3e4;
-var PONG_DEADLINE_MS = 1e4;
-var CHECK_DEADLINE_MS = 5e3;
-var BACKGROUND_MS = 1e4;
-var AWAY_MS = 18e4;
-var AWAY_CHECK_MS = 5e3;
-var AWAY_RETRY_MS = 5e3;
-var CLOCK_ERROR_MS = 12e4;
-var FRAME_MAX = 256 * 1024;
-var OPEN_REQUESTS = 256;
-var BACKOFF_BASE_MS = 250;
-var BACKOFF_CAP_MS = 1e4;
-var OUTBOX_MAX = 1e4;
-var PAGE = 200;
-var FIRST_PAGE = 50;
-var TIMELINE_ENTRIES = 5e3;
-var CATCH_UP_ENTRIES = 1e3;
-var PUSHES_AHEAD = 100;
-var FETCH_TRIES = 6;
-var CHAIN_TRIES = 3;
-var MEMBERS_MAX = 2e3;
-var ACCEPTED_ASK_MS = 3e4;
-var TENTATIVE_MAX = 1e3;
-var STORE_BYTES = 5e8;
-var STORE_AGE_MS = 365 * 24 * 36e5;
-var STORE_CHECK_EVERY = 1e3;
-var STORE_SHARES = [0.1, 0.2, 0.4, 0.7, 1];
-var STORE_FULL_PAUSE_MS = 6e4;
-var STORE_RETRY_MS = 5e3;
-var TAB_ANSWER_MS = 3e3;
-var TAB_SILENCE_MS = 75e3;
-var STORE_SCAN = 500;
-var SQLITE_ROWS = 150;
-var QUEUED_REQUEST_MS = 3e4;
-var KEEP_RESPONSES_MS = 500;
-var RESPONSES_MAX = 1e3;
-var MEETING_ASK_MS = 2e3;
-var MEETING_MS = 18e4;
-var ENTER_MS = 3e4;
-var NAMED_PEOPLE = 100;
-var UPLOAD_PIECE = 8 * 1024 * 1024;
-var UPLOAD_PIECE_MIN = 64 * 1024;
-var TRANSFERS_AT_ONCE = 3;
-var UPLOAD_TRIES = 10;
-var UPLOAD_WAIT_MS = 6e4;
-var MEDIA_KEY_MS = 18e5;
-var FORWARDS = 5;
-var FORWARDED_OFTEN = 5;
-var ATTACHMENTS_MAX = 10;
-var STICKER_KIND = "folkmoot.sticker";
-var POLL_OPTIONS_MIN = 2;
-var POLL_OPTIONS_MAX = 12;
-var HOLDS_POLL = 8;
-var HOLDS_PACKET = 16;
-var DRAFT_MAX = 4096;
-var DRAFT_PAUSE_MS = 3e3;
-var HIDE_AT_ONCE = 100;
-var OWN_WAIT_MS = 1e3;
-var NAMED_GROUPS = 50;
-var LIST_PAGES = 500;
-var LIST_PAUSE_MS = 1e3;
-var LIST_RETRY_MS = 5e3;
-var PUSH_TRIES = 4;
-
 // src/background.ts
+init_limits();
 var Background = class {
   /** How often the client has fallen asleep. */
   sleeps = 0;
@@ -3903,159 +6178,15 @@ var Background = class {
 };
 
 // src/backoff.ts
+init_limits();
 function fullJitter(attempt2, random = Math.random) {
   const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt2, 16));
   return Math.floor(random() * ceiling);
 }
 
-// src/gen/codes.ts
-var CODES = {
-  100: { name: "malformed_frame", temporary: false, message: "the received data is not a frame of this protocol" },
-  101: { name: "frame_too_large", temporary: false, message: "the frame exceeds the limit in Welcome.max_frame" },
-  102: { name: "unsupported_version", temporary: false, message: "client and node have no protocol version in common: update the older one" },
-  103: { name: "unknown_request", temporary: false, message: "this node does not know the request: it may be older than the client" },
-  104: { name: "hello_expected", temporary: false, message: "the first frame of a session must be Hello" },
-  105: { name: "hello_timeout", temporary: true, message: "no Hello arrived in time: send it immediately after connecting" },
-  106: { name: "draining", temporary: true, message: "this node is shutting down: connect to another node" },
-  107: { name: "too_many_requests", temporary: true, message: "too many requests: wait for retry_after" },
-  108: { name: "idle_timeout", temporary: true, message: "the client sent nothing for too long: connect again" },
-  109: { name: "slow_consumer", temporary: true, message: "the client reads too slowly: connect again and fetch the missing entries" },
-  110: { name: "duplicate_request", temporary: false, message: "another open request of this session has the same id" },
-  200: { name: "token_missing", temporary: false, message: "the token is missing: get one from the server of your application" },
-  201: { name: "token_malformed", temporary: false, message: "the token is not a valid JWT" },
-  202: { name: "token_expired", temporary: false, message: "the token has expired: get a new one" },
-  203: { name: "token_audience", temporary: false, message: "the token is for another audience" },
-  204: { name: "token_issuer", temporary: false, message: "this cluster does not trust the issuer of the token" },
-  205: { name: "token_signature", temporary: false, message: "the signature of the token is invalid, or its algorithm is not accepted" },
-  206: { name: "token_not_yet_valid", temporary: true, message: "the token is not valid yet: check the clocks of the servers" },
-  207: { name: "user_disabled", temporary: false, message: "the application has disabled this user" },
-  300: { name: "not_found", temporary: false, message: "there is no such group, or you are not a member of it" },
-  301: { name: "forbidden", temporary: false, message: "your role in the group does not allow this" },
-  302: { name: "banned", temporary: false, message: "you are banned from this group" },
-  303: { name: "muted", temporary: true, message: "you are muted in this group: after retry_after, send the message again with a new client_msg_id" },
-  304: { name: "dissolved", temporary: false, message: "the group was dissolved" },
-  305: { name: "group_full", temporary: false, message: "the group has reached its maximum number of members" },
-  306: { name: "slow_mode", temporary: false, message: "the group is in slow mode: send the message again after retry_after" },
-  400: { name: "invalid", temporary: false, message: "a field is missing or has an invalid value" },
-  401: { name: "not_utf8", temporary: false, message: "text must be UTF-8" },
-  402: { name: "too_large", temporary: false, message: "the content exceeds the size limit" },
-  403: { name: "conflict", temporary: false, message: "this client_msg_id was already used for other content" },
-  404: { name: "expired", temporary: false, message: "this client_msg_id is too old: send the message with a new id" },
-  405: { name: "cursor_ahead", temporary: false, message: "a cursor cannot be beyond the last entry" },
-  406: { name: "already_exists", temporary: false, message: "the object already exists" },
-  407: { name: "gone", temporary: false, message: "this part of the log was deleted" },
-  408: { name: "target_not_found", temporary: false, message: "the target entry does not exist, or its kind does not allow this" },
-  500: { name: "busy", temporary: true, message: "the node is overloaded: retry after retry_after" },
-  501: { name: "unavailable", temporary: true, message: "the home of the group is unreachable: retry with the same client_msg_id" },
-  502: { name: "not_leader", temporary: true, message: "another node leads this shard" },
-  503: { name: "internal", temporary: true, message: "the node had an internal error: see its log" },
-  504: { name: "clock_drift", temporary: true, message: "a clock is wrong by more than the limit: check the time synchronisation" },
-  505: { name: "deadline", temporary: true, message: "no answer arrived in time, and the request may have succeeded: retry with the same client_msg_id" },
-  506: { name: "not_here", temporary: true, message: "this node does not have this part of the log" },
-  507: { name: "storage_failed", temporary: false, message: "the disk of this node failed, and the node is stopping: retry at another node with the same client_msg_id" },
-  508: { name: "moved", temporary: true, message: "the group has moved to another region: retry" },
-  600: { name: "join_refused", temporary: false, message: "`folkmoot start` created this cluster for development, and it accepts no other nodes: create one with `folkmoot init`" },
-  601: { name: "join_token_unknown", temporary: false, message: "the join token is unknown: create one with `folkmoot token create`" },
-  602: { name: "join_token_expired", temporary: false, message: "the join token has expired: create a new one" },
-  603: { name: "join_token_used", temporary: false, message: "the join token was already used: create a new one" },
-  604: { name: "wrong_cluster", temporary: false, message: "the peer belongs to another cluster" },
-  605: { name: "unknown_region", temporary: false, message: "the region does not exist" }
-};
-var Code = {
-  MalformedFrame: 100,
-  FrameTooLarge: 101,
-  UnsupportedVersion: 102,
-  UnknownRequest: 103,
-  HelloExpected: 104,
-  HelloTimeout: 105,
-  Draining: 106,
-  TooManyRequests: 107,
-  IdleTimeout: 108,
-  SlowConsumer: 109,
-  DuplicateRequest: 110,
-  TokenMissing: 200,
-  TokenMalformed: 201,
-  TokenExpired: 202,
-  TokenAudience: 203,
-  TokenIssuer: 204,
-  TokenSignature: 205,
-  TokenNotYetValid: 206,
-  UserDisabled: 207,
-  NotFound: 300,
-  Forbidden: 301,
-  Banned: 302,
-  Muted: 303,
-  Dissolved: 304,
-  GroupFull: 305,
-  SlowMode: 306,
-  Invalid: 400,
-  NotUtf8: 401,
-  TooLarge: 402,
-  Conflict: 403,
-  Expired: 404,
-  CursorAhead: 405,
-  AlreadyExists: 406,
-  Gone: 407,
-  TargetNotFound: 408,
-  Busy: 500,
-  Unavailable: 501,
-  NotLeader: 502,
-  Internal: 503,
-  ClockDrift: 504,
-  Deadline: 505,
-  NotHere: 506,
-  StorageFailed: 507,
-  Moved: 508,
-  JoinRefused: 600,
-  JoinTokenUnknown: 601,
-  JoinTokenExpired: 602,
-  JoinTokenUsed: 603,
-  WrongCluster: 604,
-  UnknownRegion: 605
-};
-
-// src/errors.ts
-var LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5 };
-var FolkmootError = class _FolkmootError extends Error {
-  /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
-  code;
-  /** Whether the same request can succeed later. */
-  temporary;
-  /** Milliseconds to wait before a retry; 0 if the server does not say. */
-  retryAfterMs;
-  constructor(code, name, message, temporary, retryAfterMs = 0) {
-    super(message);
-    this.code = code;
-    this.name = name;
-    this.temporary = temporary;
-    this.retryAfterMs = retryAfterMs;
-  }
-  /** Makes the error that an error frame describes. */
-  static fromWire(error) {
-    return new _FolkmootError(error.code, error.name, error.message, error.temporary, Number(error.retryAfterMs));
-  }
-  /** Makes the error for one of the protocol's codes. */
-  static of(code, retryAfterMs = 0) {
-    const known = CODES[code] ?? {
-      name: "unknown",
-      temporary: false,
-      message: `this client does not know the error code ${code}`
-    };
-    return new _FolkmootError(code, known.name, known.message, known.temporary, retryAfterMs);
-  }
-};
-var disconnected = (why) => new FolkmootError(LocalCode.Disconnected, "disconnected", `the connection ended: ${why}`, true);
-var closedError = (what = "this client was closed") => new FolkmootError(LocalCode.Closed, "closed", what, false);
-var protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
-var deadlineError = () => FolkmootError.of(Code.Deadline);
-var canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
-function asError(thrown) {
-  if (thrown instanceof FolkmootError) return thrown;
-  const text = thrown instanceof Error ? thrown.message : String(thrown);
-  return new FolkmootError(Code.Internal, "internal", text, false);
-}
-
 // src/carriers.ts
+init_errors();
+init_limits();
 var CLOSE = 2147483648;
 var BROKEN = 1006;
 var ByteSocket = class {
@@ -4259,6 +6390,9 @@ async function carrierSockets(carriers, webSocket) {
 }
 
 // src/edges.ts
+init_esm();
+init_client_pb();
+init_limits();
 var OPEN_ROUND_TRIPS = 3;
 var MEASUREMENTS = 3;
 var EdgeList = class {
@@ -4422,30 +6556,19 @@ async function timeToOpen(Socket, url) {
   }
 }
 
-// src/emitter.ts
-var Emitter = class {
-  #listeners = /* @__PURE__ */ new Map();
-  /** Calls `listener` for each event. Returns a function that removes the listener. */
-  on(name, listener) {
-    let set2 = this.#listeners.get(name);
-    if (set2 === void 0) this.#listeners.set(name, set2 = /* @__PURE__ */ new Set());
-    set2.add(listener);
-    return () => set2.delete(listener);
-  }
-  emit(name, event) {
-    for (const listener of [...this.#listeners.get(name) ?? []]) {
-      try {
-        listener(event);
-      } catch (error) {
-        queueMicrotask(() => {
-          throw error;
-        });
-      }
-    }
-  }
-};
+// src/contacts.ts
+init_esm();
+init_emitter();
+init_errors();
+init_contacts_pb();
+init_ids();
+init_limits();
 
 // src/presence.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_ids();
 var PresenceWatch = class {
   #group;
   #random;
@@ -4589,10 +6712,11 @@ var Contacts = class extends Emitter {
     const known = this.#known.get(user);
     return known === void 0 ? stranger(user) : current(known, this.#now());
   }
-  /** The watched friends who are online, by user id. Empty while disconnected. */
+  /** The watched friends and colleagues who are online, by user id. Empty while disconnected. */
   get online() {
     const people = [...this.#presence?.people.keys() ?? []];
-    return new Set(people.filter((user) => this.get(user).relation === "friend"));
+    const isTeam = this.#session?.welcome.team !== void 0;
+    return new Set(people.filter((user) => isTeam ? !this.get(user).blocked : this.get(user).relation === "friend"));
   }
   /** What this user has set with `setCard`. Undefined until the client knows it. */
   get card() {
@@ -4725,109 +6849,63 @@ var Contacts = class extends Emitter {
   }
 };
 
-// src/app_data.ts
-var dataToWire = (data) => data ? JSON.stringify(data) : "";
-function dataFromWire(text) {
-  try {
-    return text.trimStart().startsWith("{") ? JSON.parse(text) : void 0;
-  } catch {
+// src/conversations.ts
+init_esm();
+init_app_data();
+init_emitter();
+init_errors();
+init_client_pb();
+init_ids();
+init_limits();
+
+// src/marked_counts.ts
+init_errors();
+init_ids();
+init_messages();
+var PARALLEL_GROUPS = 4;
+var MarkedCounts = class {
+  #session;
+  #changed;
+  #marks = /* @__PURE__ */ new Map();
+  #asking = 0;
+  constructor(session, changed2) {
+    this.#session = session;
+    this.#changed = changed2;
+  }
+  /** The count of the entry before the marked `seq`. If it is not known yet, this asks a server. */
+  before(group, seq) {
+    const known = this.#marks.get(group);
+    if (known?.seq === seq) return known?.before;
+    this.#marks.delete(group);
+    const session = this.#session();
+    if (seq !== void 0 && session !== void 0 && this.#asking < PARALLEL_GROUPS)
+      void this.#ask(session, group, seq);
     return void 0;
   }
-}
-
-// src/own_values.ts
-var NOTHING = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
-var DOUBTED2 = hlcText(0n);
-function keptOf({ group, value }) {
-  const hidden = (value?.hidden ?? []).map(({ from, more, before, counted: counted2 }) => ({ from: Number(from), to: Number(from + more), before: Number(before), count: Number(before + counted2) }));
-  const notices = (value?.notices ?? []).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
-    id: hex(id),
-    text,
-    sender: sender.length === 0 ? "" : userIdText(sender),
-    behind: Number(behind),
-    time: Number(atMs),
-    until: Number(untilMs),
-    ...bot === "" ? {} : { bot }
-  }));
-  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread } = value ?? {};
-  return [groupIdText(group), {
-    changed: hlcText(changed2),
-    drafted: hlcText(drafted),
-    draft,
-    hidden,
-    notices,
-    mutedUntil: Number(mutedUntilMs),
-    folder,
-    markedUnread
-  }];
-}
-var isHidden = ({ hidden }, seq) => hidden.some(({ from, to }) => from <= seq && seq <= to);
-var clearedTo = ({ hidden: [first] }) => first !== void 0 && first.from <= 1 ? first.to : 0;
-var hiddenUnread = ({ hidden }, read) => hidden.reduce((sum, { before, count }) => sum + Math.max(0, count - Math.max(before, read)), 0);
-function both(mine, theirs) {
-  if (theirs.includes(mine)) return theirs;
-  return mine.includes(theirs) ? mine : `${theirs}
-${mine}`;
-}
-var OwnValues = class {
-  groups = /* @__PURE__ */ new Map();
-  #unsaved = /* @__PURE__ */ new Map();
-  get(group) {
-    return this.groups.get(group) ?? NOTHING;
-  }
-  draft(group) {
-    return this.#unsaved.get(group)?.text ?? this.get(group).draft;
-  }
-  /** The user has written this. */
-  write(group, text) {
-    this.#unsaved.set(group, { text, sent: this.#unsaved.get(group)?.sent });
-  }
-  /** Continues with a draft from an earlier visit, unless the user has already written something else. */
-  restore(group, text) {
-    if (!this.#unsaved.has(group)) this.write(group, text);
-  }
-  /** The text that the server does not have. */
-  unsaved(group) {
-    return this.#unsaved.get(group)?.text;
-  }
-  forget(group) {
-    this.#unsaved.delete(group);
-  }
-  /** The groups whose drafts the server should get. Long ones stay on this device. */
-  get toSave() {
-    const encoder = new TextEncoder();
-    return [...this.#unsaved].filter(([group, { text }]) => text !== this.get(group).draft && encoder.encode(text).length <= DRAFT_MAX).map(([group]) => group);
-  }
-  /** The client sends the draft of a group. */
-  sending(group) {
-    const text = this.draft(group);
-    this.#unsaved.set(group, { text, sent: text });
-    return text;
-  }
-  /** From now on, each state of the server replaces the known one, even an older state. */
-  doubt() {
-    for (const [group, kept] of this.groups) this.groups.set(group, { ...kept, changed: DOUBTED2 });
-  }
-  /** Empty states for the groups of which the server has sent none since `doubt`. */
-  get unconfirmed() {
-    return [...this.groups].filter(([, { changed: changed2 }]) => changed2 === DOUBTED2).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
-  }
-  /** Takes a state of the server. Returns false if this client knows it, or a later one. */
-  take(group, now) {
-    const before = this.get(group);
-    if (before.changed >= now.changed) return false;
-    this.groups.set(group, now);
-    const unsaved = this.#unsaved.get(group);
-    if (unsaved === void 0 || before.drafted === now.drafted) return true;
-    let { text } = unsaved;
-    if (unsaved.sent !== now.draft) text = text === before.draft ? now.draft : both(text, now.draft);
-    if (text === now.draft) this.#unsaved.delete(group);
-    else this.#unsaved.set(group, { text, sent: void 0 });
-    return true;
+  async #ask(session, group, seq) {
+    const mark = { seq };
+    this.#marks.set(group, mark);
+    this.#asking++;
+    try {
+      const entry = (await readMessages(session, groupIdBytes(group), [seq]))[0]?.entry;
+      if (entry !== void 0) mark.before = entry.count - Number(entry.header.countable);
+    } catch (error) {
+      if (asError(error).temporary || !session.alive) this.#marks.delete(group);
+      return;
+    } finally {
+      this.#asking--;
+    }
+    this.#changed();
   }
 };
 
+// src/conversations.ts
+init_own_values();
+
 // src/settings.ts
+init_esm();
+init_client_pb();
+init_ids();
 var LEVELS = ["default", "all", "mentions", "nothing"];
 var notifyAbout = (level) => LEVELS[level] ?? "default";
 var Settings = class {
@@ -4880,14 +6958,14 @@ var Settings = class {
 };
 
 // src/conversations.ts
-var userText = (id) => id.length === 0 ? "" : userIdText(id);
+var userText2 = (id) => id.length === 0 ? "" : userIdText(id);
 function knownOf2(summary) {
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
   return {
     shown: {
       group: groupIdText(summary.group),
       name,
-      peer: userText(peer) || void 0,
+      peer: userText2(peer) || void 0,
       unread: Number(unread),
       mentions: Number(mentions),
       applicants,
@@ -4898,9 +6976,12 @@ function knownOf2(summary) {
       picture: picture.length === 0 ? void 0 : objectIdText(picture),
       data: dataFromWire(summary.data),
       mentionsAll: Number(summary.atAll),
+      threads: summary.threads,
+      threadMentions: summary.threadMentions,
+      headSeq: head && Number(head.seq),
       last: last && {
         seq: Number(last.seq),
-        sender: userText(last.sender),
+        sender: userText2(last.sender),
         nick: last.nick,
         time: hlcMillis(last.hlc),
         text: last.text,
@@ -4912,7 +6993,7 @@ function knownOf2(summary) {
     expires: Number(last?.eraseAtMs ?? 0)
   };
 }
-function conversationOf({ shown: shown2, count }, own, read) {
+function conversationOf({ shown: shown2, count, time }, own, read, unsent) {
   const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown2;
   const kept = own.get(group);
   const unread = Math.min(shown2.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
@@ -4927,12 +7008,19 @@ function conversationOf({ shown: shown2, count }, own, read) {
     unread,
     mentions: Math.min(unread, shown2.mentions),
     draft: own.draft(group) || void 0,
-    last: last && isHidden(kept, last.seq) ? void 0 : last,
+    last: last && isHidden2(kept, last.seq) ? void 0 : last,
     muted: shown2.muted || mutedUntil !== void 0,
     mutedUntil,
     mentionsAll: Math.min(unread, shown2.mentionsAll ?? 0),
     folder: kept.folder || void 0,
-    markedUnread: kept.markedUnread ?? false
+    markedUnread: kept.markedUnread ?? false,
+    unreadFrom: kept.markedUnread ? kept.unreadFrom : void 0,
+    threads: shown2.threads ?? 0,
+    threadMentions: shown2.threadMentions ?? 0,
+    unsent,
+    headSeq: shown2.headSeq,
+    isEmpty: shown2.headSeq !== void 0 && count === 0 && last === void 0,
+    changedAt: hlcMillis(BigInt(`0x${time}`)) || void 0
   };
 }
 function inOrder(a, b) {
@@ -4946,9 +7034,12 @@ var Conversations = class extends Emitter {
   #groups = /* @__PURE__ */ new Map();
   /** How far the user has read in open groups. Answers of the server can be older. */
   #read = /* @__PURE__ */ new Map();
+  #unsent = /* @__PURE__ */ new Map();
+  #marked = new MarkedCounts(() => this.#session(), () => this.#show());
   #list = [];
   /** The groups to ask for. */
   #stale = /* @__PURE__ */ new Set();
+  #restored;
   #allStale = true;
   #running = false;
   #loaded = false;
@@ -4960,7 +7051,7 @@ var Conversations = class extends Emitter {
     this.#session = session;
     this.#store = store;
     this.#own = own;
-    void this.#restore().then(() => this.#kick());
+    this.#restored = this.#restore().then(() => this.#kick());
   }
   /** The conversations: the pinned ones first, and then the one with the newest message. */
   get list() {
@@ -4998,6 +7089,30 @@ var Conversations = class extends Emitter {
     this.#read.set(group, cursor);
     if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
     if (this.#groups.has(group)) this.#show();
+  }
+  /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */
+  threads(group, followed) {
+    const known = this.#groups.get(group);
+    const unread = [...followed].filter((thread) => thread.unread > 0);
+    const counts = { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== void 0).length };
+    if (known === void 0 || known.shown.threads === counts.threads && known.shown.threadMentions === counts.threadMentions) return;
+    this.#groups.set(group, { ...known, shown: { ...known.shown, ...counts } });
+    if (this.#loaded) this.#keep();
+    this.#show();
+  }
+  /** @internal The outbox of a group has these messages. */
+  outbox(group, outgoing) {
+    const has = (wanted) => outgoing.some(({ state }) => state === wanted);
+    const unsent = has("failed") ? "failed" : has("sending") ? "waiting" : void 0;
+    if (this.#unsent.get(group) === unsent) return;
+    if (unsent === void 0) this.#unsent.delete(group);
+    else this.#unsent.set(group, unsent);
+    if (this.#groups.has(group)) this.#show();
+  }
+  /** @internal Resolves when the list is loaded. Rejects if the current attempt fails. */
+  async whenLoaded() {
+    await this.#restored;
+    if (!this.#loaded) await this.#answered;
   }
   /** @internal The user has other settings in a group. */
   set(group, own) {
@@ -5092,7 +7207,7 @@ var Conversations = class extends Emitter {
     }
   }
   #ask(session, page, groups) {
-    const value = create(ListGroupsSchema, { page, groups, lastMessages: true });
+    const value = create(ListGroupsSchema, { page, groups, lastMessages: true, threads: true });
     return session.request({ case: "listGroups", value }, "groups");
   }
   /**
@@ -5134,97 +7249,181 @@ var Conversations = class extends Emitter {
   #show() {
     this.#expire();
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
-      return conversationOf(known, this.#own, this.#read.get(known.shown.group)?.count ?? 0);
+      const { group } = known.shown;
+      const conversation = conversationOf(known, this.#own, this.#read.get(group)?.count ?? 0, this.#unsent.get(group));
+      const before = this.#marked.before(group, conversation.unreadFrom);
+      if (before === void 0) return conversation;
+      return { ...conversation, markedCount: Math.max(1, known.count - before - hiddenUnread(this.#own.get(group), before)) };
     });
     this.emit("change", this.#list);
   }
 };
 
-// src/polls.ts
-function pollOf({ question, options, several = false, anonymous = false, closesAt }) {
-  const texts = options.map((text) => ({ text, votes: 0, own: false }));
-  return { question, options: texts, several, anonymous, closesAt, voters: 0, closed: false };
-}
-function pollAgain({ question, options, several, anonymous }) {
-  return { question, options: options.map(({ text }) => text), several, anonymous };
-}
-function counted(poll, told, own) {
-  const options = poll.options.map(({ text }, at) => ({ text, votes: Number(told.votes[at] ?? 0n), own: own.includes(at) }));
-  return { ...poll, options, voters: Number(told.voters), closed: told.closed };
-}
-function samePoll(one, other) {
-  if (one === void 0 || other === void 0) return one === other;
-  const isSame = ({ votes, own }, at) => votes === other.options[at]?.votes && own === other.options[at].own;
-  return one.closed === other.closed && one.voters === other.voters && one.options.every(isSame);
-}
-function pollFromWire({ question, options, several, anonymous, closesAtMs }) {
-  return { question, options, several, anonymous, closesAt: closesAtMs === 0n ? void 0 : Number(closesAtMs) };
-}
-function pollToWire({ question, options, several = false, anonymous = false, closesAt = 0 }) {
-  return create(PollSchema, { question, options: [...options], several, anonymous, closesAtMs: BigInt(Math.round(closesAt)) });
-}
-function pollInWords({ question, options }) {
-  return [`📊 ${question}`, ...options.map((option) => `• ${option}`)].join("\n");
+// src/deferred.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_ids();
+init_limits();
+var recallKey = (group, clientMsgId) => `${group} recall ${clientMsgId}`;
+var keyOf = (change) => change.kind === "recall" ? recallKey(change.group, change.clientMsgId) : `${change.group} ${change.seq} ${change.emoji}`;
+var Deferred = class {
+  #store;
+  #hooks;
+  #items = /* @__PURE__ */ new Map();
+  #session;
+  #sending;
+  #failures = 0;
+  #closed;
+  /** `Folkmoot` makes it. */
+  constructor(store, hooks) {
+    this.#store = store;
+    this.#hooks = hooks;
+  }
+  /** Takes over what earlier visits have left. */
+  async restore() {
+    for (const text of await this.#store?.deferred() ?? []) {
+      const change = JSON.parse(text);
+      if (!this.#items.has(keyOf(change))) void this.#add(change, true);
+    }
+  }
+  /** Resolves when a server has accepted the reaction, or a later call has replaced it. */
+  react(group, seq, emoji, on) {
+    if (!Number.isSafeInteger(seq) || seq < 1) return Promise.reject(new TypeError("a message is named by its seq"));
+    return this.#add({ kind: "reaction", group, seq, emoji, on });
+  }
+  /** The reactions that wait in a group. */
+  reactions(group) {
+    return [...this.#items.values()].flatMap(
+      ({ change, done: done2 }) => change.kind === "reaction" && change.group === group ? [[change, done2]] : []
+    );
+  }
+  /** Recalls the message with this id if it shows up in the log. */
+  recall(group, id) {
+    const change = { kind: "recall", group, clientMsgId: clientMsgIdText(id), time: Date.now(), seq: 0 };
+    this.#addRecall(change);
+  }
+  /** The groups in which a cancelled message may still show up. */
+  get watchedGroups() {
+    return new Set([...this.#items.values()].flatMap(({ change }) => change.seq === 0 ? [change.group] : []));
+  }
+  /** Looks for cancelled messages among entries of a group. */
+  findCancelled(group, me, entries) {
+    if (this.#items.size === 0) return;
+    for (const { sender, clientMsgId, seq } of entries) {
+      if (sender !== me || clientMsgId.length === 0) continue;
+      const change = this.#items.get(recallKey(group, clientMsgIdText(clientMsgId)))?.change;
+      if (change?.kind === "recall" && change.seq === 0) this.#addRecall({ ...change, seq });
+    }
+  }
+  attach(session) {
+    this.#session = session;
+    for (const [key, { change }] of this.#items) {
+      if (change.kind !== "recall" || change.seq > 0) continue;
+      if (Date.now() - change.time < CANCELLED_WATCH_MS) continue;
+      setTimeout(() => this.#endWatch(key, session), CANCELLED_LAST_LOOK_MS).unref?.();
+    }
+    this.#kick();
+  }
+  /** Resolves when the current session has sent what it can. */
+  async flush() {
+    await this.#sending;
+  }
+  /** In another history of a group, the seqs name other entries. */
+  discard(group) {
+    const error = closedError("the server has another history of this group");
+    for (const [key, { change }] of this.#items) if (change.group === group && change.seq > 0) this.#end(key, error);
+  }
+  /** Gives up what this client has added: the store is another user's. */
+  discardNew(why) {
+    for (const [key, { isRestored }] of this.#items) if (!isRestored) this.#end(key, why);
+  }
+  /** Fails the open calls, and all further ones. The store keeps what waits for the next client. */
+  close(why) {
+    this.#closed = why;
+    for (const item of this.#items.values()) item.settle(why);
+    this.#items.clear();
+  }
+  #addRecall(recall2) {
+    if (this.#closed === void 0) void this.#add(recall2).catch((error) => this.#notRecalled(recall2, asError(error)));
+  }
+  #notRecalled({ group }, error) {
+    if (error.code !== LocalCode.Closed) this.#hooks.notRecalled(group, error);
+  }
+  #endWatch(key, session) {
+    if (session.alive && this.#items.get(key)?.change.seq === 0) this.#end(key);
+  }
+  #add(change, isRestored = false) {
+    const key = keyOf(change);
+    const replaced = this.#items.get(key);
+    let settle;
+    const done2 = new Promise((resolve, reject) => {
+      settle = (error) => error ? reject(error) : resolve();
+    });
+    if (isRestored) done2.catch((error) => change.kind === "recall" && this.#notRecalled(change, asError(error)));
+    if (this.#closed !== void 0) settle(this.#closed);
+    else if (replaced === void 0 && !isRestored && this.#items.size >= DEFERRED_MAX) {
+      settle(new FolkmootError(LocalCode.QueueFull, "queue_full", `${DEFERRED_MAX} changes are already waiting`, true));
+    } else {
+      replaced?.settle();
+      this.#items.set(key, { change, isRestored, done: done2, settle });
+      if (!isRestored) void this.#store?.keepDeferred(key, JSON.stringify(change));
+      if (change.kind === "reaction") this.#hooks.reacted(change, done2);
+      this.#kick();
+    }
+    return done2;
+  }
+  #end(key, error) {
+    this.#items.get(key)?.settle(error);
+    this.#items.delete(key);
+    void this.#store?.keepDeferred(key, void 0);
+  }
+  #kick() {
+    const ready = [...this.#items].filter(([, { change }]) => change.seq > 0);
+    if (this.#sending !== void 0 || ready.length === 0 || !this.#session?.alive) return;
+    this.#sending = this.#send(this.#session, ready).finally(() => {
+      this.#sending = void 0;
+      this.#kick();
+    });
+  }
+  /** Tries each item once, so that a group whose home is unreachable holds up no other. */
+  async #send(session, items) {
+    let wait;
+    for (const [key, item] of items) {
+      if (this.#items.get(key) !== item) continue;
+      const error = await transmit(session, item.change).then(() => void 0, asError);
+      if (error !== void 0 && !session.alive) return;
+      if (error !== void 0 && canSucceedLater(error)) wait = Math.max(wait ?? 0, error.retryAfterMs);
+      else if (this.#items.get(key) === item) this.#end(key, error);
+    }
+    this.#failures = wait === void 0 ? 0 : this.#failures + 1;
+    if (wait === void 0) return;
+    const pause4 = Math.max(wait, fullJitter(this.#failures, this.#hooks.random));
+    await new Promise((resolve) => setTimeout(resolve, pause4));
+  }
+};
+async function transmit(session, change) {
+  const group = groupIdBytes(change.group);
+  if (change.kind === "recall") return act(session, group, 14 /* RECALL */, { target: change.seq });
+  const value = create(ReactToSchema, { group, seq: BigInt(change.seq), emoji: change.emoji, remove: !change.on });
+  return session.request({ case: "reactTo", value }, "ok");
 }
 
-// src/attachments.ts
-var NO_EXTRAS = { attachments: [], forwarded: 0, poll: void 0, preview: void 0, contentKind: void 0, data: void 0 };
-var some = (bytes2) => bytes2.length === 0 ? void 0 : bytes2;
-function attachmentOf(wire) {
-  return {
-    object: objectIdText(wire.object),
-    type: wire.type,
-    name: wire.name,
-    size: Number(wire.size),
-    width: wire.width || void 0,
-    height: wire.height || void 0,
-    thumbhash: some(wire.thumbhash),
-    duration: wire.durationMs || void 0,
-    waveform: some(wire.waveform),
-    thumbnail: wire.thumbnail.length === 0 ? void 0 : objectIdText(wire.thumbnail)
-  };
-}
-function toWire(attachment) {
-  const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
-  return create(AttachmentSchema, {
-    object: objectIdBytes(object),
-    type,
-    name,
-    size: BigInt(size),
-    width: width ?? 0,
-    height: height ?? 0,
-    thumbhash: thumbhash ?? new Uint8Array(),
-    durationMs: Math.round(duration ?? 0),
-    waveform: waveform ?? new Uint8Array(),
-    thumbnail: thumbnail === void 0 ? new Uint8Array() : objectIdBytes(thumbnail)
-  });
-}
-function inWords(attachments) {
-  const words = attachments.map(({ type, name, waveform }) => {
-    if (waveform !== void 0) return "[voice message]";
-    const [kind] = type.split("/");
-    if (kind === "image") return "[photo]";
-    return kind === "video" ? "[video]" : `[file: ${name}]`;
-  });
-  const [first] = words;
-  return words.length > 1 && words.every((word) => word === "[photo]") ? `[${words.length} photos]` : first ?? "";
-}
-function contentOf(text, { attachments, forwarded, poll, preview, contentKind = "", data }) {
-  const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
-  const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
-  return create(ContentSchema, {
-    text: fallback ? words : text,
-    fallback,
-    attachments: attachments.map(toWire),
-    forwarded,
-    kind: contentKind,
-    data: dataToWire(data),
-    ...poll && { poll: pollToWire(poll) },
-    ...preview && { preview }
-  });
-}
+// src/client.ts
+init_emitter();
+init_errors();
+init_client_pb();
+init_entry_pb();
+
+// src/group.ts
+init_esm();
+init_app_data();
+init_attachments();
 
 // src/bots.ts
+init_esm();
+init_bots_pb();
+init_ids();
 var SECRET_LEN = 16;
 var HASH_LEN = 32;
 var Bots = class {
@@ -5266,783 +7465,19 @@ var Bots = class {
   }
 };
 
-// node_modules/@noble/hashes/_u64.js
-var fromNumH = (n) => n / 2 ** 32 | 0;
-var fromNumL = (n) => n >>> 0;
+// src/group.ts
+init_emitter();
+init_entry();
+init_errors();
+init_client_pb();
+init_ids();
+init_limits();
 
-// node_modules/@noble/hashes/utils.js
-function isBytes(a) {
-  return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
-}
-var atitle = (title) => title ? `"${title}" ` : "";
-function anumber(n, title = "") {
-  if (typeof n !== "number")
-    throw new TypeError(atitle(title) + "expected number, got " + typeof n);
-  if (!Number.isSafeInteger(n) || n < 0)
-    throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
-  return n;
-}
-function abytes(value, length, title = "") {
-  if (isBytes(value) && (length === void 0 || value.length === length))
-    return value;
-  if (length !== void 0)
-    anumber(length, "length");
-  const bytes2 = isBytes(value);
-  const ofLen = length !== void 0 ? ` of length ${length}` : "";
-  const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
-  const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
-  if (!bytes2)
-    throw new TypeError(message);
-  throw new RangeError(message);
-}
-function copyBytes(bytes2) {
-  return Uint8Array.from(abytes(bytes2));
-}
-var aobject = (value, label) => {
-  if (value === null || typeof value !== "object" || Array.isArray(value))
-    throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value);
-};
-var aopts = (value, label) => {
-  aobject(value, label);
-  const proto = Object.getPrototypeOf(value);
-  if (proto !== Object.prototype && proto !== null)
-    throw new TypeError(`"${label}" expected plain object`);
-  if (Object.hasOwn(value, "__proto__"))
-    throw new TypeError(`"${label}.__proto__" is not allowed`);
-};
-function aexists(instance, checkFinished = true) {
-  if (instance.destroyed)
-    throw new Error("hash was destroyed");
-  if (checkFinished && instance.finished)
-    throw new Error("digest() was already called");
-}
-function aoutput(out, instance) {
-  abytes(out, void 0, "output");
-  const min = instance.outputLen;
-  if (!(out.length >= min)) {
-    throw new RangeError('"output" expected length >= ' + min);
-  }
-}
-function u8(arr) {
-  return new Uint8Array(arr.buffer, arr.byteOffset, arr.byteLength);
-}
-function u32(arr) {
-  return new Uint32Array(arr.buffer, arr.byteOffset, Math.floor(arr.byteLength / 4));
-}
-function clean(...arrays) {
-  for (let i = 0; i < arrays.length; i++) {
-    arrays[i].fill(0);
-  }
-}
-function rotr(word, shift) {
-  return word << 32 - shift | word >>> shift;
-}
-var isLE = /* @__PURE__ */ (() => new Uint8Array(new Uint32Array([287454020]).buffer)[0] === 68)();
-function byteSwap(word) {
-  return word << 24 & 4278190080 | word << 8 & 16711680 | word >>> 8 & 65280 | word >>> 24 & 255;
-}
-var swap8IfBE = isLE ? (n) => n : (n) => byteSwap(n) >>> 0;
-function byteSwap32(arr) {
-  for (let i = 0; i < arr.length; i++) {
-    arr[i] = byteSwap(arr[i]);
-  }
-  return arr;
-}
-var swap32IfBE = isLE ? (u) => u : byteSwap32;
-function checkOpts(defaults, opts, title = "opts") {
-  aopts(defaults, "defaults");
-  if (opts !== void 0)
-    aopts(opts, title);
-  const merged = Object.assign(/* @__PURE__ */ Object.create(null), defaults, opts);
-  return merged;
-}
-function createHasher(hashCons, info = {}) {
-  if (typeof hashCons !== "function")
-    throw new TypeError('"hashCons" expected function, got type=' + typeof hashCons);
-  info = checkOpts({}, info, "info");
-  const hashC = (msg, opts) => hashCons(opts).update(msg).digest();
-  const tmp = hashCons(void 0);
-  hashC.outputLen = tmp.outputLen;
-  hashC.blockLen = tmp.blockLen;
-  hashC.canXOF = tmp.canXOF;
-  hashC.create = (opts) => hashCons(opts);
-  Object.assign(hashC, info);
-  return Object.freeze(hashC);
-}
-
-// node_modules/@noble/hashes/_md.js
-var SHA256_IV = /* @__PURE__ */ Uint32Array.from([
-  1779033703,
-  3144134277,
-  1013904242,
-  2773480762,
-  1359893119,
-  2600822924,
-  528734635,
-  1541459225
-]);
-
-// node_modules/@noble/hashes/_blake.js
-function G1s(a, b, c, d, x) {
-  a = a + b + x | 0;
-  d = rotr(d ^ a, 16);
-  c = c + d | 0;
-  b = rotr(b ^ c, 12);
-  return { a, b, c, d };
-}
-function G2s(a, b, c, d, x) {
-  a = a + b + x | 0;
-  d = rotr(d ^ a, 8);
-  c = c + d | 0;
-  b = rotr(b ^ c, 7);
-  return { a, b, c, d };
-}
-
-// node_modules/@noble/hashes/blake2.js
-var _BLAKE2 = class {
-  buffer;
-  buffer32;
-  finished = false;
-  destroyed = false;
-  length = 0;
-  pos = 0;
-  blockLen;
-  outputLen;
-  canXOF = false;
-  constructor(blockLen, outputLen) {
-    anumber(blockLen);
-    anumber(outputLen);
-    this.blockLen = blockLen;
-    this.outputLen = outputLen;
-    this.buffer = new Uint8Array(blockLen);
-    this.buffer32 = u32(this.buffer);
-  }
-  update(data) {
-    aexists(this);
-    abytes(data);
-    const { blockLen, buffer, buffer32 } = this;
-    const len = data.length;
-    const offset = data.byteOffset;
-    const buf = data.buffer;
-    for (let pos = 0; pos < len; ) {
-      if (this.pos === blockLen) {
-        swap32IfBE(buffer32);
-        this.compress(buffer32, 0, false);
-        swap32IfBE(buffer32);
-        this.pos = 0;
-      }
-      const take = Math.min(blockLen - this.pos, len - pos);
-      const dataOffset = offset + pos;
-      if (take === blockLen && !(dataOffset % 4) && pos + take < len) {
-        const data32 = new Uint32Array(buf, dataOffset, Math.floor((len - pos) / 4));
-        swap32IfBE(data32);
-        for (let pos32 = 0; pos + blockLen < len; pos32 += buffer32.length, pos += blockLen) {
-          this.length += blockLen;
-          this.compress(data32, pos32, false);
-        }
-        swap32IfBE(data32);
-        continue;
-      }
-      buffer.set(pos === 0 && take === len ? data : data.subarray(pos, pos + take), this.pos);
-      this.pos += take;
-      this.length += take;
-      pos += take;
-    }
-    return this;
-  }
-  digestInto(out) {
-    aexists(this);
-    aoutput(out, this);
-    if (out.byteOffset & 3)
-      throw new RangeError('"output" expected 4-byte aligned byteOffset, got ' + out.byteOffset);
-    const { pos, buffer32 } = this;
-    this.finished = true;
-    this.buffer.fill(0, pos);
-    swap32IfBE(buffer32);
-    this.compress(buffer32, 0, true);
-    swap32IfBE(buffer32);
-    const state = this.get();
-    const out32 = out === this.buffer ? buffer32 : u32(out);
-    const full = Math.floor(this.outputLen / 4);
-    for (let i = 0; i < full; i++)
-      out32[i] = swap8IfBE(state[i]);
-    const tail = this.outputLen % 4;
-    if (!tail)
-      return;
-    const off = full * 4;
-    const word = state[full];
-    for (let i = 0; i < tail; i++)
-      out[off + i] = word >>> 8 * i;
-  }
-  digest() {
-    const { buffer, outputLen } = this;
-    this.digestInto(buffer);
-    const res = buffer.slice(0, outputLen);
-    this.destroy();
-    return res;
-  }
-  _cloneInto(to) {
-    const { buffer, length, finished, destroyed, outputLen, pos } = this;
-    to ||= new this.constructor({ dkLen: outputLen });
-    to.set(...this.get());
-    to.buffer.set(buffer);
-    to.destroyed = destroyed;
-    to.finished = finished;
-    to.length = length;
-    to.pos = pos;
-    to.outputLen = outputLen;
-    return to;
-  }
-  clone() {
-    return this._cloneInto();
-  }
-};
-function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15) {
-  let j = 0;
-  for (let i = 0; i < rounds; i++) {
-    ({ a: v0, b: v4, c: v8, d: v12 } = G1s(v0, v4, v8, v12, msg[offset + s[j++]]));
-    ({ a: v0, b: v4, c: v8, d: v12 } = G2s(v0, v4, v8, v12, msg[offset + s[j++]]));
-    ({ a: v1, b: v5, c: v9, d: v13 } = G1s(v1, v5, v9, v13, msg[offset + s[j++]]));
-    ({ a: v1, b: v5, c: v9, d: v13 } = G2s(v1, v5, v9, v13, msg[offset + s[j++]]));
-    ({ a: v2, b: v6, c: v10, d: v14 } = G1s(v2, v6, v10, v14, msg[offset + s[j++]]));
-    ({ a: v2, b: v6, c: v10, d: v14 } = G2s(v2, v6, v10, v14, msg[offset + s[j++]]));
-    ({ a: v3, b: v7, c: v11, d: v15 } = G1s(v3, v7, v11, v15, msg[offset + s[j++]]));
-    ({ a: v3, b: v7, c: v11, d: v15 } = G2s(v3, v7, v11, v15, msg[offset + s[j++]]));
-    ({ a: v0, b: v5, c: v10, d: v15 } = G1s(v0, v5, v10, v15, msg[offset + s[j++]]));
-    ({ a: v0, b: v5, c: v10, d: v15 } = G2s(v0, v5, v10, v15, msg[offset + s[j++]]));
-    ({ a: v1, b: v6, c: v11, d: v12 } = G1s(v1, v6, v11, v12, msg[offset + s[j++]]));
-    ({ a: v1, b: v6, c: v11, d: v12 } = G2s(v1, v6, v11, v12, msg[offset + s[j++]]));
-    ({ a: v2, b: v7, c: v8, d: v13 } = G1s(v2, v7, v8, v13, msg[offset + s[j++]]));
-    ({ a: v2, b: v7, c: v8, d: v13 } = G2s(v2, v7, v8, v13, msg[offset + s[j++]]));
-    ({ a: v3, b: v4, c: v9, d: v14 } = G1s(v3, v4, v9, v14, msg[offset + s[j++]]));
-    ({ a: v3, b: v4, c: v9, d: v14 } = G2s(v3, v4, v9, v14, msg[offset + s[j++]]));
-  }
-  return { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 };
-}
-
-// node_modules/@noble/hashes/blake3.js
-var B3_Flags = {
-  CHUNK_START: 1,
-  CHUNK_END: 2,
-  PARENT: 4,
-  ROOT: 8,
-  KEYED_HASH: 16,
-  DERIVE_KEY_CONTEXT: 32,
-  DERIVE_KEY_MATERIAL: 64
-};
-var B3_IV = /* @__PURE__ */ SHA256_IV.slice();
-var B3_SIGMA = /* @__PURE__ */ (() => {
-  const Id = Array.from({ length: 16 }, (_, i) => i);
-  const permute = (arr) => [2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8].map((i) => arr[i]);
-  const res = [];
-  for (let i = 0, v = Id; i < 7; i++, v = permute(v))
-    res.push(...v);
-  return Uint8Array.from(res);
-})();
-var _BLAKE3 = class __BLAKE3 extends _BLAKE2 {
-  canXOF = true;
-  chunkPos = 0;
-  // Position of current block in chunk
-  // How many chunks we already have; exact while this stays within
-  // JS's safe-integer range.
-  chunksDone = 0;
-  flags = 0 | 0;
-  IV;
-  state;
-  stack = [];
-  // Output
-  posOut = 0;
-  bufferOut32 = new Uint32Array(16);
-  bufferOut;
-  // Index of output chunk; exact while this stays within JS's
-  // safe-integer range.
-  chunkOut = 0;
-  enableXOF = true;
-  constructor(opts = {}, flags = 0) {
-    opts = checkOpts({}, opts);
-    super(64, opts.dkLen === void 0 ? 32 : opts.dkLen);
-    const { key, context } = opts;
-    const hasContext = context !== void 0;
-    if (key !== void 0) {
-      if (hasContext)
-        throw new Error('cannot use both "key" and "context"');
-      abytes(key, 32, "key");
-      const k = copyBytes(key);
-      this.IV = u32(k);
-      swap32IfBE(this.IV);
-      this.flags = flags | B3_Flags.KEYED_HASH;
-    } else if (hasContext) {
-      abytes(context, void 0, "context");
-      const ctx = context;
-      const contextKey = new __BLAKE3({ dkLen: 32 }, B3_Flags.DERIVE_KEY_CONTEXT).update(ctx).digest();
-      this.IV = u32(contextKey);
-      swap32IfBE(this.IV);
-      this.flags = flags | B3_Flags.DERIVE_KEY_MATERIAL;
-    } else {
-      this.IV = B3_IV;
-      this.flags = flags;
-    }
-    this.state = this.IV.slice();
-    this.bufferOut = u8(this.bufferOut32);
-  }
-  // _BLAKE2's scalar-state hooks are unused here: BLAKE3 keeps its tree/XOF state in arrays and
-  // copies it directly in _cloneInto().
-  get() {
-    return [];
-  }
-  set() {
-  }
-  // Truncated chunk/parent compression: seed v8..v15 as IV[0..3], t0, t1,
-  // block length, and flags, then keep only the first 8 output words.
-  b2Compress(counter, flags, buf, bufPos = 0) {
-    const { state: s, pos } = this;
-    const t0 = fromNumL(counter);
-    const t1 = fromNumH(counter);
-    const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, bufPos, buf, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
-    s[0] = v0 ^ v8;
-    s[1] = v1 ^ v9;
-    s[2] = v2 ^ v10;
-    s[3] = v3 ^ v11;
-    s[4] = v4 ^ v12;
-    s[5] = v5 ^ v13;
-    s[6] = v6 ^ v14;
-    s[7] = v7 ^ v15;
-  }
-  compress(buf, bufPos = 0, isLast = false) {
-    let flags = this.flags;
-    if (!this.chunkPos)
-      flags |= B3_Flags.CHUNK_START;
-    if (this.chunkPos === 15 || isLast)
-      flags |= B3_Flags.CHUNK_END;
-    if (!isLast)
-      this.pos = this.blockLen;
-    this.b2Compress(this.chunksDone, flags, buf, bufPos);
-    this.chunkPos += 1;
-    if (this.chunkPos === 16 || isLast) {
-      let chunk = this.state;
-      this.state = this.IV.slice();
-      for (let last, chunks = this.chunksDone + 1; isLast || !(chunks & 1); chunks = Math.floor(chunks / 2)) {
-        if (!(last = this.stack.pop()))
-          break;
-        this.buffer32.set(last, 0);
-        this.buffer32.set(chunk, 8);
-        this.pos = this.blockLen;
-        this.b2Compress(0, this.flags | B3_Flags.PARENT, this.buffer32, 0);
-        chunk = this.state;
-        this.state = this.IV.slice();
-      }
-      this.chunksDone++;
-      this.chunkPos = 0;
-      this.stack.push(chunk);
-    }
-    this.pos = 0;
-  }
-  // Overriding hides _BLAKE2's flat implementation, which would otherwise be inherited
-  // and silently miss the tree state (CV stack, chunk counters; get()/set() are stubs here).
-  _cloneInto(to) {
-    const staleOutput = !!to && to.finished && !to.destroyed;
-    to = super._cloneInto(to);
-    const { IV: IV2, flags, state, chunkPos, posOut, chunkOut, stack, chunksDone } = this;
-    to.state.set(state);
-    to.stack = stack.map((i) => Uint32Array.from(i));
-    if (IV2 === B3_IV) {
-      if (to.IV !== B3_IV)
-        clean(to.IV);
-      to.IV = B3_IV;
-    } else if (to.IV === B3_IV) {
-      to.IV = IV2.slice();
-    } else {
-      to.IV.set(IV2);
-    }
-    to.flags = flags;
-    to.chunkPos = chunkPos;
-    to.chunksDone = chunksDone;
-    to.posOut = posOut;
-    to.chunkOut = chunkOut;
-    to.enableXOF = this.enableXOF;
-    if (this.finished) {
-      to.bufferOut32.set(this.bufferOut32);
-    } else if (staleOutput) {
-      clean(to.bufferOut32);
-    }
-    return to;
-  }
-  destroy() {
-    this.destroyed = true;
-    clean(this.state, this.buffer32, this.bufferOut32);
-    if (this.IV !== B3_IV)
-      clean(this.IV);
-    clean(...this.stack);
-  }
-  // Root/XOF compression: rerun the same ROOT inputs with incrementing output
-  // counter `t` and materialize all 16 output words.
-  // Same as b2Compress, but doesn't modify state and returns 16 u32 array (instead of 8)
-  b2CompressOut() {
-    const { state: s, pos, flags, buffer32, bufferOut32: out32 } = this;
-    const outCounter = this.chunkOut++;
-    const t0 = fromNumL(outCounter);
-    const t1 = fromNumH(outCounter);
-    swap32IfBE(buffer32);
-    const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, 0, buffer32, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
-    out32[0] = v0 ^ v8;
-    out32[1] = v1 ^ v9;
-    out32[2] = v2 ^ v10;
-    out32[3] = v3 ^ v11;
-    out32[4] = v4 ^ v12;
-    out32[5] = v5 ^ v13;
-    out32[6] = v6 ^ v14;
-    out32[7] = v7 ^ v15;
-    out32[8] = s[0] ^ v8;
-    out32[9] = s[1] ^ v9;
-    out32[10] = s[2] ^ v10;
-    out32[11] = s[3] ^ v11;
-    out32[12] = s[4] ^ v12;
-    out32[13] = s[5] ^ v13;
-    out32[14] = s[6] ^ v14;
-    out32[15] = s[7] ^ v15;
-    swap32IfBE(buffer32);
-    swap32IfBE(out32);
-    this.posOut = 0;
-  }
-  finish() {
-    if (this.finished)
-      return;
-    this.finished = true;
-    this.buffer.fill(0, this.pos);
-    let flags = this.flags | B3_Flags.ROOT;
-    if (this.stack.length) {
-      flags |= B3_Flags.PARENT;
-      swap32IfBE(this.buffer32);
-      this.compress(this.buffer32, 0, true);
-      swap32IfBE(this.buffer32);
-      this.chunksDone = 0;
-      this.pos = this.blockLen;
-    } else {
-      flags |= (!this.chunkPos ? B3_Flags.CHUNK_START : 0) | B3_Flags.CHUNK_END;
-    }
-    this.flags = flags;
-    this.b2CompressOut();
-  }
-  writeInto(out) {
-    aexists(this, false);
-    abytes(out);
-    this.finish();
-    const { blockLen, bufferOut } = this;
-    for (let pos = 0, len = out.length; pos < len; ) {
-      if (this.posOut >= blockLen)
-        this.b2CompressOut();
-      const take = Math.min(blockLen - this.posOut, len - pos);
-      out.set(bufferOut.subarray(this.posOut, this.posOut + take), pos);
-      this.posOut += take;
-      pos += take;
-    }
-    return out;
-  }
-  xofInto(out) {
-    if (!this.enableXOF)
-      throw new Error("no XOF after digest()");
-    return this.writeInto(out);
-  }
-  xof(bytes2) {
-    anumber(bytes2);
-    return this.xofInto(new Uint8Array(bytes2));
-  }
-  digestInto(out) {
-    aoutput(out, this);
-    if (this.finished)
-      throw new Error("digest() was already called");
-    this.enableXOF = false;
-    this.writeInto(out.length === this.outputLen ? out : out.subarray(0, this.outputLen));
-    this.destroy();
-  }
-  digest() {
-    const out = new Uint8Array(this.outputLen);
-    this.digestInto(out);
-    return out;
-  }
-};
-var blake3 = /* @__PURE__ */ createHasher((opts = {}) => new _BLAKE3(opts));
-
-// src/group_settings.ts
-var MINUTE = 6e4;
-var DAY = 24 * 60 * MINUTE;
-var Rules = {
-  /** The rules of a new group. */
-  none: { adminsPost: false, membersAdd: false, editWithin: 0, recallWithin: 0 },
-  chat: { adminsPost: false, membersAdd: true, editWithin: 15 * MINUTE, recallWithin: 2 * DAY },
-  channel: { adminsPost: true, membersAdd: false, editWithin: 2 * DAY, recallWithin: 0 }
-};
-var rulesOf = (rules) => ({
-  adminsPost: rules?.adminsPost ?? false,
-  membersAdd: rules?.membersAdd ?? false,
-  editWithin: Number(rules?.editWithinMs ?? 0n),
-  recallWithin: Number(rules?.recallWithinMs ?? 0n)
-});
-function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }) {
-  const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
-  return create(SettingsChangeSchema, {
-    ...given,
-    announcementVersion: since?.version ?? new Uint8Array(),
-    pin: BigInt(pin ?? 0),
-    unpin: BigInt(unpin ?? 0),
-    ...keepFor !== void 0 && { keepMs: BigInt(keepFor) },
-    ...keepMessages !== void 0 && { keepMessages: BigInt(keepMessages) },
-    ...picture !== void 0 && { picture: picture === null ? create(AttachmentSchema) : toWire(picture) },
-    ...rules && {
-      rules: create(GroupRulesSchema, {
-        adminsPost: rules.adminsPost,
-        membersAdd: rules.membersAdd,
-        editWithinMs: BigInt(rules.editWithin),
-        recallWithinMs: BigInt(rules.recallWithin)
-      })
-    }
-  });
-}
-function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages }) {
-  return {
-    name,
-    topic,
-    announcement,
-    open,
-    memberCap,
-    pin: Number(pin) || void 0,
-    unpin: Number(unpin) || void 0,
-    rules: rules && rulesOf(rules),
-    ...keepMs !== void 0 && { keepFor: Number(keepMs) },
-    ...keepMessages !== void 0 && { keepMessages: Number(keepMessages) },
-    picture: picture && (picture.object.length === 0 ? null : attachmentOf(picture))
-  };
-}
-var isOlder = (one, other) => one.seq < other.seq || one.seq === other.seq && one.quiet < other.quiet;
-var LiveSettings = class {
-  #group;
-  #changed;
-  #value;
-  #profile;
-  /** The latest profile that arrived during a request, whose answer can be older. */
-  #pushed;
-  /** `Group` makes it. */
-  constructor(group, changed2) {
-    this.#group = group;
-    this.#changed = changed2;
-  }
-  /** The settings, as far as this client has read them. */
-  get known() {
-    const [value, profile] = [this.#value, this.#profile];
-    if (value === void 0 || profile === void 0) return void 0;
-    return {
-      name: profile.name || value.name,
-      topic: profile.topic,
-      announcement: profile.announcement,
-      pins: profile.pins.map(Number),
-      slowMode: Number(value.slowMs),
-      open: value.open,
-      memberCap: value.memberCap,
-      members: value.memberCount,
-      applicants: value.applicants,
-      rules: rulesOf(value.rules),
-      keepFor: Number(value.keepMs),
-      keepMessages: Number(value.keepMessages),
-      picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
-      data: dataFromWire(value.data),
-      dissolved: value.dissolved,
-      direct: value.kind === 2 /* DIRECT */,
-      version: profile.version
-    };
-  }
-  async read(session) {
-    this.#pushed = void 0;
-    const value = create(GetSettingsSchema, { group: this.#group });
-    const answer = await session.request({ case: "getSettings", value }, "settings");
-    if (answer.value !== void 0 && !(this.#value && isOlder(answer.value, this.#value))) this.#value = answer.value;
-    this.#profile = this.#pushed ?? answer.profile;
-    const { known } = this;
-    if (known === void 0) throw FolkmootError.of(Code.NotFound);
-    this.#changed(known);
-    return known;
-  }
-  /** Lets the next row of the group replace the known one, even if its version is earlier. */
-  forgetVersion() {
-    if (this.#value !== void 0) this.#value = { ...this.#value, seq: 0n, quiet: 0n };
-  }
-  /** Takes a changed profile from the server. */
-  profile(profile) {
-    this.#pushed = profile;
-    if (this.#profile === void 0) return;
-    this.#profile = profile;
-    this.#tell();
-  }
-  /** Takes changed rows of the group. */
-  rows(rows) {
-    for (const { value } of rows) {
-      if (value.case !== "group" || this.#value === void 0 || isOlder(value.value, this.#value)) continue;
-      this.#value = value.value;
-      this.#tell();
-    }
-  }
-  #tell() {
-    const { known } = this;
-    if (known !== void 0) this.#changed(known);
-  }
-};
-
-// src/link_preview.ts
-function previewOf(wire) {
-  if (wire === void 0 || !/^https?:\/\//i.test(wire.url)) return void 0;
-  const { url, title, description, picture } = wire;
-  return { url, title, description, picture };
-}
-
-// src/packets.ts
-var STATES = {
-  [0 /* WAITING */]: "waiting",
-  [1 /* OPEN */]: "open",
-  [2 /* ENDED */]: "ended",
-  [3 /* UNPAID */]: "unpaid"
-};
-function packetFromWire({ greeting, cents, shares, equal }) {
-  return { greeting, cents: Number(cents), shares, equal, state: "waiting", taken: 0, takenCents: 0, endsAt: 0, own: void 0 };
-}
-function packetToWire({ state, taken, takenCents, endsAt }) {
-  const code = Object.entries(STATES).find(([, name]) => name === state)?.[0];
-  return create(PacketValueSchema, { state: Number(code), taken, takenCents: BigInt(takenCents), rules: { endsAtMs: BigInt(endsAt) } });
-}
-function sharedOut(packet, told, own) {
-  return {
-    ...packet,
-    state: STATES[told.state] ?? "ended",
-    taken: told.taken,
-    takenCents: Number(told.takenCents),
-    endsAt: Number(told.rules?.endsAtMs ?? 0n),
-    own: own === 0n ? void 0 : Number(own)
-  };
-}
-function samePacket(one, other) {
-  if (one === void 0 || other === void 0) return one === other;
-  return one.state === other.state && one.taken === other.taken && one.endsAt === other.endsAt && one.own === other.own;
-}
-
-// src/entry.ts
-var CHAIN_LEN = 32;
-var utf8 = new TextEncoder();
-function genesis(cluster, group) {
-  const hasher = blake3.create({ context: utf8.encode("folkmoot v1 chain") });
-  return hasher.update(cluster).update(group).digest();
-}
-function bodyHash(salt, body) {
-  const length = new Uint8Array(8);
-  new DataView(length.buffer).setBigUint64(0, BigInt(salt.length));
-  return blake3.create().update(length).update(salt).update(body).digest();
-}
-function link(previous, header, hash) {
-  const length = new Uint8Array(4);
-  new DataView(length.buffer).setUint32(0, header.length);
-  return blake3.create().update(previous).update(length).update(header).update(hash).digest();
-}
-function follows(sealed, previous) {
-  const erased2 = sealed.bodyHash.length > 0;
-  if (erased2 && sealed.bodyHash.length !== CHAIN_LEN) return false;
-  const hash = erased2 ? sealed.bodyHash : bodyHash(sealed.salt, sealed.body);
-  return sameBytes(link(previous, sealed.header, hash), sealed.chain);
-}
-var KINDS = {
-  [1 /* MESSAGE */]: "message",
-  [2 /* ACTION */]: "action",
-  [3 /* JOIN */]: "join",
-  [4 /* LEAVE */]: "leave",
-  [5 /* RENAME */]: "rename",
-  [6 /* NOTICE */]: "notice",
-  [7 /* CREATE */]: "create",
-  [8 /* ROLE */]: "role",
-  [9 /* MUTE */]: "mute",
-  [10 /* BAN */]: "ban",
-  [11 /* UNBAN */]: "unban",
-  [12 /* PROFILE */]: "profile",
-  [13 /* EDIT */]: "edit",
-  [14 /* RECALL */]: "recall",
-  [15 /* DISSOLVE */]: "dissolve",
-  [16 /* LISTED */]: "listed",
-  [17 /* SLOW */]: "slow"
-};
-var userText2 = (id) => id.length === 0 ? "" : userIdText(id);
-var EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
-function readBody(kind, body, holds) {
-  switch (kind) {
-    case "message":
-    case "action":
-    case "notice":
-    case "edit": {
-      const { text, fallback, kind: contentKind, data, attachments, preview, forwarded, poll, packet } = fromBinary(ContentSchema, body);
-      const uncounted = poll !== void 0 && (holds & HOLDS_POLL) === 0;
-      const unpaid = packet !== void 0 && (holds & HOLDS_PACKET) === 0;
-      return {
-        text,
-        fallback: fallback && !uncounted && !unpaid,
-        attachments: attachments.map(attachmentOf),
-        forwarded,
-        contentKind: contentKind || void 0,
-        data: dataFromWire(data),
-        preview: previewOf(preview),
-        poll: poll === void 0 || uncounted ? void 0 : pollFromWire(poll),
-        packet: packet === void 0 || unpaid ? void 0 : packetFromWire(packet)
-      };
-    }
-    case "join":
-      return { ...EMPTY, text: fromBinary(JoinBodySchema, body).nick };
-    case "rename":
-      return { ...EMPTY, text: fromBinary(RenameBodySchema, body).to };
-    case "mute": {
-      const { untilMs, reason } = fromBinary(MuteBodySchema, body);
-      return { ...EMPTY, text: reason, mutedUntil: Number(untilMs) };
-    }
-    case "ban": {
-      const { untilMs, reason } = fromBinary(BanBodySchema, body);
-      return { ...EMPTY, text: reason, bannedUntil: Number(untilMs) || void 0 };
-    }
-    case "slow": {
-      const { intervalMs, reason } = fromBinary(SlowBodySchema, body);
-      return { ...EMPTY, text: reason, slowMode: Number(intervalMs) };
-    }
-    case "profile": {
-      const { settings } = fromBinary(ProfileBodySchema, body);
-      return { ...EMPTY, settings: settings && changeFromWire(settings) };
-    }
-    default:
-      return EMPTY;
-  }
-}
-function readEntry(sealed) {
-  const header = fromBinary(EntryHeaderSchema, sealed.header);
-  const kind = KINDS[header.kind] ?? "unknown";
-  const erased2 = sealed.bodyHash.length > 0;
-  let body = EMPTY;
-  try {
-    if (!erased2 && header.cipher === 0 /* NONE */) body = readBody(kind, sealed.body, header.holds);
-  } catch {
-  }
-  return {
-    seq: Number(header.seq),
-    hlc: header.hlc,
-    time: Number(header.saidMs) || hlcMillis(header.hlc),
-    id: header.id.length === 0 ? "" : messageIdText(header.id),
-    kind,
-    sender: userText2(header.sender),
-    nick: header.nick,
-    subject: userText2(header.subject),
-    ...body,
-    erased: erased2,
-    mentions: header.mentions.map(userText2),
-    mentionsAll: header.mentionsAll,
-    count: Number(header.count),
-    atAll: Number(header.atAll),
-    clientMsgId: header.clientMsgId,
-    device: header.device,
-    chain: sealed.chain,
-    header
-  };
-}
+// src/media.ts
+init_limits();
 
 // src/media_http.ts
+init_errors();
 function mediaBase(url) {
   const http = url.replace(/^ws/, "http");
   return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
@@ -6102,6 +7537,8 @@ function errorOf({ status, text }) {
 }
 
 // src/transfers.ts
+init_errors();
+init_limits();
 var Turns = class {
   #running = 0;
   /** In the order of their arrival. */
@@ -6144,6 +7581,9 @@ async function transferRequest(access, path, request) {
 }
 
 // src/upload.ts
+init_emitter();
+init_errors();
+init_limits();
 var TUS = { "tus-resumable": "1.0.0" };
 function base64(text) {
   return btoa(String.fromCharCode(...new TextEncoder().encode(text)));
@@ -6397,16 +7837,22 @@ var Media = class {
 };
 
 // src/kept_responses.ts
+init_esm();
+init_client_pb();
+init_ids();
+init_limits();
+init_packets();
 var OLDEST = 0n;
 function bytesOf(view) {
-  const newest = view.messages.slice(-RESPONSES_MAX);
+  const newest = view.messages.slice(-RESPONSES_MAX).map((message) => ({ ...message, reactions: view.confirmedReactions(message) }));
   const answered = newest.filter(({ reactions, poll, packet, replies }) => reactions.length > 0 || poll !== void 0 || packet !== void 0 || replies > 0);
   return toBinary(ResponsesSchema, create(ResponsesSchema, {
     countedTo: BigInt(newest.at(-1)?.seq ?? 0),
-    messages: answered.map(({ seq, reactions, poll, packet, replies, lastReply = 0 }) => ({
+    messages: answered.map(({ seq, reactions, poll, packet, replies, lastReply = 0, repliers }) => ({
       seq: BigInt(seq),
       replies: BigInt(replies),
       lastReply: BigInt(lastReply),
+      repliers: repliers.map(userIdBytes),
       reactions: {
         change: OLDEST,
         counts: reactions.map(({ emoji, count }) => ({ emoji, count: BigInt(count) })),
@@ -6438,7 +7884,15 @@ async function keepResponses(store, group, view) {
   });
 }
 
+// src/members.ts
+init_esm();
+init_client_pb();
+init_ids();
+init_limits();
+
 // src/roster.ts
+init_ids();
+init_limits();
 var ROW_GROUP = 1;
 var ROW_MEMBER = 3;
 var ROW_CURSOR = 4;
@@ -6627,353 +8081,15 @@ async function findReactors(session, group, seq, { emoji = "", page = new Uint8A
   return { reactors, next: nextOf(answer.next) };
 }
 
-// src/responses.ts
-var NOT_COUNTED = { replies: 0, to: 0, last: 0 };
-var NO_REPLIES = { replies: 0, lastReply: void 0 };
-var NO_REACTIONS = [];
-function sameReactions(some2, others) {
-  return some2.length === others.length && some2.every((one, at) => {
-    const other = others[at];
-    return one.emoji === other?.emoji && one.count === other.count && one.own === other.own;
-  });
-}
-var Latest = class {
-  #values = /* @__PURE__ */ new Map();
-  get(seq) {
-    return this.#values.get(seq)?.value;
-  }
-  put(seq, value, moment) {
-    if (value === void 0 || value.change <= (this.get(seq)?.change ?? -1n)) return;
-    this.#values.set(seq, { value, moment });
-  }
-  /** Removes what an answer leaves out, unless it arrived after the request. Returns the messages. */
-  leaveOut({ from, to, since }, told) {
-    const gone = [...this.#values].filter(([seq, { moment }]) => seq >= from && seq <= to && moment <= since && !told.has(seq));
-    for (const [seq] of gone) this.#values.delete(seq);
-    return gone.map(([seq]) => seq);
-  }
-  forget(first) {
-    for (const seq of this.#values.keys()) if (seq < first) this.#values.delete(seq);
-  }
-};
-var Responses = class {
-  #reactions = new Latest();
-  #own = new Latest();
-  #counted = /* @__PURE__ */ new Map();
-  /** The replies of the view, by the first message of their thread. */
-  #threads = /* @__PURE__ */ new Map();
-  #moment = 0;
-  /** Number of answers and pushes until now. */
-  get moment() {
-    return this.#moment;
-  }
-  /** Takes a push, or the answer to a request. Returns the messages that may have changed. */
-  take({ messages, countedTo }, asked) {
-    this.#moment++;
-    const seqs2 = /* @__PURE__ */ new Set();
-    for (const { seq, reactions, own } of messages) {
-      seqs2.add(Number(seq));
-      this.#reactions.put(Number(seq), reactions, this.#moment);
-      this.#own.put(Number(seq), own, this.#moment);
-    }
-    if (asked === void 0) return seqs2;
-    const having = (field) => new Set(messages.filter((message) => message[field] !== void 0).map(({ seq }) => Number(seq)));
-    for (const seq of this.#reactions.leaveOut(asked, having("reactions"))) seqs2.add(seq);
-    for (const seq of this.#own.leaveOut(asked, having("own"))) seqs2.add(seq);
-    for (const seq of this.#counted.keys()) {
-      if (seq < asked.from || seq > asked.to) continue;
-      this.#counted.delete(seq);
-      seqs2.add(seq);
-    }
-    for (const seq of this.#threads.keys()) {
-      if (seq < asked.from || seq > asked.to) continue;
-      this.#counted.set(seq, { ...NOT_COUNTED, to: Number(countedTo) });
-      seqs2.add(seq);
-    }
-    for (const { seq, replies, lastReply } of messages) {
-      if (replies > 0n) this.#counted.set(Number(seq), { replies: Number(replies), to: Number(countedTo), last: Number(lastReply) });
-    }
-    return seqs2;
-  }
-  reactions(seq) {
-    const all = this.#reactions.get(seq);
-    if (all === void 0) return NO_REACTIONS;
-    const own = this.#own.get(seq)?.emoji ?? [];
-    return all.counts.map(({ emoji, count }) => ({ emoji, count: Number(count), own: own.includes(emoji) }));
-  }
-  /** Returns the poll of a message with its current votes. */
-  poll(seq, poll) {
-    const told = this.#reactions.get(seq)?.poll;
-    return poll === void 0 || told === void 0 ? poll : counted(poll, told, this.#own.get(seq)?.choices ?? []);
-  }
-  /** Returns the red packet of a message with what was taken. */
-  packet(seq, packet) {
-    const told = this.#reactions.get(seq)?.packet;
-    return packet === void 0 || told === void 0 ? packet : sharedOut(packet, told, this.#own.get(seq)?.shareCents ?? 0n);
-  }
-  /** Adds a reply of the view. */
-  reply(thread, seq) {
-    if (thread >= seq) return;
-    const replies = this.#threads.get(thread);
-    if (replies === void 0) this.#threads.set(thread, /* @__PURE__ */ new Set([seq]));
-    else replies.add(seq);
-  }
-  /**
-   * Counts the replies in the thread that begins with this message. The server's number can be older or newer than the
-   * view. `recallOf` returns the seq of the entry that recalled a message, or 0 if it is unknown.
-   */
-  replies(thread, recallOf) {
-    const [counted2, known] = [this.#counted.get(thread) ?? NOT_COUNTED, this.#threads.get(thread)];
-    if (counted2 === NOT_COUNTED && known === void 0) return NO_REPLIES;
-    let { replies, last } = counted2;
-    if (recallOf(last) !== void 0) last = 0;
-    for (const seq of known ?? []) {
-      const recall2 = recallOf(seq);
-      if (recall2 === void 0) last = Math.max(last, seq);
-      if (recall2 === void 0 && seq > counted2.to) replies++;
-      if (recall2 !== void 0 && seq <= counted2.to && recall2 > counted2.to) replies--;
-    }
-    return replies <= 0 ? NO_REPLIES : { replies, lastReply: last === 0 ? void 0 : last };
-  }
-  /** Forgets the messages before `first`. */
-  forget(first) {
-    this.#reactions.forget(first);
-    this.#own.forget(first);
-    for (const seq of this.#counted.keys()) if (seq < first) this.#counted.delete(seq);
-    for (const [thread, replies] of this.#threads) {
-      for (const seq of replies) if (seq < first) replies.delete(seq);
-      if (replies.size === 0) this.#threads.delete(thread);
-    }
-  }
-};
-
-// src/view.ts
-var set = (seq) => seq === 0n ? void 0 : Number(seq);
-var withdrawn = (message) => ({
-  ...message,
-  text: "",
-  ...NO_EXTRAS,
-  poll: void 0,
-  packet: void 0,
-  recalled: true,
-  reactions: NO_REACTIONS,
-  entry: { ...message.entry, text: "", fallback: false, ...NO_EXTRAS, packet: void 0, erased: true }
-});
-var shown = ({ text, fallback }) => fallback ? "" : text;
-function messageOf(entry) {
-  return {
-    seq: entry.seq,
-    kind: entry.kind,
-    sender: entry.sender,
-    nick: entry.nick,
-    time: entry.time,
-    text: shown(entry),
-    attachments: entry.attachments,
-    forwarded: entry.forwarded,
-    poll: entry.poll && pollOf(entry.poll),
-    packet: entry.packet,
-    contentKind: entry.contentKind,
-    data: entry.data,
-    preview: entry.preview,
-    edited: void 0,
-    recalled: entry.erased,
-    replyTo: set(entry.header.replyTo),
-    thread: set(entry.header.thread),
-    disappears: set(entry.header.eraseAtMs),
-    reactions: NO_REACTIONS,
-    replies: 0,
-    lastReply: void 0,
-    entry
-  };
-}
-function changed(message, by) {
-  if (message.recalled) return message;
-  if (by.kind === "recall") return withdrawn(message);
-  if (by.erased) return message;
-  const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
-  return { ...message, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
-}
-var isChange = (entry) => entry.kind === "edit" || entry.kind === "recall";
-var isReply = (message) => message.thread !== void 0 && (message.kind === "message" || message.kind === "action");
-var isHidden2 = (entry) => entry.kind === "unknown" || entry.kind === "listed" || entry.erased && entry.header.eraseAtMs > 0n;
-var View = class _View extends Emitter {
-  #messages = [];
-  /** The edits and recalls, by the message that they change. Some of these messages may be on older pages. */
-  #changes = /* @__PURE__ */ new Map();
-  #responses = new Responses();
-  #isHidden;
-  /** The messages that the user has not deleted, and all of them. */
-  #shown;
-  #unsent = [];
-  #isUnsentNew = false;
-  /** The messages, oldest first. Unchanged messages are the same objects as before. */
-  get messages() {
-    const [all, isHidden3] = [this.#messages, this.#isHidden];
-    if (isHidden3 === void 0) return all;
-    if (this.#shown?.all !== all) this.#shown = { all, messages: all.filter(({ seq }) => !isHidden3(seq)) };
-    return this.#shown.messages;
-  }
-  /** The messages of this client that are not in `messages` yet, oldest first. Show them after all others. */
-  get unsent() {
-    return this.#unsent;
-  }
-  /** @internal Listeners learn it a moment later, when a message that has left the outbox is in `messages`. */
-  showUnsent(unsent) {
-    if (unsent.length === 0 && this.#unsent.length === 0) return;
-    this.#unsent = [...unsent];
-    if (this.#isUnsentNew) return;
-    this.#isUnsentNew = true;
-    queueMicrotask(() => {
-      this.#isUnsentNew = false;
-      this.emit("change", [{ kind: "unsent" }]);
-    });
-  }
-  /** @internal Leaves out the messages that the user has deleted. */
-  hide(isHidden3) {
-    this.#isHidden = isHidden3;
-    this.#shown = void 0;
-    this.emit("change", [{ kind: "hidden" }]);
-  }
-  /** @internal Forgets entries that have expired. */
-  drop(seqs2) {
-    this.#messages = this.#messages.filter(({ seq }) => !seqs2.has(seq));
-    for (const seq of seqs2) this.#changes.delete(seq);
-    this.emit("change", [{ kind: "expired" }]);
-  }
-  /** Returns the message with this seq, if the view has it. */
-  get(seq) {
-    if (this.#isHidden?.(seq) === true) return void 0;
-    const at = this.#place(this.#messages, seq);
-    return at === void 0 ? void 0 : this.#messages[at];
-  }
-  /** @internal Adds the next entries of the log, and forgets those before `first`. */
-  append(entries, first) {
-    const messages = [...this.#messages];
-    const changes = [];
-    const answered = /* @__PURE__ */ new Set();
-    for (const entry of entries) {
-      if (isHidden2(entry)) continue;
-      if (!isChange(entry)) {
-        const message = messageOf(entry);
-        messages.push(message);
-        changes.push({ kind: "added", seq: entry.seq });
-        answered.add(entry.seq);
-        if (!isReply(message)) continue;
-        this.#responses.reply(message.thread, entry.seq);
-        answered.add(message.thread);
-        continue;
-      }
-      const target = Number(entry.header.target);
-      this.#changes.set(target, [...this.#changes.get(target) ?? [], entry]);
-      const at = this.#place(messages, target);
-      const before = at === void 0 ? void 0 : messages[at];
-      if (at === void 0 || before === void 0) continue;
-      const after = changed(before, entry);
-      if (after.recalled && after.thread !== void 0) answered.add(after.thread);
-      if (after === before) continue;
-      messages[at] = after;
-      changes.push({ kind: after.recalled ? "recalled" : "edited", seq: target });
-    }
-    const full = (messages[0]?.seq ?? first) < first;
-    if (full) this.#forget(first);
-    this.#messages = full ? messages.filter((message) => message.seq >= first) : messages;
-    const added = entries[0]?.seq ?? 0;
-    changes.push(...this.#refresh(answered).filter((change) => change.seq < added));
-    if (changes.length > 0) this.emit("change", changes);
-  }
-  /** @internal Adds the entries before the first one. */
-  prepend(entries) {
-    const older2 = new _View();
-    older2.append(entries, 0);
-    const messages = older2.messages.map((message) => (this.#changes.get(message.seq) ?? []).reduce(changed, message));
-    for (const [target, changes] of older2.#changes) {
-      this.#changes.set(target, [...changes, ...this.#changes.get(target) ?? []]);
-    }
-    for (const { thread, seq } of messages.filter(isReply)) this.#responses.reply(thread, seq);
-    this.#messages = [...messages, ...this.#messages];
-    this.#refresh(messages.map((message) => message.seq));
-    this.emit("change", [{ kind: "older" }]);
-  }
-  /** @internal The `since` of a request for reactions and replies. */
-  get moment() {
-    return this.#responses.moment;
-  }
-  /** @internal Takes reactions and replies: a push, or the answer to a request. */
-  respond(answer, asked) {
-    const changes = this.#refresh(this.#responses.take(answer, asked));
-    if (changes.length > 0) this.emit("change", changes);
-  }
-  /** @internal Removes everything: the client reads the log again. */
-  restart() {
-    this.#messages = [];
-    this.#changes.clear();
-    this.#responses.forget(Infinity);
-    this.emit("change", [{ kind: "restarted" }]);
-  }
-  /** Shows the current reactions and replies of these messages. Returns what changed. */
-  #refresh(seqs2) {
-    const before = this.#messages;
-    const after = /* @__PURE__ */ new Map();
-    const changes = [];
-    for (const seq of seqs2) {
-      const at = this.#place(before, seq);
-      const message = at === void 0 ? void 0 : before[at];
-      if (at === void 0 || message === void 0) continue;
-      const reactions = message.recalled ? NO_REACTIONS : this.#responses.reactions(seq);
-      const { replies, lastReply } = this.#responses.replies(seq, (reply) => this.#recallOf(reply));
-      const poll = this.#responses.poll(seq, message.poll);
-      const packet = this.#responses.packet(seq, message.packet);
-      const isSame = replies === message.replies && lastReply === message.lastReply && samePoll(poll, message.poll) && samePacket(packet, message.packet);
-      if (isSame && sameReactions(reactions, message.reactions)) continue;
-      after.set(at, { ...message, reactions, poll, packet, replies, lastReply });
-      changes.push({ kind: "responses", seq });
-    }
-    if (changes.length > 0) this.#messages = before.map((message, at) => after.get(at) ?? message);
-    return changes;
-  }
-  /** The seq of the entry that recalled a message, or 0 if the view does not have this entry. */
-  #recallOf(seq) {
-    const recall2 = this.#changes.get(seq)?.find((entry) => entry.kind === "recall");
-    const message = this.#messages[this.#place(this.#messages, seq) ?? -1];
-    return recall2?.seq ?? (message?.recalled === true ? 0 : void 0);
-  }
-  /** Forgets the changes before `first`. Later ones stay: their messages can be loaded again. */
-  #forget(first) {
-    this.#responses.forget(first);
-    for (const [target, changes] of this.#changes) {
-      const kept = changes.filter((entry) => entry.seq >= first);
-      if (kept.length === 0) this.#changes.delete(target);
-      else if (kept.length < changes.length) this.#changes.set(target, kept);
-    }
-  }
-  #place(messages, seq) {
-    let [low, high] = [0, messages.length];
-    while (low < high) {
-      const middle = low + high >> 1;
-      if (messages[middle].seq < seq) low = middle + 1;
-      else high = middle;
-    }
-    return messages[low]?.seq === seq ? low : void 0;
-  }
-};
-
-// src/messages.ts
-function messagesOf({ entries, changes }) {
-  const view = new View();
-  view.append([...entries, ...changes].map((sealed) => readEntry(sealed)), 0);
-  return view.messages;
-}
-async function readThread(session, group, thread, { before = 0, limit = 0 }) {
-  const value = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
-  const answer = await session.request({ case: "getMessages", value }, "messages");
-  return { messages: messagesOf(answer), more: answer.more };
-}
-async function readMessages(session, group, seqs2) {
-  const value = create(GetMessagesSchema, { group, seqs: seqs2.map(BigInt) });
-  return messagesOf(await session.request({ case: "getMessages", value }, "messages"));
-}
+// src/group.ts
+init_messages();
+init_group_settings();
 
 // src/invites.ts
+init_esm();
+init_invites_pb();
+init_ids();
+init_limits();
 var SECRET_LEN2 = 16;
 function partsOf(text) {
   const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
@@ -7005,9 +8121,9 @@ var Invites = class {
     this.#changed = changed2;
   }
   /** Makes a link with which users can join. It is safe at the end of a web address. */
-  async link({ uses = 0, validFor = 0, approval = false, accounts = false } = {}) {
+  async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 } = {}) {
     const secret = randomBytes(SECRET_LEN2);
-    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts });
+    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
     return this.#text(secret);
   }
   /**
@@ -7058,7 +8174,7 @@ var Invites = class {
   #text(secret) {
     return `${groupIdText(this.#group)}.${base32Encode(secret)}`;
   }
-  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts }) {
+  #invitation({ secret, user, by, untilMs, uses, used, approval, accounts, accountKind, accountUntilMs }) {
     return {
       link: secret.length === 0 ? void 0 : this.#text(secret),
       user: user.length === 0 ? void 0 : userIdText(user),
@@ -7067,12 +8183,19 @@ var Invites = class {
       uses,
       used,
       approval,
-      accounts
+      accounts,
+      ...accountKind !== "" && { accountKind },
+      ...accountUntilMs > 0n && { accountUntil: Number(accountUntilMs) }
     };
   }
 };
 
 // src/moderation.ts
+init_esm();
+init_app_data();
+init_client_pb();
+init_entry_pb();
+init_ids();
 var Moderation = class {
   #group;
   #session;
@@ -7082,9 +8205,9 @@ var Moderation = class {
     this.#session = session;
   }
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
-  edit(seq, text, { kind = "", data, preview } = {}) {
+  edit(seq, text, { kind = "", data, preview, mentions } = {}) {
     const content = create(ContentSchema, { text, kind, data: dataToWire(data), ...preview && { preview } });
-    return this.#act(13 /* EDIT */, { target: seq, body: toBinary(ContentSchema, content) });
+    return this.#act(13 /* EDIT */, { target: seq, mentions, body: toBinary(ContentSchema, content) });
   }
   /** Recalls a message of this user. Admins can recall the messages of all members. */
   recall(seq) {
@@ -7140,6 +8263,11 @@ var Moderation = class {
 };
 
 // src/outbox.ts
+init_app_data();
+init_attachments();
+init_errors();
+init_ids();
+init_limits();
 function outcome() {
   let resolve;
   let reject;
@@ -7199,24 +8327,14 @@ var Outbox = class {
     return item;
   }
   /** Takes over a message from an earlier visit, in their order. */
-  restore({ id, text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data = "", clientMsgId, error }) {
+  restore({ group: _, data = "", error, replyTo, thread, clientMsgId, ...message }) {
     const refused = error && new FolkmootError(error.code, error.name, error.message, error.temporary);
     this.#items.splice(this.#restored++, 0, {
+      ...message,
       key: this.#next++,
-      text,
-      action,
-      mentions,
-      mentionsAll,
       replyTo,
       thread,
-      attachments,
-      forwarded,
-      poll,
-      id,
       clientMsgId,
-      preview,
-      keepFor,
-      contentKind,
       data: dataFromWire(data),
       state: refused === void 0 ? "sending" : "failed",
       seq: void 0,
@@ -7236,6 +8354,7 @@ var Outbox = class {
     if (code >= 300 && code < 500) item.clientMsgId = void 0;
     item.state = "sending";
     item.error = item.became = void 0;
+    item.wasAccepted = false;
     Object.assign(item, outcome());
     void this.#hooks.keep(item.id, item);
     this.#hooks.changed();
@@ -7244,10 +8363,16 @@ var Outbox = class {
   /** Removes a failed message. */
   discard(outgoing) {
     const item = this.#items.find((i) => i.key === outgoing.key && i.state === "failed");
-    if (item === void 0) return;
-    this.#items = this.#items.filter((i) => i !== item);
-    this.#hooks.forget(item.id);
-    this.#hooks.changed();
+    if (item !== void 0) this.#remove(item);
+  }
+  /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
+  cancel(outgoing) {
+    const item = this.#items.find((i) => i.key === outgoing.key && (i.state === "sending" && !i.wasAccepted || i.state === "failed"));
+    if (item === void 0) return false;
+    if (item.clientMsgId !== void 0) this.#hooks.recall(item.clientMsgId);
+    if (item.state === "sending") this.#fail(item, closedError("the message was cancelled"), false);
+    this.#remove(item);
+    return true;
   }
   /** Sends the accepted messages again, before any new message, to learn their results. */
   again() {
@@ -7294,9 +8419,15 @@ var Outbox = class {
     for (const item of open) this.#fail(item, why, false);
     if (open.length > 0) this.#hooks.changed();
   }
+  #remove(item) {
+    this.#items = this.#items.filter((i) => i !== item);
+    this.#hooks.forget(item.id);
+    this.#hooks.changed();
+  }
   #accept(item) {
     if (item.became !== void 0) return this.#settle(item, item.became);
     item.state = "accepted";
+    item.wasAccepted = true;
     this.#ask ??= setTimeout(() => this.again(), ACCEPTED_ASK_MS);
   }
   #settle(item, result2) {
@@ -7360,7 +8491,89 @@ var Outbox = class {
   }
 };
 
+// src/posts.ts
+init_esm();
+init_app_data();
+init_attachments();
+init_errors();
+init_client_pb();
+init_entry_pb();
+init_ids();
+init_limits();
+init_polls();
+var FORWARDED_FROM_MAX = 256;
+function checkPost(text, { attachments, poll }) {
+  if (text === "" && attachments.length === 0 && poll === void 0) {
+    throw new TypeError("a message needs a text, an attachment or a poll");
+  }
+  if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
+    throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
+  }
+  if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
+}
+async function forwardedCopies(message, media, to, author) {
+  if (message === void 0 || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
+  if (message.packet ?? message.disappears) {
+    throw new TypeError("a red packet or a disappearing message cannot be forwarded");
+  }
+  const { text, forwarded, poll, preview, contentKind, data } = message;
+  const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
+  if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
+  const name = forwarded > 0 ? message.forwardedFrom : author;
+  const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
+  const files = message.attachments.flatMap(({ object, thumbnail }) => thumbnail ? [object, thumbnail] : [object]);
+  return Promise.all(
+    to.map(async (group) => {
+      const copies = files.length === 0 ? void 0 : await media.copyTo(group.id, files);
+      const copied = (id) => copies?.get(id) ?? id;
+      const attachments = message.attachments.map((one) => ({
+        ...one,
+        object: copied(one.object),
+        thumbnail: one.thumbnail && copied(one.thumbnail)
+      }));
+      const extras = {
+        attachments,
+        forwarded: forwarded + 1,
+        poll: poll && pollAgain(poll),
+        preview,
+        contentKind,
+        data
+      };
+      return { group, text, extras: { ...extras, forwardedFrom } };
+    })
+  );
+}
+function keptMessageOf(id, group, item) {
+  const { text, action, mentions, mentionsAll, replyTo, thread, clientMsgId, error } = item;
+  const { attachments, forwarded, poll, preview, keepFor, contentKind, forwardedFrom, alsoInGroup } = item;
+  return {
+    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, alsoInGroup, clientMsgId },
+    ...{ attachments, forwarded, forwardedFrom, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
+    error: error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary }
+  };
+}
+function sendOf(group, item) {
+  return create(SendSchema, {
+    group,
+    clientMsgId: item.clientMsgId ?? new Uint8Array(),
+    kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
+    body: toBinary(ContentSchema, contentOf(item.text, item)),
+    mentions: item.mentions.map(userIdBytes),
+    mentionsAll: item.mentionsAll ?? false,
+    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
+    replyTo: BigInt(item.replyTo ?? 0),
+    thread: BigInt(item.thread ?? 0),
+    alsoInGroup: item.thread !== void 0 && item.alsoInGroup === true
+  });
+}
+
 // src/request_queue.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_own_pb();
+init_ids();
+init_limits();
 var RequestQueue = class {
   #group;
   #random;
@@ -7466,6 +8679,9 @@ var RequestQueue = class {
 };
 
 // src/reading.ts
+init_esm();
+init_errors();
+init_client_pb();
 function pending() {
   let resolve;
   let reject;
@@ -7555,6 +8771,10 @@ var Reading = class {
 };
 
 // src/response_requests.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_limits();
 var ResponseRequests = class {
   #group;
   #random;
@@ -7622,6 +8842,15 @@ var ResponseRequests = class {
   }
 };
 
+// src/group.ts
+init_own_values();
+
+// src/sync.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_limits();
+
 // src/platform/platform.ts
 function pause3() {
   const { scheduler } = globalThis;
@@ -7629,6 +8858,10 @@ function pause3() {
 }
 
 // src/timeline.ts
+init_entry();
+init_errors();
+init_ids();
+init_limits();
 var broken = (what) => new FolkmootError(LocalCode.Chain, "chain", `${what}: the log failed verification`, false);
 var STEP = 25;
 function* verify(batch, covered, chain) {
@@ -7690,6 +8923,10 @@ var Timeline = class {
   /** Whether the timeline has its first page. */
   get started() {
     return this.#started;
+  }
+  /** Beyond this number of entries, a new one drops the oldest. */
+  get capacity() {
+    return this.#max;
   }
   /** The first seq of the timeline. */
   get first() {
@@ -7772,6 +9009,7 @@ var Timeline = class {
 };
 
 // src/sync.ts
+init_view();
 var batchOf = (slice) => ({
   from: Number(slice.covers?.from ?? 0n),
   to: Number(slice.covers?.to ?? 0n),
@@ -7793,6 +9031,8 @@ var Sync = class {
   #canExpire = false;
   #fetching = false;
   #older;
+  /** The timeline has got its first messages, or the client has given up looking for them. */
+  #isFilled = false;
   #broken = 0;
   /** Pushed entries that wait for the page before them. */
   #ahead = [];
@@ -7873,9 +9113,45 @@ var Sync = class {
     this.#see(head);
     this.#want(Number(head?.seq ?? 0n));
   }
-  /** Fetches the page before the first entry. Returns whether there may be more. */
+  /** Fetches the page before the first entry, and further ones if it has few messages. Returns whether there may be more. */
   loadOlder(limit = PAGE) {
-    return this.#older ??= this.#loadOlder(limit).finally(() => this.#older = void 0);
+    return this.#loadMessages(Math.min(limit, PAGE_MESSAGES), limit, SCANNED_ENTRIES);
+  }
+  /** Gives a new timeline its first messages, if its newest entries are mostly edits, recalls and replies. */
+  async fill() {
+    for (let attempt2 = 0; ; attempt2++) {
+      while (this.#older !== void 0) await this.#older.catch(() => {
+      });
+      const { entries, started, capacity } = this.timeline;
+      if (this.#isFilled || !started) return;
+      const session = this.#session;
+      const wanted = PAGE_MESSAGES - entries.filter(fillsPage).length;
+      const most = Math.min(SCANNED_ENTRIES, capacity) - entries.length;
+      try {
+        const hasMore = wanted <= 0 || most <= 0 || await this.#loadMessages(wanted, PAGE, most);
+        this.#isFilled = (hasMore || this.complete) && this.timeline.started;
+        return;
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (session?.alive !== true) return;
+        if (!error.temporary) return this.#hooks.error(error);
+        await this.#wait(attempt2, error);
+      }
+    }
+  }
+  /** Loads pages, the first one of `limit` entries, until they have `wanted` messages or `most` entries. */
+  #loadMessages(wanted, limit, most) {
+    const load = async () => {
+      const end2 = this.timeline.first;
+      for (let size = limit; ; size = LARGE_PAGE) {
+        const before = this.timeline.first;
+        if (!await this.#loadOlder(Math.min(size, most - (end2 - before)))) return false;
+        const { entries, first, started } = this.timeline;
+        const found = entries.filter((entry) => entry.seq < end2 && fillsPage(entry)).length;
+        if (!started || first >= before || found >= wanted || end2 - first >= most) return true;
+      }
+    };
+    return this.#older ??= load().finally(() => this.#older = void 0);
   }
   async #loadOlder(limit) {
     if (!this.timeline.started || this.complete) return false;
@@ -7942,7 +9218,7 @@ var Sync = class {
       for (; ; ) {
         const session = this.#session;
         if (session === void 0 || tries >= FETCH_TRIES) return;
-        if (this.timeline.started && this.timeline.tip >= this.#target) return;
+        if (this.timeline.started && this.timeline.tip >= this.#target) return void this.fill();
         const before = this.timeline.started ? this.timeline.tip : -1;
         try {
           await this.#page(session);
@@ -8021,6 +9297,7 @@ var Sync = class {
   }
   #reset() {
     this.timeline.reset();
+    this.#isFilled = false;
     this.#hooks.reset();
   }
   #wait(attempt2, error) {
@@ -8029,7 +9306,267 @@ var Sync = class {
   }
 };
 
+// src/threads.ts
+init_esm();
+init_emitter();
+init_errors();
+init_threads_pb();
+init_ids();
+init_limits();
+
+// src/thread_marks.ts
+init_esm();
+init_errors();
+init_threads_pb();
+init_ids();
+init_limits();
+var ALL_THREADS = 0;
+var keyOf2 = (group, root) => `${group} ${root}`;
+var ThreadMarks = class {
+  #store;
+  #random;
+  #accepted;
+  #waiting = /* @__PURE__ */ new Map();
+  #callers = /* @__PURE__ */ new Map();
+  /** Positions that this client has marked. Answers of a server can be older. */
+  #read = /* @__PURE__ */ new Map();
+  #session;
+  #sending;
+  #closed;
+  /** `Folkmoot` makes it. `accepted` gets the id of a group whose threads have changed on the server. */
+  constructor(store, random, accepted) {
+    this.#store = store;
+    this.#random = random;
+    this.#accepted = accepted;
+  }
+  /** Takes over the marks of earlier visits. */
+  async restore() {
+    for (const text of await this.#store?.threadMarks() ?? []) {
+      const mark = JSON.parse(text);
+      this.#merge({ ...mark, follow: this.#waiting.get(keyOf2(mark.group, mark.root))?.follow ?? mark.follow });
+    }
+  }
+  /** Resolves when a server has accepted the mark. Rejects if it refuses it. */
+  add(mark) {
+    if (this.#closed !== void 0) return Promise.reject(this.#closed);
+    const key = keyOf2(mark.group, mark.root);
+    const merged = this.#merge(mark);
+    void this.#store?.keepThreadMark(key, JSON.stringify(merged));
+    return new Promise((resolve, reject) => {
+      this.#callers.set(key, [...this.#callers.get(key) ?? [], (error) => error ? reject(error) : resolve()]);
+      this.#kick();
+    });
+  }
+  /** A thread of the server's answer, after the marks of this client. */
+  apply(group, state) {
+    const [root, last, named] = [Number(state.root), Number(state.last), Number(state.named)];
+    const marked = [root, ALL_THREADS].map((one) => this.#read.get(keyOf2(group, one)) ?? 0);
+    const read = Math.max(Number(state.read), ...marked);
+    const isFollowed = this.#waiting.get(keyOf2(group, root))?.follow ?? !state.off;
+    const unread = isFollowed && read < last ? state.unread : 0;
+    const mention = unread > 0 && named > read ? named : void 0;
+    return { root, isFollowed, read, unread, mention, lastReply: last || void 0 };
+  }
+  /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
+  asking(group) {
+    const accepted = [...this.#read].filter(([key]) => key.startsWith(`${group} `) && !this.#waiting.has(key));
+    return () => {
+      for (const [key, read] of accepted) {
+        if (this.#read.get(key) === read && !this.#waiting.has(key)) this.#read.delete(key);
+      }
+    };
+  }
+  /** The threads of a group for which a decision to follow still waits. */
+  newlyFollowed(group) {
+    return [...this.#waiting.values()].filter((mark) => mark.group === group && mark.follow).map(({ root }) => root);
+  }
+  /** Gives up the marks of a group: in another history, their seqs name other entries. */
+  discard(group) {
+    for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
+    for (const [key, mark] of this.#waiting) if (mark.group === group) this.#settle(key);
+  }
+  attach(session) {
+    this.#session = session;
+    this.#kick();
+  }
+  /** Resolves when the current session has sent what it can. */
+  async flush() {
+    await this.#sending;
+  }
+  /** Fails the open calls, and all further ones. The store keeps the marks for the next client. */
+  close(why) {
+    this.#closed = why;
+    for (const settle of [...this.#callers.values()].flat()) settle(why);
+    this.#callers.clear();
+  }
+  #merge(mark) {
+    const key = keyOf2(mark.group, mark.root);
+    const before = this.#waiting.get(key);
+    const merged = { ...mark, read: Math.max(mark.read, before?.read ?? 0), follow: mark.follow ?? before?.follow };
+    const read = Math.max(mark.read, this.#read.get(key) ?? 0);
+    this.#waiting.set(key, merged);
+    this.#read.delete(key);
+    this.#read.set(key, read);
+    for (const oldest of this.#read.keys()) {
+      if (this.#read.size <= THREAD_MARKS_MAX) break;
+      this.#read.delete(oldest);
+      if (this.#waiting.has(oldest)) this.#settle(oldest);
+    }
+    return merged;
+  }
+  #settle(key, error) {
+    this.#waiting.delete(key);
+    if (error !== void 0) this.#read.delete(key);
+    void this.#store?.keepThreadMark(key, void 0);
+    for (const settle of this.#callers.get(key) ?? []) settle(error);
+    this.#callers.delete(key);
+  }
+  #kick() {
+    if (this.#sending !== void 0 || this.#waiting.size === 0 || !this.#session?.alive) return;
+    this.#sending = this.#send(this.#session).finally(() => {
+      this.#sending = void 0;
+      this.#kick();
+    });
+  }
+  async #send(session) {
+    let attempt2 = 0;
+    for (const [key, mark] of this.#waiting) {
+      const { group, root, read, follow } = mark;
+      try {
+        const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read) };
+        const value = create(MarkThreadSchema, follow === void 0 ? fields : { ...fields, follow });
+        await session.request({ case: "markThread", value }, "ok");
+        if (this.#waiting.get(key) === mark) this.#settle(key);
+        this.#accepted(group);
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (!session.alive) return;
+        if (!error.temporary) {
+          this.#settle(key, error);
+          continue;
+        }
+        const latest = this.#waiting.get(key);
+        if (this.#waiting.delete(key) && latest !== void 0) this.#waiting.set(key, latest);
+        const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
+        await new Promise((resolve) => setTimeout(resolve, wait));
+      }
+    }
+  }
+};
+
+// src/threads.ts
+var Threads = class extends Emitter {
+  #group;
+  #marks;
+  /** Returns the newest seq that the timeline has. */
+  #tip;
+  #states = /* @__PURE__ */ new Map();
+  #followed = /* @__PURE__ */ new Map();
+  #session;
+  /** Programs that never look at threads cause no requests. */
+  #isUsed = false;
+  #isLoaded = false;
+  #isStale = false;
+  #isAsking = false;
+  /** `Group` makes it. */
+  constructor(group, marks, tip) {
+    super();
+    this.#group = group;
+    this.#marks = marks;
+    this.#tip = tip;
+  }
+  /** By the seq of their first message: at most 100. From the first use on, they stay up to date. */
+  get followed() {
+    if (!this.#isUsed) {
+      this.#isUsed = true;
+      this.refresh();
+    }
+    return this.#followed;
+  }
+  /** Whether a server has named the threads. Until then, `followed` is empty. */
+  get loaded() {
+    return this.#isLoaded;
+  }
+  /**
+   * Marks a thread as read up to `seq`, by default the newest entry of the group. It does not follow the thread. Resolves
+   * when a server has accepted this, even if the client has to reconnect first.
+   */
+  markRead(root, seq = this.#tip()) {
+    return this.#mark(root, seq, void 0);
+  }
+  /** As `markRead`, for all followed threads. */
+  markAllRead() {
+    const lastReplies = [...this.#followed.values()].map(({ lastReply = 0 }) => lastReply);
+    return this.#mark(ALL_THREADS, Math.max(this.#tip(), ...lastReplies), void 0);
+  }
+  /** Follows a thread from now on, or stops until the user writes or is mentioned there. Resolves like `markRead`. */
+  async follow(root, on = true) {
+    await this.#mark(root, on && !this.#followed.get(root)?.isFollowed ? this.#tip() : 0, on);
+  }
+  async #mark(root, read, follow) {
+    if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read) || read < 0) {
+      throw new TypeError("a thread and a position in it are seqs of the group");
+    }
+    const accepted = this.#marks.add({ group: this.#group, root, read, follow });
+    this.#show();
+    try {
+      await accepted;
+      if (follow !== void 0) this.#states.set(root, { ...this.#stateOf(root), off: !follow });
+    } finally {
+      this.#show();
+    }
+  }
+  /** @internal Uses a session in which the group is active, or none. */
+  attach(session) {
+    this.#session = session;
+    this.refresh();
+  }
+  /** @internal Asks again if these new entries can change a count. */
+  appended(entries) {
+    const changesCount = ({ kind, header }) => header.thread > 0n || header.addsMentions || kind === "recall" && this.#states.size > 0;
+    if (this.#isUsed && entries.some(changesCount)) this.refresh();
+  }
+  /** @internal The server may have other threads or counts. */
+  refresh() {
+    this.#isStale = true;
+    if (this.#isUsed && !this.#isAsking) void this.#ask();
+  }
+  async #ask() {
+    this.#isAsking = true;
+    while (this.#isStale && this.#session?.alive) {
+      this.#isStale = false;
+      let pause4 = LIST_PAUSE_MS;
+      try {
+        const value = create(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
+        const forgetMarks = this.#marks.asking(this.#group);
+        const { groups, unknown } = await this.#session.request({ case: "getInbox", value }, "inbox");
+        if (unknown.length > 0) [this.#isStale, pause4] = [true, LIST_RETRY_MS];
+        else {
+          this.#states = new Map(groups[0]?.threads.map((state) => [Number(state.root), state]));
+          this.#isLoaded = true;
+          forgetMarks();
+          this.#show();
+        }
+      } catch (thrown) {
+        if (asError(thrown).temporary) this.#isStale = true;
+        if (this.#session?.alive) pause4 = LIST_RETRY_MS;
+      }
+      await new Promise((resolve) => setTimeout(resolve, pause4));
+    }
+    this.#isAsking = false;
+  }
+  #stateOf(root) {
+    return this.#states.get(root) ?? create(ThreadStateSchema, { root: BigInt(root) });
+  }
+  #show() {
+    const roots = [...this.#states.keys(), ...this.#marks.newlyFollowed(this.#group)];
+    this.#followed = new Map(roots.map((root) => [root, this.#marks.apply(this.#group, this.#stateOf(root))]));
+    this.emit("change", this.#followed);
+  }
+};
+
 // src/group.ts
+init_view();
 var attempt = (of) => of.clientMsgId.length === 0 ? "" : `${of.sender} ${of.device} ${clientMsgIdText(of.clientMsgId)}`;
 var Group = class extends Emitter {
   id;
@@ -8042,6 +9579,8 @@ var Group = class extends Emitter {
   bots;
   /** Uploads files and reads those of messages. */
   media;
+  /** The threads that this user follows, in a group that counts them apart. */
+  threads;
   #bytes;
   #timeline;
   #sync;
@@ -8052,6 +9591,7 @@ var Group = class extends Emitter {
   #settings;
   #live;
   #own;
+  #deferred;
   /** The draft and the notices that the application knows. */
   #draft = "";
   #notices = [];
@@ -8080,6 +9620,7 @@ var Group = class extends Emitter {
     this.#bytes = bytes2;
     this.#store = options.store;
     this.#own = options.own;
+    this.#deferred = options.deferred;
     this.#user = options.user;
     this.#changed = options.changed;
     this.presence = new PresenceWatch(bytes2, options.random, () => this.emit("presence", this.presence.people));
@@ -8088,6 +9629,7 @@ var Group = class extends Emitter {
     this.invites = new Invites(bytes2, () => this.#need(), options.changed);
     this.bots = new Bots(bytes2, () => this.#need(), (path) => new URL(options.media.access.base() ?? "").origin + path);
     this.#timeline = new Timeline(options.maxEntries);
+    this.threads = new Threads(this.id, options.threadMarks, () => this.#timeline.tip);
     this.#sync = new Sync(bytes2, this.#timeline, {
       appended: (entries) => this.#appended(entries),
       prepended: (entries) => {
@@ -8111,7 +9653,7 @@ var Group = class extends Emitter {
         store: this.#store,
         now: () => this.#own.now(),
         entries: () => this.entries,
-        drop: (seqs2) => (this.#timeline.drop(seqs2), this.#view?.drop(seqs2))
+        drop: (seqs2) => (this.#timeline.drop(seqs2), this.#view?.drop(seqs2), this.threads.refresh())
       },
       random: options.random
     });
@@ -8127,28 +9669,8 @@ var Group = class extends Emitter {
         this.#view?.showUnsent(this.#outbox.items);
         this.emit("outbox", this.#outbox.items);
       },
-      keep: async (id, { text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }) => {
-        const refused = error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary };
-        await this.#store?.keepMessage({
-          id,
-          group: this.id,
-          text,
-          action,
-          mentions,
-          mentionsAll,
-          replyTo,
-          thread,
-          attachments,
-          forwarded,
-          poll,
-          clientMsgId,
-          error: refused,
-          preview,
-          keepFor,
-          contentKind,
-          data: dataToWire(data)
-        });
-      },
+      keep: async (id, item) => this.#store?.keepMessage(keptMessageOf(id, this.id, item)),
+      recall: (clientMsgId) => this.#deferred.recall(this.id, clientMsgId),
       forget: (id) => void this.#store?.deleteMessage(id),
       random: options.random
     });
@@ -8166,6 +9688,7 @@ var Group = class extends Emitter {
       if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) this.#hide(this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
       this.#view.showUnsent(this.#outbox.items);
+      for (const waiting of this.#deferred.reactions(this.id)) this.showReaction(...waiting);
       if (this.#store !== void 0) void this.#keepResponses(this.#store, this.#view);
       this.#askResponses();
     }
@@ -8243,8 +9766,8 @@ var Group = class extends Emitter {
    * or too many messages wait, the result has the state `failed`.
    */
   send(text, options = {}) {
-    const { action = false, mentions = [], mentionsAll, replyTo, thread, keepFor } = options;
-    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll, keepFor });
+    const { action = false, mentions = [], mentionsAll, replyTo, thread, alsoInGroup, keepFor } = options;
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll, alsoInGroup, keepFor });
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands() {
@@ -8258,31 +9781,16 @@ var Group = class extends Emitter {
   }
   /**
    * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
-   * names neither this group nor the author. A poll begins again there.
+   * does not name this group, and the author only if you pass `{ seq, author }` with a name. A poll begins again there.
    */
-  async forward(seq, ...to) {
-    const message = await this.message(seq);
-    if (message === void 0 || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
-    if (message.packet ?? message.disappears) throw new TypeError("a red packet or a disappearing message cannot be forwarded");
-    const most = message.forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
-    if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
-    const files = message.attachments.flatMap(({ object, thumbnail }) => thumbnail === void 0 ? [object] : [object, thumbnail]);
-    const copies = await Promise.all(to.map(async (group) => files.length === 0 ? void 0 : this.media.copyTo(group.id, files)));
-    return to.map((group, at) => {
-      const copied = (id) => copies[at]?.get(id) ?? id;
-      const attachments = message.attachments.map((one) => ({ ...one, object: copied(one.object), thumbnail: one.thumbnail && copied(one.thumbnail) }));
-      const { text, forwarded, poll, preview, contentKind, data } = message;
-      return group.#post({ text }, { attachments, forwarded: forwarded + 1, poll: poll && pollAgain(poll), preview, contentKind, data });
-    });
+  async forward(message, ...to) {
+    const { seq, author } = typeof message === "number" ? { seq: message, author: void 0 } : message;
+    const copies = await forwardedCopies(await this.message(seq), this.media, to, author);
+    return copies.map(({ group, text, extras }) => group.#post({ text }, extras));
   }
-  #post({ text = "", mentions = [], mentionsAll, keepFor, replyTo, thread }, extras = NO_EXTRAS) {
-    const { attachments, poll } = extras;
-    if (text === "" && attachments.length === 0 && poll === void 0) throw new TypeError("a message needs a text, an attachment or a poll");
-    if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
-      throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
-    }
-    if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
-    return this.#outbox.add(text, false, mentions, replyTo, thread, { ...extras, mentionsAll, keepFor });
+  #post({ text = "", action = false, mentions = [], mentionsAll, keepFor, replyTo, thread, alsoInGroup }, extras) {
+    checkPost(text, extras);
+    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...extras, mentionsAll, alsoInGroup, keepFor });
   }
   /**
    * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
@@ -8303,6 +9811,10 @@ var Group = class extends Emitter {
   /** Removes a failed message. */
   discard(outgoing) {
     this.#outbox.discard(outgoing);
+  }
+  /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
+  cancel(outgoing) {
+    return this.#outbox.cancel(outgoing);
   }
   /**
    * Keeps what the user is writing. The other devices get it some seconds after the last change, if it has at most 4 KiB.
@@ -8343,15 +9855,27 @@ var Group = class extends Emitter {
   /** Leaves out the messages that the user has deleted. Until a new device knows them, it shows none. */
   #hide(view) {
     const [own, kept] = [this.#own, this.#own.get(this.id)];
-    view.hide((seq) => !own.isKnown || isHidden(kept, seq));
+    view.hide((seq) => !own.isKnown || isHidden2(kept, seq));
     if (!own.isKnown) void own.known.then(() => this.#hide(view));
   }
   /**
    * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
-   * even if the client has to reconnect first. Rejects after 30 seconds without success.
+   * even if the client has to reconnect first. Rejects after 30 seconds without success. The view shows it at once, and
+   * takes it back if it fails.
    */
   async react(seq, emoji, on = true) {
-    await this.#requestQueue.react(seq, emoji, on);
+    await this.showReaction({ seq, emoji, on }, this.#requestQueue.react(seq, emoji, on));
+  }
+  /** As `react`, but it waits for a connection however long that takes. With a store, it survives a reload. */
+  queueReaction(seq, emoji, on = true) {
+    return this.#deferred.react(this.id, seq, emoji, on);
+  }
+  /** @internal Shows a reaction that no server has confirmed. Returns `done`. */
+  showReaction({ seq, emoji, on }, done2) {
+    const end2 = this.#view?.expectReaction(seq, emoji, on) ?? (() => {
+    });
+    done2.then(() => setTimeout(end2, REACTION_ECHO_MS).unref?.(), end2);
+    return done2;
   }
   /**
    * Votes in the poll of a message: `choices` replace the earlier vote of this user, and an empty list withdraws it.
@@ -8392,18 +9916,22 @@ var Group = class extends Emitter {
     const { messages, more } = await readThread(this.#need(), this.#bytes, root, wanted);
     const latest = messages.map((message) => this.#view?.get(message.seq) ?? message);
     const own = this.#own.get(this.id);
-    return { messages: latest.filter((message) => !message.recalled && !isHidden(own, message.seq)), more };
+    return { messages: latest.filter((message) => !message.recalled && !isHidden2(own, message.seq)), more };
   }
   /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
   async message(seq) {
-    if (isHidden(this.#own.get(this.id), seq)) return void 0;
+    if (isHidden2(this.#own.get(this.id), seq)) return void 0;
     return this.#view?.get(seq) ?? (await readMessages(this.#need(), this.#bytes, [seq]))[0];
   }
   /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
   async around(seq, reach = 25) {
     const seqs2 = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
     const own = this.#own.get(this.id);
-    return (await readMessages(this.#need(), this.#bytes, seqs2)).filter((message) => !isHidden(own, message.seq));
+    return (await readMessages(this.#need(), this.#bytes, seqs2)).filter((message) => !isHidden2(own, message.seq));
+  }
+  /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
+  async seqAt(time) {
+    return readSeqAt(this.#need(), this.#bytes, time);
   }
   /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
   async settings() {
@@ -8419,7 +9947,7 @@ var Group = class extends Emitter {
     if (pins.length === 0) return [];
     const messages = await readMessages(this.#need(), this.#bytes, pins);
     const own = this.#own.get(this.id);
-    return messages.filter((message) => !message.recalled && !isHidden(own, message.seq)).reverse();
+    return messages.filter((message) => !message.recalled && !isHidden2(own, message.seq)).reverse();
   }
   /** Changes settings of the group. Resolves and rejects like `react`. */
   async set(change) {
@@ -8439,16 +9967,16 @@ var Group = class extends Emitter {
   /**
    * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
    * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
-   * `folder` has at most 32 characters; an empty one takes the group out of its folder.
+   * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
-  async setOwn({ mutedFor, folder, markedUnread, ...wanted }) {
-    if ((folder ?? markedUnread) !== void 0) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread }));
+  async setOwn({ mutedFor, folder, markedUnread, unreadFrom = 0, ...wanted }) {
+    if ((folder ?? markedUnread) !== void 0) this.#own.take(await this.#requestQueue.keep({ folder, markedUnread, unreadFrom: BigInt(unreadFrom) }));
     const isMuted = this.#own.get(this.id).mutedUntil > this.#own.now();
     const time = mutedFor ?? (wanted.muted !== void 0 && isMuted ? 0 : void 0);
     if (time !== void 0) this.#own.take(await this.#requestQueue.keep({ muteForMs: BigInt(time) }));
     if (Object.keys(wanted).length > 0) await this.#settings.set(wanted);
   }
-  /** Loads older entries. Returns whether there may be more. Rejects with a FolkmootError. */
+  /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
   loadOlder(limit) {
     return this.complete ? Promise.resolve(false) : this.#sync.loadOlder(limit);
   }
@@ -8523,6 +10051,7 @@ var Group = class extends Emitter {
     try {
       const from = readEntry(first).seq;
       this.#appended(this.#timeline.start({ from, to: from + entries.length - 1, entries, proven: true }));
+      void this.#sync.fill();
     } catch {
       void this.#store.forget(this.id);
     }
@@ -8545,6 +10074,10 @@ var Group = class extends Emitter {
   /** @internal Returns whether these are the bytes of the group's id. */
   matches(id) {
     return sameBytes(id, this.#bytes);
+  }
+  /** @internal */
+  report(error) {
+    this.emit("error", error);
   }
   /** @internal */
   resumePoint() {
@@ -8570,6 +10103,7 @@ var Group = class extends Emitter {
     this.presence.attach(session);
     this.#askResponses();
     this.#responses.attach(session);
+    this.threads.attach(session);
     if (this.#live.known !== void 0) void this.#live.read(session).catch(() => {
     });
     const me = this.me;
@@ -8588,6 +10122,7 @@ var Group = class extends Emitter {
     this.#reading.detach();
     this.#requestQueue.detach();
     this.#responses.detach();
+    this.threads.attach(void 0);
     this.presence.detach();
     this.#sync.detach();
   }
@@ -8618,6 +10153,8 @@ var Group = class extends Emitter {
       }
       case "responsesChanged":
         return this.#view?.respond(body.value);
+      case "threadsChanged":
+        return this.threads.refresh();
       case "profileChanged":
         return this.#live.profile(body.value);
       case "presenceChanged":
@@ -8643,19 +10180,8 @@ var Group = class extends Emitter {
     return this.#session;
   }
   async #transmit(item) {
-    const value = create(SendSchema, {
-      group: this.#bytes,
-      clientMsgId: item.clientMsgId ?? new Uint8Array(),
-      kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
-      body: toBinary(ContentSchema, contentOf(item.text, item)),
-      mentions: item.mentions.map(userIdBytes),
-      mentionsAll: item.mentionsAll ?? false,
-      keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
-      replyTo: BigInt(item.replyTo ?? 0),
-      thread: BigInt(item.thread ?? 0)
-    });
     try {
-      const sent = await this.#need().request({ case: "send", value }, "sent");
+      const sent = await this.#need().request({ case: "send", value: sendOf(this.#bytes, item) }, "sent");
       queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
       return sent;
     } catch (thrown) {
@@ -8714,6 +10240,7 @@ var Group = class extends Emitter {
     this.#view?.append(entries, this.#timeline.first);
     this.#sync.expire(entries);
     if (begins) this.#askResponses();
+    this.threads.appended(entries);
     this.#changed();
     this.emit("entries", entries);
     if (told) this.emit("tentative", this.tentative);
@@ -8729,6 +10256,11 @@ var Group = class extends Emitter {
 };
 
 // src/group_lists.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_ids();
+init_limits();
 async function allPages(read) {
   const pages = [];
   while (pages.length < LIST_PAGES) {
@@ -8752,7 +10284,11 @@ async function readGroups(server) {
   return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
 }
 
+// src/client.ts
+init_ids();
+
 // src/inflate.ts
+init_limits();
 function canInflate() {
   return typeof DecompressionStream === "function";
 }
@@ -8775,7 +10311,17 @@ async function inflate(deflated) {
   }
 }
 
+// src/client.ts
+init_limits();
+init_link_preview();
+
 // src/meetings.ts
+init_esm();
+init_emitter();
+init_errors();
+init_nearby_pb();
+init_ids();
+init_limits();
 var Meeting = class _Meeting extends Emitter {
   /** The others, up to 100, in the order in which they came. */
   people = [];
@@ -8865,6 +10411,12 @@ var Meeting = class _Meeting extends Emitter {
 };
 
 // src/own.ts
+init_esm();
+init_errors();
+init_own_pb();
+init_ids();
+init_limits();
+init_own_values();
 var hlc = (text) => BigInt(`0x${text}`);
 var Own = class {
   /** Resolves when the client has what the store has. */
@@ -9063,6 +10615,13 @@ var Own = class {
 };
 
 // src/people.ts
+init_esm();
+init_app_data();
+init_attachments();
+init_client_pb();
+init_contacts_pb();
+init_ids();
+init_limits();
 var People = class {
   /** The friends, requests and blocked users of this user. */
   contacts;
@@ -9095,14 +10654,17 @@ var People = class {
     for (let at = 0; at < wanted.length; at += NAMED_PEOPLE) {
       const value = create(GetDetailsSchema, { users: wanted.slice(at, at + NAMED_PEOPLE) });
       const { people } = await session.request({ case: "getDetails", value }, "people");
-      for (const { user, name, picture, status, data, hidesReceipts, disabled } of people) {
+      for (const { user, name, picture, status, data, hidesReceipts, disabled, kind, untilMs, quietTime: quiet } of people) {
         all.set(userIdText(user), {
           name,
           picture: picture.length === 0 ? void 0 : objectIdText(picture),
           status,
           data: dataFromWire(data),
           ...hidesReceipts && { hidesReceipts },
-          ...disabled && { disabled }
+          ...disabled && { disabled },
+          ...kind !== "" && { kind },
+          ...untilMs > 0n && { until: Number(untilMs) },
+          ...quiet && { quietTime: { from: quiet.fromMinute, to: quiet.toMinute, until: Number(quiet.untilMs), zone: quiet.zone } }
         });
       }
     }
@@ -9131,6 +10693,12 @@ var People = class {
    */
   async setReceipts(on) {
     await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { hidesReceipts: !on }) }, "ok");
+  }
+  /** Sets the quiet time for all devices, in the time zone of this one. What you leave out is turned off. */
+  async setQuietTime({ from = 0, to = 0, until = 0 }) {
+    const zone = { zone: Intl.DateTimeFormat().resolvedOptions().timeZone, utcOffsetMinutes: 0 - (/* @__PURE__ */ new Date()).getTimezoneOffset() };
+    const quietTime = { ...from !== to && { fromMinute: from, toMinute: to, ...zone }, untilMs: BigInt(Math.ceil(until)) };
+    await this.#session().request({ case: "updateDetails", value: create(UpdateDetailsSchema, { quietTime }) }, "ok");
   }
   #filesOf(user) {
     return this.#media(groupIdText(selfGroupBytes(user)));
@@ -9172,7 +10740,7 @@ var People = class {
   block(user, blocked) {
     return this.#decide(user, { blocked });
   }
-  /** Watches which of these friends are online, and no longer the previous ones: `contacts.online` has them. */
+  /** Watches which of these friends and colleagues are online, and no longer the previous ones: `contacts.online` has them. */
   watch(users) {
     this.contacts.watch(users);
   }
@@ -9184,6 +10752,8 @@ var People = class {
 };
 
 // src/platform/browser.ts
+init_errors();
+init_limits();
 var browserPlatform = {
   carriers: ["websocket", "webtransport", "http"],
   get values() {
@@ -9269,6 +10839,11 @@ async function livingTabs() {
 }
 
 // src/push.ts
+init_esm();
+init_errors();
+init_push_pb();
+init_ids();
+init_limits();
 var bytes = (key) => new Uint8Array(key ?? new ArrayBuffer(0));
 var Push = class {
   #session;
@@ -9332,6 +10907,13 @@ var Push = class {
     }
   }
 };
+
+// src/search_pages.ts
+init_esm();
+init_errors();
+init_search_pb();
+init_ids();
+init_messages();
 
 // src/search.ts
 var OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
@@ -9407,6 +10989,11 @@ async function search(client, query, options) {
 }
 
 // src/session.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_ids();
+init_limits();
 function closeError(close, text) {
   if (close < 4e3 || close > 4999) return disconnected(text || `close code ${close}`);
   const [, number, reason = ""] = /^(\d+) ?(.*)$/s.exec(text) ?? [];
@@ -9652,6 +11239,12 @@ var Session = class _Session {
   }
 };
 
+// src/tabs.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_ids();
+
 // src/lead.ts
 var Lead = class {
   #name;
@@ -9717,6 +11310,7 @@ var Lead = class {
 };
 
 // src/tabs.ts
+init_limits();
 var Tabs = class _Tabs {
   /** Connects to the server through the leading tab. */
   Socket;
@@ -9940,6 +11534,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #finder;
   #groups = /* @__PURE__ */ new Map();
   #kept;
+  #threadMarks;
+  #deferred;
   /** Resolves when the groups have the unsent messages of earlier visits. */
   #storeOpened;
   #device;
@@ -9978,6 +11574,15 @@ var Folkmoot = class _Folkmoot extends Emitter {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
     });
+    this.#threadMarks = new ThreadMarks(options.store, this.#random, (group) => {
+      this.#conversations?.touch(group);
+      this.#groups.get(group)?.threads.refresh();
+    });
+    this.#deferred = new Deferred(options.store, {
+      reacted: (reaction, done2) => void this.#groups.get(reaction.group)?.showReaction(reaction, done2),
+      notRecalled: (group, error) => this.#groups.get(group)?.report(error),
+      random: this.#random
+    });
     this.#media = new MediaKeys({
       base: () => this.#session === void 0 || this.#url === void 0 ? void 0 : mediaBase(this.#url),
       token: async (renew) => (renew ? void 0 : this.#lastToken) ?? this.#token(),
@@ -9987,7 +11592,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       flush: async () => {
         await this.#storeOpened;
         const groups = [...this.#groups.values()].map((group) => group.flush());
-        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...groups]);
+        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), this.#threadMarks.flush(), this.#deferred.flush(), ...groups]);
       },
       sleep: () => {
         this.#session?.goodbye();
@@ -10057,7 +11662,20 @@ var Folkmoot = class _Folkmoot extends Emitter {
   }
   /** The conversations of this user, with their last lines and unread counts. */
   get conversations() {
-    return this.#conversations ??= new Conversations(() => this.#session, this.#options.store, this.#kept);
+    if (this.#conversations === void 0) {
+      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept);
+      for (const group of this.#groups.values()) this.#conversations.outbox(group.id, group.outgoing);
+    }
+    return this.#conversations;
+  }
+  /**
+   * Reads the mentions of this user, the answers to their messages and the threads that they follow: all unread ones, and
+   * some others of the latest conversations. Call it again when the counts in `conversations` change.
+   */
+  async inbox() {
+    const session = this.#need();
+    const [{ readInbox: readInbox2 }] = await Promise.all([Promise.resolve().then(() => (init_inbox(), inbox_exports)), this.conversations.whenLoaded()]);
+    return readInbox2({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
   }
   /** Opens a group, whose timeline stays up to date until `closeGroup`. */
   group(id) {
@@ -10075,8 +11693,15 @@ var Folkmoot = class _Folkmoot extends Emitter {
         changed: () => this.#conversations?.touch(id),
         read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own),
-        replaced: () => this.#replaced(id)
+        replaced: () => this.#replaced(id),
+        threadMarks: this.#threadMarks,
+        deferred: this.#deferred
       });
+      const { threads } = group;
+      threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
+      group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
+      const opened = group;
+      for (const event of ["entries", "older"]) group.on(event, (entries) => this.#deferred.findCancelled(id, opened.me, entries));
       this.#groups.set(id, group);
       if (this.#session !== void 0) void group.attach(this.#session);
       const stopped = this.#stopped();
@@ -10088,6 +11713,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
   /** The server has another history of a group. If an operator has restored a backup, the user's lists are older too. */
   #replaced(group) {
     this.#conversations?.replaced(group);
+    this.#threadMarks.discard(group);
+    this.#deferred.discard(group);
     this.#kept.readAgain();
     this.people.contacts.readAgain();
   }
@@ -10097,6 +11724,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (group === void 0) return;
     this.#groups.delete(id);
     group.shut(closedError("this group was closed"));
+    this.#conversations?.outbox(id, []);
     if (this.#tabs?.uses(id) !== true) this.#session?.deactivate([groupIdBytes(id)]);
   }
   /** Deactivates the groups that were closed while Hello was under way. Without this, they would cause no bumps. */
@@ -10112,10 +11740,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const made = await session.request({ case: "createGroup", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
-  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. */
-  async openDirect(user) {
+  /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. The option is for a new group. */
+  async openDirect(user, { threadsApart = false } = {}) {
     const session = this.#need();
-    const value = create(OpenDirectSchema, { peer: userIdBytes(user), clientMsgId: newClientMsgId(session.stamp) });
+    const value = create(OpenDirectSchema, { peer: userIdBytes(user), threadsApart, clientMsgId: newClientMsgId(session.stamp) });
     const made = await session.request({ case: "openDirect", value }, "groupCreated");
     return this.group(groupIdText(made.group));
   }
@@ -10246,6 +11874,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#set("closed");
     for (const group of this.#groups.values()) group.shut(closedError());
     this.#groups.clear();
+    this.#threadMarks.close(closedError());
+    this.#deferred.close(closedError());
     this.#session?.goodbye();
     this.#session = void 0;
     this.#tabs?.close();
@@ -10280,6 +11910,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
         "bump_lists",
         "tentative",
         "chat",
+        "threads",
         ...this.#edges.follows ? ["edges"] : [],
         ...canInflate() ? ["deflate"] : []
       ],
@@ -10392,6 +12023,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
           if (error.name === "wrong_store" && !this.#ownsStore) {
             this.#kept.undoDrafts();
             await this.#options.store?.deleteNewMessages();
+            this.#deferred.discardNew(error);
           }
           if (this.#state !== "closed") this.#refused(error);
           return;
@@ -10426,7 +12058,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       });
       if (this.#state === "closed") return this.#tabs.close();
     }
-    await this.#adopt();
+    await Promise.all([this.#adopt(), this.#threadMarks.restore(), this.#deferred.restore()]);
   }
   async #adopt() {
     for (const message of await this.#options.store?.adopt() ?? []) this.group(message.group).restore(message);
@@ -10461,6 +12093,12 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#conversations?.refresh();
     this.people.contacts.attach(session);
     this.#kept.attach(session);
+    this.#threadMarks.attach(session);
+    this.#deferred.attach(session);
+    for (const id of this.#deferred.watchedGroups) {
+      const group = this.group(id);
+      this.#deferred.findCancelled(id, group.me, group.entries);
+    }
     void this.#adopt();
   }
   #push(body) {
@@ -10471,7 +12109,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes2 = body.value.group;
     if (bytes2 === void 0) return;
-    if (body.case === "accessLost") this.#conversations?.touch(groupIdText(bytes2));
+    if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(groupIdText(bytes2));
     for (const group of this.#groups.values()) {
       if (group.matches(bytes2)) return group.push(body);
     }
@@ -10491,6 +12129,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const error = isFixed ? new FolkmootError(code, name, message + hint, temporary) : refusal;
     this.#fail(error);
     for (const group of this.#groups.values()) group.shut(error);
+    this.#threadMarks.close(error);
+    this.#deferred.close(error);
     this.#set("refused");
   }
   #fail(error) {
@@ -10512,6 +12152,14 @@ var Folkmoot = class _Folkmoot extends Emitter {
     });
   }
 };
+
+// src/essentials.ts
+init_entry();
+init_errors();
+init_ids();
+init_entry_pb();
+init_group_settings();
+init_polls();
 
 // node_modules/@noble/ciphers/utils.js
 function isBytes2(a) {
@@ -11357,6 +13005,7 @@ var gcm = /* @__PURE__ */ wrapCipher({ blockSize: 16, nonceLength: 12, tagLength
 });
 
 // src/push_key.ts
+init_ids();
 var KEY_BYTES = 32;
 var NONCE_BYTES = 12;
 var FORMAT = "folkmoot push 1";
@@ -11388,6 +13037,25 @@ function openPush(key, sealed) {
     return void 0;
   }
 }
+
+// src/store/browser.ts
+init_ids();
+init_limits();
+
+// src/store/store.ts
+init_esm();
+init_attachments();
+init_entry();
+init_errors();
+init_entry_pb();
+init_ids();
+init_limits();
+init_own_values();
+init_view();
+
+// src/store/database.ts
+init_errors();
+init_limits();
 
 // src/store/tables.ts
 var Unusable = class extends Error {
@@ -11571,6 +13239,8 @@ var Database = class {
 var DRAFT = "draft ";
 var RESPONSES = "responses ";
 var NOTE = "note ";
+var THREAD_MARK = "thread mark ";
+var DEFERRED = "deferred ";
 var IV = 12;
 var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
@@ -11768,6 +13438,22 @@ var Store = class {
       return drafts;
     }, /* @__PURE__ */ new Map());
   }
+  /** @internal Keeps the mark of a thread that the server does not have. Undefined: it has it now. */
+  keepThreadMark(key, mark) {
+    return this.#keepText(THREAD_MARK + key, mark);
+  }
+  /** @internal */
+  threadMarks() {
+    return this.#heldTexts(THREAD_MARK);
+  }
+  /** @internal Keeps a reaction or recall that the server does not have. Undefined: it has it now. */
+  keepDeferred(key, change) {
+    return this.#keepText(DEFERRED + key, change);
+  }
+  /** @internal */
+  deferred() {
+    return this.#heldTexts(DEFERRED);
+  }
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
   keepNote(key, text) {
     return this.#keepText(NOTE + key, text);
@@ -11824,7 +13510,7 @@ var Store = class {
     if (wanted === "") return [];
     const kept = await this.own();
     const own = new Map(kept === void 0 ? [] : JSON.parse(kept).groups);
-    const isDeleted = (of, seq) => isHidden(own.get(of) ?? { hidden: [] }, seq);
+    const isDeleted = (of, seq) => isHidden2(own.get(of) ?? { hidden: [] }, seq);
     return this.#database.read(async (db) => {
       let before;
       for (; ; ) {
@@ -11927,7 +13613,7 @@ var Store = class {
     const run = async (db) => {
       await db.setValue(key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: key.startsWith(DRAFT) || key.startsWith(`${NOTE}unsent`), deletes: text === void 0, run };
+    return { name: key, isOnlyCopy: [DRAFT, THREAD_MARK, DEFERRED, `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === void 0, run };
   }
   #keepText(key, text) {
     return this.#database.write(this.#textWrite(key, text));
@@ -11937,6 +13623,9 @@ var Store = class {
       const kept = await db.value(key);
       return kept && this.#heldText(key, kept);
     }, void 0);
+  }
+  #heldTexts(prefix) {
+    return this.#database.read(async (db) => Promise.all((await db.values(prefix)).map(([key, bytes2]) => this.#heldText(key, bytes2))), []);
   }
   /** Decodes a text, and remembers it in case the system deletes the database. */
   async #heldText(key, bytes2) {
@@ -12093,6 +13782,9 @@ function tablesOf(db, lockOf) {
 }
 
 // src/store/sqlite.ts
+init_errors();
+init_ids();
+init_limits();
 var SqliteStore = class extends Store {
   #driver;
   /** Only one store may use a file at a time. */
@@ -12353,6 +14045,93 @@ function nativePlatform({ appState, getRandomValues, onNetworkChange, values }) 
   };
 }
 
+// src/ban.ts
+init_esm();
+init_errors();
+init_client_pb();
+init_ids();
+async function readBan(client, group) {
+  const value = create(GetBanSchema, { group: groupIdBytes(group) });
+  try {
+    const { name, reason, untilMs } = await client.request({ case: "getBan", value }, "ban");
+    return { name, reason, until: Number(untilMs) || void 0 };
+  } catch (error) {
+    if (asError(error).code === Code.NotFound) return void 0;
+    throw error;
+  }
+}
+
+// src/directory.ts
+init_esm();
+init_team_pb();
+init_ids();
+var pictureOf = ({ picture }) => picture.length === 0 ? void 0 : objectIdText(picture);
+var Directory = class {
+  #client;
+  constructor(client) {
+    this.#client = client;
+  }
+  /** Lists the colleagues, also this user. Guests, disabled and unlisted people are left out. */
+  people(query = {}) {
+    return this.#read(false, query, (entry) => {
+      const { id, name, status } = entry;
+      return { user: userIdText(id), name, picture: pictureOf(entry), status };
+    });
+  }
+  /** Lists the groups that every colleague can join. */
+  groups(query = {}) {
+    return this.#read(true, query, (entry) => {
+      const { id, name, topic, members } = entry;
+      return { group: groupIdText(id), name, picture: pictureOf(entry), topic, members };
+    });
+  }
+  async #read(groups, { search: search2 = "", page = new Uint8Array(), limit = 0 }, convert) {
+    const value = create(GetDirectorySchema, { groups, search: search2, page, limit });
+    const { entries, next, total } = await this.#client.request({ case: "getDirectory", value }, "directory");
+    return { entries: entries.map(convert), next: next.length === 0 ? void 0 : next, total };
+  }
+};
+
+// src/inbox_watch.ts
+init_errors();
+init_limits();
+function watchInbox(client, listener) {
+  const version = () => {
+    const counts = client.conversations.list.map((one) => [one.group, one.mentions, one.threads, one.threadMentions]);
+    return `${client.state} ${counts.sort()}`;
+  };
+  let state = {};
+  let last = { version: "", time: 0 };
+  let timer;
+  let isStopped = false;
+  const check = async () => {
+    if (last.version !== version() || !client.away && Date.now() - last.time >= INBOX_REFRESH_MS) {
+      last = { version: version(), time: Date.now() };
+      state = await client.inbox().then(
+        (page) => ({ page }),
+        (error) => ({ page: state.page, error: asError(error) })
+      );
+      if (!isStopped) listener(state);
+    }
+    if (!isStopped && client.state !== "closed" && client.state !== "refused") timer = setTimeout(check, LIST_PAUSE_MS);
+  };
+  void check();
+  return () => {
+    isStopped = true;
+    clearTimeout(timer);
+  };
+}
+
+// src/notes/notebook.ts
+init_esm();
+init_emitter();
+init_notes_pb();
+init_ids();
+
+// src/notes/draft.ts
+init_errors();
+init_ids();
+
 // src/notes/splice.ts
 var splitsCharacter = (text, at) => (text.codePointAt(at - 1) ?? 0) > 65535;
 var spliced = (text, { at, deleted, inserted }) => text.slice(0, at) + inserted + text.slice(at + deleted);
@@ -12373,13 +14152,65 @@ function moved(position, splices) {
   return splices.reduce((now, { at, deleted, inserted }) => now <= at ? now : Math.max(at, now - deleted) + inserted.length, position);
 }
 
+// src/notes/versions.ts
+var VERSION_SPAN_MS = 5 * 6e4;
+var LARGE_DELETION = 10;
+var VERSIONS_MOST = 100;
+var CLOCK_AHEAD_MS = 24 * 36e5;
+function versionsIn(automerge, doc) {
+  if (automerge.getAllChanges === void 0 || automerge.decodeChange === void 0) {
+    throw new TypeError("earlier versions need `getAllChanges` and `decodeChange` of automerge");
+  }
+  const changes = automerge.getAllChanges(doc);
+  const ends = [];
+  const actors = /* @__PURE__ */ new Set();
+  let versionStart;
+  let lastTime;
+  let deletingActor;
+  for (const [count, change] of changes.entries()) {
+    const { actor, time: seconds, ops } = automerge.decodeChange(change);
+    const claimed = Number(seconds) * 1e3;
+    const time = claimed > 0 && claimed < Date.now() + CLOCK_AHEAD_MS ? claimed : void 0;
+    const deletesMuch = ops.filter(({ action }) => action === "del").length >= LARGE_DELETION;
+    const isLater = time !== void 0 && versionStart !== void 0 && time - versionStart >= VERSION_SPAN_MS;
+    if (!actors.has(actor) || isLater || deletesMuch && actor !== deletingActor) {
+      ends.push({ count, time: lastTime });
+      versionStart = time;
+    }
+    actors.add(actor);
+    deletingActor = deletesMuch ? actor : void 0;
+    lastTime = time;
+  }
+  ends.push({ count: changes.length, time: lastTime });
+  let replayed = automerge.init();
+  let replayedCount = 0;
+  return ends.slice(-VERSIONS_MOST - 1).map(({ count, time }) => {
+    [replayed] = automerge.applyChanges(replayed, changes.slice(replayedCount, count));
+    replayedCount = count;
+    return { text: replayed.text ?? "", time };
+  });
+}
+function earlierVersions(automerge, generations, current2) {
+  const times = /* @__PURE__ */ new Map();
+  for (const doc of generations) {
+    for (const { text, time } of versionsIn(automerge, doc).reverse()) {
+      if (text !== current2 && text.trim() !== "") times.set(text, times.get(text) ?? time);
+    }
+    if (times.size >= VERSIONS_MOST) break;
+  }
+  return [...times].slice(0, VERSIONS_MOST).map(([text, time]) => ({ text, time }));
+}
+
 // src/notes/draft.ts
 var TEXT = ["text"];
 var UNSENT_MOST = 16 * 1024;
+var EARLIER_MOST = 128 * 1024;
 var newId = () => hex(randomBytes(8));
 var idNumber = (id) => BigInt(`0x${id}`);
-var toText = (_, value) => value instanceof Uint8Array ? { base64: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join("")) } : value;
-var fromText = (_, value) => value?.base64 === void 0 ? value : Uint8Array.from(atob(value.base64), (letter) => letter.charCodeAt(0));
+var toBase64 = (bytes2) => btoa(Array.from(bytes2, (byte) => String.fromCharCode(byte)).join(""));
+var fromBase64 = (text) => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
+var toText = (_, value) => value instanceof Uint8Array ? { base64: toBase64(value) } : value;
+var fromText = (_, value) => value?.base64 === void 0 ? value : fromBase64(value.base64);
 var NoteDraft = class {
   #automerge;
   #progress;
@@ -12391,7 +14222,7 @@ var NoteDraft = class {
   #caret = 0;
   /** `kept`: a result of `save`. */
   constructor(automerge, kept) {
-    const fresh = { generation: 0, known: 0, changedMs: 0, previous: "0", sent: void 0, unsent: [], typed: [], mustReload: false };
+    const fresh = { generation: 0, known: 0, changedMs: 0, previous: "0", sent: void 0, unsent: [], typed: [], mustReload: false, earlier: [] };
     const { confirmed, ...progress } = { ...fresh, ...JSON.parse(kept ?? "{}", fromText) };
     this.#automerge = automerge;
     this.#progress = progress;
@@ -12417,6 +14248,14 @@ var NoteDraft = class {
     this.#progress.typed.push(splice);
     this.#text = spliced(this.#text, splice);
     this.#caret = splice.at + splice.inserted.length;
+  }
+  versions() {
+    return earlierVersions(this.#automerge, this.#generations(), this.#text);
+  }
+  /** The newest first. */
+  *#generations() {
+    yield this.#local;
+    for (const saved of this.#progress.earlier) yield this.#automerge.load(fromBase64(saved));
   }
   /** Where the caret of a writer is in the text. Undefined if the draft lacks the character before it. */
   positionOf(caret) {
@@ -12471,6 +14310,7 @@ var NoteDraft = class {
     this.#commit();
     let splices;
     if (isOtherHistory) {
+      if (this.exists && (generation !== progress.generation || isShorter)) this.#keepGeneration();
       splices = this.#rebase(automerge.applyChanges(automerge.init(), value.changes)[0]);
     } else {
       [this.#confirmed] = automerge.applyChanges(this.#confirmed, value.changes);
@@ -12480,6 +14320,11 @@ var NoteDraft = class {
     this.#text = this.#local.text ?? "";
     this.#caret = Math.min(moved(this.#caret, splices), this.#text.length);
     return splices;
+  }
+  #keepGeneration() {
+    const all = [toBase64(this.#automerge.save(this.#confirmed)), ...this.#progress.earlier];
+    let size = 0;
+    this.#progress.earlier = all.filter(({ length }) => (size += length) <= EARLIER_MOST);
   }
   #commit() {
     const progress = this.#progress;
@@ -12539,7 +14384,15 @@ var NoteDraft = class {
   }
 };
 
+// src/notes/note.ts
+init_esm();
+init_emitter();
+init_errors();
+init_notes_pb();
+init_ids();
+
 // src/notes/summary.ts
+init_ids();
 var WRITING_MS = 15e3;
 var idText = (id) => id.toString(16).padStart(16, "0");
 var writerOf = ({ user, atMs }, nowMs) => ({ user: userIdText(user), until: Date.now() + WRITING_MS - Number(nowMs - atMs) });
@@ -12642,6 +14495,13 @@ var Note = class extends Emitter {
   setText(text) {
     this.edit(spliceBetween(this.text, text));
   }
+  /**
+   * Up to 100 earlier texts, the newest first: those of the current generation, and of earlier ones that this device has
+   * seen. It replays their changes, so call it only when the user asks. `setText` restores one.
+   */
+  versions() {
+    return this.#draft.versions();
+  }
   /** Delays the edits of others, which would end the composition of an input method. */
   hold(isHeld) {
     this.#isHeld = isHeld;
@@ -12692,6 +14552,7 @@ var Note = class extends Emitter {
     const value = create(GetNoteSchema, { group: groupIdBytes(this.group), id: idNumber(this.id), ...this.#draft.nextRead() });
     const { notes: [note], nowMs } = await this.#host.client.request({ case: "getNote", value }, "notes");
     if (note?.value === void 0 || note.value.deleted) throw FolkmootError.of(Code.TargetNotFound);
+    if (this.#error?.code === Code.TargetNotFound && !this.#isLoaded) this.#error = void 0;
     if (this.#isHeld) return void (this.#wantsRead = true);
     this.#writers = note.value.writers.map((writer) => ({ ...writerOf(writer, nowMs), caret: writer.caret }));
     const before = this.text;
@@ -12886,6 +14747,14 @@ var Notebook = class extends Emitter {
 };
 
 // src/scheduled.ts
+init_esm();
+init_app_data();
+init_attachments();
+init_errors();
+init_entry_pb();
+init_scheduled_pb();
+init_ids();
+init_link_preview();
 var Scheduled = class {
   #client;
   #group;
@@ -12896,14 +14765,26 @@ var Scheduled = class {
   /** The messages of this user in the group, the earliest first. */
   async list() {
     const { messages } = await this.#client.request({ case: "getScheduled", value: create(GetScheduledSchema, { group: this.#group }) }, "scheduled");
-    return messages.map(({ id, atMs, body, thread, refused }) => {
-      const { text, fallback, attachments } = fromBinary(ContentSchema, body);
+    return messages.map(({ id, atMs, body, thread, replyTo, mentions: users, mentionsAll, alsoInGroup, refused }) => {
+      const content = fromBinary(ContentSchema, body);
+      const shown2 = { text: content.fallback ? "" : content.text, mentions: users.map(userIdText), preview: previewOf(content.preview) };
+      const attachments = content.attachments.map(attachmentOf);
+      const post = {
+        ...shown2,
+        attach: attachments,
+        mentionsAll,
+        kind: content.kind || void 0,
+        data: dataFromWire(content.data),
+        ...thread > 0n && { thread: Number(thread), alsoInGroup },
+        ...replyTo > 0n && { replyTo: Number(replyTo) }
+      };
       return {
         id,
         time: Number(atMs),
-        text: fallback ? "" : text,
-        attachments: attachments.map(attachmentOf),
-        thread: Number(thread) || void 0,
+        ...shown2,
+        attachments,
+        thread: post.thread,
+        post,
         error: refused === 0 ? void 0 : FolkmootError.of(refused)
       };
     });
@@ -12913,10 +14794,30 @@ var Scheduled = class {
    * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
    */
   async add(post, time, id = newDevice()) {
-    const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0 } = post;
-    const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: void 0, contentKind: kind, data }));
-    const message = { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread) };
+    const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0, alsoInGroup = false } = post;
+    const preview = post.preview && { ...post.preview, picture: new Uint8Array() };
+    const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: void 0, preview, contentKind: kind, data }));
+    const message = { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread), alsoInGroup };
     await this.#client.request({ case: "schedule", value: create(ScheduleSchema, { group: this.#group, message }) }, "ok");
+    return id;
+  }
+  /**
+   * Puts another message in the place of the one with the id `old`. The old one stays until the server has the new one, so
+   * both need room for a moment. Rejects like `move`. After an unclear failure, repeat the call with the same random `id`.
+   */
+  async replace(old, post, time, id = newDevice()) {
+    const waiting = (await this.list()).map((message) => message.id);
+    if (!waiting.includes(old)) {
+      if (waiting.includes(id)) return id;
+      throw FolkmootError.of(Code.TargetNotFound);
+    }
+    await this.add(post, time, id);
+    try {
+      await this.cancel(old);
+    } catch (error) {
+      if (error instanceof FolkmootError && error.code === Code.TargetNotFound) await this.cancel(id);
+      throw error;
+    }
     return id;
   }
   /** Gives a message another time; a past one means now. Rejects with `target_not_found` if it is already sent. */
@@ -12930,7 +14831,17 @@ var Scheduled = class {
 };
 
 // src/stickers.ts
+init_esm();
+init_attachments();
+init_entry_pb();
+init_stickers_pb();
+init_ids();
+init_limits();
 var stickerPost = ({ name, file }) => ({ text: `:${name}:`, kind: STICKER_KIND, attach: [file] });
+async function copySticker({ name, isEmoji, file }, from, to) {
+  const copies = await from.media.copyTo(to.id, [file.object]);
+  return { name, isEmoji, file: { ...file, object: copies.get(file.object) ?? "", thumbnail: void 0 } };
+}
 var Stickers = class {
   #client;
   #group;
@@ -12959,6 +14870,7 @@ var Stickers = class {
 export {
   BrowserStore,
   Code,
+  Directory,
   Folkmoot,
   FolkmootError,
   Group,
@@ -12972,6 +14884,7 @@ export {
   Upload,
   badge,
   clientMsgIdText,
+  copySticker,
   genesis,
   groupIdBytes,
   groupIdText,
@@ -12985,10 +14898,12 @@ export {
   newPushKey,
   openPush,
   pollOf,
+  readBan,
   spliceBetween,
   stickerPost,
   userIdBytes,
-  userIdText
+  userIdText,
+  watchInbox
 };
 /*!
 @bufbuild/protobuf

@@ -28,6 +28,8 @@ export interface Extras {
     readonly attachments: readonly Attachment[];
     /** How many times the message was forwarded. */
     readonly forwarded: number;
+    /** The name of its first author, as the sender claims it. */
+    readonly forwardedFrom?: string | undefined;
     readonly poll: NewPoll | undefined;
     readonly preview?: LinkPreview | undefined;
     /** What the message is in your application, such as `shop.order`. */
@@ -35,6 +37,8 @@ export interface Extras {
     readonly data?: AppData | undefined;
     /** The message mentions all members. */
     readonly mentionsAll?: boolean | undefined;
+    /** A reply in a thread that shows in the group too. */
+    readonly alsoInGroup?: boolean | undefined;
     /** The timer of the message, in milliseconds. */
     readonly keepFor?: number | undefined;
 }
@@ -43,4 +47,4 @@ export declare const NO_EXTRAS: Extras & {
 };
 export declare function attachmentOf(wire: WireAttachment): Attachment;
 export declare function toWire(attachment: Attachment): WireAttachment;
-export declare function contentOf(text: string, { attachments, forwarded, poll, preview, contentKind, data }: Extras): Content;
+export declare function contentOf(text: string, { attachments, forwarded, forwardedFrom, poll, preview, contentKind, data }: Extras): Content;

@@ -5,6 +5,7 @@ import { FolkmootError } from "./errors.js";
 import { type EdgeInfo, type Groups, type Unread, type Welcome } from "./gen/folkmoot/v1/client_pb.js";
 import { Group } from "./group.js";
 import { type ListedGroup, type UnreadCounts } from "./group_lists.js";
+import type { InboxPage } from "./inbox.js";
 import { type GroupPreview } from "./invites.js";
 import { type LinkPreview } from "./link_preview.js";
 import { Media } from "./media.js";
@@ -45,14 +46,19 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
     get welcome(): Welcome | undefined;
     /** The conversations of this user, with their last lines and unread counts. */
     get conversations(): Conversations;
+    /**
+     * Reads the mentions of this user, the answers to their messages and the threads that they follow: all unread ones, and
+     * some others of the latest conversations. Call it again when the counts in `conversations` change.
+     */
+    inbox(): Promise<InboxPage>;
     /** Opens a group, whose timeline stays up to date until `closeGroup`. */
     group(id: string): Group;
     /** Closes a group, which then receives no more entries. */
     closeGroup(id: string): void;
     /** Creates a group, with this user as its owner, and opens it. */
     createGroup(wanted: NewGroup): Promise<Group>;
-    /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. */
-    openDirect(user: string): Promise<Group>;
+    /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. The option is for a new group. */
+    openDirect(user: string, { threadsApart }?: Pick<NewGroup, "threadsApart">): Promise<Group>;
     /** Finds the people nearby who typed the same four digits, to enter one group with them. */
     meet(digits: string, place: Place): Promise<Meeting>;
     /** Joins an open group, and opens it. Existing members can call it too. */

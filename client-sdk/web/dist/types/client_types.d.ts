@@ -57,6 +57,8 @@ export interface NewGroup {
     memberCap?: number;
     /** Hides the messages from before a member joined. */
     historyFromJoin?: boolean;
+    /** Replies in threads are unread only for those who follow the thread, and not in the group: see `group.threads`. */
+    threadsApart?: boolean;
     /** Home region of the group. Default: the region of the connected node. */
     region?: string;
 }

@@ -49,7 +49,7 @@ export declare class Contacts extends Emitter<ContactsEvents> {
     get list(): readonly Contact[];
     /** The contact with a user. Its relation is `none` if nothing is known. */
     get(user: string): Contact;
-    /** The watched friends who are online, by user id. Empty while disconnected. */
+    /** The watched friends and colleagues who are online, by user id. Empty while disconnected. */
     get online(): ReadonlySet<string>;
     /** What this user has set with `setCard`. Undefined until the client knows it. */
     get card(): Card | undefined;

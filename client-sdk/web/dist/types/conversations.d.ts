@@ -17,14 +17,26 @@ export interface Conversation extends OwnSettings {
     readonly data?: AppData | undefined;
     /** Number of unread messages. `badge` formats it. */
     readonly unread: number;
-    /** Number of unread messages that mention this user by name. */
+    /** Number of unread messages that mention this user by name, or answer one of theirs. */
     readonly mentions: number;
     /** Number of unread messages that mention all members. */
     readonly mentionsAll?: number | undefined;
+    /** Number of followed threads with unread replies, if the group counts threads apart. `unread` leaves these replies out. */
+    readonly threads?: number | undefined;
+    /** In how many of them an unread reply mentions or answers this user. `mentions` leaves these out. */
+    readonly threadMentions?: number | undefined;
+    /** Whether a message of this client waits to be sent, or has failed. */
+    readonly unsent?: Unsent;
     /** Number of users who have asked to join, if this user is an admin. */
     readonly applicants: number;
     /** The newest message. */
     readonly last: LastLine | undefined;
+    /** Seq of the newest entry of any kind; undefined if the server has not named it. */
+    readonly headSeq?: number | undefined;
+    /** Whether the group is known to have no message. `last` is also missing if that one has expired or is deleted. */
+    readonly isEmpty?: boolean | undefined;
+    /** When the newest message was sent, or else the group last changed, in milliseconds since 1970. */
+    readonly changedAt?: number | undefined;
     /** What the user has written and not sent, on any device. */
     readonly draft: string | undefined;
     /** If the user wants no notifications for a time: its end, in milliseconds since 1970. `muted` is true until then. */
@@ -33,7 +45,12 @@ export interface Conversation extends OwnSettings {
     readonly folder?: string | undefined;
     /** The user has marked it as unread. `unread` does not count this. */
     readonly markedUnread?: boolean | undefined;
+    /** With `markedUnread`: the seq of the message to which the user wants to come back. */
+    readonly unreadFrom?: number | undefined;
+    /** With `unreadFrom`: the number of messages from that one on, once a server has been asked. */
+    readonly markedCount?: number | undefined;
 }
+type Unsent = "waiting" | "failed" | undefined;
 export interface LastLine {
     readonly seq: number;
     readonly sender: string;
@@ -57,3 +74,4 @@ export declare class Conversations extends Emitter<ConversationsEvents> {
     /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
     get loaded(): boolean;
 }
+export {};

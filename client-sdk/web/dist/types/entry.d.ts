@@ -45,6 +45,7 @@ export interface Entry {
     readonly preview?: LinkPreview | undefined;
     /** How many times the message was forwarded. */
     readonly forwarded: number;
+    readonly forwardedFrom?: string | undefined;
     /** The view of the group has the votes. */
     readonly poll: NewPoll | undefined;
     /** The changed settings of the group, in an entry of the kind "profile". Old clients do not name them. */
@@ -62,6 +63,8 @@ export interface Entry {
     /** Ids of the mentioned users. */
     readonly mentions: readonly string[];
     readonly mentionsAll: boolean;
+    /** Id of the user whose message this one answers. That counts like a mention. */
+    readonly answers?: string | undefined;
     /** Number of entries up to this one that count as unread messages. */
     readonly count: number;
     /** Number of entries up to this one that mention all members. */

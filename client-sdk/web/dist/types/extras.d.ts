@@ -1,8 +1,12 @@
 /** The other public names. A bundler loads all that one file exports together, so the app imports these apart. */
+export { readBan, type Ban } from "./ban.js";
+export { Directory, type Colleague, type DirectoryPage, type DirectoryQuery, type OpenGroup } from "./directory.js";
+export { watchInbox, type InboxState } from "./inbox_watch.js";
 export type { Automerge } from "./notes/automerge.js";
 export type { Note, NoteEvents, NoteStatus } from "./notes/note.js";
 export { Notebook, type NotebookEvents } from "./notes/notebook.js";
 export { moved, spliceBetween, type Splice } from "./notes/splice.js";
 export type { NoteSummary, NoteWriter } from "./notes/summary.js";
+export type { NoteVersion } from "./notes/versions.js";
 export { Scheduled, type ScheduledMessage } from "./scheduled.js";
-export { Stickers, stickerPost, type Sticker } from "./stickers.js";
+export { Stickers, copySticker, stickerPost, type Sticker } from "./stickers.js";

@@ -17,6 +17,7 @@ import { type Cursor, type Member } from "./roster.js";
 import { type Notice } from "./own_values.js";
 import { PresenceWatch } from "./presence.js";
 import { type OwnSettings } from "./settings.js";
+import { Threads } from "./threads.js";
 import { View, type Message } from "./view.js";
 export declare class Group extends Emitter<GroupEvents> {
     #private;
@@ -30,6 +31,8 @@ export declare class Group extends Emitter<GroupEvents> {
     readonly bots: Bots;
     /** Uploads files and reads those of messages. */
     readonly media: Media;
+    /** The threads that this user follows, in a group that counts them apart. */
+    readonly threads: Threads;
     /** Resolves when the group has its messages and its draft from the store. */
     readonly restored: Promise<void>;
     /** Use `Folkmoot.group` instead. */
@@ -75,23 +78,19 @@ export declare class Group extends Emitter<GroupEvents> {
      * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
      * or too many messages wait, the result has the state `failed`.
      */
-    send(text: string, options?: {
-        action?: boolean;
-        mentions?: readonly string[];
-        mentionsAll?: boolean;
-        replyTo?: number;
-        thread?: number;
-        keepFor?: number | undefined;
-    }): Outgoing;
+    send(text: string, options?: Pick<Post, "action" | "mentions" | "mentionsAll" | "replyTo" | "thread" | "alsoInGroup" | "keepFor">): Outgoing;
     /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
     commands(): Promise<readonly SlashCommand[]>;
     /** Queues a message, which may have attachments. The messages are sent in the order of the calls. */
     post(message: Post): Outgoing;
     /**
      * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
-     * names neither this group nor the author. A poll begins again there.
+     * does not name this group, and the author only if you pass `{ seq, author }` with a name. A poll begins again there.
      */
-    forward(seq: number, ...to: readonly Group[]): Promise<readonly Outgoing[]>;
+    forward(message: number | {
+        readonly seq: number;
+        readonly author: string;
+    }, ...to: readonly Group[]): Promise<readonly Outgoing[]>;
     /**
      * Resolves when this group has nothing left to send: no message, reaction or read position waits for a server.
      * Without a connection, that can take long.
@@ -101,6 +100,8 @@ export declare class Group extends Emitter<GroupEvents> {
     retry(outgoing: Outgoing): void;
     /** Removes a failed message. */
     discard(outgoing: Outgoing): void;
+    /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
+    cancel(outgoing: Outgoing): boolean;
     /**
      * Keeps what the user is writing. The other devices get it some seconds after the last change, if it has at most 4 KiB.
      * If the user writes on two devices at once, both texts are kept. Sending a message does not delete it: set an empty
@@ -118,9 +119,12 @@ export declare class Group extends Emitter<GroupEvents> {
     tell(user: string, text: string): Promise<void>;
     /**
      * Adds a reaction of this user to a message, or removes it if `on` is false. Resolves when a server has accepted this,
-     * even if the client has to reconnect first. Rejects after 30 seconds without success.
+     * even if the client has to reconnect first. Rejects after 30 seconds without success. The view shows it at once, and
+     * takes it back if it fails.
      */
     react(seq: number, emoji: string, on?: boolean): Promise<void>;
+    /** As `react`, but it waits for a connection however long that takes. With a store, it survives a reload. */
+    queueReaction(seq: number, emoji: string, on?: boolean): Promise<void>;
     /**
      * Votes in the poll of a message: `choices` replace the earlier vote of this user, and an empty list withdraws it.
      * Resolves and rejects like `react`.
@@ -149,6 +153,8 @@ export declare class Group extends Emitter<GroupEvents> {
     message(seq: number): Promise<Message | undefined>;
     /** Reads a message and up to `reach` entries on each side of it, at most 49, without the entries up to the timeline. */
     around(seq: number, reach?: number): Promise<readonly Message[]>;
+    /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
+    seqAt(time: number): Promise<number | undefined>;
     /** Reads the settings that are the same for all members. While the group is open, "settings" reports changes. */
     settings(): Promise<GroupSettings>;
     /** The settings as this client knows them; undefined before `settings()`. */
@@ -162,14 +168,15 @@ export declare class Group extends Emitter<GroupEvents> {
     /**
      * Changes settings of this user for the group. Those that you leave out stay as they are. `mutedFor` turns off
      * notifications for this time, in milliseconds; `muted` does it without an end, or turns them on again.
-     * `folder` has at most 32 characters; an empty one takes the group out of its folder.
+     * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
      */
-    setOwn({ mutedFor, folder, markedUnread, ...wanted }: Partial<OwnSettings & {
+    setOwn({ mutedFor, folder, markedUnread, unreadFrom, ...wanted }: Partial<OwnSettings & {
         mutedFor: number;
         folder: string;
         markedUnread: boolean;
+        unreadFrom: number;
     }>): Promise<void>;
-    /** Loads older entries. Returns whether there may be more. Rejects with a FolkmootError. */
+    /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
     loadOlder(limit?: number): Promise<boolean>;
     /**
      * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,

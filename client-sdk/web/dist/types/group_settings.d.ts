@@ -20,6 +20,9 @@ export declare const Rules: {
     readonly chat: Rules;
     readonly channel: Rules;
 };
+/** In the order of their numbers in the protocol, from 1. */
+declare const FEATURES: readonly ["polls", "packets", "notes", "stickers", "timers", "threads", "scheduling", "files"];
+export type GroupFeature = (typeof FEATURES)[number];
 export interface GroupSettings {
     readonly name: string;
     readonly topic: string;
@@ -48,6 +51,12 @@ export interface GroupSettings {
     readonly dissolved: boolean;
     /** The group is a direct chat: both members pin messages. */
     readonly direct: boolean;
+    /** Replies are unread only for those who follow their thread: see `group.threads`. */
+    readonly threadsApart?: boolean | undefined;
+    /** Members pin messages, and not only admins. */
+    readonly membersPin?: boolean | undefined;
+    /** What the application has turned off for members. */
+    readonly off?: readonly GroupFeature[] | undefined;
     /** Names this state of name, topic, announcement and pins. */
     readonly version: Uint8Array;
 }
@@ -77,10 +86,13 @@ export interface SettingsChange {
     readonly keepFor?: number | undefined;
     /** Keeps only this many of the newest messages; 0: any number. */
     readonly keepMessages?: number | undefined;
+    /** Counts threads apart from now on. Nobody can undo it. In a direct group, both members set it. */
+    readonly threadsApart?: true | undefined;
+    readonly membersPin?: boolean | undefined;
 }
 export declare function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, ...texts }: SettingsChange): WireChange;
 /** The change in an entry. */
-export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages }: WireChange): SettingsChange;
+export declare function changeFromWire({ name, topic, announcement, pin, unpin, open, memberCap, rules, picture, keepMs, keepMessages, threadsApart, membersPin }: WireChange): SettingsChange;
 /** Keeps the settings of one group up to date, once somebody has asked for them. */
 export declare class LiveSettings {
     #private;
@@ -96,3 +108,4 @@ export declare class LiveSettings {
     /** Takes changed rows of the group. */
     rows(rows: readonly Row[]): void;
 }
+export {};

@@ -1,6 +1,7 @@
 /** What a group takes and reports. */
 import type { AppData } from "./app_data.js";
 import type { Attachment } from "./attachments.js";
+import type { Deferred } from "./deferred.js";
 import type { Entry } from "./entry.js";
 import type { FolkmootError } from "./errors.js";
 import type { GroupSettings } from "./group_settings.js";
@@ -14,6 +15,7 @@ import type { Presence } from "./presence.js";
 import type { Cursor, Member } from "./roster.js";
 import type { OwnSettings } from "./settings.js";
 import type { Store } from "./store/store.js";
+import type { ThreadMarks } from "./thread_marks.js";
 /** The newest known entry of a group's log. */
 export interface GroupHead {
     readonly seq: number;
@@ -51,6 +53,8 @@ export type GroupEvents = {
 /** A new message. It needs a text, an attachment or a poll. */
 export interface Post {
     readonly text?: string;
+    /** The text says what the sender does, as after `/me`. */
+    readonly action?: boolean;
     /** What the message is in your application, such as `shop.order`: at most 64 bytes. Apps that do not know it show the text. */
     readonly kind?: string | undefined;
     /** Your own data: at most 8 KiB as JSON. */
@@ -70,6 +74,8 @@ export interface Post {
     readonly replyTo?: number;
     /** Seq of the first message of its thread. */
     readonly thread?: number;
+    /** With `thread`: the reply shows in the group too, and is unread for all members. */
+    readonly alsoInGroup?: boolean | undefined;
 }
 export interface GroupOptions {
     /** Maximum number of entries in the timeline. */
@@ -77,6 +83,8 @@ export interface GroupOptions {
     random: () => number;
     store?: Store | undefined;
     own: Own;
+    threadMarks: ThreadMarks;
+    deferred: Deferred;
     media: MediaKeys;
     /** Id of the user, if the store knows it. */
     user: () => string | undefined;

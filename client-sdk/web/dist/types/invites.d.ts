@@ -10,6 +10,10 @@ export interface NewLink {
     readonly approval?: boolean;
     /** People without an account can create one with the link. Only admins whom the server allows it can set this. */
     readonly accounts?: boolean;
+    /** The kind of these accounts, such as `guest`. */
+    readonly accountKind?: string | undefined;
+    /** When these accounts end, in milliseconds since 1970. Default: never. */
+    readonly accountUntil?: number | undefined;
 }
 /** A valid invitation into a group. */
 export interface Invitation {
@@ -28,6 +32,9 @@ export interface Invitation {
     readonly approval: boolean;
     /** People can create an account with it. */
     readonly accounts: boolean;
+    /** These two: as in `NewLink`. */
+    readonly accountKind?: string;
+    readonly accountUntil?: number;
 }
 /** A user who has asked to join a group. */
 export interface Applicant {
@@ -69,7 +76,7 @@ export declare class Invites {
     /** `Group` makes it. `session` throws while the client is disconnected. */
     constructor(group: Uint8Array, session: () => Session, changed: () => void);
     /** Makes a link with which users can join. It is safe at the end of a web address. */
-    link({ uses, validFor, approval, accounts }?: NewLink): Promise<string>;
+    link({ uses, validFor, approval, accounts, accountKind, accountUntil }?: NewLink): Promise<string>;
     /**
      * Invites a user, who then has 7 days to join. The user finds the invitation in `client.people.contacts`. If the user
      * has blocked this one, no invitation appears there.

@@ -69,6 +69,6 @@ export interface ReactorPage {
 /** Reads up to MEMBERS_MAX members into the roster. */
 export declare function readMembers(session: Session, group: Uint8Array, roster: Roster): Promise<void>;
 export declare function findMembers(session: Session, group: Uint8Array, wanted: MemberQuery): Promise<MemberPage>;
-export declare function readReceipts(session: Session, group: Uint8Array, seqs: readonly number[]): Promise<Receipts>;
+export declare function readReceipts(session: Pick<Session, "request">, group: Uint8Array, seqs: readonly number[]): Promise<Receipts>;
 export declare function findReaders(session: Session, group: Uint8Array, seq: number, wanted: ReaderQuery): Promise<ReaderPage>;
 export declare function findReactors(session: Session, group: Uint8Array, seq: number, { emoji, page }: ReactorQuery): Promise<ReactorPage>;

@@ -59,6 +59,8 @@ export interface OutboxHooks {
     keep(id: string, item: Outgoing): Promise<void>;
     /** Deletes the message from the local store. */
     forget(id: string): void;
+    /** The user has cancelled a message that a server may have got. */
+    recall(clientMsgId: Uint8Array): void;
     random(): number;
 }
 export declare class Outbox {
@@ -69,11 +71,13 @@ export declare class Outbox {
     /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
     add(text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras?: Extras): Outgoing;
     /** Takes over a message from an earlier visit, in their order. */
-    restore({ id, text, action, mentions, mentionsAll, keepFor, replyTo, thread, attachments, forwarded, poll, preview, contentKind, data, clientMsgId, error }: KeptMessage): void;
+    restore({ group: _, data, error, replyTo, thread, clientMsgId, ...message }: KeptMessage): void;
     /** Sends a failed message again. */
     retry(outgoing: Outgoing): void;
     /** Removes a failed message. */
     discard(outgoing: Outgoing): void;
+    /** Removes a message that waits or has failed. Returns false if a server has confirmed it. */
+    cancel(outgoing: Outgoing): boolean;
     /** Sends the accepted messages again, before any new message, to learn their results. */
     again(): void;
     /** Takes the result of an accepted message: its seq or an error. */

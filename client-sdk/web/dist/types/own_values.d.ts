@@ -33,6 +33,7 @@ export interface Kept {
     readonly mutedUntil: number;
     readonly folder?: string | undefined;
     readonly markedUnread?: boolean | undefined;
+    readonly unreadFrom?: number | undefined;
 }
 export declare function keptOf({ group, value }: OwnState): [string, Kept];
 /** Whether the user has deleted this entry. */

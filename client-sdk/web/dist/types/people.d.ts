@@ -22,6 +22,22 @@ export interface Details {
     readonly hidesReceipts?: true;
     /** Set if the user is disabled, and so reads no messages. */
     readonly disabled?: true;
+    /** The kind of the user, such as `guest`, if the server has kinds. */
+    readonly kind?: string;
+    /** When the account ends, in milliseconds since 1970. */
+    readonly until?: number;
+    /** Users learn this only of themselves. */
+    readonly quietTime?: QuietTime;
+}
+/** When a user gets no push notifications. Those about messages that are still unread follow afterwards. */
+export interface QuietTime {
+    /** Each day between these minutes after midnight, which may lie in between. If they are the same: never. */
+    readonly from: number;
+    readonly to: number;
+    /** Also until this time, in milliseconds since 1970; 0: not. */
+    readonly until: number;
+    /** The time zone of the minutes, such as `Europe/Berlin`. */
+    readonly zone: string;
 }
 export declare class People {
     #private;
@@ -49,6 +65,8 @@ export declare class People {
      * what this user has read, and this user does not learn it of them.
      */
     setReceipts(on: boolean): Promise<void>;
+    /** Sets the quiet time for all devices, in the time zone of this one. What you leave out is turned off. */
+    setQuietTime({ from, to, until }: Partial<Omit<QuietTime, "zone">>): Promise<void>;
     /** Finds a user by the id that your application uses: the `sub` of its tokens. */
     find(subject: string): Promise<FoundUser | undefined>;
     /** Sets what other users see of this user. */
@@ -69,6 +87,6 @@ export declare class People {
      * this user to groups.
      */
     block(user: string, blocked: boolean): Promise<Contact>;
-    /** Watches which of these friends are online, and no longer the previous ones: `contacts.online` has them. */
+    /** Watches which of these friends and colleagues are online, and no longer the previous ones: `contacts.online` has them. */
     watch(users: Iterable<string>): void;
 }

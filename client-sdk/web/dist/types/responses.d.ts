@@ -14,6 +14,8 @@ export interface Replies {
     readonly replies: number;
     /** Seq of the latest one. */
     readonly lastReply: number | undefined;
+    /** Who has replied last, the latest first. */
+    readonly repliers: readonly string[];
 }
 /** The messages that a request asked for. */
 export interface Asked {
@@ -22,6 +24,7 @@ export interface Asked {
     /** The `moment` at which the client sent the request. */
     readonly since: number;
 }
+export declare const NO_REPLIES: Replies;
 export declare const NO_REACTIONS: readonly Reaction[];
 export declare function sameReactions(some: readonly Reaction[], others: readonly Reaction[]): boolean;
 export declare class Responses {
@@ -30,13 +33,16 @@ export declare class Responses {
     get moment(): number;
     /** Takes a push, or the answer to a request. Returns the messages that may have changed. */
     take({ messages, countedTo }: Answer, asked?: Asked): Set<number>;
+    /** Returns the function that ends the expectation. It replaces an earlier one for the same emoji. */
+    expect(seq: number, emoji: string, on: boolean): () => void;
     reactions(seq: number): readonly Reaction[];
+    confirmed(seq: number): readonly Reaction[];
     /** Returns the poll of a message with its current votes. */
     poll(seq: number, poll: Poll | undefined): Poll | undefined;
     /** Returns the red packet of a message with what was taken. */
     packet(seq: number, packet: Packet | undefined): Packet | undefined;
     /** Adds a reply of the view. */
-    reply(thread: number, seq: number): void;
+    reply(thread: number, seq: number, sender: string): void;
     /**
      * Counts the replies in the thread that begins with this message. The server's number can be older or newer than the
      * view. `recallOf` returns the seq of the entry that recalled a message, or 0 if it is unknown.

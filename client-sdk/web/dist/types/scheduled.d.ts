@@ -2,6 +2,9 @@ import { type Attachment } from "./attachments.js";
 import type { Folkmoot } from "./client.js";
 import { FolkmootError } from "./errors.js";
 import type { Post } from "./group_types.js";
+import { type LinkPreview } from "./link_preview.js";
+/** What a scheduled message can have. Its preview loses the picture, which would take the room of many messages. */
+export type ScheduledPost = Omit<Post, "poll" | "keepFor" | "action">;
 export interface ScheduledMessage {
     readonly id: bigint;
     /** In milliseconds since 1970. */
@@ -9,6 +12,11 @@ export interface ScheduledMessage {
     readonly text: string;
     readonly attachments: readonly Attachment[];
     readonly thread: number | undefined;
+    /** User ids. */
+    readonly mentions: readonly string[];
+    readonly preview: LinkPreview | undefined;
+    /** All of the message, to change it for `replace`. */
+    readonly post: ScheduledPost;
     /** Why the group refused it at its time. It stays until the user cancels it or gives it another time. */
     readonly error: FolkmootError | undefined;
 }
@@ -21,7 +29,12 @@ export declare class Scheduled {
      * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
      * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
      */
-    add(post: Omit<Post, "poll" | "preview" | "keepFor">, time: number, id?: bigint): Promise<bigint>;
+    add(post: ScheduledPost, time: number, id?: bigint): Promise<bigint>;
+    /**
+     * Puts another message in the place of the one with the id `old`. The old one stays until the server has the new one, so
+     * both need room for a moment. Rejects like `move`. After an unclear failure, repeat the call with the same random `id`.
+     */
+    replace(old: bigint, post: ScheduledPost, time: number, id?: bigint): Promise<bigint>;
     /** Gives a message another time; a past one means now. Rejects with `target_not_found` if it is already sent. */
     move(id: bigint, time: number): Promise<void>;
     /** Rejects like `move`. */

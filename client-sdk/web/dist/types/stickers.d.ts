@@ -1,5 +1,6 @@
 import { type Attachment } from "./attachments.js";
 import type { Folkmoot } from "./client.js";
+import type { Group } from "./group.js";
 import type { Post } from "./group_types.js";
 export interface Sticker {
     /** 1 to 32 lowercase letters, digits, `_` or `-`. */
@@ -11,7 +12,9 @@ export interface Sticker {
     readonly file: Attachment;
 }
 /** The message with a sticker, for `group.post`. */
-export declare const stickerPost: ({ name, file }: Sticker) => Post;
+export declare const stickerPost: ({ name, file }: Pick<Sticker, "name" | "file">) => Post;
+/** A sticker of one group, with a copy of its file in another one: to post it there, or to add it. The user must be a member of both. */
+export declare function copySticker({ name, isEmoji, file }: Omit<Sticker, "by">, from: Group, to: Group): Promise<Omit<Sticker, "by">>;
 export declare class Stickers {
     #private;
     constructor(client: Folkmoot, group: string);

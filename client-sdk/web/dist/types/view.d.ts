@@ -31,6 +31,10 @@ export interface Message {
     readonly preview?: LinkPreview | undefined;
     /** How many times the message was forwarded. */
     readonly forwarded: number;
+    /** The name of its first author. The sender can claim any name. */
+    readonly forwardedFrom?: string | undefined;
+    /** Ids of the users that the message or one of its edits mentions. */
+    readonly mentions: readonly string[];
     readonly poll: Poll | undefined;
     /** `group.take` takes a share. */
     readonly packet: Packet | undefined;
@@ -43,12 +47,16 @@ export interface Message {
     readonly replyTo: number | undefined;
     /** Seq of the first message of the thread. */
     readonly thread: number | undefined;
+    /** It is a reply in a thread that belongs among the other messages of the group too. */
+    readonly alsoInGroup: boolean;
     /** The reactions, in the order of their first use. A recalled message has none. */
     readonly reactions: readonly Reaction[];
     /** Number of replies in the thread that begins with this message. */
     readonly replies: number;
     /** Seq of the latest of these replies. */
     readonly lastReply: number | undefined;
+    /** Ids of up to three users who have replied last, the latest first. */
+    readonly repliers: readonly string[];
     /** The entry in the log, with the first version of the text. A recalled message has none. */
     readonly entry: Entry;
 }
@@ -97,6 +105,8 @@ export type ViewEvents = {
     /** The view changed: `messages` or `unsent` is a new array. */
     change: readonly Change[];
 };
+/** Whether an entry counts for the size of a page: edits, recalls and replies in threads do not. */
+export declare const fillsPage: (entry: Entry) => boolean;
 export declare class View extends Emitter<ViewEvents> {
     #private;
     /** The messages, oldest first. Unchanged messages are the same objects as before. */

@@ -4,6 +4,7 @@ import { FolkmootError } from "../errors.js";
 import { type NoteDraft } from "./draft.js";
 import { type Splice } from "./splice.js";
 import { type NoteWriter } from "./summary.js";
+import type { NoteVersion } from "./versions.js";
 /** `waiting`: the home of the group is unreachable or busy. `refused`: see `error`. In both states, the device keeps the edits. */
 export type NoteStatus = "loading" | "saved" | "saving" | "waiting" | "refused";
 export type NoteEvents = {
@@ -38,6 +39,11 @@ export declare class Note extends Emitter<NoteEvents> {
     edit(splice: Splice): void;
     /** Replaces the part between the first and the last difference. */
     setText(text: string): void;
+    /**
+     * Up to 100 earlier texts, the newest first: those of the current generation, and of earlier ones that this device has
+     * seen. It replays their changes, so call it only when the user asks. `setText` restores one.
+     */
+    versions(): readonly NoteVersion[];
     /** Delays the edits of others, which would end the composition of an input method. */
     hold(isHeld: boolean): void;
     /** Call it once for each `open`. The note still sends its edits. */

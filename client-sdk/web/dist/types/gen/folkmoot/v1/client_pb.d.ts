@@ -1,6 +1,7 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CreateWebhook, GetBots, GroupBots, NewWebhook, RevokeWebhook } from "./bots_pb.js";
-import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PacketValue, PollValue, ReactionCount, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
+import type { Contacts, GetContacts, SetCard, UpdateContact } from "./contacts_pb.js";
+import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PacketValue, PollValue, QuietTime, ReactionCount, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
 import type { AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBy, Joined, PreviewGroup } from "./invites_pb.js";
 import type { EnterMeeting, LeaveMeeting, Meet, Meeting } from "./nearby_pb.js";
 import type { GetOwn, OwnStates, TellMember, UpdateOwn } from "./own_pb.js";
@@ -9,6 +10,8 @@ import type { Search, SearchResults } from "./search_pb.js";
 import type { DeleteNote, GetNote, GetNotes, Notes, WriteNote } from "./notes_pb.js";
 import type { GetScheduled, Reschedule, Schedule, ScheduledValue } from "./scheduled_pb.js";
 import type { AddSticker, GetStickers, RemoveSticker, StickersValue } from "./stickers_pb.js";
+import type { Directory, GetDirectory, Rights, TeamInfo } from "./team_pb.js";
+import type { GetInbox, Inbox, MarkThread, ThreadsChanged } from "./threads_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/client.proto.
@@ -460,6 +463,30 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
         value: SetAway;
         case: "setAway";
     } | {
+        /**
+         * @generated from field: folkmoot.v1.MarkThread mark_thread = 240;
+         */
+        value: MarkThread;
+        case: "markThread";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetInbox get_inbox = 241;
+         */
+        value: GetInbox;
+        case: "getInbox";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetDirectory get_directory = 242;
+         */
+        value: GetDirectory;
+        case: "getDirectory";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.GetBan get_ban = 243;
+         */
+        value: GetBan;
+        case: "getBan";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -724,6 +751,24 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "newWebhook";
     } | {
         /**
+         * @generated from field: folkmoot.v1.Inbox inbox = 240;
+         */
+        value: Inbox;
+        case: "inbox";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.Directory directory = 241;
+         */
+        value: Directory;
+        case: "directory";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.Ban ban = 242;
+         */
+        value: Ban;
+        case: "ban";
+    } | {
+        /**
          * With the feature "deflate": the ServerFrame of a large answer, compressed in the format of
          * zlib (RFC 1950). Inflated, it has at most `Welcome.max_frame` bytes and another body.
          *
@@ -837,6 +882,14 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
          */
         value: OwnStates;
         case: "ownChanged";
+    } | {
+        /**
+         * for sessions with the feature "threads"
+         *
+         * @generated from field: folkmoot.v1.ThreadsChanged threads_changed = 243;
+         */
+        value: ThreadsChanged;
+        case: "threadsChanged";
     } | {
         case: undefined;
         value?: undefined;
@@ -1027,6 +1080,18 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      * @generated from field: folkmoot.v1.Edges edges = 12;
      */
     edges?: Edges;
+    /**
+     * missing: the cluster has no team
+     *
+     * @generated from field: folkmoot.v1.TeamInfo team = 240;
+     */
+    team?: TeamInfo;
+    /**
+     * missing: the cluster has no kinds of users, or the user's home does not answer
+     *
+     * @generated from field: folkmoot.v1.Rights rights = 241;
+     */
+    rights?: Rights;
 };
 /**
  * Describes the message folkmoot.v1.Welcome.
@@ -1249,6 +1314,12 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      * @generated from field: bytes subject = 12;
      */
     subject: Uint8Array;
+    /**
+     * with `thread`: the reply also shows in the timeline, and counts there
+     *
+     * @generated from field: bool also_in_group = 240;
+     */
+    alsoInGroup: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Send.
@@ -1899,6 +1970,12 @@ export type MessageResponses = Message<"folkmoot.v1.MessageResponses"> & {
      * @generated from field: uint64 last_reply = 5;
      */
     lastReply: bigint;
+    /**
+     * in an answer: up to 3 users who have replied last, the latest first
+     *
+     * @generated from field: repeated bytes repliers = 240;
+     */
+    repliers: Uint8Array[];
 };
 /**
  * Describes the message folkmoot.v1.MessageResponses.
@@ -2093,6 +2170,12 @@ export type GetMessages = Message<"folkmoot.v1.GetMessages"> & {
      * @generated from field: uint32 limit = 5;
      */
     limit: number;
+    /**
+     * Asks only for Messages.seq_at_time: a time in milliseconds since 1970; 0: none.
+     *
+     * @generated from field: uint64 at_ms = 240;
+     */
+    atMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.GetMessages.
@@ -2125,6 +2208,12 @@ export type Messages = Message<"folkmoot.v1.Messages"> & {
      * @generated from field: bool more = 4;
      */
     more: boolean;
+    /**
+     * The first visible entry at or after `at_ms`, or else the newest one. 0: there is none.
+     *
+     * @generated from field: uint64 seq_at_time = 240;
+     */
+    seqAtTime: bigint;
 };
 /**
  * Describes the message folkmoot.v1.Messages.
@@ -2206,6 +2295,12 @@ export type UpdateDetails = Message<"folkmoot.v1.UpdateDetails"> & {
      * @generated from field: optional bool hides_receipts = 150;
      */
     hidesReceipts?: boolean;
+    /**
+     * replaces the former one; with all fields 0, the user has none
+     *
+     * @generated from field: folkmoot.v1.QuietTime quiet_time = 240;
+     */
+    quietTime?: QuietTime;
 };
 /**
  * Describes the message folkmoot.v1.UpdateDetails.
@@ -2282,237 +2377,28 @@ export type Person = Message<"folkmoot.v1.Person"> & {
      * @generated from field: bool disabled = 260;
      */
     disabled: boolean;
+    /**
+     * These two: as in Rights, only in the answer to GetDetails. Empty in a cluster without kinds.
+     *
+     * @generated from field: string kind = 261;
+     */
+    kind: string;
+    /**
+     * @generated from field: uint64 until_ms = 262;
+     */
+    untilMs: bigint;
+    /**
+     * like `hides_receipts`
+     *
+     * @generated from field: folkmoot.v1.QuietTime quiet_time = 240;
+     */
+    quietTime?: QuietTime;
 };
 /**
  * Describes the message folkmoot.v1.Person.
  * Use `create(PersonSchema)` to create a new message.
  */
 export declare const PersonSchema: GenMessage<Person>;
-/**
- * Sets what other users see of this user.
- *
- * @generated from message folkmoot.v1.SetCard
- */
-export type SetCard = Message<"folkmoot.v1.SetCard"> & {
-    /**
-     * at most 64 characters; empty: the nick in the user's token
-     *
-     * @generated from field: string name = 1;
-     */
-    name: string;
-    /**
-     * FindUser does not find this user; missing: as before
-     *
-     * @generated from field: optional bool unlisted = 2;
-     */
-    unlisted?: boolean;
-    /**
-     * Only friends may write to this user and add it to groups; missing: as before.
-     *
-     * @generated from field: optional bool friends_only = 3;
-     */
-    friendsOnly?: boolean;
-};
-/**
- * Describes the message folkmoot.v1.SetCard.
- * Use `create(SetCardSchema)` to create a new message.
- */
-export declare const SetCardSchema: GenMessage<SetCard>;
-/**
- * Changes what this user decided about another one. Missing fields stay as they are. The answer
- * is the contact.
- *
- * @generated from message folkmoot.v1.UpdateContact
- */
-export type UpdateContact = Message<"folkmoot.v1.UpdateContact"> & {
-    /**
-     * @generated from field: bytes user = 1;
-     */
-    user: Uint8Array;
-    /**
-     * True: sends a request, or accepts that of the other user. False: declines it, withdraws
-     * one's own, or ends the friendship.
-     *
-     * @generated from field: optional bool friend = 2;
-     */
-    friend?: boolean;
-    /**
-     * the greeting in a request, at most 200 characters
-     *
-     * @generated from field: string text = 3;
-     */
-    text: string;
-    /**
-     * a name that only this user sees, at most 64 characters; empty: none
-     *
-     * @generated from field: optional string remark = 4;
-     */
-    remark?: string;
-    /**
-     * A blocked user cannot write to this user or add it to groups, and is no friend any more.
-     *
-     * @generated from field: optional bool blocked = 5;
-     */
-    blocked?: boolean;
-    /**
-     * a group into which the other user has invited this one; empty: none
-     *
-     * @generated from field: bytes decline = 6;
-     */
-    decline: Uint8Array;
-};
-/**
- * Describes the message folkmoot.v1.UpdateContact.
- * Use `create(UpdateContactSchema)` to create a new message.
- */
-export declare const UpdateContactSchema: GenMessage<UpdateContact>;
-/**
- * Asks for friends, requests, and other users about whom this user has decided something.
- *
- * @generated from message folkmoot.v1.GetContacts
- */
-export type GetContacts = Message<"folkmoot.v1.GetContacts"> & {
-    /**
-     * the highest Contacts.since of earlier answers: only what changed; 0: everything
-     *
-     * @generated from field: fixed64 since = 1;
-     */
-    since: bigint;
-    /**
-     * `next` of the last answer; empty: the first page
-     *
-     * @generated from field: bytes page = 2;
-     */
-    page: Uint8Array;
-};
-/**
- * Describes the message folkmoot.v1.GetContacts.
- * Use `create(GetContactsSchema)` to create a new message.
- */
-export declare const GetContactsSchema: GenMessage<GetContacts>;
-/**
- * As an answer, or as a push when contacts change. After a Gap for the user's private group,
- * clients have to ask again.
- *
- * @generated from message folkmoot.v1.Contacts
- */
-export type Contacts = Message<"folkmoot.v1.Contacts"> & {
-    /**
-     * @generated from field: repeated folkmoot.v1.Contact contacts = 1;
-     */
-    contacts: Contact[];
-    /**
-     * in answers
-     *
-     * @generated from field: fixed64 since = 2;
-     */
-    since: bigint;
-    /**
-     * empty after the last page
-     *
-     * @generated from field: bytes next = 3;
-     */
-    next: Uint8Array;
-    /**
-     * on the first page: what this user has set
-     *
-     * @generated from field: folkmoot.v1.SetCard card = 4;
-     */
-    card?: SetCard;
-};
-/**
- * Describes the message folkmoot.v1.Contacts.
- * Use `create(ContactsSchema)` to create a new message.
- */
-export declare const ContactsSchema: GenMessage<Contacts>;
-/**
- * @generated from message folkmoot.v1.Contact
- */
-export type Contact = Message<"folkmoot.v1.Contact"> & {
-    /**
-     * @generated from field: bytes user = 1;
-     */
-    user: Uint8Array;
-    /**
-     * @generated from field: folkmoot.v1.ContactState state = 2;
-     */
-    state: ContactState;
-    /**
-     * the name of the other user when it last sent or accepted a request
-     *
-     * @generated from field: string name = 3;
-     */
-    name: string;
-    /**
-     * the greeting in a request
-     *
-     * @generated from field: string text = 4;
-     */
-    text: string;
-    /**
-     * when the request was sent
-     *
-     * @generated from field: fixed64 hlc = 5;
-     */
-    hlc: bigint;
-    /**
-     * hide the request after this time, in milliseconds since 1970
-     *
-     * @generated from field: uint64 until_ms = 6;
-     */
-    untilMs: bigint;
-    /**
-     * @generated from field: string remark = 7;
-     */
-    remark: string;
-    /**
-     * @generated from field: bool blocked = 8;
-     */
-    blocked: boolean;
-    /**
-     * an answer can be older than a push: keep the contact with the highest value
-     *
-     * @generated from field: fixed64 changed = 9;
-     */
-    changed: bigint;
-    /**
-     * groups into which the other user has invited this one
-     *
-     * @generated from field: repeated folkmoot.v1.GroupInvitation invitations = 10;
-     */
-    invitations: GroupInvitation[];
-};
-/**
- * Describes the message folkmoot.v1.Contact.
- * Use `create(ContactSchema)` to create a new message.
- */
-export declare const ContactSchema: GenMessage<Contact>;
-/**
- * @generated from message folkmoot.v1.GroupInvitation
- */
-export type GroupInvitation = Message<"folkmoot.v1.GroupInvitation"> & {
-    /**
-     * @generated from field: bytes group = 1;
-     */
-    group: Uint8Array;
-    /**
-     * of the group
-     *
-     * @generated from field: string name = 2;
-     */
-    name: string;
-    /**
-     * hide the invitation after this time, in milliseconds since 1970
-     *
-     * @generated from field: uint64 until_ms = 3;
-     */
-    untilMs: bigint;
-};
-/**
- * Describes the message folkmoot.v1.GroupInvitation.
- * Use `create(GroupInvitationSchema)` to create a new message.
- */
-export declare const GroupInvitationSchema: GenMessage<GroupInvitation>;
 /**
  * @generated from message folkmoot.v1.GetMembers
  */
@@ -2756,6 +2642,12 @@ export type CreateGroup = Message<"folkmoot.v1.CreateGroup"> & {
      * @generated from field: string nick = 7;
      */
     nick: string;
+    /**
+     * as in GroupValue; always so in a team
+     *
+     * @generated from field: bool threads_apart = 240;
+     */
+    threadsApart: boolean;
 };
 /**
  * Describes the message folkmoot.v1.CreateGroup.
@@ -2792,12 +2684,62 @@ export type OpenDirect = Message<"folkmoot.v1.OpenDirect"> & {
      * @generated from field: bytes client_msg_id = 2;
      */
     clientMsgId: Uint8Array;
+    /**
+     * as in CreateGroup, if the group is new
+     *
+     * @generated from field: bool threads_apart = 240;
+     */
+    threadsApart: boolean;
 };
 /**
  * Describes the message folkmoot.v1.OpenDirect.
  * Use `create(OpenDirectSchema)` to create a new message.
  */
 export declare const OpenDirectSchema: GenMessage<OpenDirect>;
+/**
+ * Asks why this user is banned from a group. `not_found`: the user is not.
+ *
+ * @generated from message folkmoot.v1.GetBan
+ */
+export type GetBan = Message<"folkmoot.v1.GetBan"> & {
+    /**
+     * @generated from field: bytes group = 1;
+     */
+    group: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.GetBan.
+ * Use `create(GetBanSchema)` to create a new message.
+ */
+export declare const GetBanSchema: GenMessage<GetBan>;
+/**
+ * @generated from message folkmoot.v1.Ban
+ */
+export type Ban = Message<"folkmoot.v1.Ban"> & {
+    /**
+     * of the group when the user was last in it; may be empty
+     *
+     * @generated from field: string name = 1;
+     */
+    name: string;
+    /**
+     * empty: there is none, or its entry has expired
+     *
+     * @generated from field: string reason = 2;
+     */
+    reason: string;
+    /**
+     * as in BanBody
+     *
+     * @generated from field: uint64 until_ms = 3;
+     */
+    untilMs: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.Ban.
+ * Use `create(BanSchema)` to create a new message.
+ */
+export declare const BanSchema: GenMessage<Ban>;
 /**
  * @generated from message folkmoot.v1.GetGroup
  */
@@ -2872,6 +2814,12 @@ export type ListGroups = Message<"folkmoot.v1.ListGroups"> & {
      * @generated from field: repeated bytes groups = 4;
      */
     groups: Uint8Array[];
+    /**
+     * fill in `threads` and `thread_mentions`, and count the mentions of edits
+     *
+     * @generated from field: bool threads = 240;
+     */
+    threads: boolean;
 };
 /**
  * Describes the message folkmoot.v1.ListGroups.
@@ -2970,6 +2918,18 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      * @generated from field: uint32 applicants = 21;
      */
     applicants: number;
+    /**
+     * followed threads with unread replies
+     *
+     * @generated from field: uint32 threads = 240;
+     */
+    threads: number;
+    /**
+     * those in which an unread reply mentions or answers the user
+     *
+     * @generated from field: uint32 thread_mentions = 241;
+     */
+    threadMentions: number;
 };
 /**
  * Describes the message folkmoot.v1.GroupSummary.
@@ -3426,7 +3386,7 @@ export type Bump = Message<"folkmoot.v1.Bump"> & {
      */
     unread: bigint;
     /**
-     * an entry since the last Bump of this group mentions the user, by name or with all
+     * an entry since the last Bump of this group mentions or answers the user, or mentions all
      *
      * @generated from field: bool mentioned = 4;
      */
@@ -3651,35 +3611,6 @@ export type Settled = Message<"folkmoot.v1.Settled"> & {
  * Use `create(SettledSchema)` to create a new message.
  */
 export declare const SettledSchema: GenMessage<Settled>;
-/**
- * @generated from enum folkmoot.v1.ContactState
- */
-export declare enum ContactState {
-    /**
-     * @generated from enum value: CONTACT_STATE_NONE = 0;
-     */
-    NONE = 0,
-    /**
-     * @generated from enum value: CONTACT_STATE_FRIEND = 1;
-     */
-    FRIEND = 1,
-    /**
-     * this user sent a request
-     *
-     * @generated from enum value: CONTACT_STATE_ASKED = 2;
-     */
-    ASKED = 2,
-    /**
-     * the other user sent one
-     *
-     * @generated from enum value: CONTACT_STATE_ASKS = 3;
-     */
-    ASKS = 3
-}
-/**
- * Describes the enum folkmoot.v1.ContactState.
- */
-export declare const ContactStateSchema: GenEnum<ContactState>;
 /**
  * @generated from enum folkmoot.v1.MemberOrder
  */

@@ -4,6 +4,7 @@ import type { PushValue } from "./push_pb.js";
 import type { NoteValue } from "./notes_pb.js";
 import type { ScheduledValue } from "./scheduled_pb.js";
 import type { StickersValue } from "./stickers_pb.js";
+import type { FollowedValue, FollowersValue } from "./threads_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/entry.proto.
@@ -187,6 +188,32 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      * @generated from field: string webhook_name = 24;
      */
     webhookName: string;
+    /**
+     * The rest: from apply version 16 on.
+     * The user whom the message answers, which counts like a mention: the author of `reply_to`.
+     * Empty: nobody.
+     *
+     * @generated from field: bytes answers = 240;
+     */
+    answers: Uint8Array;
+    /**
+     * a reply that is not `countable`: it counts for the followers of its thread
+     *
+     * @generated from field: bool in_thread = 241;
+     */
+    inThread: boolean;
+    /**
+     * a reply that also shows in the timeline
+     *
+     * @generated from field: bool also_in_group = 242;
+     */
+    alsoInGroup: boolean;
+    /**
+     * an edit whose `mentions` count as those of its target
+     *
+     * @generated from field: bool adds_mentions = 243;
+     */
+    addsMentions: boolean;
 };
 /**
  * Describes the message folkmoot.v1.EntryHeader.
@@ -317,6 +344,12 @@ export type Content = Message<"folkmoot.v1.Content"> & {
      * @generated from field: folkmoot.v1.LinkPreview preview = 150;
      */
     preview?: LinkPreview;
+    /**
+     * the name of the first author, as the sender claims it; at most 256 characters
+     *
+     * @generated from field: string forwarded_from = 240;
+     */
+    forwardedFrom: string;
 };
 /**
  * Describes the message folkmoot.v1.Content.
@@ -629,6 +662,24 @@ export type CreateBody = Message<"folkmoot.v1.CreateBody"> & {
      * @generated from field: bool open = 6;
      */
     open: boolean;
+    /**
+     * These three: from apply version 16 on.
+     *
+     * these two: as in GroupValue
+     *
+     * @generated from field: bool threads_apart = 240;
+     */
+    threadsApart: boolean;
+    /**
+     * @generated from field: bool members_pin = 241;
+     */
+    membersPin: boolean;
+    /**
+     * as in GroupRules
+     *
+     * @generated from field: bool members_add = 242;
+     */
+    membersAdd: boolean;
 };
 /**
  * Describes the message folkmoot.v1.CreateBody.
@@ -825,6 +876,18 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      * @generated from field: optional uint64 keep_messages = 111;
      */
     keepMessages?: bigint;
+    /**
+     * Like those of GroupValue; from apply version 16 on. Only the owner changes them.
+     *
+     * true: turns it on for good. In a direct group, both members can
+     *
+     * @generated from field: bool threads_apart = 240;
+     */
+    threadsApart: boolean;
+    /**
+     * @generated from field: optional bool members_pin = 241;
+     */
+    membersPin?: boolean;
 };
 /**
  * Describes the message folkmoot.v1.SettingsChange.
@@ -1315,6 +1378,26 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: string data = 15;
      */
     data: string;
+    /**
+     * The rest: from apply version 16 on.
+     *
+     * replies count as unread only for the followers of their thread
+     *
+     * @generated from field: bool threads_apart = 240;
+     */
+    threadsApart: boolean;
+    /**
+     * members pin and unpin messages, and not only admins
+     *
+     * @generated from field: bool members_pin = 241;
+     */
+    membersPin: boolean;
+    /**
+     * what members cannot use, ascending; only applications set it
+     *
+     * @generated from field: repeated folkmoot.v1.GroupFeature off = 260;
+     */
+    off: GroupFeature[];
 };
 /**
  * Describes the message folkmoot.v1.GroupValue.
@@ -1401,6 +1484,16 @@ export type Invite = Message<"folkmoot.v1.Invite"> & {
      * @generated from field: uint64 made_ms = 240;
      */
     madeMs: bigint;
+    /**
+     * These two: of the accounts that the link creates, as in PersonValue. From apply version 16 on.
+     *
+     * @generated from field: string account_kind = 241;
+     */
+    accountKind: string;
+    /**
+     * @generated from field: uint64 account_until_ms = 242;
+     */
+    accountUntilMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.Invite.
@@ -1672,12 +1765,81 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      * @generated from field: uint64 disabled_ms = 240;
      */
     disabledMs: bigint;
+    /**
+     * These three: only SetKind changes them.
+     *
+     * decides what the user may do; empty: the default kind
+     *
+     * @generated from field: string kind = 260;
+     */
+    kind: string;
+    /**
+     * nodes refuse the user from then on, in milliseconds since 1970; 0: never
+     *
+     * @generated from field: uint64 until_ms = 261;
+     */
+    untilMs: bigint;
+    /**
+     * @generated from field: fixed64 kind_hlc = 262;
+     */
+    kindHlc: bigint;
+    /**
+     * These two: only SetQuietTime changes them.
+     *
+     * @generated from field: folkmoot.v1.QuietTime quiet_time = 241;
+     */
+    quietTime?: QuietTime;
+    /**
+     * @generated from field: fixed64 quiet_hlc = 242;
+     */
+    quietHlc: bigint;
 };
 /**
  * Describes the message folkmoot.v1.PersonValue.
  * Use `create(PersonValueSchema)` to create a new message.
  */
 export declare const PersonValueSchema: GenMessage<PersonValue>;
+/**
+ * When a user wants no notifications.
+ *
+ * @generated from message folkmoot.v1.QuietTime
+ */
+export type QuietTime = Message<"folkmoot.v1.QuietTime"> & {
+    /**
+     * Each day, in minutes since midnight: 0 to 1,439. `to` is exclusive, and lies on the next day if it
+     * is lower. Equal: no such time.
+     *
+     * @generated from field: uint32 from_minute = 1;
+     */
+    fromMinute: number;
+    /**
+     * @generated from field: uint32 to_minute = 2;
+     */
+    toMinute: number;
+    /**
+     * of the IANA database, such as "Europe/Berlin"
+     *
+     * @generated from field: string zone = 3;
+     */
+    zone: string;
+    /**
+     * counts if nodes do not know `zone`; positive in the east
+     *
+     * @generated from field: sint32 utc_offset_minutes = 4;
+     */
+    utcOffsetMinutes: number;
+    /**
+     * also until this time, in milliseconds since 1970
+     *
+     * @generated from field: uint64 until_ms = 5;
+     */
+    untilMs: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.QuietTime.
+ * Use `create(QuietTimeSchema)` to create a new message.
+ */
+export declare const QuietTimeSchema: GenMessage<QuietTime>;
 /**
  * In the private group of a user: another user. They are friends if both want it. In a direct
  * group, the row of a member says only whether the other member has blocked it.
@@ -1896,6 +2058,12 @@ export type OwnValue = Message<"folkmoot.v1.OwnValue"> & {
      * @generated from field: bool marked_unread = 171;
      */
     markedUnread: boolean;
+    /**
+     * with `marked_unread`: the seq to come back to; 0: none
+     *
+     * @generated from field: uint64 unread_from = 240;
+     */
+    unreadFrom: bigint;
 };
 /**
  * Describes the message folkmoot.v1.OwnValue.
@@ -2460,6 +2628,18 @@ export type Row = Message<"folkmoot.v1.Row"> & {
         value: SessionsValue;
         case: "sessions";
     } | {
+        /**
+         * @generated from field: folkmoot.v1.FollowedValue followed = 240;
+         */
+        value: FollowedValue;
+        case: "followed";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.FollowersValue followers = 241;
+         */
+        value: FollowersValue;
+        case: "followers";
+    } | {
         case: undefined;
         value?: undefined;
     };
@@ -2743,6 +2923,51 @@ export declare enum NotifyAbout {
  * Describes the enum folkmoot.v1.NotifyAbout.
  */
 export declare const NotifyAboutSchema: GenEnum<NotifyAbout>;
+/**
+ * @generated from enum folkmoot.v1.GroupFeature
+ */
+export declare enum GroupFeature {
+    /**
+     * @generated from enum value: GROUP_FEATURE_UNSPECIFIED = 0;
+     */
+    UNSPECIFIED = 0,
+    /**
+     * @generated from enum value: GROUP_FEATURE_POLLS = 1;
+     */
+    POLLS = 1,
+    /**
+     * @generated from enum value: GROUP_FEATURE_PACKETS = 2;
+     */
+    PACKETS = 2,
+    /**
+     * @generated from enum value: GROUP_FEATURE_NOTES = 3;
+     */
+    NOTES = 3,
+    /**
+     * @generated from enum value: GROUP_FEATURE_STICKERS = 4;
+     */
+    STICKERS = 4,
+    /**
+     * @generated from enum value: GROUP_FEATURE_TIMERS = 5;
+     */
+    TIMERS = 5,
+    /**
+     * @generated from enum value: GROUP_FEATURE_THREADS = 6;
+     */
+    THREADS = 6,
+    /**
+     * @generated from enum value: GROUP_FEATURE_SCHEDULING = 7;
+     */
+    SCHEDULING = 7,
+    /**
+     * @generated from enum value: GROUP_FEATURE_FILES = 8;
+     */
+    FILES = 8
+}
+/**
+ * Describes the enum folkmoot.v1.GroupFeature.
+ */
+export declare const GroupFeatureSchema: GenEnum<GroupFeature>;
 /**
  * @generated from enum folkmoot.v1.PacketState
  */

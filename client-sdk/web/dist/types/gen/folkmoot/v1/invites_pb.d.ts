@@ -187,6 +187,17 @@ export type ChangeInvite = Message<"folkmoot.v1.ChangeInvite"> & {
      * @generated from field: bool accounts = 8;
      */
     accounts: boolean;
+    /**
+     * With `accounts`: the kind of these accounts, such as "guest", and when they end, in milliseconds
+     * since 1970. Older nodes ignore them: the answer shows whether the link has them.
+     *
+     * @generated from field: string account_kind = 240;
+     */
+    accountKind: string;
+    /**
+     * @generated from field: uint64 account_until_ms = 241;
+     */
+    accountUntilMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.ChangeInvite.

@@ -57,6 +57,12 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      * @generated from field: optional bool marked_unread = 171;
      */
     markedUnread?: boolean;
+    /**
+     * counts with `marked_unread`; from apply version 16 on
+     *
+     * @generated from field: uint64 unread_from = 240;
+     */
+    unreadFrom: bigint;
 };
 /**
  * Describes the message folkmoot.v1.UpdateOwn.

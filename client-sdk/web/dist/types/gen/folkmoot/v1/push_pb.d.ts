@@ -379,11 +379,21 @@ export type NewMessage = Message<"folkmoot.v1.NewMessage"> & {
      */
     text: string;
     /**
-     * users
+     * users whom it mentions or answers
      *
      * @generated from field: repeated bytes mentions = 5;
      */
     mentions: Uint8Array[];
+    /**
+     * these two: as in EntryHeader
+     *
+     * @generated from field: uint64 thread = 240;
+     */
+    thread: bigint;
+    /**
+     * @generated from field: bool in_thread = 241;
+     */
+    inThread: boolean;
 };
 /**
  * Describes the message folkmoot.v1.NewMessage.

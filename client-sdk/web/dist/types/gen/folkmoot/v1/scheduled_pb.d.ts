@@ -98,6 +98,12 @@ export type ScheduledMessage = Message<"folkmoot.v1.ScheduledMessage"> & {
      * @generated from field: uint64 made_ms = 240;
      */
     madeMs: bigint;
+    /**
+     * as in Send; from apply version 16 on
+     *
+     * @generated from field: bool also_in_group = 241;
+     */
+    alsoInGroup: boolean;
 };
 /**
  * Describes the message folkmoot.v1.ScheduledMessage.

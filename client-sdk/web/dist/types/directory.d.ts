@@ -1,0 +1,44 @@
+import type { Folkmoot } from "./client.js";
+export interface DirectoryQuery {
+    /** A part of the name, in any case and without accents. Default: all. */
+    readonly search?: string | undefined;
+    /** `next` of the previous page of the same search. */
+    readonly page?: Uint8Array | undefined;
+    /** At most 200. Default: 50. */
+    readonly limit?: number | undefined;
+}
+export interface DirectoryPage<Entry> {
+    /** Ordered by name. */
+    readonly entries: readonly Entry[];
+    /** Undefined on the last page. */
+    readonly next: Uint8Array | undefined;
+    /** Number of entries on all pages. */
+    readonly total: number;
+}
+export interface Colleague {
+    readonly user: string;
+    readonly name: string;
+    /** For `client.people.pictureUrl`. */
+    readonly picture: string | undefined;
+    readonly status: string;
+}
+export interface OpenGroup {
+    /** `client.joinBy` joins it. */
+    readonly group: string;
+    readonly name: string;
+    readonly picture: string | undefined;
+    readonly topic: string;
+    readonly members: number;
+}
+/**
+ * The lists can be a minute old. The calls reject with `forbidden` if there is no team or the user has no right to
+ * them, and with `too_large` if the team has more than 10,000 people.
+ */
+export declare class Directory {
+    #private;
+    constructor(client: Folkmoot);
+    /** Lists the colleagues, also this user. Guests, disabled and unlisted people are left out. */
+    people(query?: DirectoryQuery): Promise<DirectoryPage<Colleague>>;
+    /** Lists the groups that every colleague can join. */
+    groups(query?: DirectoryQuery): Promise<DirectoryPage<OpenGroup>>;
+}

@@ -1,0 +1,262 @@
+import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
+import type { Message } from "@bufbuild/protobuf";
+/**
+ * Describes the file folkmoot/v1/threads.proto.
+ */
+export declare const file_folkmoot_v1_threads: GenFile;
+/**
+ * Moves this user's position in a thread, or decides whether the user follows it. Answered with Ok.
+ *
+ * @generated from message folkmoot.v1.MarkThread
+ */
+export type MarkThread = Message<"folkmoot.v1.MarkThread"> & {
+    /**
+     * @generated from field: bytes group = 1;
+     */
+    group: Uint8Array;
+    /**
+     * seq of the first message; 0: all followed threads of the group
+     *
+     * @generated from field: uint64 root = 2;
+     */
+    root: bigint;
+    /**
+     * The user has read the thread up to this seq, which may belong to any entry; 0: no news. It
+     * changes nothing in a thread that the user does not follow.
+     *
+     * @generated from field: uint64 read = 3;
+     */
+    read: bigint;
+    /**
+     * missing: as before
+     *
+     * @generated from field: optional bool follow = 4;
+     */
+    follow?: boolean;
+};
+/**
+ * Describes the message folkmoot.v1.MarkThread.
+ * Use `create(MarkThreadSchema)` to create a new message.
+ */
+export declare const MarkThreadSchema: GenMessage<MarkThread>;
+/**
+ * Asks what concerns this user in up to 50 groups.
+ *
+ * @generated from message folkmoot.v1.GetInbox
+ */
+export type GetInbox = Message<"folkmoot.v1.GetInbox"> & {
+    /**
+     * @generated from field: repeated bytes groups = 1;
+     */
+    groups: Uint8Array[];
+};
+/**
+ * Describes the message folkmoot.v1.GetInbox.
+ * Use `create(GetInboxSchema)` to create a new message.
+ */
+export declare const GetInboxSchema: GenMessage<GetInbox>;
+/**
+ * @generated from message folkmoot.v1.Inbox
+ */
+export type Inbox = Message<"folkmoot.v1.Inbox"> & {
+    /**
+     * without those that have nothing, or of which the user is no member
+     *
+     * @generated from field: repeated folkmoot.v1.GroupInbox groups = 1;
+     */
+    groups: GroupInbox[];
+    /**
+     * groups whose home is unreachable
+     *
+     * @generated from field: repeated bytes unknown = 2;
+     */
+    unknown: Uint8Array[];
+};
+/**
+ * Describes the message folkmoot.v1.Inbox.
+ * Use `create(InboxSchema)` to create a new message.
+ */
+export declare const InboxSchema: GenMessage<Inbox>;
+/**
+ * @generated from message folkmoot.v1.GroupInbox
+ */
+export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
+    /**
+     * @generated from field: bytes group = 1;
+     */
+    group: Uint8Array;
+    /**
+     * The last 100 messages that mention or answer the user, ascending. Replies with `in_thread` are
+     * in ThreadState.named instead.
+     *
+     * @generated from field: repeated uint64 mentions = 2;
+     */
+    mentions: bigint[];
+    /**
+     * so many at the end of `mentions` are unread
+     *
+     * @generated from field: uint32 unread_mentions = 3;
+     */
+    unreadMentions: number;
+    /**
+     * @generated from field: repeated folkmoot.v1.ThreadState threads = 4;
+     */
+    threads: ThreadState[];
+};
+/**
+ * Describes the message folkmoot.v1.GroupInbox.
+ * Use `create(GroupInboxSchema)` to create a new message.
+ */
+export declare const GroupInboxSchema: GenMessage<GroupInbox>;
+/**
+ * @generated from message folkmoot.v1.ThreadState
+ */
+export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
+    /**
+     * these four: as in FollowedThread
+     *
+     * @generated from field: uint64 root = 1;
+     */
+    root: bigint;
+    /**
+     * never before the member's history
+     *
+     * @generated from field: uint64 read = 2;
+     */
+    read: bigint;
+    /**
+     * 0 if that reply was recalled
+     *
+     * @generated from field: uint64 named = 3;
+     */
+    named: bigint;
+    /**
+     * @generated from field: bool off = 4;
+     */
+    off: boolean;
+    /**
+     * replies after `read`, at most 100; 0 while `off`
+     *
+     * @generated from field: uint32 unread = 5;
+     */
+    unread: number;
+    /**
+     * seq of the latest reply; 0: there is none
+     *
+     * @generated from field: uint64 last = 6;
+     */
+    last: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.ThreadState.
+ * Use `create(ThreadStateSchema)` to create a new message.
+ */
+export declare const ThreadStateSchema: GenMessage<ThreadState>;
+/**
+ * A push for sessions with the feature "threads": the user's threads in this group may have changed.
+ *
+ * @generated from message folkmoot.v1.ThreadsChanged
+ */
+export type ThreadsChanged = Message<"folkmoot.v1.ThreadsChanged"> & {
+    /**
+     * @generated from field: bytes group = 1;
+     */
+    group: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.ThreadsChanged.
+ * Use `create(ThreadsChangedSchema)` to create a new message.
+ */
+export declare const ThreadsChangedSchema: GenMessage<ThreadsChanged>;
+/**
+ * The threads of a group that one member follows. The value with the higher `changed` wins.
+ *
+ * @generated from message folkmoot.v1.FollowedValue
+ */
+export type FollowedValue = Message<"folkmoot.v1.FollowedValue"> & {
+    /**
+     * timestamp of the home at the latest change
+     *
+     * @generated from field: fixed64 changed = 1;
+     */
+    changed: bigint;
+    /**
+     * ordered by root
+     *
+     * @generated from field: repeated folkmoot.v1.FollowedThread threads = 2;
+     */
+    threads: FollowedThread[];
+    /**
+     * messages that mention the member only since an edit, ascending
+     *
+     * @generated from field: repeated uint64 edit_mentions = 3;
+     */
+    editMentions: bigint[];
+};
+/**
+ * Describes the message folkmoot.v1.FollowedValue.
+ * Use `create(FollowedValueSchema)` to create a new message.
+ */
+export declare const FollowedValueSchema: GenMessage<FollowedValue>;
+/**
+ * @generated from message folkmoot.v1.FollowedThread
+ */
+export type FollowedThread = Message<"folkmoot.v1.FollowedThread"> & {
+    /**
+     * seq of the first message
+     *
+     * @generated from field: uint64 root = 1;
+     */
+    root: bigint;
+    /**
+     * the member has read the thread up to this seq
+     *
+     * @generated from field: uint64 read = 2;
+     */
+    read: bigint;
+    /**
+     * the last reply that mentions or answers the member; 0: none
+     *
+     * @generated from field: uint64 named = 3;
+     */
+    named: bigint;
+    /**
+     * the member has stopped following, until they write or are named there
+     *
+     * @generated from field: bool off = 4;
+     */
+    off: boolean;
+    /**
+     * timestamp of the edge at the member's last decision about `off`
+     *
+     * @generated from field: fixed64 decided = 5;
+     */
+    decided: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.FollowedThread.
+ * Use `create(FollowedThreadSchema)` to create a new message.
+ */
+export declare const FollowedThreadSchema: GenMessage<FollowedThread>;
+/**
+ * Whom a reply may notify: a hint. The value with the higher `changed` wins.
+ *
+ * @generated from message folkmoot.v1.FollowersValue
+ */
+export type FollowersValue = Message<"folkmoot.v1.FollowersValue"> & {
+    /**
+     * timestamp of the home at the latest change
+     *
+     * @generated from field: fixed64 changed = 1;
+     */
+    changed: bigint;
+    /**
+     * @generated from field: repeated bytes users = 2;
+     */
+    users: Uint8Array[];
+};
+/**
+ * Describes the message folkmoot.v1.FollowersValue.
+ * Use `create(FollowersValueSchema)` to create a new message.
+ */
+export declare const FollowersValueSchema: GenMessage<FollowersValue>;

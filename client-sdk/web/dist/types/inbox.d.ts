@@ -1,0 +1,34 @@
+import type { Conversation } from "./conversations.js";
+import type { Own } from "./own.js";
+import type { Session } from "./session.js";
+import type { ThreadMarks } from "./thread_marks.js";
+import type { Message } from "./view.js";
+export interface InboxItem {
+    /** Id of the group. */
+    readonly group: string;
+    /** `thread`: a followed thread in which no unread reply mentions or answers the user. */
+    readonly kind: "mention" | "answer" | "thread";
+    /** Seq of the mention or answer, or of the latest reply. */
+    readonly seq: number;
+    /** The message with this seq; undefined in a thread if the user has deleted it. */
+    readonly message: Message | undefined;
+    /** If the item is a followed thread: the seq of its first message. `group.threads.markRead` reads such an item. */
+    readonly thread: number | undefined;
+    /** That first message, unless it has expired or the user cannot see it. */
+    readonly first: Message | undefined;
+    /** Number of unread replies in a followed thread; otherwise 1 until the user has read the group up to the message. */
+    readonly unread: number;
+}
+export interface InboxPage {
+    /** The newest first. */
+    readonly items: readonly InboxItem[];
+    /** Ids of the groups that the server cannot read now. */
+    readonly unknown: readonly string[];
+}
+interface Sources {
+    readonly session: Session;
+    readonly marks: ThreadMarks;
+    readonly own: Own;
+}
+export declare function readInbox(sources: Sources, conversations: readonly Conversation[]): Promise<InboxPage>;
+export {};

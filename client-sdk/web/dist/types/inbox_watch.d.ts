@@ -1,0 +1,15 @@
+/** Keeps the inbox up to date. */
+import type { Folkmoot } from "./client.js";
+import { type FolkmootError } from "./errors.js";
+import type { InboxPage } from "./inbox.js";
+export interface InboxState {
+    /** Undefined until a server has answered. It stays while later readings fail. */
+    readonly page?: InboxPage | undefined;
+    /** Why the last reading has failed. */
+    readonly error?: FolkmootError | undefined;
+}
+/**
+ * Reads `client.inbox()` now, when a count of mentions or threads changes, and every 30 seconds for edits and further
+ * replies. Returns the function that stops this.
+ */
+export declare function watchInbox(client: Folkmoot, listener: (state: InboxState) => void): () => void;

@@ -1,1 +1,0 @@
-import{a,b}from"./part-2QFDNHTV.js";import"./part-QRZWFZVD.js";import"./part-57F7OPZY.js";import"./part-2YHT5X7U.js";import"./part-WI5YOMXM.js";import"./part-BA3GNRH6.js";import"./part-PGQUWVOL.js";import"./part-AMWQHFEX.js";import"./part-KF6DZQNH.js";import"./part-53WQEFT4.js";import"./part-5MCNGCB3.js";import"./part-AYHZPDM5.js";export{a as QrCode,b as QrDialog};

@@ -1,1 +1,0 @@
-import{a as m}from"./part-BA3GNRH6.js";import{b as r}from"./part-KF6DZQNH.js";import{c as e}from"./part-AYHZPDM5.js";var o=e(r(),1);function i({icon:p,label:t,className:u="",size:n,...a}){return(0,o.jsx)("button",{type:"button",className:`icon-button ${u}`,"aria-label":t,title:t,...a,children:(0,o.jsx)(m,{name:p,...n===void 0?{}:{size:n}})})}export{i as a};

@@ -1,1 +1,0 @@
-import{a as r}from"./part-P7W462OM.js";import{a as n}from"./part-PGQUWVOL.js";function d(e){let m=r(e?.peer);return e===void 0?"":(e.peer===void 0?e.name:m||e.name)||(e.peer===void 0?n.noName:n.unknownPerson)}export{d as a};

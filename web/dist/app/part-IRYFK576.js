@@ -1,1 +1,0 @@
-import{a,b}from"./part-L3ID36GC.js";import"./part-BLQ6RZCB.js";import"./part-KF6DZQNH.js";import"./part-7BR3TC4F.js";import"./part-77D2IQ6U.js";import"./part-53WQEFT4.js";import"./part-5MCNGCB3.js";import"./part-AYHZPDM5.js";export{b as NamedEmoji,a as StickerPicture};

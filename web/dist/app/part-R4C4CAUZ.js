@@ -1,1 +1,0 @@
-import{m as d}from"./part-BLQ6RZCB.js";import{a as T}from"./part-KF6DZQNH.js";import{c as f}from"./part-AYHZPDM5.js";var o=f(T(),1);var c=100;function p(t,s){let{typed:e}=d(),[,r]=(0,o.useReducer)(n=>n+1,0),i=n=>{e.delete(t),n!==void 0&&e.set(t,n);for(let u of[...e.keys()].slice(0,-c))e.delete(u);r()};return[e.get(t)??s,i]}export{p as a};

@@ -1,1 +1,0 @@
-import{a as r}from"./part-KF6DZQNH.js";import{c as t}from"./part-AYHZPDM5.js";var e=t(r(),1),n=(0,e.createContext)(void 0),i=n.Provider;function c(){let o=(0,e.useContext)(n);if(o===void 0)throw new Error("this component belongs into a conversation");return o}var s=(0,e.createContext)(void 0),a=s.Provider,d=()=>(0,e.useContext)(s);export{i as a,c as b,a as c,d};

@@ -1,1 +1,0 @@
-import{a,b,c}from"./part-7BR3TC4F.js";import"./part-77D2IQ6U.js";import"./part-53WQEFT4.js";import"./part-5MCNGCB3.js";import"./part-AYHZPDM5.js";export{a as KnownStickers,c as findOwnEmoji,b as stickersOf};

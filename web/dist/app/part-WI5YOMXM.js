@@ -1,1 +1,0 @@
-import{a as d}from"./part-KF6DZQNH.js";import{c as r}from"./part-AYHZPDM5.js";var e=r(d(),1),o=(0,e.createContext)(void 0),t=o.Provider;function s(){let n=(0,e.useContext)(o);if(n===void 0)throw new Error("this component needs a HostProvider above it");return n}export{t as a,s as b};

@@ -1,1 +1,0 @@
-import{a,b,c}from"./part-SD3ASHOI.js";import"./part-BZDWYSP2.js";import"./part-CVK5CNT7.js";import"./part-BA3GNRH6.js";import"./part-PGQUWVOL.js";import"./part-AMWQHFEX.js";import"./part-BLQ6RZCB.js";import"./part-KF6DZQNH.js";import"./part-53WQEFT4.js";import"./part-5MCNGCB3.js";import"./part-AYHZPDM5.js";export{b as LinkCard,c as LinkDraft,a as PreviewPicture};
