@@ -31,6 +31,7 @@ import { mediaBase, mediaRequest } from "./media_http.ts";
 import { Meeting, type Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
 import { Own } from "./own.ts";
+import { isHidden } from "./own_values.ts";
 import { People } from "./people.ts";
 import { browserPlatform } from "./platform/browser.ts";
 import type { FileData, Platform } from "./platform/platform.ts";
@@ -209,6 +210,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
     const session = this.#need();
     const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
     return readInbox({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
+  }
+
+  /** @internal Whether the user has deleted this message for themselves. */
+  hides(group: string, seq: number): boolean {
+    return isHidden(this.#kept.get(group), seq);
   }
 
   /** Opens a group, whose timeline stays up to date until `closeGroup`. */

@@ -21,9 +21,10 @@ function readSeqs(client: Folkmoot, id: string, seqs: bigint[]): Promise<Message
   return client.request({ case: "getMessages", value }, "messages");
 }
 
-/** The current version of a message. Undefined if it is recalled, has expired, or the user cannot see it. */
+/** The current version of a message. Undefined if it is recalled or deleted, has expired, or the user cannot see it. */
 export async function readCurrent(client: Folkmoot, id: string, seq: number): Promise<Message | undefined> {
-  return messagesOf(await readSeqs(client, id, [BigInt(seq)])).find((message) => !message.recalled);
+  const messages = messagesOf(await readSeqs(client, id, [BigInt(seq)]));
+  return messages.find((message) => !message.recalled && !client.hides(id, message.seq));
 }
 
 /** The newest unread mention outside of threads, or the newest unread reply or mention in the followed ones. */
@@ -52,7 +53,7 @@ export async function readEditMentions(client: Folkmoot, id: string, me: string,
   const edits = answer.changes
     .map((sealed) => readEntry(sealed))
     .filter((edit) => edit.header.addsMentions && edit.time >= since && edit.mentions.includes(me));
-  return messagesOf(answer).filter(
-    ({ entry, edited }) => edits.some(({ seq }) => seq === edited) && !entry.mentions.includes(me),
-  );
+  return messagesOf(answer)
+    .filter(({ seq, recalled }) => !recalled && !client.hides(id, seq))
+    .filter(({ entry, edited }) => edits.some(({ seq }) => seq === edited) && !entry.mentions.includes(me));
 }

@@ -64,6 +64,8 @@ test("an alert finds its reply, a mention that an edit adds, and what has become
   const edited = async (since: number) =>
     (await readEditMentions(bob, bobs.id, idOf(bob), since)).map(({ seq }) => seq);
   assert.deepEqual([await edited(0), await edited(Date.now() + 86_400_000)], [[plain], []]);
+  await bobs.hide([plain]);
+  assert.deepEqual([await edited(0), await readCurrent(bob, bobs.id, plain)], [[], undefined], "deleted for bob");
 });
 
 test("all devices count the messages from a mark as unread on", async () => {
