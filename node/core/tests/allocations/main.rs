@@ -31,12 +31,12 @@ struct Cost {
 }
 
 const APPLY: Cost = Cost {
-    allocations: 38.5,
-    bytes: 5_800.0,
+    allocations: 3.3,
+    bytes: 2_770.0,
 };
 const THREE_VOTERS: Cost = Cost {
-    allocations: 172.6,
-    bytes: 65_800.0,
+    allocations: 58.7,
+    bytes: 44_650.0,
 };
 
 fn assert_costs(name: &str, counted: AllocationInfo, messages: usize, known: &Cost) {
