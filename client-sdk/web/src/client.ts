@@ -111,7 +111,10 @@ export class Folkmoot extends Emitter<ClientEvents> {
     });
     this.#deferred = new Deferred(options.store, {
       reacted: (reaction, done) => void this.#groups.get(reaction.group)?.showReaction(reaction, done),
-      notRecalled: (group, error) => this.#groups.get(group)?.report(error),
+      notRecalled: (group, error) => {
+        this.#groups.get(group)?.report(error);
+        this.emit("notRecalled", { group, error });
+      },
       random: this.#random,
     });
     this.#media = new MediaKeys({

@@ -107,10 +107,14 @@ export class Deferred {
   findCancelled(group: string, me: string | undefined, entries: readonly Entry[]): void {
     if (this.#items.size === 0) return;
     for (const { sender, clientMsgId, seq } of entries) {
-      if (sender !== me || clientMsgId.length === 0) continue;
-      const change = this.#items.get(recallKey(group, clientMsgIdText(clientMsgId)))?.change;
-      if (change?.kind === "recall" && change.seq === 0) this.#addRecall({ ...change, seq });
+      if (sender === me && clientMsgId.length > 0) this.committed(group, clientMsgId, seq);
     }
+  }
+
+  /** A message of this user is in the log. If it was cancelled, its recall can leave. */
+  committed(group: string, clientMsgId: Uint8Array, seq: number): void {
+    const change = this.#items.get(recallKey(group, clientMsgIdText(clientMsgId)))?.change;
+    if (change?.kind === "recall" && change.seq === 0 && seq > 0) this.#addRecall({ ...change, seq });
   }
 
   attach(session: Session): void {

@@ -711,6 +711,7 @@ export class Group extends Emitter<GroupEvents> {
   async #transmit(item: Outgoing): Promise<Sent> {
     try {
       const sent = await this.#need().request({ case: "send", value: sendOf(this.#bytes, item) }, "sent");
+      if (!sent.accepted && item.clientMsgId !== undefined) this.#deferred.committed(this.id, item.clientMsgId, Number(sent.seq));
       // The reply can arrive before or after the entry itself.
       queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
       return sent;

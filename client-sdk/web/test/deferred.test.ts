@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { readEntry } from "../src/entry.ts";
+import { Code } from "../src/errors.ts";
 import { QUEUED_REQUEST_MS } from "../src/limits.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
 import { ANN, eventually, GROUP, until, world } from "./support/harness.ts";
@@ -102,5 +103,25 @@ for (const reloads of [false, true]) {
     w.network.down.clear();
     await eventually(async () => recalled().length > 0 && (await app.store.deferred()).length === 0, "the recall");
     assert.deepEqual([recalled(), w.log.entries.length], [[4], 5]);
+  });
+}
+
+for (const isRefused of [false, true]) {
+  test(`the recall of a cancelled message ${isRefused ? "reports its refusal" : "leaves"} after its group has closed`, async (t) => {
+    const { w, start, recalled } = device(t);
+    const { client } = start();
+    const group = client.group(GROUP);
+    const failures: string[] = [];
+    client.on("notRecalled", ({ group, error }) => failures.push(`${group} ${error.code}`));
+    await eventually(() => group.tip?.seq === 3, "the head");
+    const wrong = group.send("wrong");
+    // The server has the message, and has not answered yet.
+    w.edge.sends.push = () => {
+      if (group.cancel(wrong)) client.closeGroup(GROUP);
+      else if (isRefused) w.edge.refuseSends.push(Code.Forbidden);
+      return 0;
+    };
+    await eventually(() => recalled().length + failures.length > 0, "the result of the recall");
+    assert.deepEqual([recalled(), failures], isRefused ? [[], [`${GROUP} ${Code.Forbidden}`]] : [[4], []]);
   });
 }

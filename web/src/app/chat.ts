@@ -7,6 +7,8 @@ import { Previews } from "./media/pictures.ts";
 import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
+import { tell } from "./parts/popover.tsx";
+import { reason, t } from "./preferences.ts";
 import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Welcome } from "./sdk.ts";
 
 /** Groups that stay open after the user has left them, so that they show at once the next time. */
@@ -98,6 +100,10 @@ export class Chat {
     this.uploads = new Uploads(keptAs, (id) => this.open(id));
     void this.uploads.restore();
     client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
+    client.on("notRecalled", ({ error }) => {
+      // Without a target, the message is gone already.
+      if (error.name !== "target_not_found") tell(t.notRecalled(reason(error)), undefined, t.close);
+    });
   }
 
   /** The user's id in this cluster; undefined before the first connection. */

@@ -157,6 +157,7 @@ export const en = {
   deleteForMe: "Delete for me",
   onlyYou: "Only you see this",
   privateNotice: "Send a private notice",
+  notRecalled: (why: string) => `A message that you cancelled may have been sent, and could not be deleted: ${why}`,
   recallSure: "Delete this message for everybody?",
   whoRead: "Read by",
   removePreview: "Remove the preview",

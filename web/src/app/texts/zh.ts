@@ -150,6 +150,7 @@ export const zh: Texts = {
   deleteForMe: "仅为我删除",
   onlyYou: "仅你可见",
   privateNotice: "发送私密提示",
+  notRecalled: (why) => `你取消的一条消息可能已经发出，且无法删除：${why}`,
   recallSure: "要为所有人删除这条消息吗？",
   whoRead: "已读成员",
   removePreview: "移除链接预览",
