@@ -381,9 +381,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
       const { group } = known.shown;
       const conversation = conversationOf(known, this.#own, this.#read.get(group)?.count ?? 0, this.#unsent.get(group));
-      const before = this.#marked.before(group, conversation.unreadFrom);
-      if (before === undefined) return conversation;
-      return { ...conversation, markedCount: Math.max(1, known.count - before - hiddenUnread(this.#own.get(group), before)) };
+      const uncounted = this.#marked.uncounted(group, conversation.unreadFrom);
+      if (uncounted === undefined) return conversation;
+      const kept = this.#own.get(group);
+      const skipped = uncounted.skipped.filter((seq) => !isHidden(kept, seq)).length;
+      return { ...conversation, markedCount: Math.max(1, known.count - uncounted.before - hiddenUnread(kept, uncounted.before) - skipped) };
     });
     this.emit("change", this.#list);
   }

@@ -1,16 +1,24 @@
-/** Finds out how many messages of a group come before the one that the user has marked as unread. */
+/** Finds out which messages of a group do not count after the user has marked one as unread. */
 import { asError } from "./errors.ts";
-import { groupIdBytes } from "./ids.ts";
+import { groupIdBytes, userIdText } from "./ids.ts";
+import { MESSAGES_AT_ONCE } from "./limits.ts";
 import { readMessages } from "./messages.ts";
 import type { Session } from "./session.ts";
 
 /** Groups that are asked at the same time. */
 const PARALLEL_GROUPS = 4;
 
+interface Uncounted {
+  /** The count of the entry before the marked one. */
+  readonly before: number;
+  /** Seqs of own and recalled messages among the `MESSAGES_AT_ONCE` entries from the mark on, when the server was asked. */
+  readonly skipped: readonly number[];
+}
+
 export class MarkedCounts {
   readonly #session: () => Session | undefined;
   readonly #changed: () => void;
-  readonly #marks = new Map<string, { readonly seq: number; before?: number }>();
+  readonly #marks = new Map<string, { readonly seq: number; uncounted?: Uncounted }>();
   #asking = 0;
 
   constructor(session: () => Session | undefined, changed: () => void) {
@@ -18,10 +26,10 @@ export class MarkedCounts {
     this.#changed = changed;
   }
 
-  /** The count of the entry before the marked `seq`. If it is not known yet, this asks a server. */
-  before(group: string, seq: number | undefined): number | undefined {
+  /** What does not count for the marked `seq`. If it is not known yet, this asks a server. */
+  uncounted(group: string, seq: number | undefined): Uncounted | undefined {
     const known = this.#marks.get(group);
-    if (known?.seq === seq) return known?.before;
+    if (known?.seq === seq) return known?.uncounted;
     this.#marks.delete(group);
     const session = this.#session();
     if (seq !== undefined && session !== undefined && this.#asking < PARALLEL_GROUPS)
@@ -30,12 +38,18 @@ export class MarkedCounts {
   }
 
   async #ask(session: Session, group: string, seq: number): Promise<void> {
-    const mark: { seq: number; before?: number } = { seq };
+    const mark: { seq: number; uncounted?: Uncounted } = { seq };
     this.#marks.set(group, mark);
     this.#asking++;
     try {
-      const entry = (await readMessages(session, groupIdBytes(group), [seq]))[0]?.entry;
-      if (entry !== undefined) mark.before = entry.count - Number(entry.header.countable);
+      const seqs = Array.from({ length: MESSAGES_AT_ONCE }, (_, at) => seq + at);
+      const messages = await readMessages(session, groupIdBytes(group), seqs);
+      const me = userIdText(session.welcome.user);
+      const skipped = messages
+        .filter(({ entry, sender, recalled }) => entry.header.countable && (sender === me || recalled))
+        .map((message) => message.seq);
+      const entry = messages[0]?.entry;
+      if (entry?.seq === seq) mark.uncounted = { before: entry.count - Number(entry.header.countable), skipped };
     } catch (error) {
       // The next change of the list asks again.
       if (asError(error).temporary || !session.alive) this.#marks.delete(group);

@@ -74,6 +74,9 @@ test("all devices count the messages from a mark as unread on", async () => {
   await anns.send("before").done;
   const marked = await anns.send("marked").done;
   await anns.send("in a thread", { thread: marked }).done;
+  await anns.moderation.recall(await anns.send("recalled").done);
+  await bobs.send("own").done;
+  await bobs.hide([await bobs.send("own and deleted").done]);
   await anns.send("after").done;
   await bobs.setOwn({ markedUnread: true, unreadFrom: marked });
   await eventually(() => phone.conversations.list[0]?.markedCount === 2, "the count");
