@@ -191,13 +191,14 @@ export function starsToBold(typed: string, before: string): string {
 /** Characters of a text that `plain` reads. */
 const LINE_MOST = 500;
 
-/** The text without its markup, for one line. */
+/** The text without its markup, for one line. Strikethrough keeps its marks: without them, the words would say the opposite. */
 export function plain(text: string): string {
   const parts: string[] = [];
   const walk = (tokens: readonly Token[]): void => {
     for (const token of tokens) {
       if (token.children !== null && token.children.length > 0) walk(token.children);
       else if (token.type === "list_item_open") parts.push(`${token.info}${token.markup} `);
+      else if (token.tag === "s") parts.push(token.markup);
       else if (token.type.endsWith("break")) parts.push(" ");
       else if (token.content !== "") parts.push(token.content);
       if (token.block && token.nesting !== 1) parts.push(" ");

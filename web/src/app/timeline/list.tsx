@@ -165,11 +165,10 @@ export function RowList(props: RowListProps) {
     );
   // The first row shows its day itself, and the newest messages of today need none.
   const isDateShown = top !== undefined && top !== rows[0] && !(isAtEnd && isSameDay(top.time, Date.now()));
+  const dateClass = `floating-date${isDateShown ? " is-shown" : ""}${virtualizer.isScrolling ? "" : " is-resting"}`;
   return (
     <>
-      {top !== undefined && (
-        <div className={isDateShown ? "floating-date is-shown" : "floating-date"}>{date(top.time)}</div>
-      )}
+      {top !== undefined && <div className={dateClass}>{date(top.time)}</div>}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable with the keyboard */}
       <section ref={box} className={props.className} aria-label={props.label} tabIndex={0} onKeyDown={keys}>
         <Suspense>{props.children}</Suspense>
