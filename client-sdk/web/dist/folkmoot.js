@@ -6861,6 +6861,7 @@ init_limits();
 // src/marked_counts.ts
 init_errors();
 init_ids();
+init_limits();
 init_messages();
 var PARALLEL_GROUPS = 4;
 var MarkedCounts = class {
@@ -6872,10 +6873,10 @@ var MarkedCounts = class {
     this.#session = session;
     this.#changed = changed2;
   }
-  /** The count of the entry before the marked `seq`. If it is not known yet, this asks a server. */
-  before(group, seq) {
+  /** What does not count for the marked `seq`. If it is not known yet, this asks a server. */
+  uncounted(group, seq) {
     const known = this.#marks.get(group);
-    if (known?.seq === seq) return known?.before;
+    if (known?.seq === seq) return known?.uncounted;
     this.#marks.delete(group);
     const session = this.#session();
     if (seq !== void 0 && session !== void 0 && this.#asking < PARALLEL_GROUPS)
@@ -6887,8 +6888,12 @@ var MarkedCounts = class {
     this.#marks.set(group, mark);
     this.#asking++;
     try {
-      const entry = (await readMessages(session, groupIdBytes(group), [seq]))[0]?.entry;
-      if (entry !== void 0) mark.before = entry.count - Number(entry.header.countable);
+      const seqs2 = Array.from({ length: MESSAGES_AT_ONCE }, (_, at) => seq + at);
+      const messages = await readMessages(session, groupIdBytes(group), seqs2);
+      const me = userIdText(session.welcome.user);
+      const skipped = messages.filter(({ entry: entry2, sender, recalled }) => entry2.header.countable && (sender === me || recalled)).map((message) => message.seq);
+      const entry = messages[0]?.entry;
+      if (entry?.seq === seq) mark.uncounted = { before: entry.count - Number(entry.header.countable), skipped };
     } catch (error) {
       if (asError(error).temporary || !session.alive) this.#marks.delete(group);
       return;
@@ -7251,9 +7256,11 @@ var Conversations = class extends Emitter {
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
       const { group } = known.shown;
       const conversation = conversationOf(known, this.#own, this.#read.get(group)?.count ?? 0, this.#unsent.get(group));
-      const before = this.#marked.before(group, conversation.unreadFrom);
-      if (before === void 0) return conversation;
-      return { ...conversation, markedCount: Math.max(1, known.count - before - hiddenUnread(this.#own.get(group), before)) };
+      const uncounted = this.#marked.uncounted(group, conversation.unreadFrom);
+      if (uncounted === void 0) return conversation;
+      const kept = this.#own.get(group);
+      const skipped = uncounted.skipped.filter((seq) => !isHidden2(kept, seq)).length;
+      return { ...conversation, markedCount: Math.max(1, known.count - uncounted.before - hiddenUnread(kept, uncounted.before) - skipped) };
     });
     this.emit("change", this.#list);
   }
@@ -7311,10 +7318,13 @@ var Deferred = class {
   findCancelled(group, me, entries) {
     if (this.#items.size === 0) return;
     for (const { sender, clientMsgId, seq } of entries) {
-      if (sender !== me || clientMsgId.length === 0) continue;
-      const change = this.#items.get(recallKey(group, clientMsgIdText(clientMsgId)))?.change;
-      if (change?.kind === "recall" && change.seq === 0) this.#addRecall({ ...change, seq });
+      if (sender === me && clientMsgId.length > 0) this.committed(group, clientMsgId, seq);
     }
+  }
+  /** A message of this user is in the log. If it was cancelled, its recall can leave. */
+  committed(group, clientMsgId, seq) {
+    const change = this.#items.get(recallKey(group, clientMsgIdText(clientMsgId)))?.change;
+    if (change?.kind === "recall" && change.seq === 0 && seq > 0) this.#addRecall({ ...change, seq });
   }
   attach(session) {
     this.#session = session;
@@ -10182,6 +10192,7 @@ var Group = class extends Emitter {
   async #transmit(item) {
     try {
       const sent = await this.#need().request({ case: "send", value: sendOf(this.#bytes, item) }, "sent");
+      if (!sent.accepted && item.clientMsgId !== void 0) this.#deferred.committed(this.id, item.clientMsgId, Number(sent.seq));
       queueMicrotask(() => this.#outbox.covered(this.#timeline.tip));
       return sent;
     } catch (thrown) {
@@ -10613,6 +10624,9 @@ var Own = class {
     this.#writing.delete(group);
   }
 };
+
+// src/client.ts
+init_own_values();
 
 // src/people.ts
 init_esm();
@@ -11580,7 +11594,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
     });
     this.#deferred = new Deferred(options.store, {
       reacted: (reaction, done2) => void this.#groups.get(reaction.group)?.showReaction(reaction, done2),
-      notRecalled: (group, error) => this.#groups.get(group)?.report(error),
+      notRecalled: (group, error) => {
+        this.#groups.get(group)?.report(error);
+        this.emit("notRecalled", { group, error });
+      },
       random: this.#random
     });
     this.#media = new MediaKeys({
@@ -11676,6 +11693,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
     const session = this.#need();
     const [{ readInbox: readInbox2 }] = await Promise.all([Promise.resolve().then(() => (init_inbox(), inbox_exports)), this.conversations.whenLoaded()]);
     return readInbox2({ session, marks: this.#threadMarks, own: this.#kept }, this.conversations.list);
+  }
+  /** @internal Whether the user has deleted this message for themselves. */
+  hides(group, seq) {
+    return isHidden2(this.#kept.get(group), seq);
   }
   /** Opens a group, whose timeline stays up to date until `closeGroup`. */
   group(id) {

@@ -85,5 +85,10 @@ export type ClientEvents = {
     notes: Notes;
     /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */
     opened: string;
+    /** A cancelled message may stay in its group, because its recall has failed. The group need not be open. */
+    notRecalled: {
+        readonly group: string;
+        readonly error: FolkmootError;
+    };
     error: FolkmootError;
 };

@@ -32,6 +32,8 @@ export declare class Deferred {
     get watchedGroups(): ReadonlySet<string>;
     /** Looks for cancelled messages among entries of a group. */
     findCancelled(group: string, me: string | undefined, entries: readonly Entry[]): void;
+    /** A message of this user is in the log. If it was cancelled, its recall can leave. */
+    committed(group: string, clientMsgId: Uint8Array, seq: number): void;
     attach(session: Session): void;
     /** Resolves when the current session has sent what it can. */
     flush(): Promise<void>;

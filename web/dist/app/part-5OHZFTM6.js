@@ -1,1 +1,0 @@
-import{Fb as r,Ob as i,Wa as n,Wb as m,c,d,fb as o}from"./part-G2DOYTGT.js";var s=c(d(),1);var p=3e3;function _({onTold:t}){let[{subject:u},l]=[n(),i(m())],e=u||l;return(0,s.useEffect)(()=>{let f=setTimeout(()=>{r(o.stillSignedIn(e??o.unknownPerson),void 0,o.close),t()},e===void 0?p:0);return()=>clearTimeout(f)},[e,t]),null}export{_ as StillSignedIn};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-X4T5KSMZ.js";import"./part-VMDAC3KU.js";import"./part-CG7DAXEW.js";import"./part-ZYLANL5W.js";import"./part-G2DOYTGT.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

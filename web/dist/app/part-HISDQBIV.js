@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-3EXF5QKD.js";import"./part-MRU3N6P7.js";import"./part-MDULKTGJ.js";import"./part-FM55NDOE.js";import"./part-F4KT4M22.js";import"./part-A53BWHWH.js";import"./part-ZYLANL5W.js";import"./part-G2DOYTGT.js";export{r as Members,o as roleName};
