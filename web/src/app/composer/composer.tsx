@@ -10,6 +10,8 @@ import { useHost } from "../host.ts";
 import { isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
+import { ChosenFiles } from "../media/progress.tsx";
+import { Recorder } from "../media/recorder.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
@@ -33,11 +35,9 @@ import { Suggestions, useSuggestions, type Suggestion } from "./suggestions.tsx"
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
-const ChosenFiles = optionalPart(() => import("../media/progress.tsx"), "ChosenFiles");
 const EmojiPopover = lazyPart(() => import("./emoji.tsx"), "EmojiPopover");
 const FormatBar = lazyPart(() => import("./format_bar.tsx"), "FormatBar");
 const LinkDraft = optionalPart(() => import("../links/card.tsx"), "LinkDraft");
-const Recorder = lazyPart(() => import("../media/recorder.tsx"), "Recorder");
 const SendLater = lazyPart(() => import("../later/send_later.tsx"), "SendLater");
 const WaitingMessages = optionalPart(() => import("../later/waiting.tsx"), "WaitingMessages");
 
@@ -327,9 +327,9 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {wantsPreview && <Suspense><LinkDraft text={text} preview={knownPreview} onFound={setPreview} onRemove={() => { setPreviewRemoved(true); area.current?.focus(); }} /></Suspense>}
       {suggested.length > 0 && <Suggestions list={suggested} chosen={Math.min(chosen, suggested.length - 1)} onPick={pick} />}
       {isOver && <p className="drop-here">{t.dropHere}</p>}
-      {files.length > 0 && <Suspense><ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} /></Suspense>}
+      {files.length > 0 && <ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} />}
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
-      {isRecording && <Suspense fallback={<div className="recorder" />}><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
+      {isRecording && <Recorder onDone={sendVoice} onCancel={endRecording} />}
       <div className="composer-row" hidden={isRecording}>
         {!isEdit && <IconButton icon="clip" className={mayAdd ? "" : "only-phone"} label={t.addToMessage} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
         <input

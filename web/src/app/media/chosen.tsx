@@ -1,16 +1,10 @@
-/** Takes the files that the user chooses or drops. What shows them loads later. */
-import { Suspense, useEffect, useRef, useState } from "react";
+/** Takes the files that the user chooses or drops. */
+import { useEffect, useRef, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useHost } from "../host.ts";
-import { optionalPart } from "../parts/lazy.ts";
 import { tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { ATTACHMENTS_MAX, type Group } from "../sdk.ts";
-import type { Waiting } from "./uploads.ts";
-
-const WaitingParts = optionalPart(() => import("./progress.tsx"), "WaitingParts");
-
-export const WaitingContent = (props: { group: Group; waiting: Waiting }) => <Suspense><WaitingParts {...props} /></Suspense>;
 
 /** Takes files for the next message. Says so if that is not possible now. */
 export function useAddFiles(group: Group, thread: number | undefined, isAllowed: boolean): (files: readonly File[]) => void {

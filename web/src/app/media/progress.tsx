@@ -71,7 +71,7 @@ export function ChosenFiles({
 }
 
 /** What a waiting message has beside its text, and the buttons that stop it or let it pass. */
-export function WaitingParts({ group, waiting }: { group: Group; waiting: Waiting }) {
+export function WaitingContent({ group, waiting }: { group: Group; waiting: Waiting }) {
   const { client, uploads } = useChat();
   useEvents(client, "state");
   useEvents(uploads, "change");

@@ -4,7 +4,7 @@ import { useChat } from "../chat.ts";
 import { whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH } from "../hooks.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
-import { WaitingContent } from "../media/chosen.tsx";
+import { WaitingContent } from "../media/progress.tsx";
 import type { Waiting } from "../media/uploads.ts";
 import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
