@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-UMTVH54Y.js";import"./part-XAWBMQQM.js";import"./part-R5MPTH5Y.js";import"./part-CQRZS3QK.js";import"./part-EX47YUPY.js";import"./part-Z2NUP4UY.js";import"./part-MCQ6VGBF.js";import"./part-V2W4T72U.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-URDMDFIM.js";import"./part-4PAGRJMW.js";import"./part-JJYPJUPP.js";import"./part-MCQ6VGBF.js";import"./part-V2W4T72U.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};
