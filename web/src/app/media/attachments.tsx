@@ -3,7 +3,6 @@ import { Suspense, useMemo, useState } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { Icon } from "../parts/icon.tsx";
-import { optionalPart } from "../parts/lazy.ts";
 import { tell } from "../parts/popover.tsx";
 import { bytes, length, reason, t } from "../preferences.ts";
 import { STICKER_KIND, type Attachment, type Extras, type Group, type Message } from "../sdk.ts";
@@ -12,7 +11,6 @@ import { useActions } from "../timeline/actions.ts";
 import { download } from "./files.ts";
 import { beginningKey, isPicture, placeholder, showsBeginning, sizeInTimeline } from "./pictures.ts";
 import { Voice } from "./voice.tsx";
-
 
 /** Larger animations play only when the user opens them. */
 const ANIMATION_PLAYS_BYTES = 4_000_000;
