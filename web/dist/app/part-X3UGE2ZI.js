@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-P5I7XNDN.js";import"./part-XNLQTPPH.js";import"./part-NI7KITI7.js";import"./part-LW3FYG6I.js";import"./part-BFRG5Z4T.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZEQ42MEN.js";import"./part-LG4BQCCN.js";import"./part-3SZTPVNW.js";import"./part-GVT4DOVO.js";import"./part-5HYU6BGC.js";import"./part-SLNYPUNP.js";import"./part-LW3FYG6I.js";import"./part-BFRG5Z4T.js";export{r as Members,o as roleName};
