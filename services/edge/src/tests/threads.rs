@@ -201,7 +201,6 @@ async fn a_thread_names_its_last_repliers_and_a_time_finds_its_entry() {
         group: group.to_bytes(),
         from: root,
         to: root,
-        ..GetResponses::default()
     });
     let Body::Responses(responses) = ann.call(request).await else {
         panic!("no responses");
