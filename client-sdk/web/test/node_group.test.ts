@@ -56,7 +56,7 @@ test("messages written before the client is connected are sent in order", async 
   const sent = words.map((text) => group.send(text));
   assert.ok(sent.every((message) => message.state === "sending"));
   await Promise.all(sent.map((message) => message.done));
-  await eventually(() => group.outgoing.length === 0 && texts(anns).length >= 20, "all messages");
+  await eventually(() => group.outgoing.length === 0 && texts(anns).includes("m20"), "all messages");
   assert.deepEqual(texts(anns).slice(-20), words);
   assert.equal(anns.entries.at(-1)?.nick, "bob");
 });
