@@ -1,4 +1,4 @@
-//! Whom a message concerns: the user whom it answers, and the followers of its thread.
+//! Finds the users that a message addresses: the author that it answers, and its thread's followers.
 //!
 //! In a group with `threads_apart`, a reply is not unread for the group. Each member has a row with
 //! the threads that they follow, and nodes count the replies after its positions when a client asks.

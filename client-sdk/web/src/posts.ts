@@ -40,7 +40,7 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   const { text, forwarded, poll, preview, contentKind, data } = message;
   const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
   if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
-  // The first author stays. Who forwards a copy without a name is not its author.
+  // Keep the original author. If a forwarded copy names none, do not name its sender instead.
   const name = forwarded > 0 ? message.forwardedFrom : author;
   const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
   const files = message.attachments.flatMap(({ object, thumbnail }) => (thumbnail ? [object, thumbnail] : [object]));

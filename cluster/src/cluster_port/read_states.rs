@@ -13,7 +13,7 @@ use crate::view::IndexedGroups;
 /// Most requests at the same time.
 const AT_ONCE: usize = 32;
 
-/// Whose states to read.
+/// The user who asks for read states.
 #[derive(Clone, Copy)]
 pub(crate) struct Asker {
     pub(crate) user: UserId,

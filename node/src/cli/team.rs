@@ -60,7 +60,7 @@ pub(super) fn command() -> Command {
                 .help("Turn it on although open groups become visible"),
         );
     let add = Command::new("add-group")
-        .about("Let colleagues join a group by themselves. Who has left stays out")
+        .about("Add all colleagues to a group, except its former members")
         .arg(group.clone())
         .arg(
             Arg::new("provider_group")

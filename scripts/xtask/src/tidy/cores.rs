@@ -43,7 +43,7 @@ const IMPURE: &[&str] = &[
 
 /// Their order differs from run to run.
 const UNORDERED: &[&str] = &["HashMap", "HashSet"];
-/// Files with such maps on the path of every message. Whoever walks one sorts the result.
+/// Files that may use such maps, for speed. Their code sorts the result of each iteration.
 const SORTED_AFTER_WALKS: &[&str] = &[
     "chat/src/state/staged.rs",
     "chat/src/state/view.rs",

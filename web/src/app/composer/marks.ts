@@ -25,7 +25,7 @@ function toggleAround(text: string, start: number, end: number, sign: string): T
   const isWord = (at: number): boolean => SPACED_LETTER.test(text.charAt(at));
   const isCaret = from === to;
   if (isCaret && text.startsWith(sign, to) && /\S/.test(text.charAt(to - 1)) && !text.endsWith(sign, to)) {
-    // The user has written between two marks, and goes on behind them.
+    // The caret is before the closing mark: move it past the mark.
     return { from, to, insert: "", selected: [to + sign.length, to + sign.length] };
   }
   while (isWord(from - 1) && (isCaret || isWord(from))) from--;
@@ -39,7 +39,7 @@ function toggleAround(text: string, start: number, end: number, sign: string): T
     const insert = lines.map((line) => line.slice(sign.length, -sign.length)).join("\n");
     return { from, to, insert, selected: [from, from + insert.length] };
   }
-  // In Chinese, these two need a space where a letter stands beside them.
+  // `_` and `~` work only around whole words, so add a space beside a letter. Chinese text has none.
   const gap = (at: number): string => (/[_~]/.test(sign) && LETTER.test(text.charAt(at)) ? " " : "");
   const marked =
     from === to

@@ -105,7 +105,7 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   ];
   const items = all.filter((item) => item !== false);
   const [chosen, choose] = useState<string>();
-  // What changes while the group is open comes to the front.
+  // Show the item that has changed while the group is open.
   const known = useRef<readonly string[]>(undefined);
   useEffect(() => {
     if (settings === undefined) return;

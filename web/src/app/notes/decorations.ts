@@ -102,7 +102,7 @@ export const noteDecorations = [
   EditorView.domEventHandlers({
     click: (event, view) => {
       const href = (event.target as Element).closest("a")?.href;
-      // Who selects a part of a link, or holds Alt, wants to edit it.
+      // Do not open the link if the user selects a part of it or holds Alt.
       return href !== undefined && !event.altKey && view.state.selection.main.empty && openLink(href);
     },
   }),
