@@ -100,9 +100,11 @@ commands! {
         ChangeBots:     bots::change,               APPLY_CHAT, "not all nodes support webhooks and bots yet";
         EditNote:       notes::edit,                APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";
         RemoveNote:     notes::remove,              APPLY_NOTES, "not all nodes support notes yet: try again after the upgrade";
+        RestartNote:    notes::restart,             APPLY_NOTE_VERSIONS, NO_OPERATION;
         SetSticker:     stickers::set,              APPLY_NOTES, "not all nodes support stickers yet: try again after the upgrade";
         AddScheduled:   scheduled::add,             APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
         MoveScheduled:  scheduled::reschedule,      APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
+        ReplaceScheduled: scheduled::replace,       APPLY_EDITS_SCHEDULED, "not all nodes can edit scheduled messages yet: try again after the upgrade";
         SendScheduled:  scheduled::send,            APPLY_NOTES, "not all nodes support scheduled messages yet: try again after the upgrade";
         ChangeSignIn:   credentials::change,        APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";
         SetAccountInvite: invites::set_for_accounts, APPLY_ACCOUNTS, "not all nodes support accounts yet: try again after the upgrade";

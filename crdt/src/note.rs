@@ -6,7 +6,9 @@
 use std::collections::BTreeSet;
 
 use automerge::transaction::{CommitOptions, Transactable, Transaction};
-use automerge::{ActorId, Automerge, AutomergeError, Change, ObjId, ObjType, ROOT, ReadDoc, Value};
+use automerge::{
+    ActorId, Automerge, AutomergeError, Change, ChangeHash, ObjId, ObjType, ROOT, ReadDoc, Value,
+};
 
 use crate::profile::{ProfileError, guard};
 
@@ -133,6 +135,14 @@ impl Note {
         Ok(made.first().map(|change| change.raw_bytes().to_vec()))
     }
 
+    /// The text after these changes and those on which they depend.
+    fn text_at(&self, heads: &[ChangeHash]) -> Result<String, AutomergeError> {
+        match self.doc.get_at(ROOT, TEXT, heads)? {
+            Some((_, id)) => self.doc.text_at(id, heads),
+            None => Ok(String::new()),
+        }
+    }
+
     /// The text, if the document has nothing else.
     fn only_text(&self) -> Result<String, AutomergeError> {
         let is_alone = self.doc.length(ROOT) == 1 && self.doc.get_all(ROOT, TEXT)?.len() == 1;
@@ -156,6 +166,8 @@ pub enum History {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Accepted {
     pub history: History,
+    /// The text before the write.
+    pub before: String,
     /// The text after the write.
     pub text: String,
     /// The bytes and operations that had to be loaded.
@@ -176,6 +188,8 @@ pub fn accept<B: AsRef<[u8]>>(
     let written = parse(written, limits.write)?;
     let mut all = parse(held, READ_MAX)?;
     let mut hashes: BTreeSet<_> = all.iter().map(Change::hash).collect();
+    let parents: BTreeSet<_> = all.iter().flat_map(Change::deps).copied().collect();
+    let heads: Vec<_> = hashes.difference(&parents).copied().collect();
     let mut new = Vec::new();
     for (position, change) in written.into_iter().enumerate() {
         if hashes.insert(change.hash()) {
@@ -201,18 +215,25 @@ pub fn accept<B: AsRef<[u8]>>(
         return Err(NoteError::TooLong { got, max });
     }
     let history = match bytes.max(operations) > limits.history {
-        true => {
-            let actor = [HOME_ACTOR, &generation.saturating_add(1).to_be_bytes()].concat();
-            let first = Note::default().splice(&actor, (0, 0), &text)?;
-            History::Restarts(first.unwrap_or_default())
-        }
+        true => History::Restarts(restart(generation, &text)?),
         false => History::Grows(new),
     };
     Ok(Accepted {
         history,
+        before: guard::contain("change", || note.text_at(&heads)).unwrap_or_default(),
         text,
         weight: bytes + operations,
     })
+}
+
+/// The change that begins the generation after this one. It has the text and nothing of its past.
+///
+/// # Errors
+/// If the document cannot be made.
+pub fn restart(generation: u64, text: &str) -> Result<Vec<u8>, NoteError> {
+    let actor = [HOME_ACTOR, &generation.saturating_add(1).to_be_bytes()].concat();
+    let first = Note::default().splice(&actor, (0, 0), text)?;
+    Ok(first.unwrap_or_default())
 }
 
 /// Parses changes that have at most `max` bytes and `max` operations.

@@ -9,9 +9,10 @@ use std::time::Duration;
 pub mod previews;
 mod writing;
 pub use writing::{
-    NOTE, NOTE_BURST_MS, NOTE_CARET_MAX, NOTE_DEVICES, NOTE_SENDS, NOTE_TITLE, NOTE_WEIGHT_PER_MS,
-    NOTE_WRITE_MS, NOTE_WRITERS, NOTES, SCHEDULED, SCHEDULED_AHEAD_MS, SCHEDULED_BYTES,
-    SCHEDULED_FINISHED, STICKER_MAX, STICKER_NAME_MAX, STICKER_PIXELS, STICKERS,
+    NOTE, NOTE_BURST_MS, NOTE_CARET_MAX, NOTE_DEVICES, NOTE_SENDS, NOTE_TITLE, NOTE_VERSIONS,
+    NOTE_VERSIONS_BYTES, NOTE_WEIGHT_PER_MS, NOTE_WRITE_MS, NOTE_WRITERS, NOTES, SCHEDULED,
+    SCHEDULED_AHEAD_MS, SCHEDULED_BYTES, SCHEDULED_FINISHED, STICKER_MAX, STICKER_NAME_MAX,
+    STICKER_PIXELS, STICKERS,
 };
 
 pub mod retention;
@@ -423,6 +424,8 @@ pub const WATCHED_USERS: usize = 500;
 pub const TYPING: Duration = Duration::from_secs(6);
 /// Maximum number of rows in a page.
 pub const PAGE_ROWS: u32 = 500;
+/// Size at which a page of rows ends earlier, in bytes, so that it fits into a frame between nodes.
+pub const PAGE_ROWS_BYTES: usize = NODE_FRAME_MAX / 2;
 
 /// Maximum number of commands in one entry of the Raft log.
 pub const BATCH_COMMANDS: usize = 1_024;

@@ -59,6 +59,11 @@ pub const APPLY_ENDS_WEBHOOKS: u32 = 15;
 pub const APPLY_RETENTION: u32 = 15;
 /// From this apply version on, groups have notes, stickers and scheduled messages.
 pub const APPLY_NOTES: u32 = 15;
+/// From this apply version on, the home keeps earlier versions of notes, and begins a generation for
+/// a member from whom the group hides its history.
+pub const APPLY_NOTE_VERSIONS: u32 = 16;
+/// From this apply version on, one command replaces a scheduled message.
+pub const APPLY_EDITS_SCHEDULED: u32 = 16;
 /// From this apply version on, people can have accounts, and links can create them.
 pub const APPLY_ACCOUNTS: u32 = 15;
 /// From this apply version on, a ban can have an end.

@@ -1,13 +1,18 @@
 //! Pages that members write together. Each note is one row, and a write makes no entry.
 
-use folkmoot_crdt::note::{self, Accepted, History, NoteError};
-use folkmoot_wire::proto::{EditNote, GroupFeature, NoteValue, NoteWriter, RemoveNote, WriteNote};
+mod versions;
+
+use folkmoot_crdt::note::{self, Accepted, History, Note, NoteError};
+use folkmoot_wire::proto::{
+    EditNote, GroupFeature, NoteMoment, NoteValue, NoteWriter, RemoveNote, RestartNote, WriteNote,
+};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::{Code, Fault, UserId, limits, version};
 
 use super::{features, posting};
 use crate::answer::{Answer, Checked, done, invalid, refuse};
 use crate::state::group::Group;
+use crate::state::order::Age;
 
 /// Adds changes to a note, or creates it.
 pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
@@ -43,6 +48,14 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
     if is_new {
         make_room(group)?;
     }
+    if group.supports(version::APPLY_NOTE_VERSIONS) {
+        let moment = moment(group)?;
+        if !value.has_writes() {
+            value.first_write = Some(moment);
+        }
+        let stored = versions::keep(group, write.id, &accepted, moment)?;
+        spend(&mut value, stored, now_ms);
+    }
     let writer = NoteWriter {
         user: edit.user,
         caret: write.caret.clone(),
@@ -52,6 +65,50 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
     take(&mut value, &write, accepted, now_ms);
     group.put(key, value)?;
     done()
+}
+
+/// Drops the history of a note if it has writes from before the member's history begins. A write
+/// lies between any two such restarts, so they need no limit of their own.
+pub(crate) fn restart(group: &mut Group, restart: RestartNote) -> Answer {
+    let user = UserId::from_slice(&restart.user).map_err(invalid)?;
+    let member = group.active_member(user)?;
+    let key = RowKey::Note(restart.id);
+    let mut value: NoteValue = group.row_or_default(key)?;
+    if member.authority.sees_changes(&value) {
+        return done();
+    }
+    let text = Note::load(&value.changes).map_err(refusal)?.text();
+    let first = note::restart(value.generation, &text).map_err(refusal)?;
+    begin_generation(&mut value, first);
+    // The push has the time of the last write: its writer would seem to write again.
+    for writer in &mut value.writers {
+        writer.at_ms = 0;
+    }
+    value.change += 1;
+    group.put(key, value)?;
+    done()
+}
+
+/// Later than all joins until now, and not later than the next one.
+fn moment(group: &mut Group) -> Checked<NoteMoment> {
+    let value = group.shared_value()?.ok_or(Code::NotFound)?;
+    let Age { seq, quiet } = group.next_age(&value)?;
+    Ok(NoteMoment { seq, quiet })
+}
+
+fn begin_generation(value: &mut NoteValue, first: Vec<u8>) {
+    value.generation += 1;
+    value.changes = vec![first.into()];
+    value.first_write = None;
+    for writer in &mut value.writers {
+        writer.caret.clear();
+    }
+}
+
+/// Uses the time of the note for this many bytes and operations.
+fn spend(value: &mut NoteValue, weight: usize, now_ms: u64) {
+    let cost_ms = weight as u64 / limits::NOTE_WEIGHT_PER_MS;
+    value.busy_until_ms = value.busy_until_ms.max(now_ms) + cost_ms;
 }
 
 /// The checks that need no document, so that a crowd of writers costs little.
@@ -90,21 +147,15 @@ fn take(value: &mut NoteValue, write: &WriteNote, accepted: Accepted, now_ms: u6
             let new = new.iter().filter_map(|at| write.changes.get(*at));
             value.changes.extend(new.cloned());
         }
-        History::Restarts(first) => {
-            value.generation += 1;
-            value.changes = vec![first.into()];
-            for writer in &mut value.writers {
-                writer.caret.clear();
-            }
-        }
+        History::Restarts(first) => begin_generation(value, first),
     }
     let lines = accepted.text.lines().map(str::trim_ascii);
     let mut lines = lines.filter(|line| !line.is_empty());
     let cut = |text: &str| text.chars().take(limits::NOTE_TITLE).collect();
     value.title = cut(lines.next().unwrap_or_default());
     value.preview = cut(&lines.take(10).collect::<Vec<_>>().join("\n"));
-    let cost_ms = limits::NOTE_WRITE_MS + accepted.weight as u64 / limits::NOTE_WEIGHT_PER_MS;
-    value.busy_until_ms = value.busy_until_ms.max(now_ms) + cost_ms;
+    spend(value, accepted.weight, now_ms);
+    value.busy_until_ms += limits::NOTE_WRITE_MS;
     value.changed_ms = now_ms;
     value.change += 1;
 }
@@ -131,11 +182,14 @@ fn make_room(group: &mut Group) -> Checked<()> {
             return Err(fault.retry_after(limits::BUSY_RETRY_MS).into());
         }
         group.delete(*oldest)?;
+        if let RowKey::Note(id) = *oldest {
+            group.delete(RowKey::NoteVersions(id))?;
+        }
     }
     Ok(())
 }
 
-/// Deletes the text of a note. Its row stays, so that open editors learn of it.
+/// Deletes the text and the versions of a note. Its row stays, so that open editors learn of it.
 pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
     let user = UserId::from_slice(&remove.user).map_err(invalid)?;
     let member = posting::require_writer(group, user)?;
@@ -154,6 +208,7 @@ pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
         ..NoteValue::default()
     };
     group.put(key, deleted)?;
+    versions::erase(group, remove.id)?;
     done()
 }
 

@@ -4,8 +4,8 @@
 //! command takes the message out of the row and posts it, so it is posted exactly once.
 
 use folkmoot_wire::proto::{
-    AddScheduled, Append, GroupFeature, Kind, MoveScheduled, Role, ScheduledMessage,
-    ScheduledValue, SendScheduled,
+    AddScheduled, Append, GroupFeature, Kind, MoveScheduled, ReplaceScheduled, Role,
+    ScheduledMessage, ScheduledValue, SendScheduled,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, MessageId, NodeId, UserId, limits, version};
@@ -17,13 +17,12 @@ use crate::state::dues::scheduled_task;
 use crate::state::group::Group;
 use crate::state::request::{Request, Source};
 
+const ALREADY_GONE: &str = "the message is already sent or cancelled";
+
 /// Takes a message for later. The rights at its time decide whether it is posted.
 pub(crate) fn add(group: &mut Group, add: AddScheduled) -> Answer {
     let user = UserId::from_slice(&add.user).map_err(invalid)?;
-    if group.active_member(user)?.rank() < Role::Member as i32 {
-        return refuse(Code::Forbidden, "read-only members cannot post");
-    }
-    features::require(group, GroupFeature::Scheduling)?;
+    check_allowed(group, user)?;
     let mut message = add.message.unwrap_or_default();
     message.made_ms = 0;
     message.also_in_group &= group.supports(version::APPLY_THREADS);
@@ -33,15 +32,45 @@ pub(crate) fn add(group: &mut Group, add: AddScheduled) -> Answer {
         return done();
     }
     let at_ms = checked_time(group, message.at_ms)?;
-    let all = value.messages.iter().chain([&message]);
+    check_room(&value, &message)?;
+    wait(group, user, value, message, at_ms)?;
+    done()
+}
+
+/// Puts a message in the place of the one with its id. After a refusal, the old one still waits.
+pub(crate) fn replace(group: &mut Group, replace: ReplaceScheduled) -> Answer {
+    let user = UserId::from_slice(&replace.user).map_err(invalid)?;
+    check_allowed(group, user)?;
+    let mut message = replace.message.unwrap_or_default();
+    message.made_ms = 0;
+    let mut value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
+    let Some(old) = take(&mut value, message.id) else {
+        return refuse(Code::TargetNotFound, ALREADY_GONE);
+    };
+    let at_ms = checked_time(group, message.at_ms)?;
+    check_room(&value, &message)?;
+    group.remove_due(old.at_ms, &scheduled_task(group.id(), user, &old));
+    wait(group, user, value, message, at_ms)?;
+    done()
+}
+
+fn check_allowed(group: &mut Group, user: UserId) -> Checked<()> {
+    if group.active_member(user)?.rank() < Role::Member as i32 {
+        return refuse(Code::Forbidden, "read-only members cannot post");
+    }
+    features::require(group, GroupFeature::Scheduling)?;
+    Ok(())
+}
+
+fn check_room(value: &ScheduledValue, message: &ScheduledMessage) -> Checked<()> {
+    let all = value.messages.iter().chain([message]);
     let bytes: usize = all.map(Message::encoded_len).sum();
     if value.messages.len() >= limits::SCHEDULED || bytes > limits::SCHEDULED_BYTES {
         let (count, bytes) = (limits::SCHEDULED, limits::SCHEDULED_BYTES);
         let detail = format!("a member can schedule {count} messages with {bytes} bytes in all");
         return refuse(Code::TooLarge, detail);
     }
-    wait(group, user, value, message, at_ms)?;
-    done()
+    Ok(())
 }
 
 /// Gives a message another time, or cancels it.
@@ -52,8 +81,7 @@ pub(crate) fn reschedule(group: &mut Group, change: MoveScheduled) -> Answer {
     let at_ms = at_ms.transpose()?;
     let mut value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
     let Some(message) = take(&mut value, change.id) else {
-        let detail = "the message is already sent or cancelled";
-        return refuse(Code::TargetNotFound, detail);
+        return refuse(Code::TargetNotFound, ALREADY_GONE);
     };
     group.remove_due(message.at_ms, &scheduled_task(group.id(), user, &message));
     match at_ms {

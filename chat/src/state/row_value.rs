@@ -8,7 +8,9 @@ use folkmoot_wire::proto::{
     PaymentValue, PersonValue, PushValue, ReactionValue, ReactionsValue, SessionsValue, TimerValue,
 };
 use folkmoot_wire::proto::{FollowedValue, FollowersValue};
-use folkmoot_wire::proto::{LateImportValue, NoteValue, ScheduledValue, StickersValue};
+use folkmoot_wire::proto::{
+    LateImportValue, NoteValue, NoteVersionsValue, ScheduledValue, StickersValue,
+};
 
 /// The content of one kind of row.
 pub(crate) trait RowValue: Sized {
@@ -52,6 +54,7 @@ row_values! {
     Member(MemberValue),
     LateImport(LateImportValue),
     Note(NoteValue),
+    NoteVersions(NoteVersionsValue),
     Own(OwnValue),
     Payment(PaymentValue),
     Person(PersonValue),

@@ -107,7 +107,7 @@ pub use group::{Group, NewGroup, Range};
 pub use invites::{Applicant, Invitation, Joined, Link, NewLink, Preview};
 pub use meetings::{Attendee, Meeting, Place};
 pub use message::SendOptions;
-pub use notes::{Note, NoteSummary};
+pub use notes::{Note, NoteSummary, NoteVersion};
 pub use own_state::Notice;
 pub use packets::Packet;
 pub use people::{Card, Details, People};

@@ -34,6 +34,15 @@ pub struct NoteSummary {
     pub writers: Vec<UserId>,
 }
 
+/// An earlier text of a note.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct NoteVersion {
+    pub text: String,
+    /// When an edit deleted some of it, in milliseconds since 1970.
+    pub replaced_ms: u64,
+}
+
 /// An open note. Edits need no connection, and stay in memory until [`Note::sync`] has sent them.
 #[derive(Debug)]
 pub struct Note {
@@ -191,6 +200,26 @@ impl Note {
             }
             let _ = timeout(ASK_AGAIN, self.next_push()).await;
         }
+    }
+
+    /// The earlier texts that this user may see, the newest first. [`Note::set_text`] restores one.
+    ///
+    /// # Errors
+    /// As [`Group::note`].
+    pub async fn versions(&self) -> Result<Vec<NoteVersion>> {
+        let request = Request::GetNote(GetNote {
+            group: self.group.id.to_bytes(),
+            id: self.id,
+            versions: true,
+            ..self.draft.next_read()
+        });
+        let state = self.group.ask_notes(request).await?.pop();
+        let versions = state.unwrap_or_default().versions.into_iter();
+        let versions = versions.map(|version| NoteVersion {
+            text: version.text,
+            replaced_ms: version.replaced_ms,
+        });
+        Ok(versions.collect())
     }
 
     async fn next_push(&mut self) {

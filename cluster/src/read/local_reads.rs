@@ -179,10 +179,17 @@ impl LocalReads {
             from = from.max(keys::successor(&last));
         }
         let limit = limit.clamp(1, limits::PAGE_ROWS) as usize;
-        let pairs = place
+        let mut pairs = place
             .keyspace(&*self.store)
             .scan(Table::Rows, &from, &to, limit, Direction::Forward)
             .map_err(storage)?;
+        let mut bytes = 0;
+        let full_at = pairs.iter().position(|(_, value)| {
+            bytes += value.len();
+            bytes >= limits::PAGE_ROWS_BYTES
+        });
+        let limit = full_at.map_or(limit, |last| last + 1);
+        pairs.truncate(limit);
         let next = match pairs.last() {
             Some((key, _)) if pairs.len() == limit => key.slice(GroupId::LEN..),
             _ => Bytes::new(),

@@ -25,6 +25,7 @@ fn concurrent_edits_merge_in_any_order_and_count_once() {
         let held = [start.clone(), held.clone()];
         let accepted = accept(&held, &[held[1].clone(), written.clone()], 1, LIMITS).unwrap();
         assert_eq!(accepted.text, "oat milk\n🍞\n茶\n");
+        assert_eq!(accepted.before, Note::load(&held).unwrap().text());
         assert_eq!(accepted.history, History::Grows(vec![1]));
     }
 }

@@ -20,6 +20,7 @@ mod mass_joins;
 mod meetings;
 mod members;
 mod merged_pushes;
+mod notes;
 mod own;
 mod packets;
 mod people;

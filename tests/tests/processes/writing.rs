@@ -40,6 +40,9 @@ fn notes_merge_and_a_scheduled_message_follows_its_group_without_its_author() {
         let refused = there.delete_note(hers.id()).await.expect_err("not his");
         assert_eq!(refused.code(), Some(Code::Forbidden));
 
+        hers.set_text("Shopping\n").expect("edited");
+        hers.sync().await.expect("saved");
+
         let at_ms = listed.changed_ms + 3_600_000;
         let cancelled = here.schedule(Post::text("never"), at_ms).await;
         let scheduled = here.schedule(Post::text("good morning"), at_ms).await;
@@ -57,6 +60,8 @@ fn notes_merge_and_a_scheduled_message_follows_its_group_without_its_author() {
         while entries.next().await.expect("an entry").text().as_deref() != Some("good morning") {}
         his.splice(0, 0, "Our ").expect("edited");
         his.sync().await.expect("saved at the new home");
+        let versions = his.versions().await.expect("they have moved too");
+        assert_eq!(versions[0].text, "Shopping\noat milk\n茶\n");
         let last = there.send("good night").await.expect("committed");
         assert_eq!(entries.next().await.expect("an entry").seq(), last.seq);
 

@@ -28,6 +28,10 @@ pub const NOTE_WRITERS: usize = 8;
 pub const NOTE_CARET_MAX: usize = 160;
 /// Length at which the title and the preview of a note are cut, in characters.
 pub const NOTE_TITLE: usize = 100;
+/// Maximum number of earlier versions of a note. Beyond it, the least valuable one is dropped.
+pub const NOTE_VERSIONS: usize = 100;
+/// The same for the bytes of their texts.
+pub const NOTE_VERSIONS_BYTES: usize = 128 * 1024;
 
 /// Maximum number of emoji and stickers of a group. Beyond it: `too_large`.
 pub const STICKERS: usize = 200;

@@ -51,6 +51,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::Note(7),
         RowKey::Stickers,
         RowKey::Scheduled(user(1)),
+        RowKey::NoteVersions(7),
         RowKey::Departure(user(1).self_group()),
         RowKey::Followed(user(1)),
         RowKey::Followers(7),
@@ -244,6 +245,13 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     change: seq,
                     title: name,
                     ..NoteValue::default()
+                }),
+                RowKey::NoteVersions(_) => Value::NoteVersions(crate::proto::NoteVersionsValue {
+                    change: seq,
+                    versions: vec![crate::proto::NoteVersion {
+                        text: name,
+                        ..Default::default()
+                    }],
                 }),
                 RowKey::Stickers => Value::Stickers(StickersValue {
                     change: seq,

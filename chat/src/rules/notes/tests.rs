@@ -1,7 +1,7 @@
 use folkmoot_crdt::note::Note;
 use folkmoot_wire::proto::{
-    Append, Command, CreateBody, EditNote, Kind, MuteBody, NoteValue, RemoveNote, Role, RoleBody,
-    WriteNote, command, row,
+    Append, Command, CreateBody, EditNote, Kind, MuteBody, NoteValue, RemoveNote, RestartNote,
+    Role, RoleBody, WriteNote, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, RegionId, Slot, UserId, limits, version};
@@ -176,4 +176,106 @@ fn a_thousand_writers_take_turns_and_the_group_stays_responsive() {
     assert_eq!(send(&mut home, *writer, write), Got::Done);
     assert_eq!(text(&home, 7).len(), accepted + 2);
     assert_eq!(value(&home, 7).writers.len(), limits::NOTE_WRITERS);
+}
+
+/// User 2 replaces the whole text, a second after the last command.
+fn overwrite(home: &mut Home, id: u64, new: &str) {
+    home.ms += 1_000;
+    let mut note = Note::load(&value(home, id).changes).unwrap();
+    let all = (0, note.text().chars().count());
+    let change = note.splice(&home.index.to_be_bytes(), all, new).unwrap();
+    let write = WriteNote {
+        id,
+        generation: value(home, id).generation,
+        changes: vec![change.unwrap().into()],
+        write: home.index,
+        ..WriteNote::default()
+    };
+    assert_eq!(send(home, user(2), &write), Got::Done);
+}
+
+fn versions(home: &Home, id: u64) -> Vec<String> {
+    match home.row(group(1), RowKey::NoteVersions(id)) {
+        Some(row::Value::NoteVersions(row)) => row.versions.into_iter().map(|v| v.text).collect(),
+        _ => Vec::new(),
+    }
+}
+
+#[test]
+fn each_large_deletion_leaves_a_version_and_corrections_one_in_a_minute() {
+    let mut home = home();
+    overwrite(&mut home, 7, "before the upgrade");
+    overwrite(&mut home, 7, "Plan");
+    assert_eq!(value(&home, 7).first_write, None);
+    home.raise(version::APPLY_NOTE_VERSIONS);
+    for text in ["Plan A", "Plan B", "Plan C", "Plan C: six rooms", "", "tea"] {
+        overwrite(&mut home, 7, text);
+    }
+    home.ms += 60_000;
+    overwrite(&mut home, 7, "te");
+    assert_eq!(versions(&home, 7), ["tea", "Plan C: six rooms", "Plan A"]);
+
+    assert_eq!(remove(&mut home, 2, 7), Got::Done);
+    assert!(versions(&home, 7).is_empty());
+    for id in 100..=100 + limits::NOTES as u64 {
+        overwrite(&mut home, id, "x");
+        remove(&mut home, 2, id);
+    }
+    assert_eq!(home.row(group(1), RowKey::NoteVersions(7)), None);
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_wiped_text_outlasts_generations_and_a_flood_of_versions() {
+    let mut home = home();
+    home.raise(version::APPLY_NOTE_VERSIONS);
+    let plan = "Plan\nthe budget is 4,000 for the rooms".to_owned();
+    overwrite(&mut home, 7, "a first thought");
+    overwrite(&mut home, 7, &plan);
+    home.ms += 3_600_000;
+    for (rounds, length) in [(limits::NOTE_VERSIONS + 5, 3), (12, 2_600)] {
+        for round in 0..rounds {
+            overwrite(&mut home, 7, &format!("{round}🍵").repeat(length));
+        }
+        let kept = versions(&home, 7);
+        assert!(kept.contains(&plan));
+        assert!(kept.len() <= limits::NOTE_VERSIONS);
+        assert!(kept.concat().len() <= limits::NOTE_VERSIONS_BYTES);
+    }
+    assert!(value(&home, 7).generation > 2);
+}
+
+#[test]
+fn a_history_from_before_the_upgrade_restarts_once_and_only_for_a_later_member() {
+    let mut home = Home::new();
+    home.raise(version::APPLY_NOTES);
+    let hiding = CreateBody {
+        history_from_join: true,
+        ..open_body()
+    };
+    home.create(group(1), user(2), hiding);
+    overwrite(&mut home, 7, "secret");
+    overwrite(&mut home, 7, "Plan");
+    let join = Append {
+        body: Default::default(),
+        ..home.fresh(user(3), Kind::Join)
+    };
+    home.one(group(1), join);
+    let restart = |home: &mut Home, by| {
+        let user = user(by).to_bytes();
+        let restart = command::Op::RestartNote(RestartNote { user, id: 7 });
+        (
+            got(&home.quiet(Some(group(1)), restart)),
+            value(home, 7).generation,
+        )
+    };
+    assert_eq!(restart(&mut home, 3), (Got::No(Code::UnknownRequest), 1));
+    home.raise(version::APPLY_NOTE_VERSIONS);
+    overwrite(&mut home, 7, "Plan B");
+    assert_eq!(restart(&mut home, 9), (Got::No(Code::NotFound), 1));
+    assert_eq!(restart(&mut home, 2), (Got::Done, 1));
+    assert_eq!(restart(&mut home, 3), (Got::Done, 2));
+    assert_eq!(restart(&mut home, 3), (Got::Done, 2));
+    assert_eq!(text(&home, 7), "Plan B");
+    check_laws(&*home.store);
 }

@@ -1,8 +1,8 @@
 use bytes::Bytes;
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{
-    AddScheduled, Kind, MoveScheduled, Role, RoleBody, ScheduledMessage, SendScheduled, SlowBody,
-    command, row,
+    AddScheduled, Kind, MoveScheduled, ReplaceScheduled, Role, RoleBody, ScheduledMessage,
+    SendScheduled, SlowBody, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, limits, version};
@@ -157,4 +157,41 @@ fn the_time_and_the_number_of_messages_are_limited() {
         assert_eq!(add(&mut home, id, LATER_MS), Got::Done);
     }
     assert_eq!(add(&mut home, 1_000, LATER_MS), Got::No(Code::TooLarge));
+}
+
+#[test]
+fn an_edit_needs_room_only_for_the_new_message_which_is_posted_once() {
+    let mut home = home();
+    add(&mut home, 1, LATER_MS);
+    let (old, outdated) = (waiting(&home).remove(0), tasks(&home).remove(0));
+    let replace = |home: &mut Home, bytes| {
+        let message = Some(ScheduledMessage {
+            at_ms: LATER_MS + 1_000,
+            body: vec![b'x'; bytes].into(),
+            ..old.clone()
+        });
+        let user = user(2).to_bytes();
+        run(
+            home,
+            command::Op::ReplaceScheduled(ReplaceScheduled { user, message }),
+        )
+    };
+    assert_eq!(replace(&mut home, 5), Got::No(Code::UnknownRequest));
+    home.raise(version::APPLY_EDITS_SCHEDULED);
+    for bytes in [11_000, 12_000, 12_000] {
+        assert_eq!(replace(&mut home, bytes), Got::Done);
+    }
+    assert_eq!(
+        replace(&mut home, limits::SCHEDULED_BYTES),
+        Got::No(Code::TooLarge)
+    );
+    assert_eq!(waiting(&home)[0].body.len(), 12_000);
+    let due = tasks(&home);
+    assert_eq!(due.len(), 1);
+    assert_eq!(
+        (send(&mut home, &outdated), send(&mut home, &due[0])),
+        (0, 1)
+    );
+    assert_eq!(replace(&mut home, 5), Got::No(Code::TargetNotFound));
+    check_laws(&*home.store);
 }

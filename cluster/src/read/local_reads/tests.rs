@@ -254,3 +254,26 @@ fn a_copy_that_begins_late_gives_what_it_has() {
         assert_eq!(from, given);
     }
 }
+
+#[test]
+fn a_page_of_large_rows_ends_early_and_the_next_one_has_the_rest() {
+    let (group, reads) = copy();
+    let mut batch = Batch::new();
+    for key in (0..3).map(RowKey::Note) {
+        let note = folkmoot_wire::proto::NoteValue {
+            changes: vec![vec![0; limits::PAGE_ROWS_BYTES / 2].into()],
+            ..Default::default()
+        };
+        let row = Row {
+            key: key.to_bytes(),
+            value: Some(row::Value::Note(note)),
+        };
+        let stored = value::encode_value(&row);
+        batch.put(Table::Rows, keys::rows::key(&group, &key), stored);
+    }
+    reads.store.write(batch).unwrap();
+    let page = |after: &[u8]| reads.rows(&Place::of_origin(group), &[], after, limits::PAGE_ROWS);
+    let (first, next) = page(&[]).unwrap();
+    let (rest, end) = page(&next).unwrap();
+    assert_eq!((first.len(), rest.len(), end), (5, 1, Bytes::new()));
+}

@@ -37,6 +37,7 @@ pub(crate) fn note_state(row: &Row, reader: Option<&GetNote>) -> Option<NoteStat
         id,
         value: Some(value),
         skipped: skipped as u32,
+        versions: Vec::new(),
     })
 }
 

@@ -177,6 +177,10 @@ fn private_rows_and_rows_of_unknown_kinds_are_not_public() {
         (RowKey::Bots, Value::Bots(Default::default())),
         (RowKey::Note(1), Value::Note(Default::default())),
         (
+            RowKey::NoteVersions(1),
+            Value::NoteVersions(Default::default()),
+        ),
+        (
             RowKey::Scheduled(user),
             Value::Scheduled(Default::default()),
         ),

@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
-    DeleteNote, EditNote, GetNote, GetNotes, NoteState, Notes, RemoveNote, WriteNote, command,
-    server_frame,
+    DeleteNote, EditNote, GetNote, GetNotes, MemberAuthority, NoteState, NoteVersion, Notes,
+    RemoveNote, RestartNote, Row, WriteNote, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
@@ -28,16 +28,60 @@ pub(super) async fn list(
 
 pub(super) async fn get(session: &Session, request: &GetNote) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    session.member(group).await?;
+    let member = session.member(group).await?.authority.unwrap_or_default();
     let (cluster_port, key) = (&session.core.cluster_port, RowKey::Note(request.id));
-    let row = match cluster_port.row(group, key).await? {
+    let mut row = match cluster_port.row(group, key).await? {
         Some(row) => Some(row),
         // The home may have created it a moment ago.
         None => cluster_port.row_at_home(group, key).await?,
     };
+    if is_hidden(row.as_ref(), &member) && restart(session, group, request.id).await? {
+        row = cluster_port.row_at_home(group, key).await?;
+        if is_hidden(row.as_ref(), &member) {
+            let fault = Fault::new(
+                Code::Busy,
+                "the note is not ready for a new member: try again",
+            );
+            return Err(fault.retry_after(limits::BUSY_RETRY_MS));
+        }
+    }
     let note = row.and_then(|row| note_state(&row, Some(request)));
-    let note = note.ok_or_else(|| Fault::new(Code::TargetNotFound, "there is no such note"))?;
+    let mut note = note.ok_or_else(|| Fault::new(Code::TargetNotFound, "there is no such note"))?;
+    if request.versions {
+        note.versions = versions(session, group, request.id).await?;
+        note.versions
+            .retain(|version| member.sees_write(version.replaced));
+    }
     Ok(answer(session, group, vec![note]))
+}
+
+fn is_hidden(row: Option<&Row>, member: &MemberAuthority) -> bool {
+    let value = row.and_then(|row| row.value.as_ref());
+    matches!(value, Some(row::Value::Note(note)) if !member.sees_changes(note))
+}
+
+/// Lets the home drop the history that the user may not see. Returns false if the shard still has
+/// the rules under which all members get it.
+async fn restart(session: &Session, group: GroupId, id: u64) -> Result<bool, Fault> {
+    let user = session.user.to_bytes();
+    let op = command::Op::RestartNote(RestartNote { user, id });
+    let outcome = session.core.cluster_port.propose(group, op).await;
+    match outcome.and_then(ok_or_refusal) {
+        Ok(_) => Ok(true),
+        Err(fault) if fault.code == Code::UnknownRequest => Ok(false),
+        Err(fault) => Err(fault),
+    }
+}
+
+async fn versions(session: &Session, group: GroupId, id: u64) -> Result<Vec<NoteVersion>, Fault> {
+    let row = session
+        .core
+        .cluster_port
+        .row(group, RowKey::NoteVersions(id));
+    Ok(match row.await?.and_then(|row| row.value) {
+        Some(row::Value::NoteVersions(value)) => value.versions,
+        _ => Vec::new(),
+    })
 }
 
 fn answer(session: &Session, group: GroupId, notes: Vec<NoteState>) -> server_frame::Body {

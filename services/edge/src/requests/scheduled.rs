@@ -1,12 +1,13 @@
 //! Messages that the home of a group posts at a later time.
 
+use bytes::Bytes;
 use folkmoot_wire::content::holds;
 use folkmoot_wire::proto::{
-    AddScheduled, GetScheduled, Kind, MoveScheduled, Reschedule, Schedule, ScheduledMessage,
-    ScheduledValue, Send, command, row, server_frame,
+    AddScheduled, EditScheduled, GetScheduled, Kind, MoveScheduled, ReplaceScheduled, Reschedule,
+    Schedule, ScheduledMessage, ScheduledValue, Send, command, row, server_frame,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{ClientMsgId, Fault};
+use folkmoot_wire::{ClientMsgId, Fault, GroupId};
 
 use super::arguments::{group_id, invalid};
 use super::ok_or_refusal;
@@ -31,13 +32,39 @@ pub(super) async fn get(
 }
 
 pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_frame::Body, Fault> {
-    let message = request.message.unwrap_or_default();
+    let (group, message) = prepare(session, request.group, request.message).await?;
+    let op = command::Op::AddScheduled(AddScheduled {
+        user: session.user.to_bytes(),
+        message: Some(message),
+    });
+    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+}
+
+pub(super) async fn edit(
+    session: &Session,
+    request: EditScheduled,
+) -> Result<server_frame::Body, Fault> {
+    let (group, message) = prepare(session, request.group, request.message).await?;
+    let op = command::Op::ReplaceScheduled(ReplaceScheduled {
+        user: session.user.to_bytes(),
+        message: Some(message),
+    });
+    ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+}
+
+/// Checks a message and its files, and sets the fields of the edge.
+async fn prepare(
+    session: &Session,
+    group: Bytes,
+    message: Option<ScheduledMessage>,
+) -> Result<(GroupId, ScheduledMessage), Fault> {
+    let message = message.unwrap_or_default();
     if message.id == 0 {
         return Err(invalid("id: must be a random number"));
     }
     let cluster_port = &session.core.cluster_port;
     let send = Send {
-        group: request.group,
+        group,
         client_msg_id: ClientMsgId::new(cluster_port.stamp()?, message.id).to_bytes(),
         kind: Kind::Message as i32,
         body: message.body.clone(),
@@ -60,11 +87,7 @@ pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_f
         let files = FileUse::Names(content.attachments);
         session.prepare_files(group, &files).await?;
     }
-    let op = command::Op::AddScheduled(AddScheduled {
-        user: session.user.to_bytes(),
-        message: Some(message),
-    });
-    ok_or_refusal(cluster_port.propose(group, op).await?)
+    Ok((group, message))
 }
 
 pub(super) async fn reschedule(

@@ -82,6 +82,8 @@ requests! {
         GetScheduled(r): ALL, FREE, 0, Large, scheduled::get(session, &r);
         Schedule(r): ALL, adds(NOTE_SENDS, r), r.message.as_ref().map_or(0, |m| list(&m.mentions)),
             Small, scheduled::add(session, r);
+        EditScheduled(r): ALL, replaces(NOTE_SENDS), r.message.as_ref().map_or(0, |m| list(&m.mentions)),
+            Small, scheduled::edit(session, r);
         Reschedule(r): ALL, replaces(NOTE_SENDS), 0, Small, scheduled::reschedule(session, &r);
 
         // Red packets
