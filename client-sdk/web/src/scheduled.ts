@@ -3,15 +3,15 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { dataFromWire } from "./app_data.ts";
 import { attachmentOf, contentOf, type Attachment } from "./attachments.ts";
 import type { Folkmoot } from "./client.ts";
-import { Code, FolkmootError } from "./errors.ts";
+import { FolkmootError } from "./errors.ts";
 import { ContentSchema } from "./gen/folkmoot/v1/entry_pb.ts";
-import { GetScheduledSchema, RescheduleSchema, ScheduleSchema } from "./gen/folkmoot/v1/scheduled_pb.ts";
+import { EditScheduledSchema, GetScheduledSchema, RescheduleSchema, ScheduleSchema } from "./gen/folkmoot/v1/scheduled_pb.ts";
 import type { Post } from "./group_types.ts";
 import { groupIdBytes, newDevice, userIdBytes, userIdText } from "./ids.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
 
 /** What a scheduled message can have. Its preview loses the picture, which would take the room of many messages. */
-export type ScheduledPost = Omit<Post, "poll" | "keepFor" | "action">;
+export type ScheduledPost = Omit<Post, "poll" | "keepFor" | "action" | "forwarded" | "handoverId">;
 
 export interface ScheduledMessage {
   readonly id: bigint;
@@ -27,6 +27,13 @@ export interface ScheduledMessage {
   readonly post: ScheduledPost;
   /** Why the group refused it at its time. It stays until the user cancels it or gives it another time. */
   readonly error: FolkmootError | undefined;
+}
+
+function messageOf(id: bigint, post: ScheduledPost, time: number) {
+  const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0, alsoInGroup = false } = post;
+  const preview = post.preview && { ...post.preview, picture: new Uint8Array() };
+  const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: undefined, preview, contentKind: kind, data }));
+  return { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread), alsoInGroup };
 }
 
 export class Scheduled {
@@ -61,33 +68,15 @@ export class Scheduled {
    * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
    */
   async add(post: ScheduledPost, time: number, id: bigint = newDevice()): Promise<bigint> {
-    const { text = "", attach = [], kind, data, mentions = [], mentionsAll = false, replyTo = 0, thread = 0, alsoInGroup = false } = post;
-    const preview = post.preview && { ...post.preview, picture: new Uint8Array() };
-    const body = toBinary(ContentSchema, contentOf(text, { attachments: attach, forwarded: 0, poll: undefined, preview, contentKind: kind, data }));
-    const message = { id, atMs: BigInt(Math.round(time)), body, mentions: mentions.map(userIdBytes), mentionsAll, replyTo: BigInt(replyTo), thread: BigInt(thread), alsoInGroup };
+    const message = messageOf(id, post, time);
     await this.#client.request({ case: "schedule", value: create(ScheduleSchema, { group: this.#group, message }) }, "ok");
     return id;
   }
 
-  /**
-   * Puts another message in the place of the one with the id `old`. The old one stays until the server has the new one, so
-   * both need room for a moment. Rejects like `move`. After an unclear failure, repeat the call with the same random `id`.
-   */
-  async replace(old: bigint, post: ScheduledPost, time: number, id: bigint = newDevice()): Promise<bigint> {
-    const waiting = (await this.list()).map((message) => message.id);
-    if (!waiting.includes(old)) {
-      if (waiting.includes(id)) return id;
-      throw FolkmootError.of(Code.TargetNotFound);
-    }
-    await this.add(post, time, id);
-    try {
-      await this.cancel(old);
-    } catch (error) {
-      // The old one has left in the meantime.
-      if (error instanceof FolkmootError && error.code === Code.TargetNotFound) await this.cancel(id);
-      throw error;
-    }
-    return id;
+  /** Gives a message another content and time; its id stays. Rejects like `move`. After an unclear failure, repeat the call. */
+  async replace(id: bigint, post: ScheduledPost, time: number): Promise<void> {
+    const message = messageOf(id, post, time);
+    await this.#client.request({ case: "editScheduled", value: create(EditScheduledSchema, { group: this.#group, message }) }, "ok");
   }
 
   /** Gives a message another time; a past one means now. Rejects with `target_not_found` if it is already sent. */

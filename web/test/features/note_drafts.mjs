@@ -48,43 +48,6 @@ test("new lines that begin alike stay whole in a new generation", () => {
   assert.deepEqual([text.split("\n").slice(1, 4).sort(), text.slice(-5)], [["Andy", "Anna", "Annie"], "\nAnn\n"]);
 });
 
-/** The history of a note. Each step has a writer, the minute of the edit, and the text after it. */
-function historyOf(generation, steps) {
-  let doc = automerge.init();
-  for (const [writer, minute, text] of steps) {
-    doc = automerge.change(automerge.clone(doc, { actor: writer }), { time: minute * 60 }, (page) => {
-      page.text ??= "";
-      automerge.updateText(page, ["text"], text);
-    });
-  }
-  return { generation, changedMs: generation, changes: automerge.getAllChanges(doc) };
-}
-const versionsOf = (draft) => draft.versions().map(({ text, time }) => [text, time && time / 60_000]);
-
-test("a version ends before a large deletion, a new writer and a later edit", () => {
-  const long = "Plan\nthe budget is 4,000 for the rooms";
-  const draft = new NoteDraft(automerge);
-  draft.read(0, historyOf(1n, [
-    ["aa", 1, "Plan"], ["aa", 2, long], ["aa", 2, long.slice(0, -12)], ["aa", 2, "Plan\n"], ["aa", 3, "Plan\nnone"],
-    ["aa", 9, "Plan\nnone yet"], ["bb", 1e13, "Plan B\nnone yet"], ["cc", 10, ""],
-  ]));
-  assert.deepEqual(versionsOf(draft), [["Plan B\nnone yet", undefined], ["Plan\nnone yet", 9], ["Plan\nnone", 3], [long, 2]]);
-});
-
-test("a device keeps the versions of replaced generations through a restart, within a limit", () => {
-  let draft = new NoteDraft(automerge);
-  draft.read(0, historyOf(1n, [["aa", 1, "Plan"], ["bb", 2, "Plan\nrooms"]]));
-  draft.read(0, historyOf(2n, [["cc", 0, ""]]));
-  draft = new NoteDraft(automerge, draft.save());
-  assert.deepEqual(versionsOf(draft), [["Plan\nrooms", 2], ["Plan", 1]]);
-  const { earlier, ...released } = JSON.parse(draft.save());
-  assert.deepEqual(new NoteDraft(automerge, JSON.stringify(released)).versions(), [], "a draft of an earlier release opens");
-
-  draft = new NoteDraft(automerge, JSON.stringify({ ...released, earlier: Array(2_000).fill(earlier[0]) }));
-  draft.read(0, historyOf(3n, [["dd", 3, "New"]]));
-  assert.ok(draft.save().length < 140_000);
-});
-
 // WRITERS=1000 tries a crowd.
 test("many people write into one note while it begins new generations, and a text that is too long stays", { timeout: 3_000_000 }, async (t) => {
   const [{ RealNode }, { Folkmoot, Notebook }] = await Promise.all([realNode(), sdkModule("index.ts")]);
@@ -126,6 +89,8 @@ test("many people write into one note while it begins new generations, and a tex
   await until(() => copies.every(({ isSaved }) => isSaved) && note.text.split("\n").length >= names.length + 2);
   assert.deepEqual(note.text.split("\n").slice(1, -1).sort(), names.toSorted());
   await until(() => copies.every(({ text }) => text === note.text));
+  const versions = await copies[0].versions();
+  assert.deepEqual(versions.map(({ text }) => text), [`Names\n${"🍵".repeat(3_200)}`], "also on a device that never saw it");
 
   const before = note.text;
   note.setText(before + "茶".repeat(20_000));

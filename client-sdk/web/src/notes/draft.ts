@@ -4,13 +4,10 @@ import type { NoteValue } from "../gen/folkmoot/v1/notes_pb.ts";
 import { hex, randomBytes } from "../ids.ts";
 import type { Automerge, NoteDoc } from "./automerge.ts";
 import { moved, spliced, splitsCharacter, type Splice } from "./splice.ts";
-import { earlierVersions, type NoteVersion } from "./versions.ts";
 
 const TEXT = ["text"];
 /** Bytes of unsent changes from which on the draft makes one change of them. A write can have twice as many. */
 const UNSENT_MOST = 16 * 1024;
-/** Characters that the documents of earlier generations may take. Beyond it, the draft forgets the oldest. */
-const EARLIER_MOST = 128 * 1024;
 
 /** It stays the same until its answer is known. */
 interface Write {
@@ -36,8 +33,6 @@ interface Progress {
   typed: Splice[];
   /** The unsent changes must be made again, on the whole note as the home has it. */
   mustReload: boolean;
-  /** The documents that the home has replaced, in base64, the newest first. Only devices have their versions. */
-  earlier: string[];
 }
 
 export const newId = (): string => hex(randomBytes(8));
@@ -60,7 +55,7 @@ export class NoteDraft {
 
   /** `kept`: a result of `save`. */
   constructor(automerge: Automerge, kept?: string) {
-    const fresh: Progress = { generation: 0, known: 0, changedMs: 0, previous: "0", sent: undefined, unsent: [], typed: [], mustReload: false, earlier: [] };
+    const fresh: Progress = { generation: 0, known: 0, changedMs: 0, previous: "0", sent: undefined, unsent: [], typed: [], mustReload: false };
     const { confirmed, ...progress } = { ...fresh, ...(JSON.parse(kept ?? "{}", fromText) as { confirmed?: Uint8Array }) };
     this.#automerge = automerge;
     this.#progress = progress;
@@ -91,16 +86,6 @@ export class NoteDraft {
     this.#progress.typed.push(splice);
     this.#text = spliced(this.#text, splice);
     this.#caret = splice.at + splice.inserted.length;
-  }
-
-  versions(): NoteVersion[] {
-    return earlierVersions(this.#automerge, this.#generations(), this.#text);
-  }
-
-  /** The newest first. */
-  *#generations(): Iterable<NoteDoc> {
-    yield this.#local;
-    for (const saved of this.#progress.earlier) yield this.#automerge.load(fromBase64(saved));
   }
 
   /** Where the caret of a writer is in the text. Undefined if the draft lacks the character before it. */
@@ -162,7 +147,6 @@ export class NoteDraft {
     this.#commit();
     let splices: Splice[];
     if (isOtherHistory) {
-      if (this.exists && (generation !== progress.generation || isShorter)) this.#keepGeneration();
       splices = this.#rebase(automerge.applyChanges(automerge.init(), value.changes)[0]);
     } else {
       [this.#confirmed] = automerge.applyChanges(this.#confirmed, value.changes);
@@ -172,12 +156,6 @@ export class NoteDraft {
     this.#text = this.#local.text ?? "";
     this.#caret = Math.min(moved(this.#caret, splices), this.#text.length);
     return splices;
-  }
-
-  #keepGeneration(): void {
-    const all = [toBase64(this.#automerge.save(this.#confirmed)), ...this.#progress.earlier];
-    let size = 0;
-    this.#progress.earlier = all.filter(({ length }) => (size += length) <= EARLIER_MOST);
   }
 
   #commit(): void {

@@ -9,7 +9,6 @@ import { groupIdBytes, sameBytes } from "../ids.ts";
 import { idNumber, type NoteDraft } from "./draft.ts";
 import { spliceBetween, type Splice } from "./splice.ts";
 import { writerOf, type NoteWriter } from "./summary.ts";
-import type { NoteVersion } from "./versions.ts";
 
 /** Time between two writes. The keys of this time become one change. */
 const WRITE_EVERY_MS = 600;
@@ -29,6 +28,13 @@ export type NoteEvents = {
   /** The status, the error or the writers have changed. */
   change: undefined;
 };
+
+/** An earlier text of a note. */
+export interface NoteVersion {
+  readonly text: string;
+  /** When an edit deleted some of it, in milliseconds since 1970. */
+  readonly time: number;
+}
 
 export interface NoteHost {
   readonly client: Folkmoot;
@@ -128,12 +134,12 @@ export class Note extends Emitter<NoteEvents> {
     this.edit(spliceBetween(this.text, text));
   }
 
-  /**
-   * Up to 100 earlier texts, the newest first: those of the current generation, and of earlier ones that this device has
-   * seen. It replays their changes, so call it only when the user asks. `setText` restores one.
-   */
-  versions(): readonly NoteVersion[] {
-    return this.#draft.versions();
+  /** Asks for the other texts that the note has had and this user may see, the newest first. `setText` restores one. */
+  async versions(): Promise<readonly NoteVersion[]> {
+    if (this.#isLoaded && !this.#draft.exists) return [];
+    const versions = (await this.#ask({ versions: true })).notes[0]?.versions ?? [];
+    const others = versions.filter(({ text }, at) => text !== this.text && versions.findIndex((one) => one.text === text) === at);
+    return others.map(({ text, replacedMs }) => ({ text, time: Number(replacedMs) }));
   }
 
   /** Delays the edits of others, which would end the composition of an input method. */
@@ -188,10 +194,14 @@ export class Note extends Emitter<NoteEvents> {
     return (this.#reading ??= readAll().finally(() => (this.#reading = undefined)));
   }
 
+  #ask({ versions }: { versions: boolean }): Promise<Notes> {
+    const value = create(GetNoteSchema, { group: groupIdBytes(this.group), id: idNumber(this.id), versions, ...this.#draft.nextRead() });
+    return this.#host.client.request({ case: "getNote", value }, "notes");
+  }
+
   async #readOnce(): Promise<void> {
     if (this.#isLoaded && !this.#draft.exists) return;
-    const value = create(GetNoteSchema, { group: groupIdBytes(this.group), id: idNumber(this.id), ...this.#draft.nextRead() });
-    const { notes: [note], nowMs } = await this.#host.client.request({ case: "getNote", value }, "notes");
+    const { notes: [note], nowMs } = await this.#ask({ versions: false });
     if (note?.value === undefined || note.value.deleted) throw FolkmootError.of(Code.TargetNotFound);
     // The message that tells of a new note can arrive before the note.
     if (this.#error?.code === Code.TargetNotFound && !this.#isLoaded) this.#error = undefined;

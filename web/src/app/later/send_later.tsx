@@ -7,7 +7,6 @@ import { t } from "../preferences.ts";
 import { newDevice, type Folkmoot, type Group, type Post } from "../sdk.ts";
 import { Scheduled, type ScheduledMessage } from "../sdk_extras.ts";
 import { scheduledChanges } from "./changes.ts";
-import { saveEdit } from "./replace.ts";
 import { words } from "./texts.ts";
 import { ChooseTime, timeInWords, whyFailed } from "./time.tsx";
 
@@ -19,7 +18,7 @@ export const hasTimeLeft = ({ time, error }: ScheduledMessage): boolean => error
 /** Gives a scheduled message the text, mentions and preview of `post`. Rejects with an error for the user. */
 export async function replaceScheduled(client: Folkmoot, group: Group, message: ScheduledMessage, post: Post, time: number): Promise<void> {
   try {
-    await saveEdit(new Scheduled(client, group.id), message, post, time);
+    await new Scheduled(client, group.id).replace(message.id, { ...message.post, ...post }, time);
   } catch (error) {
     throw new RangeError(whyFailed(error));
   } finally {

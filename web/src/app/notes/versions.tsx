@@ -1,7 +1,8 @@
 /** The earlier versions of a note: their list, and one of them to look at and restore. */
 import { useState } from "react";
+import { useLoaded } from "../hooks.ts";
 import { Dialog } from "../parts/popover.tsx";
-import { dayAndTime, t } from "../preferences.ts";
+import { dayAndTime, reason, t } from "../preferences.ts";
 import type { Note, NoteVersion } from "../sdk_extras.ts";
 import { plainLine } from "./lines.ts";
 import { words } from "./texts.ts";
@@ -13,10 +14,10 @@ interface VersionsProps {
   readonly onClose: () => void;
 }
 
-const timeOf = ({ time }: NoteVersion): string => (time === undefined ? words().earlier : dayAndTime(time));
-
 export function Versions({ note, onRestore, onClose }: VersionsProps) {
-  const [versions] = useState(() => note.versions());
+  // An edit that is still on its way can add a version.
+  const { value: versions, error } = useLoaded(() => note.versions(), note.isSaved);
+  const help = versions === undefined ? t.loading : versions.length === 0 ? words().noVersions : words().versionsHelp;
   const [chosen, setChosen] = useState<NoteVersion>();
   const currentLines = new Set(note.text.split("\n"));
   const isMissing = (line: string): boolean => line.trim() !== "" && !currentLines.has(line);
@@ -29,13 +30,15 @@ export function Versions({ note, onRestore, onClose }: VersionsProps) {
   return (
     <>
       <Dialog title={words().versions} onClose={onClose}>
-        <p className="quiet">{versions.length === 0 ? words().noVersions : words().versionsHelp}</p>
-        {versions.length > 0 && (
+        <p className="quiet" role="status">
+          {error === undefined ? help : t.somethingFailed(reason(error))}
+        </p>
+        {versions !== undefined && versions.length > 0 && (
           <ul className="page-versions">
             {versions.map((version) => (
               <li key={version.text}>
                 <button type="button" className="page-card" onClick={() => setChosen(version)}>
-                  <strong>{timeOf(version)}</strong>
+                  <strong>{dayAndTime(version.time)}</strong>
                   <span className="page-preview" dir="auto">
                     {summaryOf(version)}
                   </span>
@@ -46,7 +49,7 @@ export function Versions({ note, onRestore, onClose }: VersionsProps) {
         )}
       </Dialog>
       {chosen !== undefined && (
-        <Dialog title={timeOf(chosen)} onClose={() => setChosen(undefined)} wide>
+        <Dialog title={dayAndTime(chosen.time)} onClose={() => setChosen(undefined)} wide>
           {chosen.text.split("\n").some(isMissing) && <p className="quiet">{words().markedLines}</p>}
           {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
           <div className="page-version" tabIndex={0}>

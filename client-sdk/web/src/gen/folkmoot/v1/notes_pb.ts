@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/notes.proto.
  */
 export const file_folkmoot_v1_notes: GenFile = /*@__PURE__*/
-  fileDesc("Chdmb2xrbW9vdC92MS9ub3Rlcy5wcm90bxILZm9sa21vb3QudjEi5wEKCU5vdGVWYWx1ZRIOCgZjaGFuZ2UYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoBBIPCgdjaGFuZ2VzGAMgAygMEg0KBXRpdGxlGAQgASgJEg8KB3ByZXZpZXcYBSABKAkSDwoHY3JlYXRvchgGIAEoDBIPCgdkZWxldGVkGAcgASgIEhIKCmNoYW5nZWRfbXMYCCABKAQSKAoHd3JpdGVycxgJIAMoCzIXLmZvbGttb290LnYxLk5vdGVXcml0ZXISDgoGd3JpdGVzGAogAygGEhUKDWJ1c3lfdW50aWxfbXMYCyABKAQiOAoKTm90ZVdyaXRlchIMCgR1c2VyGAEgASgMEg0KBWNhcmV0GAIgASgJEg0KBWF0X21zGAMgASgEIhkKCEdldE5vdGVzEg0KBWdyb3VwGAEgASgMIkcKB0dldE5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBINCgVrbm93bhgEIAEoDSJ7CglXcml0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoKZ2VuZXJhdGlvbhgDIAEoBBIPCgdjaGFuZ2VzGAQgAygMEg0KBXdyaXRlGAUgASgGEhAKCHByZXZpb3VzGAYgASgGEg0KBWNhcmV0GAcgASgJIicKCkRlbGV0ZU5vdGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYiTQoFTm90ZXMSDQoFZ3JvdXAYASABKAwSJQoFbm90ZXMYAiADKAsyFi5mb2xrbW9vdC52MS5Ob3RlU3RhdGUSDgoGbm93X21zGAMgASgEIk8KCU5vdGVTdGF0ZRIKCgJpZBgBIAEoBhIlCgV2YWx1ZRgCIAEoCzIWLmZvbGttb290LnYxLk5vdGVWYWx1ZRIPCgdza2lwcGVkGAMgASgNYgZwcm90bzM");
+  fileDesc("Chdmb2xrbW9vdC92MS9ub3Rlcy5wcm90bxILZm9sa21vb3QudjEilQIKCU5vdGVWYWx1ZRIOCgZjaGFuZ2UYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoBBIPCgdjaGFuZ2VzGAMgAygMEg0KBXRpdGxlGAQgASgJEg8KB3ByZXZpZXcYBSABKAkSDwoHY3JlYXRvchgGIAEoDBIPCgdkZWxldGVkGAcgASgIEhIKCmNoYW5nZWRfbXMYCCABKAQSKAoHd3JpdGVycxgJIAMoCzIXLmZvbGttb290LnYxLk5vdGVXcml0ZXISDgoGd3JpdGVzGAogAygGEhUKDWJ1c3lfdW50aWxfbXMYCyABKAQSLAoLZmlyc3Rfd3JpdGUYDCABKAsyFy5mb2xrbW9vdC52MS5Ob3RlTW9tZW50IigKCk5vdGVNb21lbnQSCwoDc2VxGAEgASgEEg0KBXF1aWV0GAIgASgEIk8KEU5vdGVWZXJzaW9uc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBIqCgh2ZXJzaW9ucxgCIAMoCzIYLmZvbGttb290LnYxLk5vdGVWZXJzaW9uIlsKC05vdGVWZXJzaW9uEgwKBHRleHQYASABKAkSEwoLcmVwbGFjZWRfbXMYAiABKAQSKQoIcmVwbGFjZWQYAyABKAsyFy5mb2xrbW9vdC52MS5Ob3RlTW9tZW50IjgKCk5vdGVXcml0ZXISDAoEdXNlchgBIAEoDBINCgVjYXJldBgCIAEoCRINCgVhdF9tcxgDIAEoBCIZCghHZXROb3RlcxINCgVncm91cBgBIAEoDCJZCgdHZXROb3RlEg0KBWdyb3VwGAEgASgMEgoKAmlkGAIgASgGEhIKCmdlbmVyYXRpb24YAyABKAQSDQoFa25vd24YBCABKA0SEAoIdmVyc2lvbnMYBSABKAgiewoJV3JpdGVOb3RlEg0KBWdyb3VwGAEgASgMEgoKAmlkGAIgASgGEhIKCmdlbmVyYXRpb24YAyABKAQSDwoHY2hhbmdlcxgEIAMoDBINCgV3cml0ZRgFIAEoBhIQCghwcmV2aW91cxgGIAEoBhINCgVjYXJldBgHIAEoCSInCgpEZWxldGVOb3RlEg0KBWdyb3VwGAEgASgMEgoKAmlkGAIgASgGIk0KBU5vdGVzEg0KBWdyb3VwGAEgASgMEiUKBW5vdGVzGAIgAygLMhYuZm9sa21vb3QudjEuTm90ZVN0YXRlEg4KBm5vd19tcxgDIAEoBCJ7CglOb3RlU3RhdGUSCgoCaWQYASABKAYSJQoFdmFsdWUYAiABKAsyFi5mb2xrbW9vdC52MS5Ob3RlVmFsdWUSDwoHc2tpcHBlZBgDIAEoDRIqCgh2ZXJzaW9ucxgEIAMoCzIYLmZvbGttb290LnYxLk5vdGVWZXJzaW9uYgZwcm90bzM");
 
 /**
  * The row of a note. The value with the higher `change` wins.
@@ -91,6 +91,13 @@ export type NoteValue = Message<"folkmoot.v1.NoteValue"> & {
    * @generated from field: uint64 busy_until_ms = 11;
    */
   busyUntilMs: bigint;
+
+  /**
+   * The first write of this generation; from apply version 16 on. Not in answers.
+   *
+   * @generated from field: folkmoot.v1.NoteMoment first_write = 12;
+   */
+  firstWrite?: NoteMoment;
 };
 
 /**
@@ -99,6 +106,89 @@ export type NoteValue = Message<"folkmoot.v1.NoteValue"> & {
  */
 export const NoteValueSchema: GenMessage<NoteValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_notes, 0);
+
+/**
+ * When a write happened, to compare it with a join: as `seq` and `quiet` of MemberAuthority.
+ *
+ * @generated from message folkmoot.v1.NoteMoment
+ */
+export type NoteMoment = Message<"folkmoot.v1.NoteMoment"> & {
+  /**
+   * @generated from field: uint64 seq = 1;
+   */
+  seq: bigint;
+
+  /**
+   * @generated from field: uint64 quiet = 2;
+   */
+  quiet: bigint;
+};
+
+/**
+ * Describes the message folkmoot.v1.NoteMoment.
+ * Use `create(NoteMomentSchema)` to create a new message.
+ */
+export const NoteMomentSchema: GenMessage<NoteMoment> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_notes, 1);
+
+/**
+ * The row with the earlier texts of a note; from apply version 16 on. The higher `change` wins.
+ *
+ * @generated from message folkmoot.v1.NoteVersionsValue
+ */
+export type NoteVersionsValue = Message<"folkmoot.v1.NoteVersionsValue"> & {
+  /**
+   * number of this change of the row
+   *
+   * @generated from field: uint64 change = 1;
+   */
+  change: bigint;
+
+  /**
+   * the newest first
+   *
+   * @generated from field: repeated folkmoot.v1.NoteVersion versions = 2;
+   */
+  versions: NoteVersion[];
+};
+
+/**
+ * Describes the message folkmoot.v1.NoteVersionsValue.
+ * Use `create(NoteVersionsValueSchema)` to create a new message.
+ */
+export const NoteVersionsValueSchema: GenMessage<NoteVersionsValue> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_notes, 2);
+
+/**
+ * @generated from message folkmoot.v1.NoteVersion
+ */
+export type NoteVersion = Message<"folkmoot.v1.NoteVersion"> & {
+  /**
+   * @generated from field: string text = 1;
+   */
+  text: string;
+
+  /**
+   * when a write deleted some of it, in milliseconds since 1970
+   *
+   * @generated from field: uint64 replaced_ms = 2;
+   */
+  replacedMs: bigint;
+
+  /**
+   * of that write
+   *
+   * @generated from field: folkmoot.v1.NoteMoment replaced = 3;
+   */
+  replaced?: NoteMoment;
+};
+
+/**
+ * Describes the message folkmoot.v1.NoteVersion.
+ * Use `create(NoteVersionSchema)` to create a new message.
+ */
+export const NoteVersionSchema: GenMessage<NoteVersion> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_notes, 3);
 
 /**
  * @generated from message folkmoot.v1.NoteWriter
@@ -117,7 +207,7 @@ export type NoteWriter = Message<"folkmoot.v1.NoteWriter"> & {
   caret: string;
 
   /**
-   * milliseconds since 1970
+   * milliseconds since 1970; 0 after a generation has begun for a new member
    *
    * @generated from field: uint64 at_ms = 3;
    */
@@ -129,7 +219,7 @@ export type NoteWriter = Message<"folkmoot.v1.NoteWriter"> & {
  * Use `create(NoteWriterSchema)` to create a new message.
  */
 export const NoteWriterSchema: GenMessage<NoteWriter> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_notes, 1);
+  messageDesc(file_folkmoot_v1_notes, 4);
 
 /**
  * Lists the notes of a group, without their changes. Answered with Notes.
@@ -148,7 +238,7 @@ export type GetNotes = Message<"folkmoot.v1.GetNotes"> & {
  * Use `create(GetNotesSchema)` to create a new message.
  */
 export const GetNotesSchema: GenMessage<GetNotes> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_notes, 2);
+  messageDesc(file_folkmoot_v1_notes, 5);
 
 /**
  * Reads a note. Answered with Notes.
@@ -177,6 +267,13 @@ export type GetNote = Message<"folkmoot.v1.GetNote"> & {
    * @generated from field: uint32 known = 4;
    */
   known: number;
+
+  /**
+   * also asks for the earlier versions
+   *
+   * @generated from field: bool versions = 5;
+   */
+  versions: boolean;
 };
 
 /**
@@ -184,7 +281,7 @@ export type GetNote = Message<"folkmoot.v1.GetNote"> & {
  * Use `create(GetNoteSchema)` to create a new message.
  */
 export const GetNoteSchema: GenMessage<GetNote> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_notes, 3);
+  messageDesc(file_folkmoot_v1_notes, 6);
 
 /**
  * Adds changes to a note. `conflict`: they do not fit its history. Read the note from its beginning,
@@ -244,7 +341,7 @@ export type WriteNote = Message<"folkmoot.v1.WriteNote"> & {
  * Use `create(WriteNoteSchema)` to create a new message.
  */
 export const WriteNoteSchema: GenMessage<WriteNote> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_notes, 4);
+  messageDesc(file_folkmoot_v1_notes, 7);
 
 /**
  * Only its creator and admins can delete a note.
@@ -268,7 +365,7 @@ export type DeleteNote = Message<"folkmoot.v1.DeleteNote"> & {
  * Use `create(DeleteNoteSchema)` to create a new message.
  */
 export const DeleteNoteSchema: GenMessage<DeleteNote> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_notes, 5);
+  messageDesc(file_folkmoot_v1_notes, 8);
 
 /**
  * As an answer, or as a push without `changes` when notes of an active group change. Pushes are only
@@ -300,7 +397,7 @@ export type Notes = Message<"folkmoot.v1.Notes"> & {
  * Use `create(NotesSchema)` to create a new message.
  */
 export const NotesSchema: GenMessage<Notes> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_notes, 6);
+  messageDesc(file_folkmoot_v1_notes, 9);
 
 /**
  * @generated from message folkmoot.v1.NoteState
@@ -324,6 +421,13 @@ export type NoteState = Message<"folkmoot.v1.NoteState"> & {
    * @generated from field: uint32 skipped = 3;
    */
   skipped: number;
+
+  /**
+   * on request: those that the user may see, the newest first
+   *
+   * @generated from field: repeated folkmoot.v1.NoteVersion versions = 4;
+   */
+  versions: NoteVersion[];
 };
 
 /**
@@ -331,5 +435,5 @@ export type NoteState = Message<"folkmoot.v1.NoteState"> & {
  * Use `create(NoteStateSchema)` to create a new message.
  */
 export const NoteStateSchema: GenMessage<NoteState> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_notes, 7);
+  messageDesc(file_folkmoot_v1_notes, 10);
 

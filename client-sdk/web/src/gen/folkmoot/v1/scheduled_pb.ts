@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/scheduled.proto.
  */
 export const file_folkmoot_v1_scheduled: GenFile = /*@__PURE__*/
-  fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi8gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBBIWCg1hbHNvX2luX2dyb3VwGPEBIAEoCCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiRQoKUmVzY2hlZHVsZRINCgVncm91cBgBIAEoDBIKCgJpZBgCIAEoBhISCgVhdF9tcxgDIAEoBEgAiAEBQggKBl9hdF9tc2IGcHJvdG8z");
+  fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi8gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBBIWCg1hbHNvX2luX2dyb3VwGPEBIAEoCCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiTgoNRWRpdFNjaGVkdWxlZBINCgVncm91cBgBIAEoDBIuCgdtZXNzYWdlGAIgASgLMh0uZm9sa21vb3QudjEuU2NoZWR1bGVkTWVzc2FnZSJFCgpSZXNjaGVkdWxlEg0KBWdyb3VwGAEgASgMEgoKAmlkGAIgASgGEhIKBWF0X21zGAMgASgESACIAQFCCAoGX2F0X21zYgZwcm90bzM");
 
 /**
  * The row of a member, and the answer to GetScheduled. The value with the higher `change` wins.
@@ -180,6 +180,31 @@ export const ScheduleSchema: GenMessage<Schedule> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_scheduled, 3);
 
 /**
+ * Replaces the waiting or refused message that has the same `id`. `target_not_found`: it is already
+ * sent. From apply version 16 on.
+ *
+ * @generated from message folkmoot.v1.EditScheduled
+ */
+export type EditScheduled = Message<"folkmoot.v1.EditScheduled"> & {
+  /**
+   * @generated from field: bytes group = 1;
+   */
+  group: Uint8Array;
+
+  /**
+   * @generated from field: folkmoot.v1.ScheduledMessage message = 2;
+   */
+  message?: ScheduledMessage;
+};
+
+/**
+ * Describes the message folkmoot.v1.EditScheduled.
+ * Use `create(EditScheduledSchema)` to create a new message.
+ */
+export const EditScheduledSchema: GenMessage<EditScheduled> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_scheduled, 4);
+
+/**
  * Gives a waiting or refused message another time. `target_not_found`: it is already sent.
  *
  * @generated from message folkmoot.v1.Reschedule
@@ -208,5 +233,5 @@ export type Reschedule = Message<"folkmoot.v1.Reschedule"> & {
  * Use `create(RescheduleSchema)` to create a new message.
  */
 export const RescheduleSchema: GenMessage<Reschedule> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_scheduled, 4);
+  messageDesc(file_folkmoot_v1_scheduled, 5);
 
