@@ -1,8 +1,8 @@
-// Marks, emoji codes, the zoom of the viewer, edits of scheduled messages, and what waits for an upload.
+// Marks, emoji codes, the zoom of the viewer, and what waits for an upload.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { appModule, require, sdkModule } from "./bundle.mjs";
+import { appModule, require } from "./bundle.mjs";
 
 const { toggleMark } = await appModule("composer/marks.ts");
 const { isInCodeBlock } = await appModule("composer/code_block.ts");
@@ -11,8 +11,6 @@ const { starsToBold, parse } = await appModule("markup_parser.ts");
 const { Frame } = await appModule("media/zoom.ts");
 const { Uploads } = await appModule("media/uploads.ts");
 const { KeptMessages } = await appModule("media/kept.ts");
-const { saveEdit } = await appModule("later/replace.ts");
-const { Scheduled } = await sdkModule("scheduled.ts");
 
 /** ‹ and › stand around the selection. */
 function toggled(marked, mark) {
@@ -203,46 +201,28 @@ test("a message that another open page holds does not hide those of a closed pag
   assert.deepEqual(resumed, ["2", "3"]);
 });
 
-/** One scheduled message, at a server that can lose the next request of a kind, or its answer. */
-async function oneScheduled() {
-  const [messages, finished, losses] = [new Map(), new Set(), new Map()];
-  const request = async ({ case: kind, value }) => {
-    const loss = losses.get(kind);
-    losses.delete(kind);
-    if (loss === "request") throw new Error("disconnected");
-    if (kind === "schedule" && !finished.has(value.message.id) && !messages.has(value.message.id))
-      messages.set(value.message.id, value.message);
-    if (kind === "reschedule") messages.delete(value.id) && finished.add(value.id);
-    if (loss === "answer") throw new Error("disconnected");
-    return { messages: [...messages.values()] };
+test("a page that closes while a message goes to the outbox neither loses nor repeats it", async (context) => {
+  require("fake-indexeddb/auto");
+  globalThis.addEventListener ??= () => {};
+  const locks = { request: (_, work) => void work(), query: async () => ({}) };
+  Object.defineProperty(globalThis, "navigator", { value: { locks }, configurable: true });
+  context.after(() => delete globalThis.navigator);
+  /** Opens a page whose outbox never confirms a write. */
+  const page = (name, taken) => {
+    const posted = [];
+    const group = { id: "g", post: (post) => posted.push(post) };
+    const store = { written: new Promise(() => {}), hasTaken: async (id) => taken.includes(id) };
+    return { posted, group, uploads: new Uploads(name, () => group, store) };
   };
-  const scheduled = new Scheduled({ request }, `g${"0".repeat(24)}`);
-  await scheduled.add({ text: "old", thread: 4 }, 1000);
-  const [message] = await scheduled.list();
-  const save = (text, time) => saveEdit(scheduled, message, { text }, time);
-  const waiting = async () => (await scheduled.list()).map(({ text, time, thread }) => [text, time, thread]);
-  return { scheduled, losses, save, waiting };
-}
-
-test("saving a scheduled message again after a lost connection leaves one, with the last text and time", async () => {
-  for (const kind of ["schedule", "reschedule"]) {
-    for (const loss of ["request", "answer"]) {
-      for (const text of ["first", "second"]) {
-        const { losses, save, waiting } = await oneScheduled();
-        losses.set(kind, loss);
-        await assert.rejects(save("first", 1000), /disconnected/);
-        await save(text, 2000);
-        assert.deepEqual(await waiting(), [[text, 2000, 4]], `${kind} ${loss}`);
-      }
-    }
+  const first = page("bob", []);
+  for (const text of ["in the outbox", "not yet"]) {
+    first.uploads.send(first.group, { text }, [], { finalText: Promise.resolve(text) });
   }
-});
+  const waiting = first.uploads.waiting(first.group);
+  while (!waiting.every(({ isKept }) => isKept)) await turn();
 
-test("a scheduled message stays if the user deletes what a failed edit has left, and saves again", async () => {
-  const { scheduled, losses, save, waiting } = await oneScheduled();
-  losses.set("reschedule", "request");
-  await assert.rejects(save("new", 1000), /disconnected/);
-  await scheduled.cancel((await scheduled.list())[1].id);
-  await save("new", 1000);
-  assert.deepEqual(await waiting(), [["new", 1000, 4]]);
+  const next = page("bob", [first.posted[0].handoverId]);
+  await next.uploads.restore();
+  for (let turns = 0; next.posted.length === 0 && turns < 1_000; turns++) await turn();
+  assert.deepEqual(next.posted, [first.posted[1]]);
 });

@@ -1,6 +1,7 @@
 /**
  * What the user has decided, and what waits for a connection however long that takes: reactions, and the recalls of
- * cancelled messages. With a store they survive a reload, and they leave even if their group is not open.
+ * cancelled messages. With a store they survive a reload, and they leave even if their group is not open. Tabs share the
+ * store, which thus has the user's last decision: a tab looks there before it sends a reaction.
  */
 import { create } from "@bufbuild/protobuf";
 import { act } from "./act.ts";
@@ -36,7 +37,7 @@ type Change = DeferredReaction | Recall;
 
 interface Item {
   readonly change: Change;
-  /** An earlier client has made it. */
+  /** An earlier client or another tab has made it. */
   readonly isRestored: boolean;
   readonly done: Promise<void>;
   settle(error?: FolkmootError): void;
@@ -185,9 +186,21 @@ export class Deferred {
   }
 
   #end(key: string, error?: FolkmootError): void {
-    this.#items.get(key)?.settle(error);
+    const item = this.#items.get(key);
+    if (item === undefined) return;
+    item.settle(error);
     this.#items.delete(key);
-    void this.#store?.keepDeferred(key, undefined);
+    void this.#store?.deleteDeferred(key, JSON.stringify(item.change));
+  }
+
+  /** Follows what other tabs have done with a reaction. It takes over a later one, because that tab may be closed. */
+  async #followOtherTabs(key: string, item: Item): Promise<void> {
+    if (this.#store === undefined || item.change.kind !== "reaction") return;
+    const own = JSON.stringify(item.change);
+    const latest = await this.#store.latestDeferred(key, own);
+    if (latest === own || this.#items.get(key) !== item) return;
+    if (latest === undefined) this.#end(key);
+    else void this.#add(JSON.parse(latest) as Change, true);
   }
 
   #kick(): void {
@@ -203,6 +216,7 @@ export class Deferred {
   async #send(session: Session, items: readonly [string, Item][]): Promise<void> {
     let wait: number | undefined;
     for (const [key, item] of items) {
+      await this.#followOtherTabs(key, item);
       if (this.#items.get(key) !== item) continue;
       const error = await transmit(session, item.change).then(() => undefined, asError);
       if (error !== undefined && !session.alive) return; // the next session continues

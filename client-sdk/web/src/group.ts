@@ -256,7 +256,12 @@ export class Group extends Emitter<GroupEvents> {
   post(message: Post): Outgoing {
     const data = dataFromWire(dataToWire(message.data)); // a copy, so that each attempt sends the same
     if (message.data && data === undefined) throw new TypeError("the data of a message must be an object");
-    return this.#post(message, { attachments: message.attach ?? [], forwarded: 0, poll: message.poll, preview: message.preview, contentKind: message.kind, data });
+    const { text = "", action = false, mentions = [], mentionsAll, keepFor, replyTo, thread, alsoInGroup, attach = [], poll, preview, kind, forwarded } = message;
+    const extras: Extras = {
+      attachments: attach, forwarded: forwarded?.times ?? 0, forwardedFrom: forwarded?.from, poll, preview, contentKind: kind, data, mentionsAll, alsoInGroup, keepFor,
+    };
+    checkPost(text, extras);
+    return this.#outbox.add(text, action, mentions, replyTo, thread, extras, message.handoverId);
   }
 
   /**
@@ -266,12 +271,7 @@ export class Group extends Emitter<GroupEvents> {
   async forward(message: number | { readonly seq: number; readonly author: string }, ...to: readonly Group[]): Promise<readonly Outgoing[]> {
     const { seq, author } = typeof message === "number" ? { seq: message, author: undefined } : message;
     const copies = await forwardedCopies(await this.message(seq), this.media, to, author);
-    return copies.map(({ group, text, extras }) => group.#post({ text }, extras));
-  }
-
-  #post({ text = "", action = false, mentions = [], mentionsAll, keepFor, replyTo, thread, alsoInGroup }: Post, extras: Extras): Outgoing {
-    checkPost(text, extras);
-    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...extras, mentionsAll, alsoInGroup, keepFor });
+    return copies.map(({ group, post }) => group.post(post));
   }
 
   /**

@@ -99,6 +99,8 @@ export const QUEUED_REQUEST_MS = 30_000;
 export const KEEP_RESPONSES_MS = 500;
 /** Reactions and recalls that wait for a connection. Further ones fail with `queue_full`. */
 export const DEFERRED_MAX = 1_000;
+/** Messages with a `handoverId` that a store remembers after they have left. It forgets the oldest. */
+export const HANDOVERS_MAX = 1_000;
 
 /** For this time, the client opens a group to see whether a cancelled message shows up. */
 export const CANCELLED_WATCH_MS = 24 * 3_600_000;

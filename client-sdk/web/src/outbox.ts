@@ -12,6 +12,9 @@ import type { Sent } from "./gen/folkmoot/v1/client_pb.ts";
 import { clientMsgIdText, hex, randomBytes } from "./ids.ts";
 import { ACCEPTED_ASK_MS, OUTBOX_MAX } from "./limits.ts";
 
+/** Start of the id of a kept message that has a `handoverId`. */
+export const HANDED_OVER = "handed over ";
+
 /** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
 export type SendState = "sending" | "accepted" | "committed" | "failed";
 
@@ -119,10 +122,11 @@ export class Outbox {
 
   /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
   add(
-    text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras: Extras = NO_EXTRAS,
+    text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras: Extras = NO_EXTRAS, handoverId?: string,
   ): Outgoing {
+    const id = handoverId === undefined ? hex(randomBytes(8)) : HANDED_OVER + handoverId;
     const item: Item = {
-      key: this.#next++, text, action, mentions, replyTo, thread, ...extras, state: "sending", id: hex(randomBytes(8)),
+      key: this.#next++, text, action, mentions, replyTo, thread, ...extras, state: "sending", id,
       clientMsgId: undefined, seq: undefined, error: undefined, became: undefined, ...outcome(),
     };
     if (this.#items.length >= OUTBOX_MAX) {

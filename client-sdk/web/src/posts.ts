@@ -5,6 +5,7 @@ import { contentOf, type Extras } from "./attachments.ts";
 import { Code, FolkmootError } from "./errors.ts";
 import { type Send, SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { Post } from "./group_types.ts";
 import { userIdBytes } from "./ids.ts";
 import { ATTACHMENTS_MAX, FORWARDED_OFTEN, FORWARDS, POLL_OPTIONS_MAX, POLL_OPTIONS_MIN } from "./limits.ts";
 import type { Media } from "./media.ts";
@@ -26,13 +27,13 @@ export function checkPost(text: string, { attachments, poll }: Extras): void {
   if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
 }
 
-/** Copies the files of a message into other groups. Returns what to post in each of them. */
+/** Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. */
 export async function forwardedCopies<Target extends { readonly id: string }>(
   message: Message | undefined,
   media: Media,
   to: readonly Target[],
   author: string | undefined,
-): Promise<{ group: Target; text: string; extras: Extras }[]> {
+): Promise<{ group: Target; post: Post }[]> {
   if (message === undefined || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
   if (message.packet ?? message.disappears) {
     throw new TypeError("a red packet or a disappearing message cannot be forwarded");
@@ -53,15 +54,15 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
         object: copied(one.object),
         thumbnail: one.thumbnail && copied(one.thumbnail),
       }));
-      const extras = {
-        attachments,
-        forwarded: forwarded + 1,
-        poll: poll && pollAgain(poll),
+      const post = {
+        text,
+        attach: attachments,
         preview,
-        contentKind,
+        kind: contentKind,
         data,
+        ...(poll && { poll: pollAgain(poll) }),
       };
-      return { group, text, extras: { ...extras, forwardedFrom } };
+      return { group, post: { ...post, forwarded: { times: forwarded + 1, from: forwardedFrom } } };
     }),
   );
 }

@@ -74,6 +74,52 @@ test("a queued reaction shows after a reload, and leaves then", async (t) => {
   await eventually(async () => (await store.deferred()).length === 0, "an empty store");
 });
 
+for (const laterTab of ["sends first", "sends last", "is closed"]) {
+  test(`of two offline tabs, the later decision on a reaction holds if its tab ${laterTab}`, async (t) => {
+    const { w, start, goOffline } = device(t);
+    // No tab connects again before the test says so.
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    goOffline();
+    const [earlier, later] = [start(), start()];
+    await until(() => [earlier, later].every(({ client }) => client.state === "waiting"), "the failed attempts");
+    const added = earlier.client.group(GROUP).queueReaction(3, "👍");
+    await earlier.store.written;
+    const removed = later.client
+      .group(GROUP)
+      .queueReaction(3, "👍", false)
+      .catch(() => {});
+    await later.store.written;
+    w.network.down.clear();
+    if (laterTab === "is closed") await later.end();
+    if (laterTab === "sends first") {
+      later.client.reconnectNow();
+      await removed;
+      await later.store.written;
+    }
+    earlier.client.reconnectNow();
+    await added;
+    if (laterTab === "sends last") later.client.reconnectNow();
+    await removed;
+    t.mock.timers.reset();
+    await eventually(async () => (await earlier.store.deferred()).length === 0, "an empty store");
+    assert.deepEqual(w.log.reactions.users(3).get(ANN) ?? [], []);
+  });
+}
+
+test("a store knows a message that was handed over, while it waits and after it has left", async (t) => {
+  const { w, start, goOffline } = device(t);
+  goOffline();
+  const first = start();
+  first.client.group(GROUP).post({ text: "once", handoverId: "7" });
+  await first.end();
+  const { client, store } = start();
+  const taken = () => Promise.all([store.hasTaken("7"), store.hasTaken("8")]);
+  assert.deepEqual(await taken(), [true, false]);
+  w.network.down.clear();
+  await eventually(() => w.log.entries.length === 4 && client.group(GROUP).outgoing.length === 0, "the commit");
+  assert.deepEqual(await taken(), [true, false]);
+});
+
 test("a reaction of another user does not stay in the store", async (t) => {
   const { start } = device(t);
   const owner = start();

@@ -97,7 +97,7 @@ export class Chat {
     if (client.welcome !== undefined) admit(client.welcome);
     client.on("welcome", admit);
     this.previews = new Previews(keptAs);
-    this.uploads = new Uploads(keptAs, (id) => this.open(id));
+    this.uploads = new Uploads(keptAs, (id) => this.open(id), client.store);
     void this.uploads.restore();
     client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
     client.on("notRecalled", ({ error }) => {

@@ -170,7 +170,7 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await open("Kitchen");
   });
 
-  await step("without a connection and after a reload, a text stays behind its photo", async () => {
+  await step("without a connection and after a reload, a text and a forward stay behind their photo", async () => {
     await ann.sees("navigator.serviceWorker.controller", "the service worker");
     server.cut = true;
     await ann.sees(`document.querySelector(".connection")`, "the lost connection");
@@ -185,17 +185,25 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await ann.holds("");
     await ann.say("What do you think?");
     await ann.reads("What do you think?", ".is-pending");
-    await ann.sees("dispatchEvent(new Event('beforeunload', { cancelable: true }))", "both in the store");
+    await open("Office");
+    await ann.menu(".message:not(.is-pending)", "Under the mat");
+    await ann.press("Forward", ".popover");
+    await ann.choose("dialog .target", "Kitchen");
+    await ann.press("Forward", "dialog");
+    await ann.lacks("dialog");
+    await open("Kitchen");
+    await ann.reads("Forwarded", ".is-pending");
+    await ann.sees("dispatchEvent(new Event('beforeunload', { cancelable: true }))", "all in the store");
     await ann.reload();
     await ann.reads("What do you think?", ".is-pending");
     await ann.sees(`document.querySelector(".is-pending .is-photo img")?.naturalWidth`, "the waiting photo");
     await ann.shot("composing-waiting");
     server.cut = false;
-    await ann.reads("What do you think?", ".message:not(.is-pending)");
+    await ann.reads("Under the mat", ".message:not(.is-pending)");
     await ann.sees(`document.querySelector(".text img.own-emoji")`, "the emoji after the connection is back");
     assert.deepEqual(
-      (await entries(kitchen)).slice(-3).map(({ text }) => text),
-      [":stripes::stripes:", "A caption", "What do you think?"],
+      (await entries(kitchen)).slice(-4).map(({ text }) => text),
+      [":stripes::stripes:", "A caption", "What do you think?", "Under the mat"],
     );
   });
 

@@ -8,8 +8,8 @@ import { bodyHash, follows, readEntry, type Entry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { hex, randomBytes, sameBytes } from "../ids.ts";
-import { STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN } from "../limits.ts";
-import type { KeptMessage } from "../outbox.ts";
+import { HANDOVERS_MAX, STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN } from "../limits.ts";
+import { HANDED_OVER, type KeptMessage } from "../outbox.ts";
 import { isHidden, type Kept } from "../own_values.ts";
 import { contains, searchForm } from "../search.ts";
 import { View, type Message } from "../view.ts";
@@ -56,6 +56,14 @@ const withBytes = (_: string, value: { bytes?: number[] } | null): unknown =>
 /** Start of the names of writes to the outbox. The id of the message follows. */
 const UNSENT = "unsent ";
 
+/** Keeps the id of a message that leaves the outbox, with a running number. */
+async function rememberHandover(db: Tables, id: string): Promise<void> {
+  const known = (await db.values(HANDED_OVER)).map(([key, bytes]) => ({ key, number: Number(new TextDecoder().decode(bytes)) }));
+  const next = Math.max(0, ...known.map(({ number }) => number)) + 1;
+  await db.setValue(id, new TextEncoder().encode(`${next}`));
+  for (const { key, number } of known) if (number <= next - HANDOVERS_MAX) await db.setValue(key, undefined);
+}
+
 /** A `BrowserStore` or a `SqliteStore`. They differ only in their database. */
 export abstract class Store {
   readonly #limits: StoreLimits;
@@ -96,7 +104,7 @@ export abstract class Store {
     return this.#database.problem;
   }
 
-  /** @internal Resolves when the writes until now have ended. */
+  /** Resolves when the writes until now have ended. */
   get written(): Promise<void> {
     return this.#database.written;
   }
@@ -277,9 +285,24 @@ export abstract class Store {
     return this.#heldTexts(THREAD_MARK);
   }
 
-  /** @internal Keeps a reaction or recall that the server does not have. Undefined: it has it now. */
-  keepDeferred(key: string, change: string | undefined): Promise<void> {
-    return this.#keepText(DEFERRED + key, change);
+  /** @internal Keeps a reaction or recall that the server does not have. It replaces that of any tab under this key. */
+  keepDeferred(key: string, change: string): Promise<void> {
+    return this.#writeAlone(this.#textWrite(DEFERRED + key, change));
+  }
+  /** @internal Deletes it, unless another tab has replaced it. */
+  deleteDeferred(key: string, change: string): Promise<void> {
+    const deletion = this.#textWrite(DEFERRED + key, undefined);
+    const run = async (db: Tables): Promise<void> => {
+      // After a failed write, the database can have an older change of this tab.
+      if (this.problem !== undefined || (await this.#deferredIn(db, key)) === change) await deletion.run(db);
+    };
+    return this.#writeAlone({ ...deletion, run });
+  }
+  /** @internal What has become of this tab's change. Undefined: another tab has sent it, or a later one. */
+  async latestDeferred(key: string, own: string): Promise<string | undefined> {
+    this.#database.recover(); // a database that the system has emptied says nothing about other tabs
+    await this.written;
+    return this.problem === undefined ? this.#database.read((db) => this.#deferredIn(db, key), own) : own;
   }
   /** @internal */
   deferred(): Promise<readonly string[]> {
@@ -310,7 +333,22 @@ export abstract class Store {
   deleteMessage(id: string): Promise<void> {
     this.#orders.delete(id);
     this.#newMessages.delete(id);
-    return this.#database.write({ name: UNSENT + id, deletes: true, run: (db) => db.deleteMessage(id) });
+    const run = async (db: Tables): Promise<void> => {
+      if (id.startsWith(HANDED_OVER)) await rememberHandover(db, id);
+      await db.deleteMessage(id);
+    };
+    return this.#database.write({ name: UNSENT + id, deletes: true, run });
+  }
+
+  /**
+   * Whether the message with this `handoverId` is in the outbox of any tab, or has left it. Delete a posted message from
+   * your own queue after `written`. If the app ends before that, ask this before you post it again.
+   */
+  async hasTaken(handoverId: string): Promise<boolean> {
+    const id = HANDED_OVER + handoverId;
+    await this.written;
+    // In this order, a message that leaves meanwhile is found too.
+    return this.#database.read(async (db) => (await db.messages()).some((row) => row.id === id) || (await db.value(id)) !== undefined, false);
   }
 
   /** @internal Deletes the unsent messages of the current client, also those that it writes meanwhile. */
@@ -468,6 +506,18 @@ export abstract class Store {
       await db.setValue(key, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
     };
     return { name: key, isOnlyCopy: [DRAFT, THREAD_MARK, DEFERRED, `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === undefined, run };
+  }
+
+  async #deferredIn(db: Tables, key: string): Promise<string | undefined> {
+    const kept = await db.value<Uint8Array>(DEFERRED + key);
+    return kept && new TextDecoder().decode(await this.#unseal(kept));
+  }
+
+  /** No other tab makes a write of this name meanwhile. */
+  #writeAlone(write: Write): Promise<void> {
+    const locks = this.channel === undefined ? undefined : globalThis.navigator?.locks;
+    const run = async (db: Tables): Promise<void> => locks?.request(`${this.channel} ${write.name}`, () => write.run(db)) ?? write.run(db);
+    return this.#database.write({ ...write, run });
   }
 
   #keepText(key: string, text: string | undefined): Promise<void> {

@@ -7,7 +7,7 @@ import { withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
-import { FORWARDED_OFTEN, FORWARDS, type Conversation, type Group, type Message } from "../sdk.ts";
+import { FORWARDED_OFTEN, FORWARDS, forwardedCopies, type Conversation, type Group, type Message } from "../sdk.ts";
 import { shareEmojiIn } from "../stickers/share.ts";
 import { useTitle } from "../title.ts";
 
@@ -33,7 +33,8 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
         await shareEmojiIn(chat, text, group, groups);
         // Not the name that this user has given a friend: that one is private.
         const [author] = sender === "" ? [] : (await chat.client.people.get([sender]).catch(() => undefined))?.values() ?? [];
-        await group.forward({ seq, author: author || withBotLabel(sender, nick) }, ...groups);
+        const copies = await forwardedCopies(await group.message(seq), group.media, groups, author || withBotLabel(sender, nick));
+        for (const copy of copies) chat.uploads.send(copy.group, copy.post, []);
         forwarded.add(seq);
       }
       tell(t.forwardedTo(groups.length));

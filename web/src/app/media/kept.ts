@@ -123,7 +123,7 @@ export class KeptMessages {
    * Calls `resume` for the messages of closed pages, in each conversation in their order. For those of open pages, calls it
    * when they are closed.
    */
-  async adopt(resume: (message: KeptMessage) => void): Promise<void> {
+  async adopt(resume: (message: KeptMessage) => Promise<void>): Promise<void> {
     if (!("locks" in navigator)) return;
     const rows = (await this.#change((messages) => result<Row[]>(messages.getAll()))) ?? [];
     const { held = [] } = await navigator.locks.query();
@@ -136,7 +136,7 @@ export class KeptMessages {
         await this.#hold(id);
         const message = await this.#read(id);
         if (message === undefined) this.#held.get(id)?.(); // the other page has sent it
-        else resume(message);
+        else await resume(message);
       }));
     }
   }

@@ -2,7 +2,7 @@
  * Files on their way: those that the user has chosen, and messages that wait for their files. What the user sends after such a
  * message waits behind it, so that each conversation and each thread has one order.
  */
-import { Code, Emitter, FolkmootError, type Attachment, type Group, type Outgoing, type Post, type Upload, type UploadOptions } from "../sdk.ts";
+import { Code, Emitter, FolkmootError, type Attachment, type Folkmoot, type Group, type Outgoing, type Post, type Upload, type UploadOptions } from "../sdk.ts";
 import { describe } from "./describe.ts";
 import { KeptMessages, type KeptFile, type KeptMessage } from "./kept.ts";
 
@@ -37,6 +37,8 @@ export interface Waiting extends KeptMessage, SendOptions {
   isKept: boolean | undefined;
   /** Set when the server has all its files: from then on, it waits only for earlier messages. */
   uploaded?: readonly Attachment[];
+  /** The outbox has taken it over. */
+  isPosted?: boolean;
 }
 
 const placeOf = ({ group, post }: Pick<KeptMessage, "group" | "post">): string => `${group} ${post.thread}`;
@@ -44,6 +46,7 @@ const placeOf = ({ group, post }: Pick<KeptMessage, "group" | "post">): string =
 export class Uploads extends Emitter<{ change: undefined; progress: undefined }> {
   readonly #open: (group: string) => Group;
   readonly #kept: KeptMessages | undefined;
+  readonly #store: Folkmoot["store"];
   readonly #chosen = new Map<string, readonly Chosen[]>();
   #waiting: readonly Waiting[] = [];
   #next = 1;
@@ -52,18 +55,20 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
 
   /**
    * `name` says whose files they are; without one, the device keeps none. `open` returns a group, which the user may have
-   * left in the meantime.
+   * left in the meantime. `store` has the outbox.
    */
-  constructor(name: string | undefined, open: (group: string) => Group) {
+  constructor(name: string | undefined, open: (group: string) => Group, store: Folkmoot["store"]) {
     super();
     this.#open = open;
+    this.#store = store;
     this.#kept = name === undefined ? undefined : new KeptMessages(name);
     addEventListener("beforeunload", (event) => this.#waiting.some(({ isKept }) => isKept !== true) && event.preventDefault());
   }
 
   /** Continues with the messages of pages that were closed. */
   async restore(): Promise<void> {
-    await this.#kept?.adopt((message) => {
+    await this.#kept?.adopt(async (message) => {
+      if (await this.#store?.hasTaken(message.id)) return this.#kept?.delete(message.id);
       const files = message.files.map(({ file, about, begun }) => this.#chose(this.#open(message.group), file, about, begun));
       this.#wait({ ...message, files, isFailed: false, isKept: true });
     });
@@ -152,7 +157,7 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     if (!mustWait && files.every(({ upload }) => upload?.state === "done")) return; // it needs no place in the store
     void this.#kept?.keep(message).then((isKept) => {
       message.isKept = isKept;
-      if (!this.#waiting.includes(message)) void this.#kept?.delete(id);
+      if (!this.#waiting.includes(message)) void this.#deleteKept(message);
       this.emit("change", undefined);
     });
   }
@@ -191,12 +196,13 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     if (message.uploaded === undefined || !this.#waiting.includes(message)) return;
     try {
       const group = this.#open(message.group);
-      const posted = group.post({ ...message.post, attach: [...(message.post.attach ?? []), ...message.uploaded] });
+      const posted = group.post({ ...message.post, handoverId: message.id, attach: [...(message.post.attach ?? []), ...message.uploaded] });
       if (posted.error !== undefined) {
         // The client has stopped. The message stays here, with its files.
         group.discard(posted);
         throw posted.error;
       }
+      message.isPosted = true;
       this.#forget(message);
       message.onPosted?.(posted);
     } catch (error) {
@@ -215,7 +221,13 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     if (!this.#waiting.includes(message)) return;
     this.#waiting = this.#waiting.filter((one) => one !== message);
     if (dropsFiles) message.files.forEach((one) => this.#drop(one));
-    void this.#kept?.delete(message.id);
+    void this.#deleteKept(message);
+  }
+
+  /** Whenever the page closes, at least one of the two stores has a posted message. */
+  async #deleteKept({ id, isPosted }: Waiting): Promise<void> {
+    if (isPosted) await this.#store?.written;
+    await this.#kept?.delete(id);
   }
 
   /** Uploads the refused files of a message again, and sends it. */

@@ -151,6 +151,7 @@ export function WaitingRow({ waiting, ...row }: RowProps & { waiting: Waiting })
   const { text = "", mentions = [], replyTo, kind } = post;
   return (
     <OwnRow {...row} time={time} replyTo={replyTo} unsent={waiting} status={isFailed ? "failed" : "sending"}>
+      {post.forwarded !== undefined && <Forwarded from={post.forwarded.from} />}
       <WaitingContent group={group} waiting={waiting} />
       {text !== "" && kind !== STICKER_KIND && (
         <div className="text">
