@@ -20,6 +20,8 @@ const PREVIEW_SIDE: u32 = 640;
 const SMALL: usize = 128 * 1024;
 /// Quality of a preview, from 1 to 100.
 const QUALITY: u8 = 78;
+/// The grey behind transparent parts, as in the app: both white and black lines show on it.
+const GROUND: [u32; 3] = [0x9b, 0xa1, 0xa0];
 /// The longest side of the picture from which the placeholder is made.
 const PLACEHOLDER_SIDE: u32 = 100;
 /// The largest colour profile that a preview takes over, in bytes.
@@ -125,18 +127,18 @@ fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> 
     Some(picture)
 }
 
-/// Encodes a picture as a JPEG, on a white background.
+/// Encodes a picture as a JPEG, on [`GROUND`].
 fn encode(picture: &DynamicImage, profile: Option<Vec<u8>>) -> Option<Bytes> {
     let picture = picture.to_rgba8();
-    let on_white = |x, y| {
+    let on_ground = |x, y| {
         let [r, g, b, alpha] = picture.get_pixel(x, y).0;
-        let mix = |colour: u8| {
+        let mix = |colour: u8, ground: u32| {
             let alpha = u32::from(alpha);
-            ((u32::from(colour) * alpha + 255 * (255 - alpha)) / 255) as u8
+            ((u32::from(colour) * alpha + ground * (255 - alpha)) / 255) as u8
         };
-        Rgb([mix(r), mix(g), mix(b)])
+        Rgb([mix(r, GROUND[0]), mix(g, GROUND[1]), mix(b, GROUND[2])])
     };
-    let flat = RgbImage::from_fn(picture.width(), picture.height(), on_white);
+    let flat = RgbImage::from_fn(picture.width(), picture.height(), on_ground);
     let mut bytes = Vec::new();
     let mut encoder = JpegEncoder::new_with_quality(&mut bytes, QUALITY);
     // A profile for grey or for printing ink does not fit the colours of the preview.
@@ -149,3 +151,6 @@ fn encode(picture: &DynamicImage, profile: Option<Vec<u8>>) -> Option<Bytes> {
     flat.write_with_encoder(encoder).ok()?;
     Some(bytes.into())
 }
+
+#[cfg(test)]
+mod tests;
