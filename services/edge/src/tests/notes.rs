@@ -1,10 +1,9 @@
 //! What new members get of the past of a note.
 
-use bytes::Bytes;
 use folkmoot_crdt::note::Note;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{CreateGroup, GetNote, Kind, NoteState, NoteValue, WriteNote};
+use folkmoot_wire::proto::{CreateGroup, GetNote, NoteState, NoteValue, WriteNote};
 use folkmoot_wire::{GroupId, limits};
 use prost::Message;
 
@@ -55,8 +54,7 @@ async fn after_a_late_join(settings: fn(&mut CreateGroup)) -> (NoteState, bool) 
     write(&mut ann, group, NoteValue::default(), SECRET).await;
     let held = read(&mut ann, group).await.value.unwrap();
     write(&mut ann, group, held, PLAN).await;
-    let join = bob.entry(group, Kind::Join, Bytes::new());
-    bob.call(Request::Send(join)).await;
+    bob.join(group, "bob").await;
 
     let first = read(&mut bob, group).await;
     write(&mut bob, group, first.value.clone().unwrap(), "Oops").await;
