@@ -272,7 +272,10 @@ impl Home {
         let found = tombstones(&*self.store, &group, &keys).expect("reads");
         Command {
             group: group.to_bytes(),
-            op: Some(command::Op::Collect(CollectRows { rows: found.rows })),
+            op: Some(command::Op::Collect(CollectRows {
+                rows: found.rows,
+                ..CollectRows::default()
+            })),
         }
     }
 

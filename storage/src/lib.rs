@@ -34,7 +34,7 @@ pub use error::StoreError;
 pub use index::{
     DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, check_index, deleted_ranges,
     find_readers, find_tombstones, inbox, is_withdrawn, member_counts, members, mentions, messages,
-    readers, recalled_entries, threads,
+    readers, recalled_entries, recalls, threads,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

@@ -222,6 +222,11 @@ pub const MENTIONS_MAX: usize = 64;
 /// Number of entries that mention a user and that a group stores per user. Older ones are
 /// not counted, and no client shows more than "99+".
 pub const MENTIONS_KEPT: usize = 100;
+/// Number of unbroken runs of recalled messages that a group leaves out of its unread counts. The
+/// messages of older runs count again, for members who have not read the messages between the runs.
+pub const RECALL_RUNS: usize = 256;
+/// Number of such runs in one answer to another node. In its further groups, recalled messages count.
+pub const RECALL_RUNS_SENT: usize = 10_000;
 /// Default maximum number of members of an ordinary group.
 pub const MEMBER_CAP_DEFAULT: u32 = 500;
 /// Maximum number of members of any group.

@@ -9,6 +9,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{UserId, limits, version};
 
+use super::threads;
 use crate::answer::{Answer, ApplyError, Failure, done};
 use crate::state::group::Group;
 use crate::state::sequence::cursor_at;
@@ -47,6 +48,10 @@ fn move_cursor(
             cursor.hidden = seq - before.shown_seq();
         }
         group.put(RowKey::Cursor(user), cursor)?;
+        let may_pass_edit = seq - before.seq > cursor.count.saturating_sub(before.count);
+        if may_pass_edit && group.supports(version::APPLY_THREADS) {
+            threads::read_edits(group, user, seq)?;
+        }
     }
     Ok(())
 }

@@ -4,9 +4,11 @@
 //! the threads that they follow, and nodes count the replies after its positions when a client asks.
 //! A reply thus changes no row of the followers who only read it.
 
-use folkmoot_crdt::hlc::Hlc;
+mod edits;
+mod room;
+
 use folkmoot_wire::id::Class;
-use folkmoot_wire::limits::threads::{EDIT_MENTIONS, FOLLOWED, FOLLOWED_MAX, FOLLOWERS, IDLE_MS};
+use folkmoot_wire::limits::threads::{FEW_FOLLOWERS, FOLLOWERS};
 use folkmoot_wire::proto::{
     EntryHeader, FollowedThread, FollowedValue, FollowersValue, GroupValue, SetThread,
 };
@@ -17,7 +19,10 @@ use super::posting::begins_thread;
 use crate::answer::{Answer, ApplyError, Checked, done, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::request::Request;
-use crate::state::sequence::{Addressed, committed};
+use crate::state::sequence::Addressed;
+
+pub(super) use edits::{commit_edit, read_edits};
+use room::make_room;
 
 /// Why a reply concerns a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,7 +57,7 @@ pub(super) fn commit_message(
     let addressed = Addressed {
         answers: quoted.as_ref().and_then(other_author),
         in_thread: value.threads_apart && root.is_some() && !is_for_group,
-        adds_mentions: false,
+        ..Addressed::default()
     };
     let header = group.commit_addressed(request, nick, &addressed)?;
     match root {
@@ -115,7 +120,23 @@ fn make_followers(
             take_part(group, *user, (root.seq, reply.seq), *part)?;
         }
     }
-    Ok(())
+    note_last_reply(group, root.seq, reply.seq)
+}
+
+/// Lets [`make_room`] know who has read a thread. The row of many followers is too large to write
+/// with each reply.
+fn note_last_reply(group: &mut Group, root: u64, seq: u64) -> Result<(), ApplyError> {
+    let mut row: FollowersValue = group.row_or_default(RowKey::Followers(root))?;
+    let last_reply = if row.users.len() <= FEW_FOLLOWERS {
+        seq
+    } else {
+        0
+    };
+    if row.last_reply == last_reply {
+        return Ok(());
+    }
+    (row.last_reply, row.changed) = (last_reply, group.timestamp_after(row.changed));
+    group.put(RowKey::Followers(root), row)
 }
 
 fn take_part(
@@ -133,7 +154,7 @@ fn take_part(
         let start = match part {
             Part::Wrote | Part::Scheduled => reply,
             // A full row may have dropped this thread with unread replies.
-            Part::Involved if before.threads.len() >= FOLLOWED_MAX => root,
+            Part::Involved if root <= before.dropped_up_to => root,
             Part::Named | Part::NamedInGroup | Part::Involved => reply - 1,
         };
         (thread.read, thread.off) = (thread.read.max(start), false);
@@ -147,51 +168,6 @@ fn take_part(
     match begins {
         true => set_follower(group, root, user, true),
         false => Ok(()),
-    }
-}
-
-/// Appends an edit. The members whom it mentions first learn of `message` as if that had done so.
-pub(super) fn commit_edit(
-    group: &mut Group,
-    request: &Request,
-    message: &EntryHeader,
-    nick: &str,
-) -> Answer {
-    let is_news = message.countable || message.in_thread;
-    let mut added = Vec::new();
-    if is_news && group.supports(version::APPLY_THREADS) {
-        for id in &request.append.mentions {
-            let user = UserId::from_slice(id).map_err(invalid)?;
-            let member = group.member(user)?;
-            let sees = member.is_member() && member.authority.visible_from <= message.seq;
-            let row: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
-            let knows = message.named().any(|named| named == id)
-                || row.edit_mentions.contains(&message.seq);
-            if sees && !knows && user != request.sender {
-                added.push(user);
-            }
-        }
-    }
-    let addressed = Addressed {
-        adds_mentions: !added.is_empty(),
-        ..Addressed::default()
-    };
-    let header = group.commit_addressed(request, nick, &addressed)?;
-    for user in added {
-        update(group, user, |row| add_edit_mention(row, message.seq))?;
-        if message.in_thread {
-            take_part(group, user, (message.thread, message.seq), Part::Named)?;
-        }
-    }
-    committed(&header)
-}
-
-fn add_edit_mention(row: &mut FollowedValue, seq: u64) {
-    if let Err(at) = row.edit_mentions.binary_search(&seq) {
-        row.edit_mentions.insert(at, seq);
-    }
-    if row.edit_mentions.len() > EDIT_MENTIONS {
-        row.edit_mentions.remove(0);
     }
 }
 
@@ -235,7 +211,12 @@ fn decide(group: &mut Group, user: UserId, mark: &SetThread, follows: bool) -> C
         // A repeated or overtaken attempt.
         Some(thread) if thread.decided >= mark.hlc => return Ok(()),
         Some(_) => {}
-        None if begins_thread(&group.target(user, mark.root)?) => {}
+        None if begins_thread(&group.target(user, mark.root)?) => {
+            // Each reply with `in_thread` leaves this row.
+            if group.raw_row(RowKey::Followers(mark.root))?.is_none() {
+                note_last_reply(group, mark.root, mark.root)?;
+            }
+        }
         None => return refuse(Code::TargetNotFound, "a reply begins no thread"),
     }
     let start = match mark.read {
@@ -251,47 +232,6 @@ fn decide(group: &mut Group, user: UserId, mark: &SetThread, follows: bool) -> C
     (thread.off, thread.decided) = (!follows, mark.hlc);
     store(group, user, &held, row)?;
     Ok(set_follower(group, mark.root, user, follows)?)
-}
-
-/// Drops threads from a row that lacks `root`: up to two, so that a row that has grown shrinks again.
-/// Replies change no row, so apply cannot know which threads are read. It knows the mentions, and
-/// when the member was last in a thread.
-fn make_room(
-    group: &mut Group,
-    user: UserId,
-    row: &mut FollowedValue,
-    root: u64,
-) -> Result<(), ApplyError> {
-    let threads = &mut row.threads;
-    if threads.iter().any(|held| held.root == root) {
-        return Ok(());
-    }
-    let worth = |(at, held): (usize, &FollowedThread)| {
-        let awaits_member = !held.off && held.named > held.read;
-        (awaits_member, held.read.max(held.named), at)
-    };
-    for _ in 0..2 {
-        let least = threads.iter().enumerate().map(worth).min();
-        let Some((awaits_member, position, at)) = least.filter(|_| threads.len() >= FOLLOWED)
-        else {
-            break;
-        };
-        if threads.len() < FOLLOWED_MAX && (awaits_member || !is_idle(group, position)?) {
-            break;
-        }
-        set_follower(group, threads.remove(at).root, user, false)?;
-    }
-    Ok(())
-}
-
-/// Whether the first entry after a position is older than [`IDLE_MS`], or has expired.
-fn is_idle(group: &mut Group, position: u64) -> Result<bool, ApplyError> {
-    if position >= group.last_seq()? {
-        return Ok(false);
-    }
-    let now_ms = group.proposed().millis();
-    let next = group.header(position + 1)?;
-    Ok(next.is_none_or(|next| Hlc::from_u64(next.hlc).millis() + IDLE_MS < now_ms))
 }
 
 /// The thread in a row, and whether it is new there.

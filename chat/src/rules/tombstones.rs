@@ -2,13 +2,14 @@
 //! The leader names rows that all voters have on disk. Apply then checks that
 //! they are still tombstones.
 
+use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Read, StoreError, log};
 use folkmoot_wire::proto::{CollectRows, FollowedValue, Tombstone};
 use folkmoot_wire::row::{self, RowKey};
-use folkmoot_wire::{GroupId, UserId, limits};
+use folkmoot_wire::{Code, GroupId, UserId, limits, version};
 
-use crate::answer::{Answer, ApplyError, done};
+use crate::answer::{Answer, ApplyError, done, refuse};
 use crate::state::group::Group;
 
 /// Rows of a group that can be deleted.
@@ -47,6 +48,9 @@ pub fn tombstones(
 
 /// Deletes the named rows. A row that has changed since the proposal stays.
 pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
+    if !collect.former_members.is_empty() {
+        return remember(group, &collect.former_members);
+    }
     if group.is_leaving()? {
         return done();
     }
@@ -80,11 +84,31 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
     done()
 }
 
-/// Whether the group must remember a former member, so that a team does not add them again. All groups
-/// of a team have `threads_apart`. The user's own list notes no departure if they were only added, or
-/// if it is full, which must not open a closed group.
+/// Leaves the traces of members whose rows an earlier apply version has deleted.
+fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
+    if !group.supports(version::APPLY_THREADS) {
+        let detail = "not all nodes support teams yet: try again after the upgrade";
+        return refuse(Code::Invalid, detail);
+    }
+    if group.shared_value()?.is_none_or(|value| value.dissolved) {
+        return Err(Code::NotFound.into());
+    }
+    for id in users.iter().take(limits::COLLECT_ROWS) {
+        if let Ok(user) = UserId::from_slice(id)
+            && group.raw_row(RowKey::Followed(user))?.is_none()
+        {
+            leave_trace(group, user)?;
+        }
+    }
+    done()
+}
+
+/// Whether the group must remember a former member, so that a team does not add them again. Any group
+/// can become one of a team. The user's own list notes no departure if they were only added, or if it
+/// is full, which must not open a closed group.
 fn needs_trace(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
-    let Some(value) = group.shared_value()?.filter(|value| value.threads_apart) else {
+    let has_traces = group.supports(version::APPLY_THREADS);
+    let Some(value) = group.shared_value()?.filter(|_| has_traces) else {
         return Ok(false);
     };
     Ok(!value.dissolved && (!value.open || group.member(user)?.authority.only_added))

@@ -63,7 +63,7 @@ pub enum Event {
         group: GroupId,
         /// The new head of the group.
         head: Head,
-        /// The number of unread entries.
+        /// The number of unread entries, with the deleted ones. `Client::unread` leaves those out.
         unread: u64,
         /// Whether new unread entries mention this user, by name or by
         /// mentioning all members. `Client::unread` returns the number of

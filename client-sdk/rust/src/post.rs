@@ -24,6 +24,8 @@ use crate::receipt::Sent;
 pub struct Post {
     content: Content,
     options: SendOptions,
+    removed_mentions: Vec<UserId>,
+    removes_mention_of_all: bool,
 }
 
 impl Post {
@@ -84,6 +86,18 @@ impl Post {
     /// Mentions a user.
     pub fn mention(mut self, user: UserId) -> Self {
         self.options.mentions.push(user);
+        self
+    }
+
+    /// For [`Group::edit_with`]: the message no longer mentions this user.
+    pub fn remove_mention(mut self, user: UserId) -> Self {
+        self.removed_mentions.push(user);
+        self
+    }
+
+    /// For [`Group::edit_with`]: the message no longer mentions all members.
+    pub fn remove_mention_of_all(mut self) -> Self {
+        self.removes_mention_of_all = true;
         self
     }
 
@@ -148,6 +162,8 @@ impl Group {
     /// # Errors
     /// As [`Group::edit`].
     pub async fn edit_with(&self, seq: u64, post: Post) -> Result<Sent> {
+        let removed = post.removed_mentions.iter().map(UserId::to_bytes).collect();
+        let removes_all = post.removes_mention_of_all;
         let SendOptions { body, mentions, .. } = post.request();
         let edit = SendOptions {
             kind: Kind::Edit,
@@ -156,7 +172,9 @@ impl Group {
             mentions,
             ..SendOptions::default()
         };
-        self.send_with(edit).await
+        let mut send = edit.request(self.id());
+        (send.removed_mentions, send.removes_mention_of_all) = (removed, removes_all);
+        self.queue(send).await?.await
     }
 
     /// Forwards a message with its files to another group. The copy names

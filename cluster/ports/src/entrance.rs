@@ -118,6 +118,27 @@ pub async fn has_own_invitation(
     Ok(!entrance(cluster_port, group, user, &[]).await?.approval)
 }
 
+/// Whether the user has asked to join, and an admin has answered with an invitation that names them.
+///
+/// # Errors
+/// When the home of the group does not answer.
+pub async fn is_accepted_by_invitation(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    user: UserId,
+) -> Result<bool, Fault> {
+    let read = |key| cluster_port.row_at_home(group, key);
+    let asked = read(RowKey::Applicant(user)).await?.and_then(applicant_of);
+    let invites = invites_of(read(RowKey::Invites).await?);
+    let invite = asked.and(invitation(&invites, &[], &user, cluster_port.wall_ms()));
+    let invite = invite.filter(|invite| !invite.approval);
+    let Some(by) = invite.and_then(|invite| UserId::from_slice(&invite.by).ok()) else {
+        return Ok(false);
+    };
+    let maker = member_of(read(RowKey::Member(by)).await?);
+    Ok(maker.is_ok_and(|maker| maker.authority.unwrap_or_default().role >= Role::Admin as i32))
+}
+
 /// The invitations in this row.
 #[must_use]
 pub fn invites_of(row: Option<Row>) -> InvitesValue {

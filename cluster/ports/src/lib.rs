@@ -19,6 +19,7 @@ pub mod previews;
 mod progress;
 pub mod provider_people;
 pub mod push;
+mod read_state;
 pub mod restored;
 pub mod row_digests;
 pub mod search;
@@ -36,23 +37,24 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    CursorValue, EntryHeader, GetMessages, GroupInbox, Head, MediaRequest, MemberPage,
-    MemberStatus, MemberValue, Messages, MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry,
-    ThreadState, Threads, Visit, Visited, command, media_reply, meta_command, row,
+    EntryHeader, GetMessages, Head, MediaRequest, MemberPage, MemberStatus, MemberValue, Messages,
+    MetaOutcome, Outcome, Row, ScannedGroups, SealedEntry, Threads, Visit, Visited, command,
+    media_reply, meta_command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, without};
-use prost::Message;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId};
 use tokio::time::Instant;
 
 pub use edge_port::{EdgePort, Sessions};
 pub use entrance::{
     Entrance, applicant_of, entrance, has_own_invitation, invite_holds, invites_of,
+    is_accepted_by_invitation,
 };
 pub use folkmoot_storage::{ReadersOf, Sorted};
 pub use media::MediaService;
 pub use messages::all_messages;
 pub use progress::Progress;
+pub use read_state::{Counts, DeletedCounts, HeadCounters, ReadState};
 
 /// The error for a user with this status, who is not a member.
 #[must_use]
@@ -131,161 +133,6 @@ pub struct LogRange {
     /// The user who will see the entries. The copy that answers checks the membership itself,
     /// because another copy that was asked before may have been older.
     pub reader: Option<UserId>,
-}
-
-/// A head, or the part of it that a caller needs.
-pub trait HeadCounters: Message + Default + Clone + From<Head> {
-    /// Number of entries so far that count as unread.
-    fn count(&self) -> u64;
-
-    /// Number of entries so far that mention all members.
-    fn at_all(&self) -> u64;
-
-    /// The same two numbers for the deleted entries.
-    fn deleted(&self) -> DeletedCounts;
-
-    /// Removes the fields that only concern the copy from which the head was read.
-    #[must_use]
-    fn for_others(self) -> Self {
-        self
-    }
-}
-
-impl HeadCounters for Head {
-    fn count(&self) -> u64 {
-        self.count
-    }
-
-    fn at_all(&self) -> u64 {
-        self.at_all
-    }
-
-    fn deleted(&self) -> DeletedCounts {
-        let floor = self.floor.as_ref();
-        DeletedCounts {
-            count: floor.map_or(0, |floor| floor.count),
-            at_all: floor.map_or(0, |floor| floor.at_all),
-        }
-    }
-
-    fn for_others(self) -> Self {
-        Head::for_others(self)
-    }
-}
-
-/// The counters of a `Head`, without its other fields.
-#[derive(Clone, Copy, PartialEq, prost::Message)]
-pub struct Counts {
-    #[prost(uint64, tag = "4")]
-    pub count: u64,
-    #[prost(uint64, tag = "5")]
-    pub at_all: u64,
-    #[prost(message, optional, tag = "7")]
-    pub deleted: Option<DeletedCounts>,
-}
-
-/// The counters of a `Floor`, without its other fields.
-#[derive(Clone, Copy, PartialEq, prost::Message)]
-pub struct DeletedCounts {
-    #[prost(uint64, tag = "2")]
-    pub count: u64,
-    #[prost(uint64, tag = "4")]
-    pub at_all: u64,
-}
-
-impl HeadCounters for Counts {
-    fn deleted(&self) -> DeletedCounts {
-        self.deleted.unwrap_or_default()
-    }
-
-    fn count(&self) -> u64 {
-        self.count
-    }
-
-    fn at_all(&self) -> u64 {
-        self.at_all
-    }
-}
-
-impl From<Head> for Counts {
-    fn from(head: Head) -> Self {
-        Self {
-            count: head.count,
-            at_all: head.at_all,
-            deleted: head.floor.is_some().then(|| head.deleted()),
-        }
-    }
-}
-
-/// The state of a group, and how far one user has read in it.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct ReadState<H = Head> {
-    pub head: Option<H>,
-    pub cursor: Option<CursorValue>,
-    /// Entries after the cursor that mention the user by name.
-    pub mentions: u64,
-    /// Only from [`ClusterPort::inboxes`]. `None`: it is empty, or the user is no member.
-    pub inbox: Option<Box<GroupInbox>>,
-}
-
-impl<H: HeadCounters> ReadState<H> {
-    /// The running count up to which the user has read everything, or nobody can read it any longer.
-    #[must_use]
-    pub fn read_count(&self) -> u64 {
-        let read = self.cursor.as_ref().map_or(0, |cursor| cursor.count);
-        without!(UnreadFromFloor => { return read; });
-        read.max(self.head.as_ref().map_or(0, |head| head.deleted().count))
-    }
-
-    /// Number of unread entries.
-    #[must_use]
-    pub fn unread(&self) -> u64 {
-        let head = self.head.as_ref().map_or(0, H::count);
-        head.saturating_sub(self.read_count())
-    }
-
-    /// Number of unread entries that mention all members.
-    #[must_use]
-    pub fn unread_at_all(&self) -> u64 {
-        let read = self.cursor.as_ref().map_or(0, |cursor| cursor.at_all);
-        let unread = |head: &H| {
-            head.at_all()
-                .saturating_sub(read.max(head.deleted().at_all))
-        };
-        self.head.as_ref().map_or(0, unread)
-    }
-
-    /// The followed threads with unread replies.
-    pub fn unread_threads(&self) -> impl Iterator<Item = &ThreadState> {
-        let threads = self.inbox.iter().flat_map(|inbox| &inbox.threads);
-        threads.filter(|thread| thread.unread > 0)
-    }
-
-    /// Raises the cursor to this running count. The edge of a user knows it before the home.
-    pub fn raise_cursor(&mut self, count: u64) {
-        if count <= self.cursor.as_ref().map_or(0, |cursor| cursor.count) {
-            return;
-        }
-        let (head, at_all) =
-            (self.head.as_ref()).map_or((0, 0), |head| (head.count(), head.at_all()));
-        let cursor = self.cursor.get_or_insert_default();
-        cursor.count = count;
-        if count >= head {
-            cursor.at_all = at_all;
-            self.mentions = 0;
-        }
-    }
-}
-
-impl From<ReadState> for ReadState<Counts> {
-    fn from(state: ReadState) -> Self {
-        Self {
-            head: state.head.map(Counts::from),
-            cursor: state.cursor,
-            mentions: state.mentions,
-            inbox: state.inbox,
-        }
-    }
 }
 
 /// Selects a page of members, sorted by role or nick.

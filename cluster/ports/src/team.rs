@@ -1,18 +1,20 @@
 //! The team: who is a colleague, and the groups that colleagues join by themselves.
 
 use bytes::Bytes;
+use folkmoot_chat::departure;
 pub use folkmoot_replication::meta::{NEARBY, PACKETS};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{
-    Append, ForApplication, JoinBody, Kind, MetaState, PersonValue, Team, TeamInfo, command, row,
+    Append, CollectRows, ForApplication, JoinBody, Kind, MetaState, PersonValue, Team, TeamInfo,
+    command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId, limits, text};
 use prost::Message;
 
-use crate::ClusterPort;
 use crate::access::person_of;
 use crate::kinds::{self, UserRight};
+use crate::{ClusterPort, LogRange};
 
 /// The team, if it is on.
 #[must_use]
@@ -131,6 +133,58 @@ async fn join(
     };
     let op = as_application(cluster_port, text::cut(&team.name, limits::NICK_MAX), join)?;
     cluster_port.propose(group, op).await.map(drop)
+}
+
+/// Makes a group remember the members who left before apply version 16, whom only its log names.
+/// Returns false if there may be more: the log has lost its beginning, or is too long.
+///
+/// # Errors
+/// When the home of the group does not answer.
+pub async fn note_former_members(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+) -> Result<bool, Fault> {
+    let head = cluster_port.confirmed_head(group).await?;
+    let head = head.ok_or(Code::NotFound)?;
+    let (mut after, mut is_whole) = (head.floor_seq(), head.floor_seq() == 0);
+    while after < head.seq {
+        if after - head.floor_seq() >= limits::team::SEARCHED_ENTRIES {
+            return Ok(false);
+        }
+        let range = LogRange {
+            after,
+            before: 0,
+            limit: limits::PAGE_ROWS,
+            max_bytes: limits::PAGE_BYTES,
+            backward: false,
+            reader: None,
+        };
+        let page = cluster_port.stored_log(group, range).await?;
+        let headers: Vec<_> = page
+            .entries()
+            .filter_map(|entry| entry.decode_header().ok())
+            .collect();
+        let last = headers.last().filter(|last| last.seq > after);
+        let last = last.ok_or(Code::Unavailable)?;
+        is_whole &= last.seq - after == headers.len() as u64;
+        // Only entries from apply version 16 on have this mark.
+        let earlier = headers.iter().filter(|header| !header.hlc_in_event_id);
+        let users: Vec<Bytes> = earlier
+            .filter_map(|header| Some(departure(header)?.0.to_bytes()))
+            .collect();
+        for users in users.chunks(limits::COLLECT_ROWS) {
+            let op = command::Op::Collect(CollectRows {
+                rows: Vec::new(),
+                former_members: users.to_vec(),
+            });
+            cluster_port.propose(group, op).await?;
+        }
+        if last.hlc_in_event_id {
+            break;
+        }
+        after = last.seq;
+    }
+    Ok(is_whole)
 }
 
 /// The command that appends an entry with the rights of an application, which are those of an owner.

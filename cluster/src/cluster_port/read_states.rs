@@ -94,6 +94,7 @@ impl NodePort {
                                 head: standing.head.map(H::from),
                                 cursor: standing.cursor,
                                 mentions: standing.mentions,
+                                recalls: standing.recalls.unwrap_or_default(),
                                 inbox: standing.inbox.map(Box::new),
                             },
                         )),

@@ -140,7 +140,10 @@ impl TombstoneGc {
             walk.rows += found.rows.len();
             walk.found.push(Command {
                 group: place.group.to_bytes(),
-                op: Some(command::Op::Collect(CollectRows { rows: found.rows })),
+                op: Some(command::Op::Collect(CollectRows {
+                    rows: found.rows,
+                    ..CollectRows::default()
+                })),
             });
         }
         let is_last = keys.len() < limits::COLLECT_ROWS;

@@ -15,7 +15,7 @@ use folkmoot_replication::reconcile::{self, RowSums, SHAPE};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{
     Direction, Keyspace, Place, Read, ReadersOf, Sorted, Store, StoreError, Table, find_readers,
-    inbox, keys, log, member_counts, members, mentions, readers, value,
+    inbox, keys, log, member_counts, members, mentions, readers, recalls, value,
 };
 use folkmoot_wire::proto::find_members::By;
 use folkmoot_wire::proto::{
@@ -498,11 +498,11 @@ impl LocalReads {
             Ok(ReadState {
                 head: head?.map(H::for_others),
                 cursor: row?.and_then(|row| row.cursor),
-                mentions: 0,
-                inbox: None,
+                ..ReadState::default()
             })
         });
         let mut standings: Vec<Result<ReadState<H>, Fault>> = standings.collect();
+        self.add_recalls(shard, groups, &mut standings);
         if !with_inbox {
             self.count_mentions(shard, user, groups, &mut standings);
             return standings;
@@ -511,6 +511,24 @@ impl LocalReads {
         let states =
             states.map(|(state, group)| self.add_inbox(&shard.place(*group), user, state?));
         states.collect()
+    }
+
+    fn add_recalls<H: HeadCounters>(
+        &self,
+        shard: &Shard,
+        groups: &[GroupId],
+        standings: &mut [Result<ReadState<H>, Fault>],
+    ) {
+        let read = |behind: &[_]| recalls(&*self.store, behind);
+        let set = |known: &mut ReadState<H>, found| known.recalls = found;
+        complete(
+            shard,
+            groups,
+            standings,
+            ReadState::may_have_recalls,
+            read,
+            set,
+        );
     }
 
     fn add_inbox<H: HeadCounters>(
@@ -534,25 +552,38 @@ impl LocalReads {
         groups: &[GroupId],
         standings: &mut [Result<ReadState<H>, Fault>],
     ) {
-        // A group without unread entries has no unread mentions.
-        let (mut unread, mut behind) = (Vec::new(), Vec::new());
-        for (standing, group) in standings.iter_mut().zip(groups) {
-            if let Ok(known) = standing
-                && known.unread() > 0
-            {
-                let read = known.cursor.as_ref().map_or(0, |cursor| cursor.seq);
-                behind.push((shard.place(*group), read));
-                unread.push(standing);
-            }
+        let read = |behind: &[_]| mentions(&*self.store, user, behind);
+        // Entries that arrived between the two reads do not count as unread yet.
+        let set = |known: &mut ReadState<H>, count| known.mentions = known.unread().min(count);
+        complete(shard, groups, standings, |_| true, read, set);
+    }
+}
+
+/// Adds something to the wanted states with unread entries. `read` gets all their cursors at once.
+fn complete<H: HeadCounters, T>(
+    shard: &Shard,
+    groups: &[GroupId],
+    standings: &mut [Result<ReadState<H>, Fault>],
+    is_wanted: impl Fn(&ReadState<H>) -> bool,
+    read: impl FnOnce(&[(Place, u64)]) -> Vec<Result<T, StoreError>>,
+    set: impl Fn(&mut ReadState<H>, T),
+) {
+    let (mut unread, mut behind) = (Vec::new(), Vec::new());
+    for (standing, group) in standings.iter_mut().zip(groups) {
+        if let Ok(known) = standing
+            && known.unread() > 0
+            && is_wanted(known)
+        {
+            let cursor = known.cursor.as_ref().map_or(0, |cursor| cursor.seq);
+            behind.push((shard.place(*group), cursor));
+            unread.push(standing);
         }
-        let counted = mentions(&*self.store, user, &behind);
-        for (standing, count) in unread.into_iter().zip(counted) {
-            match (&mut *standing, count) {
-                // Entries that arrived between the two reads do not count as unread yet.
-                (Ok(known), Ok(count)) => known.mentions = count.min(known.unread()),
-                (_, Err(error)) => *standing = Err(storage(error)),
-                (Err(_), Ok(_)) => {}
-            }
+    }
+    for (standing, found) in unread.into_iter().zip(read(&behind)) {
+        match (&mut *standing, found) {
+            (Ok(known), Ok(found)) => set(known, found),
+            (_, Err(error)) => *standing = Err(storage(error)),
+            (Err(_), Ok(_)) => {}
         }
     }
 }

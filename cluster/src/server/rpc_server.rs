@@ -522,8 +522,12 @@ impl RpcServer {
             .read_states(&shard, &user, &groups, fetch.inbox);
         // As in `unless_moved`: one check after all reads is enough.
         let keeps = self.shared.local_replicas.kept(shard.id);
+        let mut runs = 0;
         for (group, read) in groups.iter().zip(read) {
             let read = read?;
+            let own_runs = read.recalls.messages.len() + read.recalls.at_all.len();
+            runs += own_runs;
+            let has_runs = own_runs > 0 && runs <= limits::RECALL_RUNS_SENT;
             standings.push(match self.shared.reads.moved(&shard, group, keeps)? {
                 Some(_) => Standing {
                     moved: true,
@@ -534,6 +538,7 @@ impl RpcServer {
                     cursor: read.cursor,
                     moved: false,
                     mentions: read.mentions,
+                    recalls: has_runs.then_some(read.recalls),
                     inbox: read.inbox.map(|inbox| *inbox),
                 },
             });

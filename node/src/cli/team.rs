@@ -67,6 +67,12 @@ pub(super) fn command() -> Command {
                 .long("provider-group")
                 .value_name("NAME")
                 .help("Only those who sign in with this group of a provider"),
+        )
+        .arg(
+            Arg::new("yes")
+                .long("yes")
+                .action(ArgAction::SetTrue)
+                .help("Also if a closed group may have forgotten former members"),
         );
     Command::new("team")
         .about("The people of the cluster as colleagues")
@@ -99,7 +105,11 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("off", _)) => api.post("/v1/team/off", &json!({})).await?,
         Some(("add-group", args)) => {
             let group = find_group(api, text(args, "group")).await?.to_string();
-            let body = json!({ "group": group, "provider_group": text(args, "provider_group") });
+            let body = json!({
+                "group": group,
+                "provider_group": text(args, "provider_group"),
+                "confirmed": args.get_flag("yes"),
+            });
             api.post("/v1/team/groups", &body).await?
         }
         Some(("remove-group", args)) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use folkmoot_ports::{MembersWanted, Sorted, member_of};
+use folkmoot_ports::{MembersWanted, Sorted, applicant_of, kinds, member_of};
 use folkmoot_wire::proto::{Append, JoinBody, Kind, MemberValue, Role, RoleBody, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
@@ -283,7 +283,7 @@ impl Api {
         stream::iter(users).buffered(AT_ONCE).try_collect().await
     }
 
-    /// Adds users to a group.
+    /// Adds users to a group. An applicant who has asked to join it gets the default kind.
     pub(crate) async fn add(
         &self,
         attempt: &Attempt,
@@ -296,7 +296,15 @@ impl Api {
             .collect();
         let people: Vec<_> = stream::iter(names).buffered(AT_ONCE).try_collect().await?;
         let mut joins = Vec::with_capacity(users.len());
+        let mut accepted = Vec::new();
         for ((place, user), person) in (1..).zip(users).zip(people) {
+            let request = || {
+                self.cluster_port
+                    .row_at_home(group, RowKey::Applicant(*user))
+            };
+            let waits = person.kind == kinds::APPLICANT
+                && request().await?.and_then(applicant_of).is_some();
+            accepted.push(waits.then_some(*user));
             let body = JoinBody {
                 nick: person.name,
                 role: 0,
@@ -309,7 +317,14 @@ impl Api {
             };
             joins.push(self.command(attempt, place, join)?);
         }
-        for answer in self.cluster_port.propose_many(group, joins, false).await {
+        let answers = self.cluster_port.propose_many(group, joins, false).await;
+        for (answer, applicant) in answers.iter().zip(accepted) {
+            if let (Ok(_), Some(user)) = (answer, applicant) {
+                let op = kinds::change(&*self.cluster_port, user, Some(String::new()), None)?;
+                self.cluster_port.propose(user.self_group(), op).await?;
+            }
+        }
+        for answer in answers {
             answer?;
         }
         Ok(())

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use folkmoot_ports::ReadState;
 use folkmoot_wire::proto::{OwnValue, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, hiding, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::future::try_join_all;
 use tokio::time::timeout;
 
@@ -121,7 +121,7 @@ impl Push {
         state: &ReadState,
     ) -> Result<(u64, bool), Fault> {
         let own = self.own_value(user, group).await?;
-        let deleted = hiding::unread(&own.hidden, state.read_count());
+        let deleted = state.unread_among(&own.hidden);
         let count = state.unread().saturating_sub(deleted);
         if own.muted_until_ms > self.cluster_port.wall_ms() {
             return Ok((count, true));

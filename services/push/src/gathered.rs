@@ -88,6 +88,15 @@ impl Gathered {
         }
     }
 
+    /// Takes the mentions that an edit removes from its message, if that still waits.
+    pub fn remove_mentions(&mut self, group: &GroupId, edit: &EntryHeader) {
+        let mut waiting = self.groups.get_mut(group).into_iter().flatten();
+        if let Some(message) = waiting.find(|one| one.seq == edit.target) {
+            (message.mentions).retain(|user| !edit.removed_mentions.contains(&user.to_bytes()));
+            message.mentions_all &= !edit.removes_mention_of_all;
+        }
+    }
+
     /// Removes and returns the group whose wait has ended for the longest time.
     pub fn take(&mut self, now: Instant) -> Option<(GroupId, Vec<Message>)> {
         self.ends.front().filter(|(end, _)| *end <= now)?;

@@ -15,6 +15,7 @@ mod notify;
 mod outcomes;
 mod phones;
 mod quiet;
+mod recalls;
 mod sealed;
 mod services;
 mod shown;
@@ -33,7 +34,7 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::events::{Consumer, Consumers, Event, NotTaken, PUSH};
 use folkmoot_ports::push::{PushPort, PushService};
-use folkmoot_wire::proto::{AbsentNews, EntryHeader, PushOffer, PushTarget};
+use folkmoot_wire::proto::{AbsentNews, EntryHeader, Kind, PushOffer, PushTarget};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
@@ -42,6 +43,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::task::AbortOnDropHandle;
 
 use gathered::{Gathered, Message};
+use recalls::Texts;
 use services::Services;
 use shown::Shown;
 use unseen::Inbox;
@@ -73,6 +75,9 @@ pub struct Push {
     /// The key of the cluster, with its text.
     key: Mutex<Option<(String, Arc<ClusterKey>)>>,
     gathered: Mutex<Gathered>,
+    /// The same for recalled messages, of which only the seqs are known.
+    recalled: Mutex<Gathered>,
+    texts: Mutex<Texts>,
     inbox: Mutex<Inbox>,
     shown: Mutex<Shown>,
     /// Limits the news that are sent to the homes of users at the same time.
@@ -103,6 +108,8 @@ impl Push {
             services: Services::new(options)?,
             key: Mutex::default(),
             gathered: Mutex::default(),
+            recalled: Mutex::default(),
+            texts: Mutex::default(),
             inbox: Mutex::default(),
             shown: Mutex::default(),
             telling: Arc::new(Semaphore::new(TELLING)),
@@ -128,7 +135,8 @@ impl Push {
             tokio::join!(
                 push.look_after_groups(),
                 push.look_after_users(),
-                push.look_after_phones()
+                push.look_after_phones(),
+                push.look_after_recalls()
             );
         }))
     }
@@ -171,6 +179,29 @@ impl Push {
                 make_room(&mut running, USERS_AT_ONCE).await;
                 let push = Arc::clone(self);
                 running.spawn(async move { push.clear_phones(user).await });
+            }
+        }
+    }
+
+    async fn look_after_recalls(self: &Arc<Self>) {
+        let (mut groups, mut users) = (JoinSet::new(), JoinSet::new());
+        let next_group = || self.recalled.lock().take(Instant::now());
+        loop {
+            sleep_until(self.cluster_port.next_beat(shown::SCAN)).await;
+            while let Some((group, recalled)) = next_group() {
+                make_room(&mut groups, GROUPS_AT_ONCE).await;
+                let push = Arc::clone(self);
+                groups.spawn(async move {
+                    if let Err(fault) = push.tell_of_recalls(group, recalled).await {
+                        tracing::info!(%group, %fault, "notifications keep the text of recalled messages");
+                    }
+                });
+            }
+            let due = self.texts.lock().due(Instant::now());
+            for (place, text) in due {
+                make_room(&mut users, USERS_AT_ONCE).await;
+                let push = Arc::clone(self);
+                users.spawn(async move { push.remove_text(place, text).await });
             }
         }
     }
@@ -262,7 +293,13 @@ impl PushService for Push {
             .iter()
             .filter_map(|user| UserId::from_slice(user).ok())
         {
-            inbox.tell(user, group, &news, Instant::now());
+            if news.recalled.is_empty() {
+                inbox.tell(user, group, &news, Instant::now());
+            } else {
+                inbox.forget(&user, &group, &news.recalled);
+                let mut texts = self.texts.lock();
+                texts.recalled(user, group, &news.recalled, Instant::now());
+            }
         }
     }
 }
@@ -275,7 +312,7 @@ impl Consumer for Push {
     }
 
     fn wants(&self, _: &GroupId, header: &EntryHeader) -> bool {
-        Message::of(header).is_some()
+        Message::of(header).is_some() || matches!(header.kind(), Kind::Recall | Kind::Edit)
     }
 
     /// The messages wait in memory. If this node ends, those of the last seconds notify nobody,
@@ -285,6 +322,18 @@ impl Consumer for Push {
         let new = |header: &EntryHeader| Hlc::from_u64(header.hlc).millis() >= since;
         let mut gathered = self.gathered.lock();
         for event in events.iter().filter(|event| new(&event.header)) {
+            match event.header.kind() {
+                Kind::Edit => gathered.remove_mentions(&event.group, &event.header),
+                Kind::Recall => {
+                    let message = Message {
+                        seq: event.header.target,
+                        ..Message::default()
+                    };
+                    let mut recalled = self.recalled.lock();
+                    recalled.add(event.group, message, Instant::now());
+                }
+                _ => {}
+            }
             if let Some(message) = Message::of(&event.header) {
                 gathered.add(event.group, message, Instant::now());
             }

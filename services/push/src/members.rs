@@ -19,6 +19,7 @@ use tokio::time::sleep;
 use crate::Push;
 use crate::audience::{needs_mention, wanted};
 use crate::gathered::Message;
+use crate::unseen::KEEP;
 
 /// Longest text in a notification, in bytes.
 pub(crate) const TEXT_MAX: usize = 300;
@@ -37,7 +38,7 @@ struct News {
     group: GroupId,
     value: GroupValue,
     messages: Vec<Message>,
-    /// The same messages for the notifications.
+    /// The same messages for the notifications. Empty: they were recalled.
     contents: Vec<NewMessage>,
     /// Users by home, and by the messages that they should see.
     users: BTreeMap<(ShardId, Vec<usize>), Vec<Bytes>>,
@@ -66,6 +67,41 @@ impl Push {
         for (message, content) in messages.iter_mut().zip(contents.values()) {
             (message.thread, message.in_thread) = (content.thread, content.in_thread);
         }
+        self.tell(group, value, messages, contents.into_values().collect())
+            .await
+    }
+
+    /// Tells the members whom these recalled messages may have notified, unless they have read them.
+    pub(crate) async fn tell_of_recalls(
+        self: &Arc<Self>,
+        group: GroupId,
+        recalled: Vec<Message>,
+    ) -> Result<(), Fault> {
+        let row = self.cluster_port.row(group, RowKey::Group).await?;
+        let Some(row::Value::Group(value)) = row.and_then(|row| row.value) else {
+            return Ok(());
+        };
+        let seqs = recalled.iter().map(|message| message.seq).collect();
+        let found = all_messages(&*self.cluster_port, group, seqs).await?;
+        // A notification can wait this long, and its text is then remembered as long again.
+        let since_ms = (self.cluster_port.wall_ms()).saturating_sub(2 * KEEP.as_millis() as u64);
+        let headers = found
+            .entries
+            .iter()
+            .filter_map(|entry| entry.decode_header().ok());
+        let recent = headers.filter(|header| header.hlc_ms() >= since_ms);
+        let mut messages: Vec<Message> = recent.filter_map(|header| Message::of(&header)).collect();
+        messages.sort_by_key(|message| message.seq);
+        self.tell(group, value, messages, Vec::new()).await
+    }
+
+    async fn tell(
+        self: &Arc<Self>,
+        group: GroupId,
+        value: GroupValue,
+        messages: Vec<Message>,
+        contents: Vec<NewMessage>,
+    ) -> Result<(), Fault> {
         let for_readers = messages
             .iter()
             .filter(|one| !one.in_thread && !one.is_edited);
@@ -79,7 +115,7 @@ impl Push {
             group,
             value,
             messages,
-            contents: contents.into_values().collect(),
+            contents,
             users: BTreeMap::new(),
             count: 0,
         };
@@ -115,6 +151,7 @@ impl Push {
                     if edit.adds_mentions {
                         header.mentions.extend_from_slice(&edit.mentions);
                     }
+                    (header.mentions).retain(|user| !edit.removed_mentions.contains(user));
                     edited.clone()
                 }
                 None => body,
@@ -235,6 +272,8 @@ impl Push {
     fn send(self: &Arc<Self>, news: &mut News) {
         news.count = 0;
         for ((home, messages), users) in std::mem::take(&mut news.users) {
+            let recalled = messages.iter().filter(|_| news.contents.is_empty());
+            let recalled = recalled.filter_map(|at| Some(news.messages.get(*at)?.seq));
             let messages = messages.iter().filter_map(|at| news.contents.get(*at));
             let name = match news.value.kind() {
                 GroupKind::Direct => String::new(),
@@ -245,6 +284,7 @@ impl Push {
                 group: news.group.to_bytes(),
                 name,
                 messages: messages.cloned().collect(),
+                recalled: recalled.collect(),
                 users,
             };
             let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
@@ -271,6 +311,9 @@ impl Push {
                 return;
             };
             sleep(retry::pause(*pause, Duration::ZERO, self.random())).await;
+            if !news.recalled.is_empty() {
+                continue;
+            }
             // The senders may have recalled or edited the messages in this time.
             let seqs = news.messages.iter().map(|message| message.seq).collect();
             match self.contents(group, seqs).await {

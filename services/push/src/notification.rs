@@ -14,7 +14,7 @@ const NAMES: usize = 3;
 const NAME_BYTES: usize = 256;
 
 /// A notification, as the device shows it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Notification {
     pub title: String,
     pub body: String,
@@ -24,6 +24,10 @@ pub(crate) struct Notification {
     pub thread: u64,
     pub messages: usize,
     pub conversations: usize,
+    /// The message of `group` whose text it shows.
+    pub quotes: Option<u64>,
+    /// It only replaces the text of a recalled message, and should not alert.
+    pub is_recall: bool,
 }
 
 impl Notification {
@@ -39,6 +43,9 @@ impl Notification {
         if self.thread > 0 {
             json["thread"] = self.thread.into();
         }
+        if self.is_recall {
+            json["recalled"] = true.into();
+        }
         json
     }
 }
@@ -50,6 +57,7 @@ struct Words {
     of_many: fn(&str, usize) -> String,
     between: &'static str,
     test: &'static str,
+    recalled: &'static str,
 }
 
 const ENGLISH: Words = Words {
@@ -60,6 +68,7 @@ const ENGLISH: Words = Words {
     },
     between: ", ",
     test: "This is a test: notifications reach this device.",
+    recalled: "Message deleted",
 };
 const CHINESE: Words = Words {
     message: "新消息",
@@ -67,6 +76,7 @@ const CHINESE: Words = Words {
     of_many: |count, conversations| format!("{conversations} 个会话中有 {count} 条新消息"),
     between: "、",
     test: "这是一条测试：此设备可以收到通知。",
+    recalled: "消息已撤回",
 };
 
 fn words(language: &str) -> &'static Words {
@@ -81,10 +91,17 @@ pub(crate) fn test_notification(language: &str) -> Notification {
     Notification {
         title: "Folkmoot".to_owned(),
         body: words(language).test.to_owned(),
-        group: None,
-        thread: 0,
-        messages: 0,
-        conversations: 0,
+        ..Notification::default()
+    }
+}
+
+/// What takes the place of a notification with the text of a recalled message.
+pub(crate) fn describe_recall(group: GroupId, language: &str) -> Notification {
+    Notification {
+        title: words(language).recalled.to_owned(),
+        group: Some(group),
+        is_recall: true,
+        ..Notification::default()
     }
 }
 
@@ -101,7 +118,8 @@ pub(crate) fn describe_newest(
     hides: bool,
 ) -> Option<Notification> {
     let (_, last) = conversation.messages.last_key_value()?;
-    let text = match hides || last.text.is_empty() {
+    let is_without_text = hides || last.text.is_empty();
+    let text = match is_without_text {
         true => placeholder(language),
         false => &last.text,
     };
@@ -119,6 +137,8 @@ pub(crate) fn describe_newest(
         thread: thread_of(conversation),
         messages: conversation.messages.len(),
         conversations: 1,
+        quotes: (!is_without_text).then_some(last.seq),
+        is_recall: false,
     })
 }
 
@@ -141,10 +161,9 @@ pub(crate) fn describe(
         return Some(Notification {
             title: (words.of_many)(&count, conversations),
             body: names[..names.len().min(NAMES)].join(words.between),
-            group: None,
-            thread: 0,
             messages,
             conversations,
+            ..Notification::default()
         });
     }
     if messages <= 1 {
@@ -157,6 +176,7 @@ pub(crate) fn describe(
         thread: thread_of(first),
         messages,
         conversations,
+        ..Notification::default()
     })
 }
 

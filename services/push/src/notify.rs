@@ -24,7 +24,7 @@ use crate::unseen::{Conversation, Failure, KEEP, Unseen};
 /// How often to check whether the user is still connected.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
 /// How often to check whether a quiet time still lasts: the user may end it early.
-const QUIET_CHECK: Duration = Duration::from_mins(5);
+pub(crate) const QUIET_CHECK: Duration = Duration::from_mins(5);
 /// News that arrived within this time come from the home of the group, which knows that the user
 /// has not read them.
 const FRESH: Duration = Duration::from_secs(3);
@@ -278,6 +278,10 @@ impl Push {
             .send(target, payload, key, (&id, now_ms))
             .await;
         self.note(user, device, &sent);
+        if matches!(sent, Sent::Done) {
+            let mut texts = self.texts.lock();
+            texts.sent(user, device.device, payload, Instant::now());
+        }
         if matches!(sent, Sent::Ended) {
             self.forget_device(user, device).await;
         }
@@ -300,7 +304,12 @@ fn is_read(message: &NewMessage, state: &ReadState) -> bool {
 }
 
 /// When to try again; `None`: the device needs no further attempt.
-fn failed(sent: &Sent, before: Option<Failure>, now: Instant, random: u64) -> Option<Failure> {
+pub(crate) fn failed(
+    sent: &Sent,
+    before: Option<Failure>,
+    now: Instant,
+    random: u64,
+) -> Option<Failure> {
     let Sent::Later(wait) = sent else {
         return None;
     };

@@ -13,7 +13,7 @@ use ring::hmac;
 use ring::rand::{SystemRandom, generate};
 use serde_json::{Value, json};
 
-use crate::notification::{Notification, describe, describe_newest, placeholder};
+use crate::notification::{Notification, describe, describe_newest, describe_recall, placeholder};
 use crate::unseen::Conversation;
 
 /// The tag of the notification about several conversations, and of all without a key.
@@ -35,9 +35,19 @@ pub(crate) enum Payload {
         /// What the device shows if it cannot open `sealed`.
         placeholder: &'static str,
         badge: Option<u64>,
+        /// The message whose text it shows.
+        quotes: Option<(GroupId, u64)>,
     },
     /// Shows nothing: corrects the number on the icon, and removes notifications.
     Clear { sealed: String, badge: u64 },
+    /// As `Clear`, for the notification of a recalled message. iOS starts no app for that, so there
+    /// `notice` replaces it.
+    Recall {
+        sealed: String,
+        badge: u64,
+        tag: String,
+        notice: String,
+    },
 }
 
 /// Makes the payloads for a device with a key.
@@ -55,12 +65,13 @@ impl Sealer<'_> {
         badge: Option<u64>,
     ) -> Option<Payload> {
         let (language, hides) = (&self.target.language, self.target.hide_text);
-        let mut content = describe_newest(group, conversation, language, hides)?.to_json();
+        let described = describe_newest(group, conversation, language, hides)?;
+        let (mut content, quotes) = (described.to_json(), described.group.zip(described.quotes));
         let (seq, newest) = conversation.messages.last_key_value()?;
         let sender = UserId::from_slice(&newest.sender).ok();
         content["seq"] = (*seq).into();
         content["sender"] = sender.map(|sender| sender.to_string()).into();
-        self.notification(content, self.tag(&group), badge)
+        self.notification(content, self.tag(&group), badge, quotes)
     }
 
     /// One notification about all these conversations.
@@ -70,12 +81,12 @@ impl Sealer<'_> {
         badge: Option<u64>,
     ) -> Option<Payload> {
         let summary = describe(unseen, &self.target.language, self.target.hide_text)?;
-        self.notification(summary.to_json(), COMMON_TAG.to_owned(), badge)
+        self.notification(summary.to_json(), COMMON_TAG.to_owned(), badge, None)
     }
 
     /// A notification about no conversation.
     pub fn plain(&self, notification: &Notification) -> Option<Payload> {
-        self.notification(notification.to_json(), COMMON_TAG.to_owned(), None)
+        self.notification(notification.to_json(), COMMON_TAG.to_owned(), None, None)
     }
 
     /// Removes the notifications of the groups in `read`, and with `is_all_read` also the summary.
@@ -87,7 +98,24 @@ impl Sealer<'_> {
         Some(Payload::Clear { sealed, badge })
     }
 
-    fn notification(&self, mut content: Value, tag: String, badge: Option<u64>) -> Option<Payload> {
+    /// Removes the notification of a conversation, because its message was recalled.
+    pub fn recall(&self, group: GroupId, badge: u64) -> Option<Payload> {
+        let tag = self.tag(&group);
+        Some(Payload::Recall {
+            sealed: self.seal(json!({ "kind": "clear", "tags": [tag], "badge": badge }))?,
+            badge,
+            tag,
+            notice: describe_recall(group, &self.target.language).title,
+        })
+    }
+
+    fn notification(
+        &self,
+        mut content: Value,
+        tag: String,
+        badge: Option<u64>,
+        quotes: Option<(GroupId, u64)>,
+    ) -> Option<Payload> {
         content["kind"] = "message".into();
         content["tag"] = tag.clone().into();
         content["badge"] = badge.into();
@@ -96,6 +124,7 @@ impl Sealer<'_> {
             tag,
             placeholder: placeholder(&self.target.language),
             badge,
+            quotes,
         })
     }
 

@@ -181,7 +181,9 @@ impl Services {
                     self.send_web(web, notification, &key, now_ms).await
                 }
                 // `check` refuses the key of a browser.
-                Payload::Sealed { .. } | Payload::Clear { .. } => Sent::Done,
+                Payload::Sealed { .. } | Payload::Clear { .. } | Payload::Recall { .. } => {
+                    Sent::Done
+                }
             },
             (Some(Service::Apns(device)), _, Some(apns), ..) => {
                 apns.send(device, target, payload, now_ms).await

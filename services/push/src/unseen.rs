@@ -196,6 +196,16 @@ impl Inbox {
         self.put(user, unseen, now + GATHER);
     }
 
+    /// Forgets recalled messages, so that later notifications neither show nor count them.
+    pub fn forget(&mut self, user: &UserId, group: &GroupId, seqs: &[u64]) {
+        if let Some((_, unseen)) = self.people.get_mut(user)
+            && let Some(conversation) = unseen.conversations.get_mut(group)
+        {
+            conversation.messages.retain(|seq, _| !seqs.contains(seq));
+            unseen.forget_empty();
+        }
+    }
+
     /// Removes and returns a user after whom it is time to look.
     pub fn take(&mut self, now: Instant) -> Option<(UserId, Unseen)> {
         let &(due, user) = self.due.first().filter(|(due, _)| *due <= now)?;

@@ -40,22 +40,29 @@ pub fn inbox(
     if member.status() != MemberStatus::Member {
         return Ok(None);
     }
-    for seq in followed.edit_mentions {
+    let mut unread_edits = Vec::new();
+    for added in followed.edit_mentions.iter().filter(|one| !one.is_removed) {
+        let seq = added.message;
         let message = log::read_entry(&keyspace, &place.group, seq)?;
         let message = message.filter(|entry| !entry.is_erased());
         let header = message.and_then(|entry| entry.decode_header().ok());
         mentions.extend(header.filter(|header| !header.in_thread).map(|_| seq));
+        if (seq..added.unread_edit).contains(&read_to) {
+            unread_edits.push(seq);
+        }
     }
     mentions.retain(|seq| *seq >= member.visible_from);
     mentions.sort_unstable();
     mentions.dedup();
     mentions.drain(..mentions.len().saturating_sub(MENTIONS_KEPT));
+    unread_edits.retain(|seq| mentions.contains(seq));
     let threads = followed.threads.iter();
     let threads = threads.map(|thread| thread_state(read, place, thread, &member));
     Ok(Some(GroupInbox {
         group: place.group.to_bytes(),
         unread_mentions: mentions.iter().filter(|seq| **seq > read_to).count() as u32,
         mentions,
+        unread_edits,
         threads: threads.collect::<Result<_, _>>()?,
     }))
 }

@@ -1,24 +1,26 @@
 //! Mentions: for each user and group the last entries that mention or answer the user. Every
 //! write of an entry updates them, so a count of mentions is a single read, however long the
-//! log is.
+//! log is. The same holds for the recalled messages, which unread counts leave out.
 
 mod check;
 mod record;
+mod runs;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use folkmoot_wire::UserId;
-use folkmoot_wire::proto::Kind;
+use folkmoot_wire::proto::{Kind, Recalls};
+use folkmoot_wire::{MentionHeader, UserId};
 
 pub(super) use check::check;
 use record::Record;
+pub use runs::recalls;
 
 use super::cut::Cut;
 use super::outline::{Outline, entry_of, seq_at};
-use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys};
+use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
 
 /// Number of records or entries that are read at once.
 const PAGE: usize = 256;
@@ -49,42 +51,22 @@ pub(super) fn seqs(read: &dyn Read, place: &Place, user: &UserId) -> Result<Vec<
     Ok(record.present().collect())
 }
 
-/// What an entry changes in the mentions.
-enum Said {
-    Mentions {
-        users: Vec<UserId>,
-        /// Whether its body was erased.
-        erased: bool,
-    },
-    Recalls(u64),
+/// The users for whom an entry counts as a mention.
+fn mentioned(header: &MentionHeader) -> impl Iterator<Item = UserId> {
+    users(header.named().filter(|_| header.countable))
 }
 
-impl Said {
-    /// Usually `None`. Also `None` for an unreadable entry: reads of the entry itself
-    /// report the error.
-    fn by(stored: &Bytes) -> Option<Self> {
-        Self::of(Outline::of(stored)?)
-    }
-
-    fn of(Outline { header, erased }: Outline) -> Option<Self> {
-        if header.kind() == Kind::Recall {
-            return (header.target > 0).then_some(Self::Recalls(header.target));
-        }
-        if !header.countable || header.named().next().is_none() {
-            return None;
-        }
-        let users = header.named();
-        Some(Self::Mentions {
-            users: users.filter_map(|u| UserId::from_slice(u).ok()).collect(),
-            erased,
-        })
-    }
+fn users<'a>(ids: impl Iterator<Item = &'a Bytes>) -> impl Iterator<Item = UserId> {
+    ids.filter_map(|id| UserId::from_slice(id).ok())
 }
 
-/// Whether an entry changes the mentions.
-pub(super) fn concerns(outline: &Outline) -> bool {
-    let header = &outline.header;
-    header.kind() == Kind::Recall || (header.countable && header.named().next().is_some())
+/// Whether an entry changes the mentions, or the runs of recalled messages.
+pub(super) fn concerns(Outline { header, erased }: &Outline) -> bool {
+    *erased
+        || header.kind() == Kind::Recall
+        || header.removes_mention_of_all
+        || !header.removed_mentions.is_empty()
+        || mentioned(header).next().is_some()
 }
 
 /// The changes that a batch makes to the mentions.
@@ -93,8 +75,10 @@ pub(super) struct Mentions<'a> {
     read: &'a dyn Read,
     /// The records by key, after the changes of the batch so far.
     records: BTreeMap<Bytes, Record>,
-    /// Entries of the batch that mention a user, by key.
-    entries: HashMap<Bytes, Bytes>,
+    /// The same for the runs of recalled messages.
+    runs: BTreeMap<Bytes, Recalls>,
+    /// The entries of the batch with their keys. Only recalls and edits search them.
+    entries: Vec<(Bytes, Bytes)>,
     /// Keys of entries that the batch recalls.
     recalls: BTreeSet<Bytes>,
     /// Ranges of complete groups that the batch deletes.
@@ -106,7 +90,8 @@ impl<'a> Mentions<'a> {
         Self {
             read,
             records: BTreeMap::new(),
-            entries: HashMap::new(),
+            runs: BTreeMap::new(),
+            entries: Vec::new(),
             recalls: BTreeSet::new(),
             cleared: Vec::new(),
         }
@@ -134,29 +119,51 @@ impl<'a> Mentions<'a> {
     }
 
     pub(super) fn put(&mut self, key: &Bytes, stored: &Bytes) -> Result<(), StoreError> {
-        let (Some((place, seq)), Some(said)) = (entry_of(key), Said::by(stored)) else {
+        let (Some((place, seq)), Some(outline)) = (entry_of(key), Outline::of(stored)) else {
             return Ok(());
         };
-        match said {
-            Said::Mentions { users, erased } => {
+        self.entries.push((key.clone(), stored.clone()));
+        if !concerns(&outline) {
+            return Ok(());
+        }
+        let Outline { header, erased } = outline;
+        match header.kind() {
+            Kind::Recall => self.recall(place, header.target),
+            Kind::Edit => self.edit(place, &header),
+            _ => {
                 // A repair of the log writes entries again. The entry may have been
                 // recalled while it was unreadable.
                 let withdrawn = erased || self.is_recalled(place, seq)?;
-                self.entries.insert(key.clone(), stored.clone());
-                for user in users {
+                for user in mentioned(&header) {
                     self.record(place, &user)?.add(seq, withdrawn);
                 }
-            }
-            Said::Recalls(target) => {
-                let key = [place, &target.to_be_bytes()].concat();
-                let recalled = self.entry(&key)?.as_ref().and_then(Said::by);
-                if let Some(Said::Mentions { users, .. }) = recalled {
-                    for user in users {
-                        self.record(place, &user)?.withdraw(target);
-                    }
+                if withdrawn {
+                    runs::add_message(self.runs(place)?, &header);
                 }
-                self.recalls.insert(keys::mentions::recalled(place, target));
+                Ok(())
             }
+        }
+    }
+
+    fn recall(&mut self, place: &[u8], target: u64) -> Result<(), StoreError> {
+        if let Some(message) = self.header(place, target)? {
+            for user in mentioned(&message) {
+                self.record(place, &user)?.withdraw(target);
+            }
+            runs::add_message(self.runs(place)?, &message);
+        }
+        self.recalls.insert(keys::mentions::recalled(place, target));
+        Ok(())
+    }
+
+    fn edit(&mut self, place: &[u8], edit: &MentionHeader) -> Result<(), StoreError> {
+        for user in users(edit.removed_mentions.iter()) {
+            self.record(place, &user)?.withdraw(edit.target);
+        }
+        if edit.removes_mention_of_all
+            && let Some(message) = self.header(place, edit.target)?
+        {
+            runs::add_mention_of_all(self.runs(place)?, &message);
         }
         Ok(())
     }
@@ -170,13 +177,25 @@ impl<'a> Mentions<'a> {
         Ok(!self.is_cleared(&key) && self.read.get(Table::Mentions, &key)?.is_some())
     }
 
-    /// An entry that may mention a user.
-    fn entry(&self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
-        match self.entries.get(key) {
-            Some(stored) => Ok(Some(stored.clone())),
-            None if self.is_cleared(key) => Ok(None),
-            None => self.read.get(Table::Log, key),
+    /// `None` also for an unreadable entry: reads of the entry itself report the error.
+    fn header(&self, place: &[u8], seq: u64) -> Result<Option<MentionHeader>, StoreError> {
+        let key = [place, &seq.to_be_bytes()].concat();
+        let stored = match self.entries.iter().rfind(|(held, _)| *held == key) {
+            Some((_, stored)) => Some(stored.clone()),
+            None if self.is_cleared(&key) => None,
+            None => self.read.get(Table::Log, &key)?,
+        };
+        let outline = stored.as_ref().and_then(Outline::of);
+        Ok(outline.map(|outline| outline.header))
+    }
+
+    fn runs(&mut self, place: &[u8]) -> Result<&mut Recalls, StoreError> {
+        let key = keys::mentions::recalls(place);
+        if !self.runs.contains_key(&key) && !self.is_cleared(&key) {
+            let stored = runs::decode(self.read.get(Table::Mentions, &key)?)?;
+            self.runs.insert(key.clone(), stored);
         }
+        Ok(self.runs.entry(key).or_default())
     }
 
     fn record(&mut self, place: &[u8], user: &UserId) -> Result<&mut Record, StoreError> {
@@ -204,7 +223,8 @@ impl<'a> Mentions<'a> {
         if let Some((from, to)) = cut.whole {
             let within = |key: &Bytes| from <= *key && *key < to;
             self.records.retain(|key, _| !within(key));
-            self.entries.retain(|key, _| !within(key));
+            self.runs.retain(|key, _| !within(key));
+            self.entries.retain(|(key, _)| !within(key));
             self.recalls.retain(|key| !within(key));
             out.delete_range(Table::Mentions, from.clone(), to.clone());
             self.cleared.push((from, to));
@@ -220,7 +240,8 @@ impl<'a> Mentions<'a> {
         };
         let place = from.slice(..from.len() - rest.len());
         let doomed = seq_at(&place, from)..seq_at(&place, to);
-        self.entries.retain(|key, _| !(from <= key && key < to));
+        runs::remove(self.runs(&place)?, &doomed);
+        self.entries.retain(|(key, _)| !(from <= key && key < to));
         let (first, last) = [doomed.start, doomed.end]
             .map(|seq| keys::mentions::recalled(&place, seq))
             .into();
@@ -255,6 +276,12 @@ impl<'a> Mentions<'a> {
     pub(super) fn finish(self, out: &mut Batch) {
         for key in self.recalls {
             out.put(Table::Mentions, key, Bytes::new());
+        }
+        for (key, runs) in self.runs {
+            match runs == Recalls::default() {
+                true => out.delete(Table::Mentions, key),
+                false => out.put(Table::Mentions, key, value::encode_value(&runs)),
+            }
         }
         for (key, record) in self.records {
             record.write(key, out);

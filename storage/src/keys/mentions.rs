@@ -6,12 +6,14 @@
 //! |---|---|---|
 //! | 0 | user (16) | a `StoredMentions`: the last entries that mention them |
 //! | 1 | seq (8) | none: this entry was recalled |
+//! | 2 | | a `Recalls`: what the running counts include, although it is not unread |
 
 use bytes::Bytes;
 use folkmoot_wire::UserId;
 
 const USER: u8 = 0;
 const RECALLED: u8 = 1;
+const RECALLS: u8 = 2;
 
 /// The key of one user in one group.
 #[must_use]
@@ -35,4 +37,10 @@ pub fn is_user(rest: &[u8]) -> bool {
 #[must_use]
 pub fn recalled(place: &[u8], seq: u64) -> Bytes {
     Bytes::from([place, &[RECALLED], &seq.to_be_bytes()[..]].concat())
+}
+
+/// The key of the runs of recalled messages.
+#[must_use]
+pub fn recalls(place: &[u8]) -> Bytes {
+    Bytes::from([place, &[RECALLS]].concat())
 }

@@ -71,6 +71,29 @@ fn a_newcomer_finds_the_team_and_a_guest_finds_nobody_until_their_time_ends() {
         assert_eq!(end_of(connection).await, Code::UserDisabled);
         assert_refused(gus.sign_in("Gus", PASSWORD).await, (403, "user_disabled"));
 
+        let link = random
+            .create_link(NewLink::new().accounts().approval())
+            .await;
+        let (mut eve, link) = (Browser::new(&node), link.expect("a link"));
+        ok(eve.accept(&link.to_string(), "Eve").await);
+        let eves = eve.connect(&node).await;
+        until("a request", || async {
+            random.applicants().await.ok()?.pop()
+        })
+        .await;
+        let shop = super::api::App::new(&node, "shop", "users,groups");
+        for (group, waits) in [(groups[1], true), (groups[2], false)] {
+            let added = json!({ "users": [eves.user().to_string()] });
+            assert!(
+                shop.post(&format!("/v1/groups/{group}/members"), added)
+                    .await
+                    .0
+                    < 300
+            );
+            let user = ok(shop.get(&format!("/v1/users/{}", eves.user())).await);
+            assert_eq!(user["kind"] == "applicant", waits, "{user}");
+        }
+
         node.json(&["team", "off"]);
         assert!(bobs.colleagues("").await.is_err());
     });

@@ -272,11 +272,12 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         off: flags[0],
                         ..Default::default()
                     }],
-                    edit_mentions: vec![other],
+                    ..Default::default()
                 }),
                 RowKey::Followers(_) => Value::Followers(crate::proto::FollowersValue {
                     changed: seq,
                     users: vec![user(mask).to_bytes()],
+                    last_reply: other,
                 }),
                 RowKey::Bots => Value::Bots(BotsValue {
                     change: seq,

@@ -1,6 +1,7 @@
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::log;
+use folkmoot_wire::limits::threads::{FOLLOWED, FOLLOWED_MAX, IDLE_MS};
 use folkmoot_wire::proto::{
     Append, CreateBody, CutLog, Kind, ProfileBody, RetentionLimits, SettingsChange, command,
     cut_log, row,
@@ -230,15 +231,40 @@ fn three_thousand_replies_in_200_threads_all_stay_unread() {
 }
 
 #[test]
-fn idle_threads_make_room_unless_they_have_an_unread_mention() {
+fn idle_threads_make_room_only_if_they_are_read() {
     let mut home = home_with(true);
     mention(&mut home, 2, ROOT, 1);
     let old = begin_threads(&mut home, FOLLOWED + 10);
     home.ms += IDLE_MS + 1_000;
     begin_threads(&mut home, 20);
-    let kept = threads(&home, 1);
-    assert_eq!((kept.len(), kept[0].0), (FOLLOWED, ROOT));
-    assert_eq!(followers_of(&home, old[0].0), Some(Vec::new()));
+    assert_eq!(threads(&home, 1).len(), FOLLOWED + 31);
+    assert_eq!(threads(&home, 2).len(), FOLLOWED);
+    assert_eq!(
+        followers_of(&home, old[0].0),
+        Some(vec![user(1).to_bytes()])
+    );
+}
+
+#[test]
+fn in_a_full_row_a_read_thread_goes_first_and_then_one_with_many_followers() {
+    let mut home = home_with(true);
+    let begun = begin_threads(&mut home, FOLLOWED_MAX);
+    let (crowded, seen, continued) = (begun[200], begun[400], begun[300]);
+    for follower in (10..).take(FEW_FOLLOWERS) {
+        home.join(group(1), user(follower));
+        reply(&mut home, follower, crowded.0);
+    }
+    for (root, last) in [seen, continued] {
+        read(&mut home, 1, root, last);
+    }
+    reply(&mut home, 2, continued.0);
+    for (next, _) in [seen, crowded, begun[0]] {
+        let has_next = |home: &Home| threads(home, 1).iter().any(|thread| thread.0 == next);
+        assert!(has_next(&home));
+        begin_threads(&mut home, 1);
+        assert!(!has_next(&home));
+        assert_eq!(threads(&home, 1).len(), FOLLOWED_MAX);
+    }
 }
 
 #[test]
@@ -264,7 +290,7 @@ fn an_edit_mentions_only_those_whom_the_message_did_not() {
         })
     };
     assert!(edit(&mut home, ROOT, 2).adds_mentions);
-    assert_eq!(followed(&home, 2).edit_mentions, [ROOT]);
+    assert_eq!(followed(&home, 2).edit_mentions[0].message, ROOT);
     let in_thread = mention(&mut home, 1, ROOT, 3).seq;
     assert!(!edit(&mut home, in_thread, 3).adds_mentions);
     assert!(!edit(&mut home, in_thread, 9).adds_mentions);

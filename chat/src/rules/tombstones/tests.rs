@@ -144,7 +144,11 @@ fn rows_that_changed_since_the_proposal_stay() {
     });
     let before = home.head(group(1)).rows_count;
     let rows = rows.to_vec();
-    home.quiet(Some(group(1)), command::Op::Collect(CollectRows { rows }));
+    let collect = CollectRows {
+        rows,
+        ..CollectRows::default()
+    };
+    home.quiet(Some(group(1)), command::Op::Collect(collect));
     assert_eq!(home.head(group(1)).rows_count, before);
 }
 

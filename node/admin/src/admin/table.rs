@@ -141,7 +141,7 @@ fn of_team() -> Vec<Route> {
         Route::read("/team/preview", Right::ManageAccess, "Lists the open groups, which a team shows to all colleagues", team::preview),
         Route::change("/team", Right::ManageAccess, "team.set", "Turns the team on, or changes its name and what it has turned off", team::set).body(&["name", "off"]),
         Route::change("/team/off", Right::ManageAccess, "team.off", "Turns the team off", team::turn_off),
-        Route::change("/team/groups", Right::ManageAccess, "team.add_group", "Lets colleagues join a group by themselves", team::add_group).body(&["group", "provider_group"]),
+        Route::change("/team/groups", Right::ManageAccess, "team.add_group", "Lets colleagues join a group by themselves", team::add_group).body(&["group", "provider_group", "confirmed"]),
         Route::change("/team/groups/{group}/remove", Right::ManageAccess, "team.remove_group", "Lets no further colleagues join a group by themselves", team::remove_group),
         Route::read("/kinds", Right::ManageAccess, "Lists the kinds of users, and what each may do", team::list_kinds),
         Route::change("/kinds/{kind}", Right::ManageAccess, "kind.set", "Adds or changes a kind of users", team::set_kind).body(&["reach", "may"]),

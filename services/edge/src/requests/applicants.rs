@@ -1,7 +1,8 @@
-//! An admin accepts a user who has asked to join: with an answer, or by adding them.
+//! An admin accepts a user who has asked to join: with an answer, by adding them, or by inviting them.
 
 use folkmoot_ports::access::person_of;
-use folkmoot_ports::{applicant_of, kinds};
+use folkmoot_ports::kinds::{self, UserRight};
+use folkmoot_ports::{applicant_of, is_accepted_by_invitation};
 use folkmoot_wire::proto::{Role, command, server_frame};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId};
@@ -24,6 +25,12 @@ pub(super) async fn is_answer(session: &Session, group: GroupId, user: UserId) -
         .row(group, RowKey::Applicant(user));
     asked.await.ok().flatten().and_then(applicant_of).is_some()
         && is_admin(session, group).await == Ok(true)
+}
+
+/// Whether the user of this session becomes accepted by joining. Who may join anyway is no applicant.
+pub(super) async fn is_invited(session: &Session, group: GroupId) -> Result<bool, Fault> {
+    Ok(!session.may(UserRight::Join).await?
+        && is_accepted_by_invitation(&*session.core.cluster_port, group, session.user).await?)
 }
 
 /// Proposes the join of an applicant, and gives the default kind to an account that has waited for it.

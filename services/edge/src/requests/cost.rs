@@ -30,7 +30,8 @@ pub(super) fn adds(sends: u32, request: &impl Message) -> Cost {
 /// All voters receive the bytes of a message, and the home stores each mention. A change of the
 /// profile costs as much as with a request of its own.
 pub(super) fn message_sends(send: &Send) -> u32 {
-    let cost = 1 + send.body.len() / limits::SEND_BYTES + send.mentions.len();
+    let mentions = send.mentions.len() + send.removed_mentions.len();
+    let cost = 1 + send.body.len() / limits::SEND_BYTES + mentions;
     let least = match send.kind() {
         Kind::Profile => limits::PROFILE_SENDS,
         _ => 1,

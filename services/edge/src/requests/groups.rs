@@ -47,12 +47,14 @@ impl ListedGroup {
     fn summary(self) -> GroupSummary {
         let unread = self.standing.unread().saturating_sub(self.deleted);
         let is_named = |thread: &&ThreadState| thread.named > thread.read;
+        let edits = (self.standing.inbox.as_ref()).map_or(0, |inbox| inbox.unread_edits.len());
         GroupSummary {
             group: self.group.to_bytes(),
             name: self.listed.name,
             unread,
             at_all: self.standing.unread_at_all().min(unread),
-            mentions: self.standing.mentions.min(unread),
+            mentions: self.standing.mentions.min(unread) + edits as u64,
+            edit_mentions: edits as u32,
             threads: self.standing.unread_threads().count() as u32,
             thread_mentions: self.standing.unread_threads().filter(is_named).count() as u32,
             head: self.standing.head,
@@ -154,11 +156,17 @@ async fn with_standings(
         }
     };
     let mut groups: Vec<ListedGroup> = groups.into_iter().map(with_standing).collect();
-    let unread = groups.iter().filter(|one| one.standing.unread() > 0);
+    let has_edits = |state: &ReadState| state.inbox.iter().any(|of| !of.unread_edits.is_empty());
+    let unread = groups
+        .iter()
+        .filter(|one| one.standing.unread() > 0 || has_edits(&one.standing));
     let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
     let hidden = hidden_in_groups(session, &unread).await;
     for one in &mut groups {
         one.deleted = deleted(&hidden, &one.group, &one.standing);
+        if let (Some(inbox), Some(hidden)) = (&mut one.standing.inbox, hidden.get(&one.group)) {
+            (inbox.unread_edits).retain(|seq| !hiding::is_hidden(hidden, *seq));
+        }
     }
     groups
 }
@@ -405,9 +413,8 @@ fn deleted<H: HeadCounters>(
     group: &GroupId,
     standing: &ReadState<H>,
 ) -> u64 {
-    let read = standing.read_count();
     let hidden = hidden.get(group);
-    hidden.map_or(0, |hidden| hiding::unread(hidden, read))
+    hidden.map_or(0, |hidden| standing.unread_among(hidden))
 }
 
 /// The row key before the first group of a page.
@@ -421,7 +428,7 @@ fn page_after(page: &[u8]) -> Result<Bytes, Fault> {
 }
 
 /// The unread counts of up to [`limits::UNREAD_GROUPS`] groups. The count of a group is the
-/// running count at its head minus the one at the user's cursor.
+/// running count at its head minus the one at the user's cursor, without what is deleted.
 pub(super) async fn get_unread(
     session: &Session,
     request: &GetUnread,

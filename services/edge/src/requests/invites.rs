@@ -18,7 +18,7 @@ use futures_util::future::join_all;
 use prost::Message;
 use tokio::time::{Instant, timeout};
 
-use super::applicants::{accept, is_admin};
+use super::applicants::{accept, is_admin, is_invited};
 use super::arguments::{group_id, invalid, user_id};
 use super::contacts::{text, text_line};
 use super::create::exists;
@@ -106,8 +106,11 @@ async fn add(
     fill: impl FnOnce(Append) -> Append,
 ) -> Result<u64, Fault> {
     let join = join_of(session, nick, fill)?;
-    let outcome = session.core.cluster_port.propose(group, join).await?;
-    Ok(match reply_to(outcome)? {
+    let answer = match is_invited(session, group).await? {
+        true => accept(session, group, session.user, join).await?,
+        false => reply_to(session.core.cluster_port.propose(group, join).await?)?,
+    };
+    Ok(match answer {
         server_frame::Body::Sent(sent) => sent.seq,
         _ => 0,
     })

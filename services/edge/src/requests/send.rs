@@ -102,6 +102,8 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         body: send.body,
         mentions_all: send.mentions_all,
         mentions: send.mentions,
+        removed_mentions: send.removed_mentions,
+        removes_mention_of_all: send.removes_mention_of_all,
         thread: send.thread,
         also_in_group: send.also_in_group,
         target: send.target,
@@ -154,6 +156,9 @@ async fn check_rights(
             if !session.may(UserRight::Join).await? {
                 let found = entrance(&*session.core.cluster_port, group, session.user, &[]).await?;
                 session.check_entrance(group, &[], &found).await?;
+                if applicants::is_invited(session, group).await? {
+                    applicant = Some(session.user);
+                }
             }
             join.nick = session.allowed_nick(join.nick).await?;
         }
@@ -277,12 +282,13 @@ pub(super) fn checked(session: &Session, send: &Send) -> Result<(GroupId, Conten
     let group = group_id(&send.group)?;
     check_id(&send.client_msg_id)?;
     check_size(&send.body)?;
-    if send.mentions.len() > limits::MENTIONS_MAX {
-        let (count, max) = (send.mentions.len(), limits::MENTIONS_MAX);
+    let count = send.mentions.len().max(send.removed_mentions.len());
+    if count > limits::MENTIONS_MAX {
+        let max = limits::MENTIONS_MAX;
         let detail = format!("mentions: {count}, at most {max}");
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    for mention in &send.mentions {
+    for mention in send.mentions.iter().chain(&send.removed_mentions) {
         user_id(mention)?;
     }
     if !send.subject.is_empty() {

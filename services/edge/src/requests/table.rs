@@ -133,7 +133,7 @@ requests! {
     // of users, except for the entries that `send` checks.
     // Rare handlers with large futures are boxed, because every frame allocates the largest one.
     in_order {
-        Send(r): adds(message_sends(r), r), list(&r.mentions),
+        Send(r): adds(message_sends(r), r), list(&r.mentions) + list(&r.removed_mentions),
             send::send(session, pending, r).await;
         UpdateProfile(r): adds(PROFILE_SENDS, r), list(&r.changes),
             Box::pin(send::update_profile(session, pending, r)).await;

@@ -61,6 +61,7 @@ pub(super) async fn get_inbox(
         let unread = inbox.mentions.iter().rev().take(unread);
         inbox.unread_mentions = unread.filter(|seq| is_shown(seq)).count() as u32;
         inbox.mentions.retain(is_shown);
+        inbox.unread_edits.retain(is_shown);
         // Only dozens of groups with hundreds of threads each exceed a frame.
         bytes += inbox.encoded_len();
         match bytes <= limits::PAGE_BYTES {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, kinds};
+use folkmoot_ports::{ClusterPort, kinds, team};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::limits::team::{DIRECTORY, DIRECTORY_PAGE_MAX};
 use folkmoot_wire::proto::client_frame::Request;
@@ -330,7 +330,10 @@ async fn the_largest_team_comes_in_pages() {
 /// Deletes a tombstone, as the leader does after a moment.
 async fn collect(world: &World, group: GroupId, key: RowKey) {
     let found = folkmoot_chat::tombstones(&*world.store, &group, &[key]).unwrap();
-    let collect = command::Op::Collect(CollectRows { rows: found.rows });
+    let collect = command::Op::Collect(CollectRows {
+        rows: found.rows,
+        ..CollectRows::default()
+    });
     world.propose(group, collect).await.unwrap();
     assert_eq!(world.row(group, key).await, Ok(None));
 }
@@ -358,8 +361,8 @@ async fn who_was_added_and_removed_without_a_word_stays_out() {
     assert_eq!(own_groups(&mut bob).await, 1);
 }
 
-#[tokio::test(start_paused = true)]
-async fn an_admin_accepts_an_applicant_by_adding_them_where_they_have_asked() {
+/// Ann, the applicant Bob, an open group, and the group that he has asked to join.
+async fn with_applicant() -> (Arc<World>, Client, Client, GroupId, GroupId) {
     let (world, mut ann, general) = cluster().await;
     turn_on(&world, &[]);
     let staff = ann.create("staff", |new| new.open = false).await;
@@ -380,10 +383,69 @@ async fn an_admin_accepts_an_applicant_by_adding_them_where_they_have_asked() {
         reason: String::new(),
     });
     world.propose(staff, request).await.unwrap();
+    (world, ann, bob, general, staff)
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_admin_accepts_an_applicant_by_inviting_them_where_they_have_asked() {
+    let (world, mut ann, mut bob, _, staff) = with_applicant().await;
+    let other = ann.create("other", |new| new.open = false).await;
+    for (group, kind) in [(other, kinds::APPLICANT), (staff, "")] {
+        let invite = Request::ChangeInvite(ChangeInvite {
+            group: group.to_bytes(),
+            user: bob.user(),
+            ..ChangeInvite::default()
+        });
+        assert!(matches!(ann.call(invite).await, Body::Invites(_)));
+        let join = Request::JoinBy(JoinBy {
+            group: group.to_bytes(),
+            ..JoinBy::default()
+        });
+        assert!(matches!(bob.call(join).await, Body::Joined(joined) if joined.seq > 0));
+        let person = kinds::person(&*world, bob.user.unwrap()).await;
+        assert_eq!(person.unwrap().kind, kind);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_admin_accepts_an_applicant_by_adding_them_where_they_have_asked() {
+    let (world, mut ann, bob, general, staff) = with_applicant().await;
     for (group, kind) in [(general, kinds::APPLICANT), (staff, "")] {
         let added = add(&mut ann, group, &bob);
         assert!(matches!(ann.call(added).await, Body::Sent(sent) if sent.seq > 0));
         let person = kinds::person(&*world, bob.user.unwrap()).await;
         assert_eq!(person.unwrap().kind, kind);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn who_was_removed_before_the_team_or_before_the_upgrade_stays_out() {
+    for is_upgraded in [true, false] {
+        let world = World::new();
+        let mut ann = Client::connect(&world, "ann").await;
+        let bob = Client::connect(&world, "bob").await;
+        if is_upgraded {
+            raise_apply_version(&world, &ann).await;
+        }
+        let staff = ann.create("staff", |new| new.open = false).await;
+        let added = add(&mut ann, staff, &bob);
+        assert!(matches!(ann.call(added).await, Body::Sent(_)));
+        sleep(MOMENT).await;
+        let mut removal = ann.entry(staff, Kind::Leave, Bytes::new());
+        removal.subject = bob.user();
+        ann.send(removal).await;
+        let user = bob.user.unwrap();
+        collect(&world, staff, RowKey::Member(user)).await;
+        collect(&world, user.self_group(), RowKey::Listed(staff)).await;
+        if !is_upgraded {
+            assert_eq!(world.row(staff, RowKey::Followed(user)).await, Ok(None));
+            raise_apply_version(&world, &ann).await;
+        }
+        assert_eq!(team::note_former_members(&*world, staff).await, Ok(true));
+        turn_on(&world, &[staff]);
+        for (who, groups) in [("bob", 0), ("cat", 1)] {
+            let mut client = Client::connect(&world, who).await;
+            assert_eq!(own_groups(&mut client).await, groups, "{who}");
+        }
     }
 }

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     BanBody, GetBan, GetInbox, GetMessages, GetResponses, GroupInbox, GroupSummary, Kind,
-    ListGroups, MarkThread, Send, UpdateOwn,
+    ListGroups, MarkRead, MarkThread, Send, UpdateOwn,
 };
 use folkmoot_wire::{Code, GroupId, version};
 use prost::Message;
@@ -262,4 +262,106 @@ async fn a_cleared_chat_has_no_unread_threads_and_no_mentions() {
     let found = inbox(&mut bob, group).await;
     assert_eq!((found.mentions, found.unread_mentions), (vec![answer], 1));
     assert_eq!(unread(&mut bob, group).await, [(root, 1)]);
+}
+
+async fn read_to(client: &mut Client, group: GroupId, seq: u64) {
+    let group = group.to_bytes();
+    client
+        .call(Request::MarkRead(MarkRead { group, seq }))
+        .await;
+    sleep(Duration::from_secs(2)).await;
+}
+
+async fn edit(by: &mut Client, group: GroupId, target: u64, change: impl FnOnce(&mut Send)) -> u64 {
+    let edit = |send: &mut Send| {
+        (send.kind, send.target) = (Kind::Edit as i32, target);
+        change(send);
+    };
+    send(by, group, edit).await
+}
+
+/// The unread messages, the mentions of all, and those by name.
+async fn counts(client: &mut Client) -> (u64, u64, u64) {
+    let listed = summary(client).await;
+    (listed.unread, listed.at_all, listed.mentions)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_recalled_message_is_not_unread_and_is_subtracted_once() {
+    let (_world, mut ann, mut bob, group) = pair().await;
+    let read = ann.say(group, "read").await;
+    let hidden = ann.say(group, "hidden").await;
+    let kept = ann.say(group, "kept").await;
+    let loud = send(&mut ann, group, |send| send.mentions_all = true).await;
+    let in_thread = reply(&mut ann, group, kept).await;
+    read_to(&mut bob, group, read).await;
+    let hide = Request::UpdateOwn(UpdateOwn {
+        group: group.to_bytes(),
+        hide: vec![hidden],
+        ..UpdateOwn::default()
+    });
+    bob.call(hide).await;
+    assert_eq!(counts(&mut bob).await, (2, 1, 0));
+    for seq in [read, hidden, loud, loud, in_thread] {
+        recall(&mut ann, group, seq).await;
+    }
+    assert_eq!(counts(&mut bob).await, (1, 0, 0));
+    recall(&mut ann, group, kept).await;
+    let all = bob.call(Request::GetUnread(Default::default())).await;
+    assert_eq!(all, Body::Unread(Default::default()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_mention_ends_with_the_edit_that_removes_it_and_can_return() {
+    let (_world, mut ann, mut bob, group) = pair().await;
+    let id = bob.user();
+    let add = |send: &mut Send| send.mentions = vec![id.clone()];
+    let remove = |send: &mut Send| send.removed_mentions = vec![id.clone()];
+    let seq = send(&mut ann, group, add).await;
+    edit(&mut ann, group, seq, |_| {}).await;
+    for _ in 0..2 {
+        assert_eq!(counts(&mut bob).await, (1, 0, 1));
+        edit(&mut ann, group, seq, remove).await;
+        assert_eq!(counts(&mut bob).await, (1, 0, 0));
+        edit(&mut ann, group, seq, add).await;
+    }
+
+    let question = bob.say(group, "tea?").await;
+    let answer = send(&mut ann, group, |send| {
+        (send.reply_to, send.mentions_all) = (question, true);
+    })
+    .await;
+    edit(&mut ann, group, answer, remove).await;
+    assert_eq!(counts(&mut bob).await, (1, 1, 1), "it remains an answer");
+    edit(&mut ann, group, answer, |send| {
+        send.removes_mention_of_all = true
+    })
+    .await;
+    assert_eq!(counts(&mut bob).await, (1, 0, 1));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_mention_that_an_edit_adds_to_a_read_message_is_unread() {
+    let (_world, mut ann, mut bob, group) = pair().await;
+    let id = bob.user();
+    let add = |send: &mut Send| send.mentions = vec![id.clone()];
+    let seq = ann.say(group, "tea?").await;
+    read_to(&mut bob, group, seq).await;
+    let edited = edit(&mut ann, group, seq, add).await;
+    assert_eq!(counts(&mut bob).await, (0, 0, 1));
+    assert_eq!(inbox(&mut bob, group).await.unread_edits, [seq]);
+    read_to(&mut bob, group, edited).await;
+    assert_eq!(counts(&mut bob).await, (0, 0, 0));
+    assert_eq!(inbox(&mut bob, group).await.mentions, [seq]);
+
+    reply(&mut bob, group, seq).await;
+    let in_thread = reply(&mut ann, group, seq).await;
+    mark(&mut bob, group, seq, in_thread).await;
+    edit(&mut ann, group, in_thread, add).await;
+    assert_eq!(summary(&mut bob).await.thread_mentions, 1);
+    edit(&mut ann, group, in_thread, |send| {
+        send.removed_mentions = vec![id]
+    })
+    .await;
+    assert_eq!(summary(&mut bob).await.thread_mentions, 0);
 }

@@ -82,3 +82,23 @@ fn an_edit_that_adds_a_mention_stands_for_its_message() {
     let bob = &[bob][..];
     assert_eq!(facts.collect::<Vec<_>>(), [(3, true, bob), (5, false, bob)]);
 }
+
+#[test]
+fn a_mention_that_an_edit_removes_in_time_notifies_nobody() {
+    let bob = UserId::new(RegionId(1), Slot(1), [2; 11]);
+    let (mut gathered, start) = (Gathered::default(), Instant::now());
+    let loud = Message {
+        mentions: vec![bob],
+        ..message(5, true)
+    };
+    gathered.add(group(1), loud, start);
+    let edit = EntryHeader {
+        target: 5,
+        removed_mentions: vec![bob.to_bytes()],
+        removes_mention_of_all: true,
+        ..EntryHeader::default()
+    };
+    gathered.remove_mentions(&group(1), &edit);
+    let (_, messages) = gathered.take(start + GATHER).expect("a group");
+    assert_eq!(messages, [message(5, false)]);
+}

@@ -161,7 +161,7 @@ impl Apns {
             Payload::Plain(notification) => notification.to_json(),
             Payload::Sealed { sealed, .. } => json!({ "sealed": sealed }),
             // iOS sets the number, and starts neither the app nor its extension.
-            Payload::Clear { .. } => json!({}),
+            Payload::Clear { .. } | Payload::Recall { .. } => json!({}),
         };
         body["aps"] = aps(payload);
         let mut request = self
@@ -200,6 +200,18 @@ pub(super) fn urls(url: &str, sandbox_url: Option<&str>) -> Result<(Url, Url), S
 /// The part of a notification that iOS reads itself.
 pub(super) fn aps(payload: &Payload) -> Value {
     match payload {
+        Payload::Plain(notification) if notification.is_recall => json!({
+            "alert": { "body": notification.title },
+            "interruption-level": "passive",
+        }),
+        Payload::Recall {
+            notice, tag, badge, ..
+        } => json!({
+            "alert": { "body": notice },
+            "interruption-level": "passive",
+            "thread-id": tag,
+            "badge": badge,
+        }),
         Payload::Plain(notification) => json!({
             "alert": { "title": notification.title, "body": notification.body },
             "sound": "default",
@@ -230,7 +242,7 @@ pub(super) fn aps(payload: &Payload) -> Value {
 pub(super) fn headers(payload: &Payload, now: u64) -> Vec<(&'static str, String)> {
     let (priority, tag) = match payload {
         Payload::Plain(_) => (10, Some(COMMON_TAG)),
-        Payload::Sealed { tag, .. } => (10, Some(tag.as_str())),
+        Payload::Sealed { tag, .. } | Payload::Recall { tag, .. } => (10, Some(tag.as_str())),
         Payload::Clear { .. } => (5, None),
     };
     // APNs keeps one notification for a phone that is offline. A number alone must not replace a

@@ -180,7 +180,9 @@ fn message(device: &str, payload: &Payload, now: u64) -> Value {
             (data, "HIGH")
         }
         // Android takes the high priority from an app that shows nothing for it.
-        Payload::Clear { sealed, .. } => (json!({ "sealed": sealed }), "NORMAL"),
+        Payload::Clear { sealed, .. } | Payload::Recall { sealed, .. } => {
+            (json!({ "sealed": sealed }), "NORMAL")
+        }
     };
     let headers = apns::headers(payload, now).into_iter();
     let headers: Map<String, Value> = headers

@@ -48,11 +48,12 @@ impl Other {
                 tag,
                 placeholder,
                 badge,
+                ..
             } => (
                 "folkmoot.push.sealed",
                 json!({ "sealed": sealed, "tag": tag, "placeholder": placeholder, "badge": badge }),
             ),
-            Payload::Clear { sealed, badge } => (
+            Payload::Clear { sealed, badge } | Payload::Recall { sealed, badge, .. } => (
                 "folkmoot.push.clear",
                 json!({ "sealed": sealed, "badge": badge }),
             ),

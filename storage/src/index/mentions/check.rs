@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_wire::proto::Kind;
 use folkmoot_wire::{UserId, limits};
 
-use super::Said;
 use super::record::Record;
-use crate::index::outline::entry_of;
+use super::{mentioned, users};
+use crate::index::outline::{Outline, entry_of};
 use crate::index::walk::each;
 use crate::{Place, Read, StoreError, Table, keys};
 
@@ -50,19 +51,24 @@ struct Expected(BTreeMap<UserId, BTreeMap<u64, bool>>);
 
 impl Expected {
     fn entry(&mut self, seq: u64, stored: &Bytes) {
-        match Said::by(stored) {
-            Some(Said::Mentions { users, erased }) => {
-                for user in users {
+        let Some(Outline { header, erased }) = Outline::of(stored) else {
+            return;
+        };
+        let withdraw = |seqs: &mut BTreeMap<u64, bool>| {
+            seqs.entry(header.target).and_modify(|is| *is = true);
+        };
+        match header.kind() {
+            Kind::Recall => self.0.values_mut().for_each(withdraw),
+            Kind::Edit => {
+                for user in users(header.removed_mentions.iter()) {
+                    self.0.entry(user).and_modify(withdraw);
+                }
+            }
+            _ => {
+                for user in mentioned(&header) {
                     self.0.entry(user).or_default().insert(seq, erased);
                 }
             }
-            Some(Said::Recalls(target)) => {
-                let recalled = self.0.values_mut();
-                for withdrawn in recalled.filter_map(|seqs| seqs.get_mut(&target)) {
-                    *withdrawn = true;
-                }
-            }
-            None => {}
         }
     }
 

@@ -9,7 +9,7 @@ use folkmoot_wire::{GroupId, RegionId, Slot, UserId, limits};
 use proptest::prelude::*;
 use prost::Message as _;
 
-use super::mentions;
+use super::{mentions, recalls};
 use crate::{Batch, Indexed, Keyspace, MemStore, Place, Store, Table, check_index, keys, value};
 
 fn user(n: u8) -> UserId {
@@ -51,6 +51,7 @@ impl Entry {
             seq,
             kind: kind as i32,
             countable: self.countable,
+            count: seq,
             mentions: self.users.iter().map(|n| user(*n).to_bytes()).collect(),
             target: self.recalls,
             // Also checks the index of replies.
@@ -224,6 +225,18 @@ impl Scene {
 
     fn check(&self, store: &dyn Store) {
         for (log, place) in self.logs.iter().zip(places()) {
+            let runs = recalls(store, &[(place, 0)]).remove(0).unwrap().messages;
+            let recalled = Vec::from_iter(
+                log.entries
+                    .values()
+                    .map(|entry| entry.recalls)
+                    .filter(|seq| *seq > 0),
+            );
+            for (seq, entry) in &log.entries {
+                let is_in_run = runs.iter().any(|run| run.before < *seq && *seq <= run.last);
+                let is_gone = entry.countable && (entry.erased || recalled.contains(seq));
+                assert_eq!(is_in_run, is_gone, "{seq} of {log:?} in {runs:?}");
+            }
             for n in 0..4 {
                 let behind = [0, log.head / 2, log.head.saturating_sub(1), log.head];
                 let found = mentions(store, &user(n), &behind.map(|after| (place, after)));

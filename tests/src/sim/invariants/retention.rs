@@ -312,7 +312,11 @@ async fn shown(
         .pop()
         .flatten()
         .map(|state| state.unread());
-    let kept = head.count - head.floor.as_ref().map_or(0, |floor| floor.count);
+    let is_recalled = |sealed: &&SealedEntry| {
+        sealed.is_erased() && sealed.decode_header().is_ok_and(|header| header.countable)
+    };
+    let recalled = page.entries().filter(is_recalled).count() as u64;
+    let kept = head.count - head.floor.as_ref().map_or(0, |floor| floor.count) - recalled;
     (unread != Some(kept))
         .then(|| format!("node {node} counts {unread:?} of {kept} messages as unread"))
 }

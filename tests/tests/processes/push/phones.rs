@@ -370,3 +370,35 @@ fn a_later_attempt_repeats_no_notification_and_shows_no_recalled_text() {
         assert_eq!(asked, ["apns", "sandbox"]);
     });
 }
+
+#[test]
+fn a_recall_takes_the_text_from_each_device_and_the_message_from_the_counts() {
+    let runtime = runtime();
+    let world = World::start(&runtime, |_| false);
+    runtime.block_on(async {
+        let key = PushKey::generate();
+        let devices = vec![
+            PushDevice::apns("a1").key(&key),
+            PushDevice::fcm("android").key(&key),
+            PushDevice::other("rustore", "tablet"),
+        ];
+        let ann = connect(&world.node, "ann", Carrier::Quic).await;
+        let (bob, groups) = world.bob(&ann, devices, 1).await;
+        bob.close().await;
+        let sent = groups[0].send("oolong").await.expect("committed");
+        let shown = world.accepted("android", 1).await[0].notification(&key);
+        assert_eq!((shown.body.as_str(), shown.badge), ("oolong", Some(1)));
+        groups[0].recall(sent.seq).await.expect("recalled");
+
+        let OpenedPush::Clear(cleared) = world.accepted("android", 2).await[1].open(&key) else {
+            panic!("not silent");
+        };
+        assert_eq!((cleared.tags, cleared.badge), (vec![shown.tag.clone()], 0));
+        let apple = world.accepted("a1", 2).await.remove(1).body;
+        assert_eq!(apple["headers"]["apns-collapse-id"], shown.tag);
+        assert_eq!(apple["aps"]["alert"]["body"], "Message deleted");
+        assert!(apple["aps"]["sound"].is_null());
+        let plain = world.accepted("tablet", 2).await.remove(1).body;
+        assert_eq!(plain["data"]["recalled"], true);
+    });
+}

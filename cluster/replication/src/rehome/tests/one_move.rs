@@ -331,7 +331,10 @@ fn a_group_that_is_leaving_keeps_its_tombstones() {
     assert_eq!(found.rows.len(), 1);
     let collect = Command {
         group: world.group.to_bytes(),
-        op: Some(command::Op::Collect(CollectRows { rows: found.rows })),
+        op: Some(command::Op::Collect(CollectRows {
+            rows: found.rows,
+            ..CollectRows::default()
+        })),
     };
     world.begin(1, 1, 2).expect("begins");
     let mut driver = world.driver(1).expect("is under way");

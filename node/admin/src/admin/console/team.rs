@@ -123,6 +123,9 @@ pub(in crate::admin) struct NewTeamGroup {
     group: String,
     #[serde(default)]
     provider_group: String,
+    /// Also if former members of a closed group may return.
+    #[serde(default)]
+    confirmed: bool,
 }
 
 pub(in crate::admin) async fn add_group(
@@ -136,6 +139,14 @@ pub(in crate::admin) async fn add_group(
         return Err(Code::Dissolved.into());
     }
     notes.target(group.to_string());
+    let groups = require_team(&admin)?.groups;
+    if groups.iter().all(|one| one.group != group.to_bytes()) {
+        let knows_all = team::note_former_members(&*lookup.cluster.cluster_port, group).await?;
+        if !(knows_all || value.open || new.confirmed) {
+            let detail = "nothing has changed: the log of this closed group is cut or very long, so people who were removed before the cluster supported teams could return. Ban those, then run `folkmoot team add-group` with --yes";
+            return Err(Fault::new(Code::Invalid, detail).into());
+        }
+    }
     let mut held = require_team(&admin)?;
     held.groups.retain(|one| one.group != group.to_bytes());
     held.groups.push(TeamGroup {

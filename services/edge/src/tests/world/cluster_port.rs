@@ -10,7 +10,7 @@ use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{
     Direction, Place, Table, find_readers, inbox, keys, log, member_counts, members, mentions,
-    messages, readers, threads, value,
+    messages, readers, recalls, threads, value,
 };
 use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
@@ -163,6 +163,7 @@ impl ClusterPort for World {
                 head,
                 cursor,
                 mentions: *counted[0].as_ref().unwrap(),
+                recalls: recalls(&*self.store, &[(place, read)]).remove(0).unwrap(),
                 inbox: None,
             }));
         }

@@ -1,0 +1,126 @@
+//! The mentions that edits add and remove. An edit that names nobody changes none.
+
+use folkmoot_wire::limits::threads::EDIT_MENTIONS;
+use folkmoot_wire::proto::{EditMention, EntryHeader, FollowedValue};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{UserId, limits, version};
+
+use super::{Part, take_part, update};
+use crate::answer::{Answer, ApplyError, invalid};
+use crate::state::group::Group;
+use crate::state::request::Request;
+use crate::state::sequence::{Addressed, committed};
+
+/// Appends an edit. The members whom it mentions first have that mention unread.
+pub(crate) fn commit_edit(
+    group: &mut Group,
+    request: &Request,
+    message: &EntryHeader,
+    nick: &str,
+) -> Answer {
+    if !group.supports(version::APPLY_THREADS) {
+        return committed(&group.commit(request, nick)?);
+    }
+    let append = &request.append;
+    let (mut added, mut removed) = (Vec::new(), Vec::new());
+    for id in &append.mentions {
+        let user = UserId::from_slice(id).map_err(invalid)?;
+        if user != request.sender && is_named(group, user, message)? == Some(false) {
+            added.push(user);
+        }
+    }
+    for id in append.removed_mentions.iter().take(limits::MENTIONS_MAX) {
+        // An answer remains one.
+        if *id != message.answers && !append.mentions.contains(id) {
+            removed.push(UserId::from_slice(id).map_err(invalid)?);
+        }
+    }
+    let addressed = Addressed {
+        adds_mentions: !added.is_empty(),
+        removed_mentions: removed.iter().map(UserId::to_bytes).collect(),
+        removes_mention_of_all: append.removes_mention_of_all && message.mentions_all,
+        ..Addressed::default()
+    };
+    let header = group.commit_addressed(request, nick, &addressed)?;
+    for user in added {
+        if message.in_thread {
+            take_part(group, user, (message.thread, message.seq), Part::Named)?;
+        }
+        update(group, user, |row| add(row, message, header.seq))?;
+    }
+    for user in removed {
+        if is_named(group, user, message)? == Some(true) {
+            update(group, user, |row| remove(row, message.seq))?;
+        }
+    }
+    committed(&header)
+}
+
+/// Whether a message names a user after its edits so far. `None`: it cannot be news for the user.
+fn is_named(
+    group: &mut Group,
+    user: UserId,
+    message: &EntryHeader,
+) -> Result<Option<bool>, ApplyError> {
+    let member = group.member(user)?;
+    let sees = member.is_member() && member.authority.visible_from <= message.seq;
+    if !(sees && (message.countable || message.in_thread)) {
+        return Ok(None);
+    }
+    let row: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
+    let mut edits = row.edit_mentions.iter();
+    Ok(Some(match edits.find(|one| one.message == message.seq) {
+        Some(edit) => !edit.is_removed,
+        None => message.named().any(|id| id[..] == user.as_bytes()[..]),
+    }))
+}
+
+fn add(row: &mut FollowedValue, message: &EntryHeader, edit: u64) {
+    let thread = (row.threads.iter_mut()).find(|held| held.root == message.thread);
+    if let Some(thread) = thread.filter(|_| message.in_thread) {
+        if thread.named <= thread.read {
+            thread.named = message.seq;
+        }
+        // Only replies after the position count, and the edit is no reply.
+        thread.read = thread.read.min(message.seq - 1);
+    }
+    let mention = EditMention {
+        message: message.seq,
+        unread_edit: if message.in_thread { 0 } else { edit },
+        is_removed: false,
+    };
+    note(row, mention);
+}
+
+fn remove(row: &mut FollowedValue, message: u64) {
+    for thread in row.threads.iter_mut().filter(|held| held.named == message) {
+        thread.named = 0;
+    }
+    let mention = EditMention {
+        message,
+        unread_edit: 0,
+        is_removed: true,
+    };
+    note(row, mention);
+}
+
+fn note(row: &mut FollowedValue, mention: EditMention) {
+    let noted = &mut row.edit_mentions;
+    noted.retain(|held| held.message != mention.message);
+    noted.push(mention);
+    if noted.len() > EDIT_MENTIONS {
+        noted.remove(0);
+    }
+}
+
+/// The cursor of a member has moved to `seq`. An edit changes no count, so only the changed row tells
+/// their other devices that its mention is read.
+pub(crate) fn read_edits(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyError> {
+    update(group, user, |row| {
+        for mention in &mut row.edit_mentions {
+            if mention.unread_edit <= seq {
+                mention.unread_edit = 0;
+            }
+        }
+    })
+}

@@ -1,0 +1,148 @@
+//! Removes the text of a recalled message from the devices that show it. No other device gets a push
+//! for this: a browser has to show something for each.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+use folkmoot_ports::kinds;
+use folkmoot_wire::{Fault, GroupId, UserId};
+use tokio::time::Instant;
+
+use crate::notification::describe_recall;
+use crate::notify::{QUIET_CHECK, failed};
+use crate::phones::has_key;
+use crate::sealed::{COMMON_TAG, Payload};
+use crate::services::Sent;
+use crate::unseen::{Failure, KEEP, PEOPLE};
+use crate::{Push, quiet};
+
+/// How long a recall waits for a notification that is just leaving.
+const SETTLE: Duration = Duration::from_secs(4);
+/// A text is remembered so much longer than [`KEEP`], which covers the end of a timer of one day.
+const GRACE: Duration = Duration::from_hours(1);
+/// Texts that are remembered, and recalls that wait. Further texts stay on their devices.
+const TEXTS: usize = 2 * PEOPLE;
+
+/// Where a notification is: the user, the device and the tag.
+pub(crate) type Place = (UserId, u64, String);
+
+/// The text of a message on a device.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct Text {
+    group: GroupId,
+    seq: u64,
+    sent_at: Instant,
+    /// When the next attempt to remove it begins.
+    remove_at: Option<Instant>,
+    failure: Option<Failure>,
+}
+
+/// The texts that devices have got within [`KEEP`], and that no later notification has replaced.
+#[derive(Debug, Default)]
+pub(crate) struct Texts {
+    shown: BTreeMap<Place, Text>,
+    recalls: VecDeque<(Instant, UserId, GroupId, Vec<u64>)>,
+}
+
+impl Texts {
+    /// Notes that a push service has accepted this payload.
+    pub fn sent(&mut self, user: UserId, device: u64, payload: &Payload, now: Instant) {
+        let (tag, quotes) = match payload {
+            Payload::Plain(plain) => (COMMON_TAG, plain.group.zip(plain.quotes)),
+            Payload::Sealed { tag, quotes, .. } => (tag.as_str(), *quotes),
+            Payload::Recall { tag, .. } => (tag.as_str(), None),
+            Payload::Clear { .. } => return,
+        };
+        let place = (user, device, tag.to_owned());
+        self.shown.remove(&place);
+        if let Some((group, seq)) = quotes
+            && self.shown.len() < TEXTS
+        {
+            let text = Text {
+                group,
+                seq,
+                sent_at: now,
+                remove_at: None,
+                failure: None,
+            };
+            self.shown.insert(place, text);
+        }
+    }
+
+    pub fn recalled(&mut self, user: UserId, group: GroupId, seqs: &[u64], now: Instant) {
+        if self.recalls.len() < TEXTS {
+            (self.recalls).push_back((now + SETTLE, user, group, seqs.to_vec()));
+        }
+    }
+
+    /// The texts to remove now. Each comes once, unless [`Texts::try_again`] follows.
+    pub fn due(&mut self, now: Instant) -> Vec<(Place, Text)> {
+        let settled = self.recalls.partition_point(|(at, ..)| *at <= now);
+        for (_, user, group, seqs) in self.recalls.drain(..settled) {
+            let later = self.shown.range_mut((user, 0, String::new())..);
+            for (_, text) in later.take_while(|(place, _)| place.0 == user) {
+                if text.group == group && seqs.contains(&text.seq) {
+                    text.remove_at.get_or_insert(now);
+                }
+            }
+        }
+        let mut due = Vec::new();
+        self.shown.retain(|place, text| {
+            if text.remove_at.take_if(|at| *at <= now).is_some() {
+                due.push((place.clone(), *text));
+            }
+            now < text.sent_at + KEEP + GRACE
+        });
+        due
+    }
+
+    /// The text, unless a later notification has replaced it.
+    fn still_shown(&mut self, place: &Place, text: &Text) -> Option<&mut Text> {
+        let shown = self.shown.get_mut(place);
+        shown.filter(|shown| (shown.group, shown.seq) == (text.group, text.seq))
+    }
+
+    fn try_again(&mut self, place: &Place, text: &Text, failure: Failure) {
+        if let Some(shown) = self.still_shown(place, text) {
+            (shown.remove_at, shown.failure) = (Some(failure.again), Some(failure));
+        }
+    }
+}
+
+impl Push {
+    /// Makes one attempt, and plans the next one if it fails.
+    pub(crate) async fn remove_text(&self, place: Place, text: Text) {
+        let sent = self.send_recall(&place, &text).await;
+        let sent = sent.unwrap_or(Sent::Later(None));
+        if let Some(failure) = failed(&sent, text.failure, Instant::now(), self.random()) {
+            self.texts.lock().try_again(&place, &text, failure);
+        }
+    }
+
+    async fn send_recall(&self, place: &Place, text: &Text) -> Result<Sent, Fault> {
+        let (user, devices) = (place.0, self.devices(place.0).await?);
+        let device = devices.iter().find(|device| device.device == place.1);
+        let Some((device, sealer)) = device.and_then(|one| Some((one, self.sealer(one)?))) else {
+            return Ok(Sent::Done);
+        };
+        let payload = if has_key(device) {
+            sealer.recall(text.group, self.unread(user).await?.badge)
+        } else {
+            // Some of these devices make a sound for every notification.
+            let time = kinds::person(&*self.cluster_port, user).await?.quiet_time;
+            if let Some(left) = time.and_then(|time| quiet::remaining(&time, sealer.now_ms)) {
+                return Ok(Sent::Later(Some(left.min(QUIET_CHECK))));
+            }
+            let notice = describe_recall(text.group, &sealer.target.language);
+            Some(Payload::Plain(notice))
+        };
+        let is_shown = self.texts.lock().still_shown(place, text).is_some();
+        Ok(match payload.filter(|_| is_shown) {
+            Some(payload) => self.send_to(user, device, &payload).await,
+            None => Sent::Done,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

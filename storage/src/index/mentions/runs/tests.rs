@@ -1,0 +1,14 @@
+use super::*;
+
+#[test]
+fn neighbours_make_one_run_and_the_oldest_run_makes_room() {
+    let mut runs = Vec::new();
+    for count in (4..=10_000).chain([2, 3, 7]) {
+        add(&mut runs, count, count);
+    }
+    assert_eq!((runs.len(), runs[0].before, runs[0].last), (1, 1, 10_000));
+    for count in (20_000..).step_by(2).take(limits::RECALL_RUNS) {
+        add(&mut runs, count, count);
+    }
+    assert_eq!((runs.len(), runs[0].last), (limits::RECALL_RUNS, 20_000));
+}
