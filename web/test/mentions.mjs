@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { afterEdit, mentionAt, mentionedIn, mentionsEverybody } = await appModule("composer/mentions.ts");
+const { afterEdit, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
 const { contains, findIn, rankOf } = await appModule("matching.ts");
 const members = Object.entries({ d1: "Daniel", d2: "Daniel", ann: "Ann", lee: "Ann Lee", li: "李明" }).map(([user, nick]) => ({ user, nick }));
 const daniel = (user, at) => ({ user, nick: "Daniel", at });
@@ -62,4 +62,10 @@ test("@all mentions everybody, but no longer name and no address does", () => {
   const people = [...members, { user: "stars", nick: "All Stars" }];
   for (const text of ["@all", "Hello @All, read this", "＠所有人请看"]) assert.ok(mentionsEverybody(text, people, []), text);
   for (const text of ["@allen", "@All Stars", "me@all.org", "all"]) assert.ok(!mentionsEverybody(text, people, []), text);
+});
+
+test("an edit removes only the mentions that it takes out of the text", () => {
+  const named = ["Ann", "Bob", "Renamed"].map((nick) => ({ user: nick, nick }));
+  const removed = removedByEdit("@Ann @Bob @Cat @all", { text: "@Bob @Cat", mentions: ["Bob"] }, named);
+  assert.deepEqual(removed, { removedMentions: ["Ann"], removesMentionOfAll: true });
 });

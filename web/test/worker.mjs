@@ -27,6 +27,13 @@ test("each push shows a notification with a sound, also while the app is visible
   assert.deepEqual(shown, [["Tea", true], ["Garden", true]]);
 });
 
+test("the push after a recall replaces the text without a sound", async () => {
+  const shown = new Map();
+  const give = startWorker({ registration: { showNotification: async (_, { tag, body, renotify, silent }) => void shown.set(tag, [body, renotify, silent]) } });
+  for (const push of [{ title: "Tea", body: "hunter2" }, { title: "Message deleted", body: "", recalled: true }]) await give("push", { data: { json: () => push } });
+  assert.deepEqual([...shown.values()], [["", false, true]]);
+});
+
 test("the notification of a reply opens its thread", async () => {
   let [notification, opened] = [];
   const give = startWorker({

@@ -13,6 +13,8 @@ export interface Act {
   body?: Uint8Array;
   /** User ids. */
   mentions?: readonly string[] | undefined;
+  removedMentions?: readonly string[] | undefined;
+  removesMentionOfAll?: boolean | undefined;
 }
 
 /** Returns the seq of the new entry; 0 if the command makes no entry. */
@@ -25,6 +27,8 @@ export async function act(session: Session, group: Uint8Array, kind: Kind, what:
     subject: what.user === undefined ? new Uint8Array() : userIdBytes(what.user),
     body: what.body ?? new Uint8Array(),
     mentions: what.mentions?.map(userIdBytes) ?? [],
+    removedMentions: what.removedMentions?.map(userIdBytes) ?? [],
+    removesMentionOfAll: what.removesMentionOfAll ?? false,
   });
   const sent = await session.request({ case: "send", value }, "sent");
   return Number(sent.seq);

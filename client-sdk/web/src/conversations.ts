@@ -29,7 +29,7 @@ export interface Conversation extends OwnSettings {
   readonly data?: AppData | undefined;
   /** Number of unread messages. `badge` formats it. */
   readonly unread: number;
-  /** Number of unread messages that mention this user by name, or answer one of theirs. */
+  /** Number of unread messages that mention this user by name, or answer one of theirs. An edit can add one to a read message. */
   readonly mentions: number;
   /** Number of unread messages that mention all members. */
   readonly mentionsAll?: number | undefined;
@@ -92,6 +92,8 @@ interface Known {
   readonly count: number;
   /** When the last message disappears, in milliseconds since 1970; 0: never. */
   readonly expires?: number;
+  /** How many of the mentions are in read messages, to which unread edits have added them. */
+  readonly editMentions?: number;
 }
 
 function knownOf(summary: GroupSummary): Known {
@@ -110,16 +112,19 @@ function knownOf(summary: GroupSummary): Known {
     time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
     count: Number(head?.count ?? 0),
     expires: Number(last?.eraseAtMs ?? 0),
+    editMentions: summary.editMentions,
   };
 }
 
-function conversationOf({ shown, count, time }: Known, own: Own, read: number, unsent: Unsent): Conversation {
+function conversationOf({ shown, count, time, editMentions = 0 }: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent): Conversation {
   const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
-  const kept = own.get(group);
+  const [kept, read] = [own.get(group), cursor?.count ?? 0];
   const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
+  const hasReadAll = cursor !== undefined && cursor.seq >= (shown.headSeq ?? 0);
+  const mentions = Math.min(unread, shown.mentions - editMentions) + (hasReadAll ? 0 : editMentions);
   const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : undefined;
   return {
-    ...shown, peer, picture, data, applicants, notify, unread, mentions: Math.min(unread, shown.mentions), draft: own.draft(group) || undefined,
+    ...shown, peer, picture, data, applicants, notify, unread, mentions, draft: own.draft(group) || undefined,
     last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
     mentionsAll: Math.min(unread, shown.mentionsAll ?? 0), folder: kept.folder || undefined, markedUnread: kept.markedUnread ?? false,
     unreadFrom: kept.markedUnread ? kept.unreadFrom : undefined, threads: shown.threads ?? 0, threadMentions: shown.threadMentions ?? 0, unsent,
@@ -380,7 +385,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#expire();
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
       const { group } = known.shown;
-      const conversation = conversationOf(known, this.#own, this.#read.get(group)?.count ?? 0, this.#unsent.get(group));
+      const conversation = conversationOf(known, this.#own, this.#read.get(group), this.#unsent.get(group));
       const uncounted = this.#marked.uncounted(group, conversation.unreadFrom);
       if (uncounted === undefined) return conversation;
       const kept = this.#own.get(group);

@@ -32,13 +32,14 @@ import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
 import type { Own } from "./own.ts";
-import { clearedTo, hiddenUnread, isHidden, type Notice } from "./own_values.ts";
+import { clearedTo, isHidden, type Notice } from "./own_values.ts";
 import { PresenceWatch } from "./presence.ts";
 import type { Session } from "./session.ts";
 import { Settings, type OwnSettings } from "./settings.ts";
 import type { Store } from "./store/store.ts";
 import { Sync } from "./sync.ts";
 import { Threads } from "./threads.ts";
+import { countUnread } from "./unread.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
 
@@ -222,11 +223,11 @@ export class Group extends Emitter<GroupEvents> {
   get readTo(): number | undefined {
     return this.#knowsRead ? this.#roster.cursors.get(this.me ?? "")?.seq ?? 0 : undefined;
   }
-  /** Number of unread messages. */
+  /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
   get unread(): number {
     const own = this.me === undefined ? undefined : this.#roster.cursors.get(this.me);
     const read = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
-    return Math.max(0, this.#head.count - read - hiddenUnread(this.#own.get(this.id), read));
+    return countUnread(read, this.#head.count, this.entries, this.#own.get(this.id));
   }
 
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */

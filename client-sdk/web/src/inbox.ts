@@ -25,7 +25,7 @@ export interface InboxItem {
   readonly thread: number | undefined;
   /** That first message, unless it has expired or the user cannot see it. */
   readonly first: Message | undefined;
-  /** Number of unread replies in a followed thread; otherwise 1 until the user has read the group up to the message. */
+  /** Number of unread replies in a followed thread; otherwise 1 until the user has read the group up to the message, and up to an edit that added the mention. */
   readonly unread: number;
 }
 
@@ -66,7 +66,7 @@ async function itemsOf({ session, marks, own }: Sources, inbox: GroupInbox): Pro
   const mentions = inbox.mentions.map((seq, at) => ({
     seq: Number(seq),
     thread: undefined,
-    unread: Number(at >= inbox.mentions.length - inbox.unreadMentions),
+    unread: Number(at >= inbox.mentions.length - inbox.unreadMentions || inbox.unreadEdits.includes(seq)),
   }));
   const all = [...mentions, ...threads].sort((a, b) => b.seq - a.seq);
   const wanted = [

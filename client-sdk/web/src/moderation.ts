@@ -30,13 +30,16 @@ export class Moderation {
   }
 
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
-  edit(seq: number, text: string, { kind = "", data, preview, mentions }: {
+  edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll }: {
     readonly kind?: string | undefined; readonly data?: AppData | undefined; readonly preview?: LinkPreview | undefined;
     /** Ids of users that the new text mentions, in addition to those of the message. */
     readonly mentions?: readonly string[] | undefined;
+    /** Ids of users that the message no longer mentions. */
+    readonly removedMentions?: readonly string[] | undefined;
+    readonly removesMentionOfAll?: boolean | undefined;
   } = {}): Promise<number> {
     const content = create(ContentSchema, { text, kind, data: dataToWire(data), ...(preview && { preview }) });
-    return this.#act(Kind.EDIT, { target: seq, mentions, body: toBinary(ContentSchema, content) });
+    return this.#act(Kind.EDIT, { target: seq, mentions, removedMentions, removesMentionOfAll, body: toBinary(ContentSchema, content) });
   }
 
   /** Recalls a message of this user. Admins can recall the messages of all members. */

@@ -36,7 +36,7 @@ export class Threads extends Emitter<ThreadsEvents> {
     this.#tip = tip;
   }
 
-  /** By the seq of their first message: at most 100. From the first use on, they stay up to date. */
+  /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
   get followed(): ReadonlyMap<number, FollowedThread> {
     if (!this.#isUsed) {
       this.#isUsed = true;
@@ -91,8 +91,8 @@ export class Threads extends Emitter<ThreadsEvents> {
 
   /** @internal Asks again if these new entries can change a count. */
   appended(entries: readonly Entry[]): void {
-    const changesCount = ({ kind, header }: Entry): boolean =>
-      header.thread > 0n || header.addsMentions || (kind === "recall" && this.#states.size > 0);
+    const changesCount = ({ header }: Entry): boolean =>
+      header.thread > 0n || header.addsMentions || (header.target > 0n && this.#states.size > 0);
     if (this.#isUsed && entries.some(changesCount)) this.refresh();
   }
 

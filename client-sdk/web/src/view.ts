@@ -3,6 +3,7 @@ import type { AppData } from "./app_data.ts";
 import { NO_EXTRAS, type Attachment } from "./attachments.ts";
 import { Emitter } from "./emitter.ts";
 import type { Entry, EntryKind } from "./entry.ts";
+import { userIdText } from "./ids.ts";
 import type { Responses as Answer } from "./gen/folkmoot/v1/client_pb.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import type { Outgoing } from "./outbox.ts";
@@ -37,6 +38,7 @@ export interface Message {
   readonly forwardedFrom?: string | undefined;
   /** Ids of the users that the message or one of its edits mentions. */
   readonly mentions: readonly string[];
+  readonly mentionsAll?: boolean | undefined;
   readonly poll: Poll | undefined;
   /** `group.take` takes a share. */
   readonly packet: Packet | undefined;
@@ -103,7 +105,7 @@ function messageOf(entry: Entry): Message {
     contentKind: entry.contentKind, data: entry.data, preview: entry.preview, edited: undefined, recalled: entry.erased,
     replyTo: set(entry.header.replyTo), thread: set(entry.header.thread), disappears: set(entry.header.eraseAtMs),
     reactions: NO_REACTIONS, replies: 0, lastReply: undefined, repliers: NO_REPLIES.repliers, entry,
-    forwardedFrom: entry.forwardedFrom, mentions: entry.mentions, alsoInGroup: entry.header.alsoInGroup,
+    forwardedFrom: entry.forwardedFrom, mentions: entry.mentions, mentionsAll: entry.mentionsAll, alsoInGroup: entry.header.alsoInGroup,
   };
 }
 
@@ -116,8 +118,10 @@ function changed(message: Message, by: Entry): Message {
   if (by.kind === "recall") return withdrawn(message);
   if (by.erased) return message; // the user may no longer read the message, so its new text is unknown
   const attachments = by.attachments.length > 0 ? by.attachments : message.attachments;
-  const mentions = by.mentions.length === 0 ? message.mentions : [...new Set([...message.mentions, ...by.mentions])];
-  return { ...message, mentions, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
+  const removed = by.header.removedMentions.map(userIdText);
+  const mentions = [...new Set([...message.mentions, ...by.mentions])].filter((user) => !removed.includes(user));
+  const mentionsAll = message.mentionsAll && !by.header.removesMentionOfAll;
+  return { ...message, mentions, mentionsAll, text: shown(by), contentKind: by.contentKind, data: by.data, preview: by.preview, attachments, edited: by.seq };
 }
 
 const isChange = (entry: Entry): boolean => entry.kind === "edit" || entry.kind === "recall";

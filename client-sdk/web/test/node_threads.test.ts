@@ -68,6 +68,32 @@ test("an alert finds its reply, a mention that an edit adds, and what has become
   assert.deepEqual([await edited(0), await readCurrent(bob, bobs.id, plain)], [[], undefined], "deleted for bob");
 });
 
+test("counts and the inbox follow recalls, and the mentions that edits add and remove", async () => {
+  const { bob, anns, bobs } = await pair("changes");
+  const phone = await node.connect("bob of changes");
+  const listed = (client: Folkmoot) => client.conversations.list.map((one) => [one.unread, one.mentions]).join();
+  const shows = (unread: number, mentions: number) =>
+    eventually(
+      () => bobs.unread === unread && [bob, phone].every((client) => listed(client) === `${unread},${mentions}`),
+      `${unread} unread messages and ${mentions} mentions`,
+    );
+  const kept = await anns.send("bob?", { mentions: [idOf(bob)] }).done;
+  const mistake = await anns.send("mistake").done;
+  await shows(2, 1);
+  await anns.moderation.recall(mistake);
+  await shows(1, 1);
+  await anns.moderation.edit(kept, "anybody?", { removedMentions: [idOf(bob)] });
+  await shows(1, 0);
+  await eventually(() => bobs.view.get(kept)?.mentions.length === 0, "the edit");
+  await bobs.markRead();
+  await eventually(async () => (await bob.unreadCounts()).groups.length === 0, "the cursor");
+  const edit = await anns.moderation.edit(kept, "bob!", { mentions: [idOf(bob)] });
+  await shows(0, 1);
+  assert.equal((await phone.inbox()).items.find(({ seq }) => seq === kept)?.unread, 1);
+  await bobs.markRead(edit);
+  await shows(0, 0);
+});
+
 test("all devices count the messages from a mark as unread on", async () => {
   const { anns, bobs } = await pair("marks");
   const phone = await node.connect("bob of marks");

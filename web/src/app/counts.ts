@@ -7,17 +7,17 @@ export const mentionsIn = ({ mentions, threadMentions = 0 }: Conversation): numb
 /** The number in the list. It includes the messages from one that the user has marked as unread. */
 export const unreadIn = ({ unread, markedCount = 0 }: Conversation): number => Math.max(unread, markedCount);
 
-/** What asks for the user's attention. The push service counts the same for the closed app's icon, except for marks. */
+/** What asks for the user's attention. The push service counts the same for the closed app's icon, except for marks and edits. */
 function attentionIn(conversation: Conversation): number {
   const { muted, mentions, threads = 0, markedUnread } = conversation;
-  return Math.max(muted ? mentions : unreadIn(conversation), markedUnread ? 1 : 0) + threads;
+  return Math.max(mentions, muted ? 0 : unreadIn(conversation), markedUnread ? 1 : 0) + threads;
 }
 
 export const attentionInAll = (conversations: readonly Conversation[]): number =>
   conversations.reduce((sum, one) => sum + attentionIn(one), 0);
 
-export const isUnread = ({ unread, threads = 0, threadMentions = 0, markedUnread }: Conversation): boolean =>
-  unread + threads + threadMentions > 0 || markedUnread === true;
+export const isUnread = ({ unread, mentions, threads = 0, threadMentions = 0, markedUnread }: Conversation): boolean =>
+  unread + threads + threadMentions > 0 || mentions > 0 || markedUnread === true;
 
 /** Whether a filter counts the conversation. */
 export const isCounted = (conversation: Conversation): boolean =>

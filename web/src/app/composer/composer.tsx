@@ -27,6 +27,7 @@ import { isInCodeBlock } from "./code_block.ts";
 import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
 import { useField } from "./field.ts";
+import { removedByEdit } from "./mentions.ts";
 import { focusComposer } from "./focus.ts";
 import type { Mark } from "./marks.ts";
 import { acceptReturned } from "./returned.ts";
@@ -225,10 +226,11 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
-  const saveEdit = async ({ seq, text: before, preview: previewBefore, contentKind: kind, data }: Message): Promise<void> => {
+  const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned, contentKind: kind, data }: Message): Promise<void> => {
     const post = await composed();
     const { preview, mentions } = post;
-    if (post.text !== before || preview?.url !== previewBefore?.url) await group.moderation.edit(seq, post.text, { kind, data, preview, mentions });
+    const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
+    if (post.text !== before || preview?.url !== previewBefore?.url) await group.moderation.edit(seq, post.text, { kind, data, preview, mentions, ...removed });
     if (field.keepTypedSince()) onAbout(undefined);
   };
   const saveScheduled = async (message: ScheduledMessage): Promise<void> => {

@@ -64,3 +64,11 @@ export const ALL_NAMES = ["all", "所有人"];
 /** Whether a text mentions all members. A member with a longer name, such as `@All Stars`, comes first. */
 export const mentionsEverybody = (text: string, members: readonly Named[], picked: readonly Picked[]): boolean =>
   mentionedIn(text, [...members, ...ALL_NAMES.map((nick) => ({ user: "", nick }))], picked).includes("");
+
+/** The mentions that an edit takes out of a text. One that the text did not show under a name in `named` stays. */
+export function removedByEdit(before: string, after: { text: string; mentions: readonly string[] }, named: readonly Named[]) {
+  return {
+    removedMentions: mentionedIn(before, named, []).filter((user) => !after.mentions.includes(user)),
+    removesMentionOfAll: mentionsEverybody(before, named, []) && !mentionsEverybody(after.text, named, []),
+  };
+}

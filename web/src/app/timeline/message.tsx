@@ -61,7 +61,7 @@ function ShownMessage(props: MessageProps) {
   const [isPointed, setPointed] = useState(false);
   const nick = useNamesIn(group)(sender, message.nick);
   const isOwn = sender === me;
-  const isForMe = !recalled && me !== undefined && ((entry.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
+  const isForMe = !recalled && me !== undefined && ((message.mentionsAll && !isOwn) || mentions.includes(me) || (replyTo !== undefined && entry.answers === me));
   const classes = ["message", isOwn && "is-mine", isContinued && "is-continued", isMarked && "is-marked", isForMe && "is-for-me", hasReceipt && "has-receipt"];
   const [firstReactions] = useState(reactions);
   const touches = useTouches(message);
@@ -105,7 +105,7 @@ function ShownMessage(props: MessageProps) {
         {recalled ? <p className="is-recalled">{t.recalled}</p> : !isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
           <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
             {entry.kind === "action" && <span className="actor">{nick} </span>}
-            <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={entry.mentionsAll} /></NoteOrText>
+            <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={message.mentionsAll === true} /></NoteOrText>
             {edited !== undefined && <span className="edited">{t.edited}</span>}
           </div>
         )}

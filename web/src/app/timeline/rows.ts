@@ -147,7 +147,7 @@ export function continues(row: Row, before: Row | undefined, me: string | undefi
 
 /** The first message after what the user has read, up to `head`; undefined if all was read. */
 export function firstUnread(rows: readonly Row[], read: number, head: number, me: string | undefined): string | undefined {
-  const row = rows.find((one) => one.kind === "message" && one.message.seq > read && one.message.seq <= head && one.message.sender !== me);
+  const row = rows.find((one) => one.kind === "message" && one.message.seq > read && one.message.seq <= head && one.message.sender !== me && !one.message.recalled);
   return row?.key;
 }
 

@@ -87,7 +87,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const list = useList(all);
   const { box, isAtEnd, show, mark } = list;
   // The line "New" stays at a message that the user has marked as unread, although opening the group ends that mark.
-  const markedUnread = useConversation(group.id)?.unreadFrom;
+  const { unreadFrom: markedUnread, mentions = 0 } = useConversation(group.id) ?? {};
   const [unreadFrom, setUnreadFrom] = useState(markedUnread);
   if (markedUnread !== undefined && markedUnread !== unreadFrom) setUnreadFrom(markedUnread);
   const [returnTo] = useState(markedUnread);
@@ -140,7 +140,8 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   }, [all, search, unread, show, isReturning, isPlaced]);
 
   // What the user sees is read. At the end, that includes the entries without a row, such as replies.
-  const onScreen = isAtEnd ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
+  // An edit that mentions the user is such an entry, and its message can be far from the end.
+  const onScreen = isAtEnd || (mentions > 0 && group.unread === 0) ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
   const seen = Math.max(before ?? 0, isFarBehind || search !== undefined ? 0 : onScreen);
   useSeen(box, seen, useLooking(client) && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
   const threads = useUnreadThreads(group);

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/threads.proto.
  */
 export const file_folkmoot_v1_threads: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS90aHJlYWRzLnByb3RvEgtmb2xrbW9vdC52MSJXCgpNYXJrVGhyZWFkEg0KBWdyb3VwGAEgASgMEgwKBHJvb3QYAiABKAQSDAoEcmVhZBgDIAEoBBITCgZmb2xsb3cYBCABKAhIAIgBAUIJCgdfZm9sbG93IhoKCEdldEluYm94Eg4KBmdyb3VwcxgBIAMoDCJBCgVJbmJveBInCgZncm91cHMYASADKAsyFy5mb2xrbW9vdC52MS5Hcm91cEluYm94Eg8KB3Vua25vd24YAiADKAwicQoKR3JvdXBJbmJveBINCgVncm91cBgBIAEoDBIQCghtZW50aW9ucxgCIAMoBBIXCg91bnJlYWRfbWVudGlvbnMYAyABKA0SKQoHdGhyZWFkcxgEIAMoCzIYLmZvbGttb290LnYxLlRocmVhZFN0YXRlImMKC1RocmVhZFN0YXRlEgwKBHJvb3QYASABKAQSDAoEcmVhZBgCIAEoBBINCgVuYW1lZBgDIAEoBBILCgNvZmYYBCABKAgSDgoGdW5yZWFkGAUgASgNEgwKBGxhc3QYBiABKAQiHwoOVGhyZWFkc0NoYW5nZWQSDQoFZ3JvdXAYASABKAwiZQoNRm9sbG93ZWRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiwKB3RocmVhZHMYAiADKAsyGy5mb2xrbW9vdC52MS5Gb2xsb3dlZFRocmVhZBIVCg1lZGl0X21lbnRpb25zGAMgAygEIlkKDkZvbGxvd2VkVGhyZWFkEgwKBHJvb3QYASABKAQSDAoEcmVhZBgCIAEoBBINCgVuYW1lZBgDIAEoBBILCgNvZmYYBCABKAgSDwoHZGVjaWRlZBgFIAEoBiIwCg5Gb2xsb3dlcnNWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBXVzZXJzGAIgAygMYgZwcm90bzM");
+  fileDesc("Chlmb2xrbW9vdC92MS90aHJlYWRzLnByb3RvEgtmb2xrbW9vdC52MSJXCgpNYXJrVGhyZWFkEg0KBWdyb3VwGAEgASgMEgwKBHJvb3QYAiABKAQSDAoEcmVhZBgDIAEoBBITCgZmb2xsb3cYBCABKAhIAIgBAUIJCgdfZm9sbG93IhoKCEdldEluYm94Eg4KBmdyb3VwcxgBIAMoDCJBCgVJbmJveBInCgZncm91cHMYASADKAsyFy5mb2xrbW9vdC52MS5Hcm91cEluYm94Eg8KB3Vua25vd24YAiADKAwihwEKCkdyb3VwSW5ib3gSDQoFZ3JvdXAYASABKAwSEAoIbWVudGlvbnMYAiADKAQSFwoPdW5yZWFkX21lbnRpb25zGAMgASgNEikKB3RocmVhZHMYBCADKAsyGC5mb2xrbW9vdC52MS5UaHJlYWRTdGF0ZRIUCgx1bnJlYWRfZWRpdHMYBSADKAQiYwoLVGhyZWFkU3RhdGUSDAoEcm9vdBgBIAEoBBIMCgRyZWFkGAIgASgEEg0KBW5hbWVkGAMgASgEEgsKA29mZhgEIAEoCBIOCgZ1bnJlYWQYBSABKA0SDAoEbGFzdBgGIAEoBCIfCg5UaHJlYWRzQ2hhbmdlZBINCgVncm91cBgBIAEoDCKcAQoNRm9sbG93ZWRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiwKB3RocmVhZHMYAiADKAsyGy5mb2xrbW9vdC52MS5Gb2xsb3dlZFRocmVhZBIvCg1lZGl0X21lbnRpb25zGAQgAygLMhguZm9sa21vb3QudjEuRWRpdE1lbnRpb24SFQoNZHJvcHBlZF91cF90bxgFIAEoBEoECAMQBCJHCgtFZGl0TWVudGlvbhIPCgdtZXNzYWdlGAEgASgEEhMKC3VucmVhZF9lZGl0GAIgASgEEhIKCmlzX3JlbW92ZWQYAyABKAgiZgoORm9sbG93ZWRUaHJlYWQSDAoEcm9vdBgBIAEoBBIMCgRyZWFkGAIgASgEEg0KBW5hbWVkGAMgASgEEgsKA29mZhgEIAEoCBIPCgdkZWNpZGVkGAUgASgGEgsKA2VuZBgGIAEoBCJECg5Gb2xsb3dlcnNWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBXVzZXJzGAIgAygMEhIKCmxhc3RfcmVwbHkYAyABKARiBnByb3RvMw");
 
 /**
  * Moves this user's position in a thread, or decides whether the user follows it. Answered with Ok.
@@ -128,6 +128,13 @@ export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
    * @generated from field: repeated folkmoot.v1.ThreadState threads = 4;
    */
   threads: ThreadState[];
+
+  /**
+   * further unread `mentions`: an edit after the cursor has added them
+   *
+   * @generated from field: repeated uint64 unread_edits = 5;
+   */
+  unreadEdits: bigint[];
 };
 
 /**
@@ -156,7 +163,7 @@ export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
   read: bigint;
 
   /**
-   * 0 if that reply was recalled
+   * 0 if that reply was recalled, or an edit has removed the mention
    *
    * @generated from field: uint64 named = 3;
    */
@@ -229,11 +236,18 @@ export type FollowedValue = Message<"folkmoot.v1.FollowedValue"> & {
   threads: FollowedThread[];
 
   /**
-   * messages that mention the member only since an edit, ascending
+   * in the order of the edits
    *
-   * @generated from field: repeated uint64 edit_mentions = 3;
+   * @generated from field: repeated folkmoot.v1.EditMention edit_mentions = 4;
    */
-  editMentions: bigint[];
+  editMentions: EditMention[];
+
+  /**
+   * the highest root of a thread that made room although it may have been unread
+   *
+   * @generated from field: uint64 dropped_up_to = 5;
+   */
+  droppedUpTo: bigint;
 };
 
 /**
@@ -242,6 +256,37 @@ export type FollowedValue = Message<"folkmoot.v1.FollowedValue"> & {
  */
 export const FollowedValueSchema: GenMessage<FollowedValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_threads, 6);
+
+/**
+ * An edit has added a mention of the member to a message, or has removed one.
+ *
+ * @generated from message folkmoot.v1.EditMention
+ */
+export type EditMention = Message<"folkmoot.v1.EditMention"> & {
+  /**
+   * @generated from field: uint64 message = 1;
+   */
+  message: bigint;
+
+  /**
+   * the mention is unread while the cursor is before this seq, or the message
+   *
+   * @generated from field: uint64 unread_edit = 2;
+   */
+  unreadEdit: bigint;
+
+  /**
+   * @generated from field: bool is_removed = 3;
+   */
+  isRemoved: boolean;
+};
+
+/**
+ * Describes the message folkmoot.v1.EditMention.
+ * Use `create(EditMentionSchema)` to create a new message.
+ */
+export const EditMentionSchema: GenMessage<EditMention> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_threads, 7);
 
 /**
  * @generated from message folkmoot.v1.FollowedThread
@@ -281,6 +326,13 @@ export type FollowedThread = Message<"folkmoot.v1.FollowedThread"> & {
    * @generated from field: fixed64 decided = 5;
    */
   decided: bigint;
+
+  /**
+   * set after the first message has expired: no later reply has `in_thread`
+   *
+   * @generated from field: uint64 end = 6;
+   */
+  end: bigint;
 };
 
 /**
@@ -288,7 +340,7 @@ export type FollowedThread = Message<"folkmoot.v1.FollowedThread"> & {
  * Use `create(FollowedThreadSchema)` to create a new message.
  */
 export const FollowedThreadSchema: GenMessage<FollowedThread> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 7);
+  messageDesc(file_folkmoot_v1_threads, 8);
 
 /**
  * Whom a reply may notify: a hint. The value with the higher `changed` wins.
@@ -307,6 +359,13 @@ export type FollowersValue = Message<"folkmoot.v1.FollowersValue"> & {
    * @generated from field: repeated bytes users = 2;
    */
   users: Uint8Array[];
+
+  /**
+   * no later reply has `in_thread`; 0: unknown, because too many follow
+   *
+   * @generated from field: uint64 last_reply = 3;
+   */
+  lastReply: bigint;
 };
 
 /**
@@ -314,5 +373,5 @@ export type FollowersValue = Message<"folkmoot.v1.FollowersValue"> & {
  * Use `create(FollowersValueSchema)` to create a new message.
  */
 export const FollowersValueSchema: GenMessage<FollowersValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 8);
+  messageDesc(file_folkmoot_v1_threads, 9);
 
