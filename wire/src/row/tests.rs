@@ -446,6 +446,7 @@ fn the_stored_form_of_keys_stays() {
         &[&[40], &seq],
         &[&[41]],
         &[&[42], &user],
+        &[&[43], &seq],
         &[&[50], &group],
         &[&[90], &user],
         &[&[91], &seq],
