@@ -31,6 +31,7 @@ class Node:
     def start(self):
         """Starts on free ports, and later on the same ones."""
         flags = [f"--{name.replace('_', '-')}={address}" for name, address in self.addresses.items()]
+        flags += ["--link-previews=off", "--sends-per-second=100000", "--sends-burst=100000"]
         with open(self.folder / "node.log", "a") as log:
             command = [os.environ["FOLKMOOT"], "start", "--data", self.folder / "data", *flags]
             self.process = subprocess.Popen(command, stdout=log, stderr=log)

@@ -80,6 +80,18 @@ async def test_a_blocked_user_cannot_add_the_other_to_a_group(client):
         await group.add(ivy_id)
 
 
+async def test_after_3000_replies_a_timeline_has_50_messages(client, tmp_path):
+    sent = [str(number) for number in range(60)]
+    async with client("ann") as ann:
+        group = await ann.create_group("Tea")
+        roots = await asyncio.gather(*(group.send(text, wait=True) for text in sent))
+        for _ in range(50):
+            await asyncio.gather(*(group.send("a reply", thread=root, wait=True) for root in roots))
+    async with client("ann", folder=tmp_path / "new phone") as phone:
+        first = await anext(phone.group(group.id).timeline())
+        assert [message.text for message in first.messages if message.thread is None][-50:] == sent[-50:]
+
+
 async def test_readers_share_a_group(client):
     async with client("ann") as ann:
         group = await ann.create_group("Tea")
