@@ -68,6 +68,7 @@ export type ClientState = "connecting" | "online" | "waiting" | "refused" | "clo
 export interface Bumped {
     /** Text of the group's id. */
     readonly group: string;
+    /** With deleted messages, which `conversations` and `unreadCounts` leave out. */
     readonly unread: number;
     /** New messages since the last event mention this user, by name or together with all members. */
     readonly mentioned: boolean;

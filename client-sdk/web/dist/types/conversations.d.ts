@@ -17,7 +17,7 @@ export interface Conversation extends OwnSettings {
     readonly data?: AppData | undefined;
     /** Number of unread messages. `badge` formats it. */
     readonly unread: number;
-    /** Number of unread messages that mention this user by name, or answer one of theirs. */
+    /** Number of unread messages that mention this user by name, or answer one of theirs. An edit can add one to a read message. */
     readonly mentions: number;
     /** Number of unread messages that mention all members. */
     readonly mentionsAll?: number | undefined;

@@ -67,7 +67,7 @@ export declare class Group extends Emitter<GroupEvents> {
     get me(): string | undefined;
     /** Seq up to which this user has read on any device; undefined until a server has told it. */
     get readTo(): number | undefined;
-    /** Number of unread messages. */
+    /** Number of unread messages. Unlike `client.conversations`, it counts recalled ones that are older than `entries`. */
     get unread(): number;
     /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
     get draft(): string;

@@ -76,6 +76,13 @@ export interface Post {
     readonly thread?: number;
     /** With `thread`: the reply shows in the group too, and is unread for all members. */
     readonly alsoInGroup?: boolean | undefined;
+    /** From `forwardedCopies`: how many times the message was forwarded, and the name of its first author. */
+    readonly forwarded?: {
+        readonly times: number;
+        readonly from: string | undefined;
+    };
+    /** If the message comes from a durable queue of yours: its unique id there. See `Store.hasTaken`. */
+    readonly handoverId?: string;
 }
 export interface GroupOptions {
     /** Maximum number of entries in the timeline. */

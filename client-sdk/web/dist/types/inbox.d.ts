@@ -16,7 +16,7 @@ export interface InboxItem {
     readonly thread: number | undefined;
     /** That first message, unless it has expired or the user cannot see it. */
     readonly first: Message | undefined;
-    /** Number of unread replies in a followed thread; otherwise 1 until the user has read the group up to the message. */
+    /** Number of unread replies in a followed thread; otherwise 1 until the user has read the group up to the message, and up to an edit that added the mention. */
     readonly unread: number;
 }
 export interface InboxPage {

@@ -19,12 +19,15 @@ export declare class Moderation {
     /** `Group` makes it. `session` throws while the client is disconnected. */
     constructor(group: Uint8Array, session: () => Session);
     /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
-    edit(seq: number, text: string, { kind, data, preview, mentions }?: {
+    edit(seq: number, text: string, { kind, data, preview, mentions, removedMentions, removesMentionOfAll }?: {
         readonly kind?: string | undefined;
         readonly data?: AppData | undefined;
         readonly preview?: LinkPreview | undefined;
         /** Ids of users that the new text mentions, in addition to those of the message. */
         readonly mentions?: readonly string[] | undefined;
+        /** Ids of users that the message no longer mentions. */
+        readonly removedMentions?: readonly string[] | undefined;
+        readonly removesMentionOfAll?: boolean | undefined;
     }): Promise<number>;
     /** Recalls a message of this user. Admins can recall the messages of all members. */
     recall(seq: number): Promise<number>;

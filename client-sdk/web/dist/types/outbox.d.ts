@@ -1,6 +1,8 @@
 import { type Extras } from "./attachments.js";
 import { FolkmootError } from "./errors.js";
 import type { Sent } from "./gen/folkmoot/v1/client_pb.js";
+/** Start of the id of a kept message that has a `handoverId`. */
+export declare const HANDED_OVER = "handed over ";
 /** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
 export type SendState = "sending" | "accepted" | "committed" | "failed";
 /** An outgoing message. */
@@ -69,7 +71,7 @@ export declare class Outbox {
     /** All messages that are not in the timeline yet, oldest first. */
     get items(): readonly Outgoing[];
     /** Queues a message. It fails at once if the outbox is closed, and with `queue_full` if too many messages are waiting. */
-    add(text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras?: Extras): Outgoing;
+    add(text: string, action: boolean, mentions: readonly string[], replyTo?: number, thread?: number, extras?: Extras, handoverId?: string): Outgoing;
     /** Takes over a message from an earlier visit, in their order. */
     restore({ group: _, data, error, replyTo, thread, clientMsgId, ...message }: KeptMessage): void;
     /** Sends a failed message again. */

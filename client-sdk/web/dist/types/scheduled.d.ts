@@ -4,7 +4,7 @@ import { FolkmootError } from "./errors.js";
 import type { Post } from "./group_types.js";
 import { type LinkPreview } from "./link_preview.js";
 /** What a scheduled message can have. Its preview loses the picture, which would take the room of many messages. */
-export type ScheduledPost = Omit<Post, "poll" | "keepFor" | "action">;
+export type ScheduledPost = Omit<Post, "poll" | "keepFor" | "action" | "forwarded" | "handoverId">;
 export interface ScheduledMessage {
     readonly id: bigint;
     /** In milliseconds since 1970. */
@@ -30,11 +30,8 @@ export declare class Scheduled {
      * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
      */
     add(post: ScheduledPost, time: number, id?: bigint): Promise<bigint>;
-    /**
-     * Puts another message in the place of the one with the id `old`. The old one stays until the server has the new one, so
-     * both need room for a moment. Rejects like `move`. After an unclear failure, repeat the call with the same random `id`.
-     */
-    replace(old: bigint, post: ScheduledPost, time: number, id?: bigint): Promise<bigint>;
+    /** Gives a message another content and time; its id stays. Rejects like `move`. After an unclear failure, repeat the call. */
+    replace(id: bigint, post: ScheduledPost, time: number): Promise<void>;
     /** Gives a message another time; a past one means now. Rejects with `target_not_found` if it is already sent. */
     move(id: bigint, time: number): Promise<void>;
     /** Rejects like `move`. */

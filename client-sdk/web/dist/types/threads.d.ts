@@ -8,7 +8,7 @@ export declare class Threads extends Emitter<ThreadsEvents> {
     #private;
     /** `Group` makes it. */
     constructor(group: string, marks: ThreadMarks, tip: () => number);
-    /** By the seq of their first message: at most 100. From the first use on, they stay up to date. */
+    /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
     get followed(): ReadonlyMap<number, FollowedThread>;
     /** Whether a server has named the threads. Until then, `followed` is empty. */
     get loaded(): boolean;

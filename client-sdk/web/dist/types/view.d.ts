@@ -35,6 +35,7 @@ export interface Message {
     readonly forwardedFrom?: string | undefined;
     /** Ids of the users that the message or one of its edits mentions. */
     readonly mentions: readonly string[];
+    readonly mentionsAll?: boolean | undefined;
     readonly poll: Poll | undefined;
     /** `group.take` takes a share. */
     readonly packet: Packet | undefined;

@@ -25,14 +25,5 @@ export interface Automerge {
     diff(doc: NoteDoc, before: string[], after: string[]): readonly Patch[];
     getCursor(doc: NoteDoc, path: string[], at: number): string;
     getCursorPosition(doc: NoteDoc, path: string[], cursor: string): number;
-    /** Only `Note.versions` needs these two. */
-    getAllChanges?(doc: NoteDoc): Uint8Array[];
-    decodeChange?(change: Uint8Array): {
-        readonly actor: string;
-        readonly time: number;
-        readonly ops: readonly {
-            readonly action: string;
-        }[];
-    };
 }
 export {};

@@ -1,7 +1,6 @@
 import type { NoteValue } from "../gen/folkmoot/v1/notes_pb.js";
 import type { Automerge } from "./automerge.js";
 import { type Splice } from "./splice.js";
-import { type NoteVersion } from "./versions.js";
 /** It stays the same until its answer is known. */
 interface Write {
     /** Numbers of 64 bits are in hex. */
@@ -23,7 +22,6 @@ export declare class NoteDraft {
     get exists(): boolean;
     get isSaved(): boolean;
     edit(splice: Splice): void;
-    versions(): NoteVersion[];
     /** Where the caret of a writer is in the text. Undefined if the draft lacks the character before it. */
     positionOf(caret: string): number | undefined;
     /** The next write. Undefined: there is none, or the note must be read first. */

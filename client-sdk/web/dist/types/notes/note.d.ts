@@ -4,7 +4,6 @@ import { FolkmootError } from "../errors.js";
 import { type NoteDraft } from "./draft.js";
 import { type Splice } from "./splice.js";
 import { type NoteWriter } from "./summary.js";
-import type { NoteVersion } from "./versions.js";
 /** `waiting`: the home of the group is unreachable or busy. `refused`: see `error`. In both states, the device keeps the edits. */
 export type NoteStatus = "loading" | "saved" | "saving" | "waiting" | "refused";
 export type NoteEvents = {
@@ -13,6 +12,12 @@ export type NoteEvents = {
     /** The status, the error or the writers have changed. */
     change: undefined;
 };
+/** An earlier text of a note. */
+export interface NoteVersion {
+    readonly text: string;
+    /** When an edit deleted some of it, in milliseconds since 1970. */
+    readonly time: number;
+}
 export interface NoteHost {
     readonly client: Folkmoot;
     /** Keeps the draft on the device. Without one, it deletes what it has kept. */
@@ -39,11 +44,8 @@ export declare class Note extends Emitter<NoteEvents> {
     edit(splice: Splice): void;
     /** Replaces the part between the first and the last difference. */
     setText(text: string): void;
-    /**
-     * Up to 100 earlier texts, the newest first: those of the current generation, and of earlier ones that this device has
-     * seen. It replays their changes, so call it only when the user asks. `setText` restores one.
-     */
-    versions(): readonly NoteVersion[];
+    /** Asks for the other texts that the note has had and this user may see, the newest first. `setText` restores one. */
+    versions(): Promise<readonly NoteVersion[]>;
     /** Delays the edits of others, which would end the composition of an input method. */
     hold(isHeld: boolean): void;
     /** Call it once for each `open`. The note still sends its edits. */

@@ -17,6 +17,13 @@ export declare abstract class Store {
     get tab(): string;
     /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
     get problem(): string | undefined;
+    /** Resolves when the writes until now have ended. */
+    get written(): Promise<void>;
+    /**
+     * Whether the message with this `handoverId` is in the outbox of any tab, or has left it. Delete a posted message from
+     * your own queue after `written`. If the app ends before that, ask this before you post it again.
+     */
+    hasTaken(handoverId: string): Promise<boolean>;
     /**
      * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
      * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far.

@@ -8,7 +8,7 @@ import type { GetOwn, OwnStates, TellMember, UpdateOwn } from "./own_pb.js";
 import type { GetPush, PushOffer, SetPush } from "./push_pb.js";
 import type { Search, SearchResults } from "./search_pb.js";
 import type { DeleteNote, GetNote, GetNotes, Notes, WriteNote } from "./notes_pb.js";
-import type { GetScheduled, Reschedule, Schedule, ScheduledValue } from "./scheduled_pb.js";
+import type { EditScheduled, GetScheduled, Reschedule, Schedule, ScheduledValue } from "./scheduled_pb.js";
 import type { AddSticker, GetStickers, RemoveSticker, StickersValue } from "./stickers_pb.js";
 import type { Directory, GetDirectory, Rights, TeamInfo } from "./team_pb.js";
 import type { GetInbox, Inbox, MarkThread, ThreadsChanged } from "./threads_pb.js";
@@ -456,6 +456,12 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
          */
         value: Reschedule;
         case: "reschedule";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.EditScheduled edit_scheduled = 170;
+         */
+        value: EditScheduled;
+        case: "editScheduled";
     } | {
         /**
          * @generated from field: folkmoot.v1.SetAway set_away = 37;
@@ -1320,6 +1326,16 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      * @generated from field: bool also_in_group = 240;
      */
     alsoInGroup: boolean;
+    /**
+     * these two: as in EntryHeader
+     *
+     * @generated from field: repeated bytes removed_mentions = 244;
+     */
+    removedMentions: Uint8Array[];
+    /**
+     * @generated from field: bool removes_mention_of_all = 245;
+     */
+    removesMentionOfAll: boolean;
 };
 /**
  * Describes the message folkmoot.v1.Send.
@@ -2930,6 +2946,12 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      * @generated from field: uint32 thread_mentions = 241;
      */
     threadMentions: number;
+    /**
+     * those of `mentions` that unread edits have added to read messages
+     *
+     * @generated from field: uint32 edit_mentions = 242;
+     */
+    editMentions: number;
 };
 /**
  * Describes the message folkmoot.v1.GroupSummary.

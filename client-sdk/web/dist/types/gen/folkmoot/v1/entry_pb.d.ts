@@ -1,7 +1,7 @@
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { PushValue } from "./push_pb.js";
-import type { NoteValue } from "./notes_pb.js";
+import type { NoteValue, NoteVersionsValue } from "./notes_pb.js";
 import type { ScheduledValue } from "./scheduled_pb.js";
 import type { StickersValue } from "./stickers_pb.js";
 import type { FollowedValue, FollowersValue } from "./threads_pb.js";
@@ -214,6 +214,18 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      * @generated from field: bool adds_mentions = 243;
      */
     addsMentions: boolean;
+    /**
+     * an edit: its target no longer mentions these users
+     *
+     * @generated from field: repeated bytes removed_mentions = 244;
+     */
+    removedMentions: Uint8Array[];
+    /**
+     * an edit: its target no longer mentions all
+     *
+     * @generated from field: bool removes_mention_of_all = 245;
+     */
+    removesMentionOfAll: boolean;
 };
 /**
  * Describes the message folkmoot.v1.EntryHeader.
@@ -2615,6 +2627,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: ScheduledValue;
         case: "scheduled";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.NoteVersionsValue note_versions = 163;
+         */
+        value: NoteVersionsValue;
+        case: "noteVersions";
     } | {
         /**
          * @generated from field: folkmoot.v1.CredentialsValue credentials = 18;

@@ -70,12 +70,88 @@ export type NoteValue = Message<"folkmoot.v1.NoteValue"> & {
      * @generated from field: uint64 busy_until_ms = 11;
      */
     busyUntilMs: bigint;
+    /**
+     * The first write of this generation; from apply version 16 on. Not in answers.
+     *
+     * @generated from field: folkmoot.v1.NoteMoment first_write = 12;
+     */
+    firstWrite?: NoteMoment;
 };
 /**
  * Describes the message folkmoot.v1.NoteValue.
  * Use `create(NoteValueSchema)` to create a new message.
  */
 export declare const NoteValueSchema: GenMessage<NoteValue>;
+/**
+ * When a write happened, to compare it with a join: as `seq` and `quiet` of MemberAuthority.
+ *
+ * @generated from message folkmoot.v1.NoteMoment
+ */
+export type NoteMoment = Message<"folkmoot.v1.NoteMoment"> & {
+    /**
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+    /**
+     * @generated from field: uint64 quiet = 2;
+     */
+    quiet: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.NoteMoment.
+ * Use `create(NoteMomentSchema)` to create a new message.
+ */
+export declare const NoteMomentSchema: GenMessage<NoteMoment>;
+/**
+ * The row with the earlier texts of a note; from apply version 16 on. The higher `change` wins.
+ *
+ * @generated from message folkmoot.v1.NoteVersionsValue
+ */
+export type NoteVersionsValue = Message<"folkmoot.v1.NoteVersionsValue"> & {
+    /**
+     * number of this change of the row
+     *
+     * @generated from field: uint64 change = 1;
+     */
+    change: bigint;
+    /**
+     * the newest first
+     *
+     * @generated from field: repeated folkmoot.v1.NoteVersion versions = 2;
+     */
+    versions: NoteVersion[];
+};
+/**
+ * Describes the message folkmoot.v1.NoteVersionsValue.
+ * Use `create(NoteVersionsValueSchema)` to create a new message.
+ */
+export declare const NoteVersionsValueSchema: GenMessage<NoteVersionsValue>;
+/**
+ * @generated from message folkmoot.v1.NoteVersion
+ */
+export type NoteVersion = Message<"folkmoot.v1.NoteVersion"> & {
+    /**
+     * @generated from field: string text = 1;
+     */
+    text: string;
+    /**
+     * when a write deleted some of it, in milliseconds since 1970
+     *
+     * @generated from field: uint64 replaced_ms = 2;
+     */
+    replacedMs: bigint;
+    /**
+     * of that write
+     *
+     * @generated from field: folkmoot.v1.NoteMoment replaced = 3;
+     */
+    replaced?: NoteMoment;
+};
+/**
+ * Describes the message folkmoot.v1.NoteVersion.
+ * Use `create(NoteVersionSchema)` to create a new message.
+ */
+export declare const NoteVersionSchema: GenMessage<NoteVersion>;
 /**
  * @generated from message folkmoot.v1.NoteWriter
  */
@@ -91,7 +167,7 @@ export type NoteWriter = Message<"folkmoot.v1.NoteWriter"> & {
      */
     caret: string;
     /**
-     * milliseconds since 1970
+     * milliseconds since 1970; 0 after a generation has begun for a new member
      *
      * @generated from field: uint64 at_ms = 3;
      */
@@ -142,6 +218,12 @@ export type GetNote = Message<"folkmoot.v1.GetNote"> & {
      * @generated from field: uint32 known = 4;
      */
     known: number;
+    /**
+     * also asks for the earlier versions
+     *
+     * @generated from field: bool versions = 5;
+     */
+    versions: boolean;
 };
 /**
  * Describes the message folkmoot.v1.GetNote.
@@ -266,6 +348,12 @@ export type NoteState = Message<"folkmoot.v1.NoteState"> & {
      * @generated from field: uint32 skipped = 3;
      */
     skipped: number;
+    /**
+     * on request: those that the user may see, the newest first
+     *
+     * @generated from field: repeated folkmoot.v1.NoteVersion versions = 4;
+     */
+    versions: NoteVersion[];
 };
 /**
  * Describes the message folkmoot.v1.NoteState.

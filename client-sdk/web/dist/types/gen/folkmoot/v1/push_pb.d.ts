@@ -350,6 +350,12 @@ export type AbsentNews = Message<"folkmoot.v1.AbsentNews"> & {
      * @generated from field: repeated bytes users = 5;
      */
     users: Uint8Array[];
+    /**
+     * instead of `messages`: seqs whose text their devices may show
+     *
+     * @generated from field: repeated uint64 recalled = 240;
+     */
+    recalled: bigint[];
 };
 /**
  * Describes the message folkmoot.v1.AbsentNews.

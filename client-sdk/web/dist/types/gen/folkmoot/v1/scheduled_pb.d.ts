@@ -143,6 +143,27 @@ export type Schedule = Message<"folkmoot.v1.Schedule"> & {
  */
 export declare const ScheduleSchema: GenMessage<Schedule>;
 /**
+ * Replaces the waiting or refused message that has the same `id`. `target_not_found`: it is already
+ * sent. From apply version 16 on.
+ *
+ * @generated from message folkmoot.v1.EditScheduled
+ */
+export type EditScheduled = Message<"folkmoot.v1.EditScheduled"> & {
+    /**
+     * @generated from field: bytes group = 1;
+     */
+    group: Uint8Array;
+    /**
+     * @generated from field: folkmoot.v1.ScheduledMessage message = 2;
+     */
+    message?: ScheduledMessage;
+};
+/**
+ * Describes the message folkmoot.v1.EditScheduled.
+ * Use `create(EditScheduledSchema)` to create a new message.
+ */
+export declare const EditScheduledSchema: GenMessage<EditScheduled>;
+/**
  * Gives a waiting or refused message another time. `target_not_found`: it is already sent.
  *
  * @generated from message folkmoot.v1.Reschedule

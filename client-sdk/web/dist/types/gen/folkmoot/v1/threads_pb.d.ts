@@ -102,6 +102,12 @@ export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
      * @generated from field: repeated folkmoot.v1.ThreadState threads = 4;
      */
     threads: ThreadState[];
+    /**
+     * further unread `mentions`: an edit after the cursor has added them
+     *
+     * @generated from field: repeated uint64 unread_edits = 5;
+     */
+    unreadEdits: bigint[];
 };
 /**
  * Describes the message folkmoot.v1.GroupInbox.
@@ -125,7 +131,7 @@ export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
      */
     read: bigint;
     /**
-     * 0 if that reply was recalled
+     * 0 if that reply was recalled, or an edit has removed the mention
      *
      * @generated from field: uint64 named = 3;
      */
@@ -187,17 +193,49 @@ export type FollowedValue = Message<"folkmoot.v1.FollowedValue"> & {
      */
     threads: FollowedThread[];
     /**
-     * messages that mention the member only since an edit, ascending
+     * in the order of the edits
      *
-     * @generated from field: repeated uint64 edit_mentions = 3;
+     * @generated from field: repeated folkmoot.v1.EditMention edit_mentions = 4;
      */
-    editMentions: bigint[];
+    editMentions: EditMention[];
+    /**
+     * the highest root of a thread that made room although it may have been unread
+     *
+     * @generated from field: uint64 dropped_up_to = 5;
+     */
+    droppedUpTo: bigint;
 };
 /**
  * Describes the message folkmoot.v1.FollowedValue.
  * Use `create(FollowedValueSchema)` to create a new message.
  */
 export declare const FollowedValueSchema: GenMessage<FollowedValue>;
+/**
+ * An edit has added a mention of the member to a message, or has removed one.
+ *
+ * @generated from message folkmoot.v1.EditMention
+ */
+export type EditMention = Message<"folkmoot.v1.EditMention"> & {
+    /**
+     * @generated from field: uint64 message = 1;
+     */
+    message: bigint;
+    /**
+     * the mention is unread while the cursor is before this seq, or the message
+     *
+     * @generated from field: uint64 unread_edit = 2;
+     */
+    unreadEdit: bigint;
+    /**
+     * @generated from field: bool is_removed = 3;
+     */
+    isRemoved: boolean;
+};
+/**
+ * Describes the message folkmoot.v1.EditMention.
+ * Use `create(EditMentionSchema)` to create a new message.
+ */
+export declare const EditMentionSchema: GenMessage<EditMention>;
 /**
  * @generated from message folkmoot.v1.FollowedThread
  */
@@ -232,6 +270,12 @@ export type FollowedThread = Message<"folkmoot.v1.FollowedThread"> & {
      * @generated from field: fixed64 decided = 5;
      */
     decided: bigint;
+    /**
+     * set after the first message has expired: no later reply has `in_thread`
+     *
+     * @generated from field: uint64 end = 6;
+     */
+    end: bigint;
 };
 /**
  * Describes the message folkmoot.v1.FollowedThread.
@@ -254,6 +298,12 @@ export type FollowersValue = Message<"folkmoot.v1.FollowersValue"> & {
      * @generated from field: repeated bytes users = 2;
      */
     users: Uint8Array[];
+    /**
+     * no later reply has `in_thread`; 0: unknown, because too many follow
+     *
+     * @generated from field: uint64 last_reply = 3;
+     */
+    lastReply: bigint;
 };
 /**
  * Describes the message folkmoot.v1.FollowersValue.

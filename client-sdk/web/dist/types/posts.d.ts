@@ -1,0 +1,18 @@
+import { type Extras } from "./attachments.js";
+import { type Send } from "./gen/folkmoot/v1/client_pb.js";
+import type { Post } from "./group_types.js";
+import type { Media } from "./media.js";
+import type { KeptMessage, Outgoing } from "./outbox.js";
+import type { Message } from "./view.js";
+/** Throws a TypeError if no server would take this message. */
+export declare function checkPost(text: string, { attachments, poll }: Extras): void;
+/** Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. */
+export declare function forwardedCopies<Target extends {
+    readonly id: string;
+}>(message: Message | undefined, media: Media, to: readonly Target[], author: string | undefined): Promise<{
+    group: Target;
+    post: Post;
+}[]>;
+/** `id` identifies the message in the store. */
+export declare function keptMessageOf(id: string, group: string, item: Outgoing): KeptMessage;
+export declare function sendOf(group: Uint8Array, item: Outgoing): Send;

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-CNKVP5YC.js";import"./part-DHXWTMV2.js";import"./part-R3I4QOUR.js";import"./part-6KOGE4OJ.js";import"./part-IH73QBQY.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

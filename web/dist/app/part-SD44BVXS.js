@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-5JHHF6R5.js";import"./part-6HSTXPT2.js";import"./part-5SYLBGKB.js";import"./part-OAJ7SG5Y.js";import"./part-TLTT5EXQ.js";import"./part-J5B6D4YR.js";import"./part-6KOGE4OJ.js";import"./part-IH73QBQY.js";export{r as Members,o as roleName};
