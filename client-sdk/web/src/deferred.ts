@@ -74,7 +74,7 @@ export class Deferred {
 
   /** Takes over what earlier visits have left. */
   async restore(): Promise<void> {
-    for (const text of (await this.#store?.deferred()) ?? []) {
+    for (const text of (await this.#store?.waiting("deferred")) ?? []) {
       const change = JSON.parse(text) as Change;
       if (!this.#items.has(keyOf(change))) void this.#add(change, true);
     }
@@ -178,7 +178,7 @@ export class Deferred {
     } else {
       replaced?.settle();
       this.#items.set(key, { change, isRestored, done, settle });
-      if (!isRestored) void this.#store?.keepDeferred(key, JSON.stringify(change));
+      if (!isRestored) void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
       if (change.kind === "reaction") this.#hooks.reacted(change, done);
       this.#kick();
     }
@@ -190,14 +190,14 @@ export class Deferred {
     if (item === undefined) return;
     item.settle(error);
     this.#items.delete(key);
-    void this.#store?.deleteDeferred(key, JSON.stringify(item.change));
+    void this.#store?.deleteWaiting("deferred", key, JSON.stringify(item.change));
   }
 
   /** Follows what other tabs have done with a reaction. It takes over a later one, because that tab may be closed. */
   async #followOtherTabs(key: string, item: Item): Promise<void> {
     if (this.#store === undefined || item.change.kind !== "reaction") return;
     const own = JSON.stringify(item.change);
-    const latest = await this.#store.latestDeferred(key, own);
+    const latest = await this.#store.latestWaiting("deferred", key, own);
     if (latest === own || this.#items.get(key) !== item) return;
     if (latest === undefined) this.#end(key);
     else void this.#add(JSON.parse(latest) as Change, true);

@@ -1,6 +1,7 @@
 /**
  * How far the user has read threads, and which ones they follow, on the way to a server. With a store, the marks survive
- * a reload, and leave with the next session even if their group is not open.
+ * a reload, and leave with the next session even if their group is not open. Tabs share the store, which thus has the
+ * last decision and the highest position: a tab looks there before it sends a mark.
  */
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
@@ -37,6 +38,13 @@ export interface Mark {
 
 const keyOf = (group: string, root: number): string => `${group} ${root}`;
 
+function merge(earlier: Mark | undefined, later: Mark): Mark {
+  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
+}
+
+const parse = (text: string): Mark => JSON.parse(text) as Mark;
+const mergeTexts = (earlier: string, later: string): string => JSON.stringify(merge(parse(earlier), parse(later)));
+
 export class ThreadMarks {
   readonly #store: Store | undefined;
   readonly #random: () => number;
@@ -58,18 +66,20 @@ export class ThreadMarks {
 
   /** Takes over the marks of earlier visits. */
   async restore(): Promise<void> {
-    for (const text of (await this.#store?.threadMarks()) ?? []) {
-      const mark = JSON.parse(text) as Mark;
-      this.#merge({ ...mark, follow: this.#waiting.get(keyOf(mark.group, mark.root))?.follow ?? mark.follow });
+    for (const text of (await this.#store?.waiting("threadMark")) ?? []) {
+      const mark = parse(text);
+      this.#setWaiting(merge(mark, this.#waiting.get(keyOf(mark.group, mark.root)) ?? mark));
     }
   }
 
-  /** Resolves when a server has accepted the mark. Rejects if it refuses it. */
+  /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
   add(mark: Mark): Promise<void> {
     if (this.#closed !== undefined) return Promise.reject(this.#closed);
     const key = keyOf(mark.group, mark.root);
-    const merged = this.#merge(mark);
-    void this.#store?.keepThreadMark(key, JSON.stringify(merged));
+    const merged = merge(this.#waiting.get(key), mark);
+    const addition = { added: JSON.stringify(mark), merge: mergeTexts };
+    this.#setWaiting(merged);
+    void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
     return new Promise((resolve, reject) => {
       this.#callers.set(key, [...(this.#callers.get(key) ?? []), (error) => (error ? reject(error) : resolve())]);
       this.#kick();
@@ -105,7 +115,11 @@ export class ThreadMarks {
   /** Gives up the marks of a group: in another history, their seqs name other entries. */
   discard(group: string): void {
     for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
-    for (const [key, mark] of this.#waiting) if (mark.group === group) this.#settle(key);
+    for (const [key, mark] of this.#waiting) {
+      if (mark.group !== group) continue;
+      this.#settle(key);
+      void this.#store?.deleteWaiting("threadMark", key); // also what other tabs have added
+    }
   }
 
   attach(session: Session): void {
@@ -125,28 +139,38 @@ export class ThreadMarks {
     this.#callers.clear();
   }
 
-  #merge(mark: Mark): Mark {
+  #setWaiting(mark: Mark): void {
     const key = keyOf(mark.group, mark.root);
-    const before = this.#waiting.get(key);
-    const merged = { ...mark, read: Math.max(mark.read, before?.read ?? 0), follow: mark.follow ?? before?.follow };
     const read = Math.max(mark.read, this.#read.get(key) ?? 0);
-    this.#waiting.set(key, merged);
+    this.#waiting.set(key, mark);
     this.#read.delete(key);
     this.#read.set(key, read);
     for (const oldest of this.#read.keys()) {
       if (this.#read.size <= THREAD_MARKS_MAX) break;
       this.#read.delete(oldest);
-      if (this.#waiting.has(oldest)) this.#settle(oldest);
+      this.#settle(oldest);
     }
-    return merged;
   }
 
   #settle(key: string, error?: FolkmootError): void {
+    const mark = this.#waiting.get(key);
+    if (mark === undefined) return;
     this.#waiting.delete(key);
     if (error !== undefined) this.#read.delete(key);
-    void this.#store?.keepThreadMark(key, undefined);
+    void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
     for (const settle of this.#callers.get(key) ?? []) settle(error);
     this.#callers.delete(key);
+  }
+
+  /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
+  async #followOtherTabs(store: Store, key: string): Promise<void> {
+    const own = this.#waiting.get(key);
+    if (own === undefined) return;
+    const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
+    if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
+    if (latest !== undefined) return this.#setWaiting(parse(latest));
+    this.#settle(key);
+    this.#accepted(own.group);
   }
 
   #kick(): void {
@@ -159,7 +183,10 @@ export class ThreadMarks {
 
   async #send(session: Session): Promise<void> {
     let attempt = 0;
-    for (const [key, mark] of this.#waiting) {
+    for (const key of this.#waiting.keys()) {
+      if (this.#store !== undefined) await this.#followOtherTabs(this.#store, key);
+      const mark = this.#waiting.get(key);
+      if (mark === undefined) continue;
       const { group, root, read, follow } = mark;
       try {
         const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read) };
@@ -171,7 +198,7 @@ export class ThreadMarks {
         const error = asError(thrown);
         if (!session.alive) return; // the next session continues
         if (!error.temporary) {
-          this.#settle(key, error);
+          if (this.#waiting.get(key) === mark) this.#settle(key, error);
           continue;
         }
         // It goes to the end: the homes of other groups may be reachable.

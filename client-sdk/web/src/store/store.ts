@@ -35,12 +35,19 @@ const DRAFT = "draft ";
 const RESPONSES = "responses ";
 /** The same for notes. */
 const NOTE = "note ";
-/** The same for marks of threads. */
-const THREAD_MARK = "thread mark ";
-/** The same for reactions and recalls that wait. */
-const DEFERRED = "deferred ";
+/** The same for changes that wait for a server, and that any tab may send. */
+const WAITING = { threadMark: "thread mark ", deferred: "deferred " };
 const IV = 12;
 const KEY_CHECK = new TextEncoder().encode("folkmoot");
+
+type WaitingKind = keyof typeof WAITING;
+
+/** For a change that adds to the stored one. */
+interface Addition {
+  /** The part of the change that is new. Another tab may have overruled the rest. */
+  readonly added: string;
+  merge(earlier: string, later: string): string;
+}
 
 /** The same entry without its text. The chain still proves the others. */
 function erased(sealed: SealedEntry): SealedEntry {
@@ -276,37 +283,40 @@ export abstract class Store {
     }, new Map<string, string>());
   }
 
-  /** @internal Keeps the mark of a thread that the server does not have. Undefined: it has it now. */
-  keepThreadMark(key: string, mark: string | undefined): Promise<void> {
-    return this.#keepText(THREAD_MARK + key, mark);
+  /** @internal Keeps a change that the server does not have. It replaces that of any tab under this key, or adds to it. */
+  keepWaiting(kind: WaitingKind, key: string, change: string, addition?: Addition): Promise<void> {
+    const name = WAITING[kind] + key;
+    const write = this.#textWrite(name, change);
+    if (addition === undefined) return this.#writeAlone(write);
+    this.#database.recover(); // a database that the system has emptied first gets the earlier parts again
+    let runs = 0;
+    const run = async (db: Tables): Promise<void> => {
+      // After a failure, the database can lack the earlier parts.
+      const later = runs++ === 0 && this.problem === undefined ? addition.added : change;
+      const earlier = await this.#textIn(db, name);
+      await this.#textWrite(name, earlier === undefined ? later : addition.merge(earlier, later)).run(db);
+    };
+    return this.#writeAlone({ ...write, run });
   }
-  /** @internal */
-  threadMarks(): Promise<readonly string[]> {
-    return this.#heldTexts(THREAD_MARK);
-  }
-
-  /** @internal Keeps a reaction or recall that the server does not have. It replaces that of any tab under this key. */
-  keepDeferred(key: string, change: string): Promise<void> {
-    return this.#writeAlone(this.#textWrite(DEFERRED + key, change));
-  }
-  /** @internal Deletes it, unless another tab has replaced it. */
-  deleteDeferred(key: string, change: string): Promise<void> {
-    const deletion = this.#textWrite(DEFERRED + key, undefined);
+  /** @internal Deletes it, unless another tab has changed it. Without `change`, it deletes that of any tab. */
+  deleteWaiting(kind: WaitingKind, key: string, change?: string): Promise<void> {
+    const name = WAITING[kind] + key;
+    const deletion = this.#textWrite(name, undefined);
     const run = async (db: Tables): Promise<void> => {
       // After a failed write, the database can have an older change of this tab.
-      if (this.problem !== undefined || (await this.#deferredIn(db, key)) === change) await deletion.run(db);
+      if (change === undefined || this.problem !== undefined || (await this.#textIn(db, name)) === change) await deletion.run(db);
     };
     return this.#writeAlone({ ...deletion, run });
   }
   /** @internal What has become of this tab's change. Undefined: another tab has sent it, or a later one. */
-  async latestDeferred(key: string, own: string): Promise<string | undefined> {
+  async latestWaiting(kind: WaitingKind, key: string, own: string): Promise<string | undefined> {
     this.#database.recover(); // a database that the system has emptied says nothing about other tabs
     await this.written;
-    return this.problem === undefined ? this.#database.read((db) => this.#deferredIn(db, key), own) : own;
+    return this.problem === undefined ? this.#database.read((db) => this.#textIn(db, WAITING[kind] + key), own) : own;
   }
   /** @internal */
-  deferred(): Promise<readonly string[]> {
-    return this.#heldTexts(DEFERRED);
+  waiting(kind: WaitingKind): Promise<readonly string[]> {
+    return this.#heldTexts(WAITING[kind]);
   }
 
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
@@ -505,11 +515,11 @@ export abstract class Store {
     const run = async (db: Tables): Promise<void> => {
       await db.setValue(key, text === undefined ? undefined : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: [DRAFT, THREAD_MARK, DEFERRED, `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === undefined, run };
+    return { name: key, isOnlyCopy: [DRAFT, ...Object.values(WAITING), `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === undefined, run };
   }
 
-  async #deferredIn(db: Tables, key: string): Promise<string | undefined> {
-    const kept = await db.value<Uint8Array>(DEFERRED + key);
+  async #textIn(db: Tables, key: string): Promise<string | undefined> {
+    const kept = await db.value<Uint8Array>(key);
     return kept && new TextDecoder().decode(await this.#unseal(kept));
   }
 
