@@ -15,6 +15,8 @@ const TYPES = {
 export class AppServer {
   #sockets = new Set();
   #isCut = false;
+  /** Names of files of the app that it does not serve. */
+  missing = new Set();
 
   /** `options` are those of the node. With `accounts`, the node's `url` is that of this server. */
   static async start({ accounts = false, flags = [], ...options } = {}, port = 0) {
@@ -59,6 +61,7 @@ export class AppServer {
     const path = new URL(request.url, this.url).pathname;
     if (/^\/(v1|admin|console)\//.test(path)) return this.#ask(request, response);
     const name = path.slice(1) || "index.html";
+    if (this.missing.has(name)) return response.writeHead(404).end();
     try {
       const body = readFileSync(join(dist, "app", name));
       response.writeHead(200, { "content-type": TYPES[extname(name)] ?? "application/octet-stream", "cache-control": "no-cache", "content-security-policy": this.policy });

@@ -11,7 +11,7 @@ export function NoteOrText({ group, message, children }: { group: Group; message
   if (id === undefined) return children;
   return (
     <Suspense fallback={children}>
-      <NoteCard group={group} id={id} text={message.text} />
+      <NoteCard group={group} id={id} text={message.text} fallback={children} />
     </Suspense>
   );
 }

@@ -1,5 +1,5 @@
 /** Parts of the app that load when somebody opens them, so that the app starts sooner. */
-import { lazy, type ComponentType } from "react";
+import { lazy, type ComponentType, type ReactNode } from "react";
 
 let styles: Promise<unknown> | undefined;
 
@@ -19,7 +19,11 @@ export function lazyPart<Name extends string, Module extends Record<Name, Compon
   return part as unknown as Module[Name];
 }
 
-/** The same for a part that appears by itself. If it cannot load, the chat goes on without it. */
-export function optionalPart<Name extends string, Module extends Record<Name, ComponentType<never>>>(load: () => Promise<Module>, name: Name): Module[Name] {
-  return lazyPart(() => load().catch(() => ({ [name]: () => null }) as unknown as Module), name);
+type WithFallback<Part> = Part extends ComponentType<infer Props> ? ComponentType<Props & { fallback?: ReactNode }> : never;
+
+const Fallback = ({ fallback }: { fallback?: ReactNode }): ReactNode => fallback;
+
+/** The same for a part that appears by itself. If it cannot load, the chat goes on, and shows its `fallback` if it has one. */
+export function optionalPart<Name extends string, Module extends Record<Name, ComponentType<never>>>(load: () => Promise<Module>, name: Name): WithFallback<Module[Name]> {
+  return lazyPart(() => load().catch(() => ({ [name]: Fallback }) as unknown as Module), name) as unknown as WithFallback<Module[Name]>;
 }

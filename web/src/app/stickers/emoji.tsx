@@ -13,5 +13,5 @@ const NAME = /((?<!\d):[\p{L}\p{N}_-]{1,32}:)/u;
 export function withOwnEmoji(group: Group, text: string, rest: (text: string) => ReactNode = String): ReactNode {
   const parts = text.split(NAME);
   if (parts.length === 1) return rest(text);
-  return parts.map((part, at) => <Suspense key={at} fallback={part}>{at % 2 === 0 ? rest(part) : <NamedEmoji group={group} text={part} />}</Suspense>);
+  return parts.map((part, at) => <Suspense key={at} fallback={part}>{at % 2 === 0 ? rest(part) : <NamedEmoji group={group} text={part} fallback={part} />}</Suspense>);
 }
