@@ -9,7 +9,9 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use folkmoot_chat::rows::digest_key;
-use folkmoot_consensus::{LinkError, Mark, RaftLink, RaftOptions, RaftShard, Stores};
+use folkmoot_consensus::{
+    LinkError, Mark, RaftLink, RaftOptions, RaftShard, SharedHeartbeat, Stores,
+};
 use folkmoot_ports::events::Consumers;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_replication::follow::follower::{Config as FollowerConfig, Follower};
@@ -45,6 +47,7 @@ pub struct Reconciler {
     pub(crate) cuts: Arc<CutProgress>,
     pub(crate) blocking: Arc<dyn Blocking>,
     pub(crate) raft: RaftOptions,
+    pub(crate) heartbeat: Arc<SharedHeartbeat>,
     pub(crate) links: Arc<FollowStreams>,
     pub(crate) vote_eligibility: Arc<VoteEligibility>,
     pub(crate) resubscriber: Arc<Resubscriber>,
@@ -65,13 +68,6 @@ pub struct Reconciler {
 }
 
 impl Reconciler {
-    fn raft_link(&self) -> PeerRaftLink {
-        PeerRaftLink {
-            peers: Arc::clone(&self.shared.peers),
-            progress: Arc::clone(&self.vote_eligibility.progress),
-        }
-    }
-
     fn raft_options(&self, shard: ShardId) -> RaftOptions {
         let seed = self.raft.seed ^ (u64::from(shard.0) << 32) ^ u64::from(self.shared.me.0);
         let placement = self.shared.view.placement();
@@ -260,9 +256,9 @@ impl Reconciler {
 }
 
 /// Sends the messages of consensus as calls to the other nodes.
-struct PeerRaftLink {
-    peers: Arc<RpcClient>,
-    progress: Arc<PeerProgress>,
+pub(crate) struct PeerRaftLink {
+    pub(crate) peers: Arc<RpcClient>,
+    pub(crate) progress: Arc<PeerProgress>,
 }
 
 #[async_trait]

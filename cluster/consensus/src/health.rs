@@ -7,7 +7,6 @@ use folkmoot_wire::NodeId;
 use openraft::Instant;
 use openraft::async_runtime::WatchReceiver;
 
-use crate::report::leads;
 use crate::{RaftShard, Sequencer};
 
 /// A leader counts for at least this long after its last sign of life. With less, a busy machine
@@ -23,9 +22,9 @@ impl RaftShard {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let is_confirmed = match metrics.state.is_leader() {
-            true => leads(&metrics, patience),
+            true => self.liveness.leads(&metrics, patience),
             false => self
-                .inbound
+                .liveness
                 .heard()
                 .is_some_and(|at| at.elapsed() < patience),
         };
@@ -50,8 +49,11 @@ impl RaftShard {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let answers = metrics.heartbeat.iter().flatten();
+        let all_answer = self.liveness.have_all_confirmed();
         answers
-            .filter(|(_, at)| at.as_ref().is_some_and(|at| at.elapsed() < self.lease()))
+            .filter(|(_, at)| {
+                all_answer || at.as_ref().is_some_and(|at| at.elapsed() < self.lease())
+            })
             .map(|(node, _)| NodeId(*node))
             .filter(|node| node.0 != metrics.id && members.voters.contains(node))
             .map(|node| (node, members.matched.get(&node).copied().unwrap_or(0)))

@@ -6,30 +6,31 @@ use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use folkmoot_wire::{NodeId, ShardId, proto, without};
-use openraft::Raft;
-use openraft::raft::{AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, VoteRequest};
+use openraft::async_runtime::WatchReceiver;
+use openraft::raft::{
+    AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, VoteRequest, VoteResponse,
+};
 use tokio::time::Instant;
 
-use crate::applier::{Applier, Snapshot, SnapshotData};
+use crate::applier::{Snapshot, SnapshotData};
 use crate::codec::damaged;
+use crate::liveness::Liveness;
 use crate::log::ShardLog;
 use crate::snapshot::manifest::{Step, decode_chunks, decode_part};
 use crate::snapshot::receiver::{ReceivedSnapshot, SnapshotReceiver};
-use crate::timekeeper::Heard;
 use crate::types::{SnapshotMeta, Types, Vote};
 use crate::wire::{Kind, decode, decode_append, encode};
-use crate::{Mark, RaftLink};
+use crate::{Mark, SharedHeartbeat};
 
 /// Receives the messages for one replica.
 pub(crate) struct Inbound {
     shard: ShardId,
-    raft: Raft<Types, Applier>,
+    liveness: Arc<Liveness>,
     receiver: Arc<SnapshotReceiver>,
     /// Rejected appends of earlier terms.
     stale: AtomicU64,
-    link: Arc<dyn RaftLink>,
+    shared: Arc<SharedHeartbeat>,
     pub(crate) log: ShardLog,
-    heard: Heard,
     first_commit: OnceLock<Mark>,
     snapshot_first: bool,
 }
@@ -48,22 +49,19 @@ fn check_sender(from: NodeId, vote: &Vote) -> io::Result<()> {
 
 impl Inbound {
     pub(crate) fn new(
-        shard: ShardId,
-        raft: Raft<Types, Applier>,
+        liveness: Arc<Liveness>,
         receiver: Arc<SnapshotReceiver>,
         log: ShardLog,
-        link: Arc<dyn RaftLink>,
-        heard: Heard,
+        shared: Arc<SharedHeartbeat>,
         snapshot_first: bool,
     ) -> Self {
         Self {
-            shard,
-            raft,
+            shard: liveness.shard,
+            liveness,
             receiver,
             stale: AtomicU64::new(0),
-            link,
+            shared,
             log,
-            heard,
             first_commit: OnceLock::new(),
             snapshot_first,
         }
@@ -72,11 +70,6 @@ impl Inbound {
     /// Number of rejected appends of earlier terms.
     pub(crate) fn stale(&self) -> u64 {
         self.stale.load(Ordering::Relaxed)
-    }
-
-    /// When this replica last accepted a message of its leader.
-    pub(crate) fn heard(&self) -> Option<Instant> {
-        *self.heard.borrow()
     }
 
     /// The term of the first leader that reached this replica, and how far it had committed.
@@ -119,7 +112,7 @@ impl Inbound {
         let kind = Kind::from_number(message.kind)
             .ok_or_else(|| damaged(format!("unknown kind of message {}", message.kind)))?;
         let bytes = message.payload;
-        let raft = &self.raft;
+        let raft = &self.liveness.raft;
         let answer = match kind {
             Kind::Append => {
                 let request = decode_append(bytes)?;
@@ -131,7 +124,7 @@ impl Inbound {
                 if message.held > 0 {
                     let term = request.vote.leader_id.term;
                     let index = message.held;
-                    self.link.saw(from, self.shard, Mark { term, index });
+                    self.shared.link.saw(from, self.shard, Mark { term, index });
                 }
                 without!(EpochCheck => {
                     let mut request = request;
@@ -160,7 +153,7 @@ impl Inbound {
                     if let Some(commit) = commit {
                         self.first_commit.get_or_init(|| commit);
                     }
-                    self.heard.send_replace(Some(arrived));
+                    self.liveness.note_append(arrived);
                 }
                 encode(&answer)
             }
@@ -172,6 +165,10 @@ impl Inbound {
                         "the candidate lacks entries that this node once acknowledged",
                     ));
                 }
+                let has_leader = (self.liveness).has_shared_lease(&raft.metrics().borrow_watched());
+                if has_leader && !request.leadership_transfer {
+                    return Ok((kind, encode(&self.deny_vote().await?)?));
+                }
                 let answer = if kind == Kind::Vote {
                     raft.vote(request).await
                 } else {
@@ -179,6 +176,7 @@ impl Inbound {
                 };
                 encode(&answer.map_err(io::Error::other)?)
             }
+            Kind::SharedHeartbeat => self.shared.answer(from, self.shard, &bytes),
             Kind::Manifest => {
                 let part = decode_part(&bytes)?;
                 check_sender(from, &part.step.vote)?;
@@ -198,12 +196,22 @@ impl Inbound {
             Kind::Transfer => {
                 let request: TransferLeaderRequest<Types> = decode(&bytes)?;
                 check_sender(from, request.from_leader())?;
+                self.liveness
+                    .note_transfer(request.from_leader().leader_id.term);
                 let answer = raft.handle_transfer_leader(request).await;
                 encode(&answer.map_err(io::Error::other)?)
             }
             Kind::Refused | Kind::Declined => Err(damaged("received an answer as a request")),
         };
         answer.map(|answer| (kind, answer))
+    }
+
+    /// What the engine answers to a candidate during its own lease.
+    async fn deny_vote(&self) -> io::Result<VoteResponse<Types>> {
+        let denial = self.liveness.raft.with_raft_state(|state| {
+            VoteResponse::new(state.vote_ref(), state.log_ids.last().copied(), false)
+        });
+        denial.await.map_err(io::Error::other)
     }
 
     async fn install(
@@ -213,7 +221,8 @@ impl Inbound {
         staged: ReceivedSnapshot,
     ) -> io::Result<SnapshotResponse<Types>> {
         let snapshot = SnapshotData::Received(staged);
-        self.raft
+        self.liveness
+            .raft
             .install_full_snapshot(vote, Snapshot { meta, snapshot })
             .await
             .map_err(io::Error::other)

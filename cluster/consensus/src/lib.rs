@@ -9,12 +9,14 @@
 
 mod append_pacer;
 mod applier;
+mod beat;
 mod check;
 mod codec;
 mod durable;
 pub mod export;
 mod health;
 mod inbound;
+mod liveness;
 mod log;
 mod log_cache;
 mod membership;
@@ -27,6 +29,7 @@ mod records;
 mod replica_tombstone;
 mod report;
 mod shard;
+mod shared_heartbeat;
 mod snapshot;
 mod split_init;
 mod stores;
@@ -35,6 +38,7 @@ mod types;
 mod uncancellable;
 mod wire;
 
+pub use beat::next_beat;
 pub use check::{check, check_purge_mark};
 pub use codec::entry_author;
 pub use membership::Membership;
@@ -46,9 +50,9 @@ pub use port::{
 pub use promise::{LastEntry, Promise, adopt_promises, promise, replace_lost_vote};
 pub use replica_tombstone::{delete_replica, has_replica, is_installing};
 pub use shard::RaftShard;
+pub use shared_heartbeat::SharedHeartbeat;
 pub use snapshot::stats::SnapshotStats;
 pub use stores::{Stored, Stores};
-pub use timekeeper::next_beat;
 
 #[cfg(test)]
 mod tests;

@@ -70,6 +70,7 @@ impl RaftShard {
             ));
         }
         self.check_running()?;
+        self.liveness.wake_to_write().await;
         let wanted: BTreeSet<NodeId> = voters.iter().copied().collect();
         let before = self.membership();
         for node in &wanted {

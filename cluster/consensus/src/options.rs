@@ -37,6 +37,9 @@ pub struct RaftOptions {
     /// The time from which this interval counts; `None`: the start of the replica. With one
     /// time for all replicas of a node, their heartbeats to another node travel together.
     pub heartbeats_from: Option<Instant>,
+    /// A shard without proposals for this long sleeps: it uses the heartbeat that the replicas of
+    /// its node share, so all that may sleep need the same `heartbeat`. `None`: it never sleeps.
+    pub sleep_after: Option<Duration>,
     /// A follower that receives nothing from the leader starts an election after the
     /// leader's lease, which is `election_max`, plus a random time between
     /// `election_min`...
@@ -89,6 +92,7 @@ impl Default for RaftOptions {
         Self {
             heartbeat: Duration::from_millis(120),
             heartbeats_from: None,
+            sleep_after: Some(Duration::from_secs(2)),
             election_min: Duration::from_millis(200),
             election_max: Duration::from_millis(350),
             commit_wait: Duration::from_millis(2),
@@ -128,6 +132,8 @@ impl RaftOptions {
         self.heartbeat = Duration::from_millis(500);
         self.election_min = Duration::from_millis(1_000);
         self.election_max = Duration::from_millis(1_800);
+        // Waking costs a round trip, which a sender would notice between regions.
+        self.sleep_after = None;
         self
     }
 
@@ -142,6 +148,13 @@ impl RaftOptions {
         }
         if self.max_inflight == 0 || self.apply_bytes == 0 || self.part_bytes == 0 {
             return wrong("max_inflight, apply_bytes and part_bytes must not be 0");
+        }
+        // A leader whose transfer has failed must lose its lease before it can fall asleep.
+        if self
+            .sleep_after
+            .is_some_and(|idle| idle <= self.election_max)
+        {
+            return wrong("sleep_after must be longer than election_max");
         }
         let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
         Config {

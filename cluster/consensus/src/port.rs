@@ -251,7 +251,7 @@ pub enum ProposeError {
 pub trait Sequencer: Send + Sync {
     /// Appends a payload to the log and waits until a quorum has it on disk and this
     /// replica has applied it. Concurrent callers share appends and fsyncs. Dropping
-    /// the future does not withdraw the payload. Without a quorum the call waits until
+    /// the future may not withdraw the payload. Without a quorum the call waits until
     /// the leadership changes; it has no deadline of its own.
     async fn propose(&self, payload: Bytes) -> Result<Proposed, ProposeError>;
 

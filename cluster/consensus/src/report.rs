@@ -5,53 +5,20 @@
 //! run all the time therefore wait for its server metrics, which change only with an election or
 //! with the voters.
 
-use std::time::Duration;
+use std::sync::Arc;
 
 use folkmoot_wire::{NodeId, ShardId};
+use openraft::Raft;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::Fatal;
-use openraft::{Instant, Raft, RaftMetrics};
 use tokio::sync::watch;
 
 use crate::applier::Applier;
+use crate::liveness::Liveness;
 use crate::log::ShardLog;
 use crate::purge::PurgePolicy;
 use crate::types::{LogId, Types};
 use crate::{RaftOptions, Status};
-
-pub(crate) fn status_of(shard: ShardId, raft: &Raft<Types, Applier>, lease: Duration) -> Status {
-    let metrics = raft.metrics();
-    let metrics = metrics.borrow_watched();
-    let voters: Vec<NodeId> = metrics.membership_config.voter_ids().map(NodeId).collect();
-    Status {
-        shard,
-        leader: metrics.current_leader.map(NodeId),
-        term: metrics.current_term,
-        is_leader: leads(&metrics, lease),
-        last_log: metrics.last_log_index.unwrap_or(0),
-        last_applied: metrics.last_applied.map_or(0, |applied| applied.index),
-        voters,
-    }
-}
-
-/// A leader that no quorum answered for `lease` has probably been replaced without
-/// knowing it.
-pub(crate) fn leads(metrics: &RaftMetrics<Types>, lease: Duration) -> bool {
-    // `voter_ids` would build a set, and every proposal asks this.
-    let mut voters = metrics
-        .membership_config
-        .get_joint_config()
-        .iter()
-        .flatten();
-    let first = voters.next();
-    metrics.running_state.is_ok()
-        && metrics.state.is_leader()
-        && (voters.all(|voter| Some(voter) == first)
-            || metrics
-                .last_quorum_acked
-                .as_ref()
-                .is_some_and(|acked| acked.elapsed() < lease))
-}
 
 fn index(of: Option<LogId>) -> Option<u64> {
     of.map(|id| id.index)
@@ -59,11 +26,11 @@ fn index(of: Option<LogId>) -> Option<u64> {
 
 /// Completes when the replica leads and a quorum has answered it recently. Never completes after
 /// the replica has stopped.
-pub(crate) async fn wait_until_leading(raft: &Raft<Types, Applier>, lease: Duration) {
-    let (mut metrics, mut server) = (raft.metrics(), raft.server_metrics());
+pub(crate) async fn wait_until_leading(replica: &Liveness) {
+    let (mut metrics, mut server) = (replica.raft.metrics(), replica.raft.server_metrics());
     loop {
         let is_elected = server.borrow_and_update().state.is_leader();
-        if leads(&metrics.borrow_and_update(), lease) {
+        if replica.leads(&metrics.borrow_and_update(), replica.lease) {
             return;
         }
         let changed = match is_elected {
@@ -77,16 +44,11 @@ pub(crate) async fn wait_until_leading(raft: &Raft<Types, Applier>, lease: Durat
 }
 
 /// Keeps `status` current until its last receiver is dropped or the replica stops.
-pub(crate) async fn publish_status(
-    raft: Raft<Types, Applier>,
-    lease: Duration,
-    status: watch::Sender<Status>,
-) {
-    let shard = status.borrow().shard;
-    let mut metrics = raft.metrics();
+pub(crate) async fn publish_status(replica: Arc<Liveness>, status: watch::Sender<Status>) {
+    let mut metrics = replica.raft.metrics();
     loop {
         let is_running = metrics.borrow_and_update().running_state.is_ok();
-        let now = status_of(shard, &raft, lease);
+        let now = replica.status();
         let leads = now.is_leader && now.voters.len() > 1;
         status.send_if_modified(|last| {
             let changed = *last != now;
@@ -103,7 +65,7 @@ pub(crate) async fn publish_status(
                 return;
             },
             // No event tells that the lease of a leader has ended.
-            () = tokio::time::sleep(lease / 3), if leads => {}
+            () = tokio::time::sleep(replica.lease / 3), if leads => {}
         }
     }
 }

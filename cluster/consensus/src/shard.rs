@@ -1,8 +1,10 @@
 //! One replica of one shard.
 
 use std::collections::BTreeSet;
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::task::Poll;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -13,23 +15,25 @@ use openraft::errors::{
     ClientWriteError, Fatal, ForwardToLeader, InitializeError, LinearizableReadError, RaftError,
 };
 use openraft::{Raft, ReadPolicy};
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::{Mutex, Semaphore, watch};
+use tokio::task::unconstrained;
 
 use crate::applier::{Applier, Gate};
 use crate::check::check_purge_mark;
 use crate::durable::sync;
 use crate::inbound::Inbound;
+use crate::liveness::Liveness;
 use crate::log::ShardLog;
 use crate::network::Network;
-use crate::report::{leads, publish_status, report, status_of, wait_until_leading};
+use crate::report::{publish_status, report, wait_until_leading};
 use crate::snapshot::receiver::SnapshotReceiver;
 use crate::snapshot::stats::SnapshotCounters;
-use crate::timekeeper::{Heard, keep_time};
+use crate::timekeeper::keep_time;
 use crate::types::{Command, Runtime, Types};
 use crate::uncancellable::Uncancellable;
 use crate::{
-    ConsensusError, Machine, Promise, ProposeError, Proposed, RaftLink, RaftOptions, Sequencer,
-    SnapshotStats, Status, Stores,
+    ConsensusError, Machine, Promise, ProposeError, Proposed, RaftOptions, Sequencer,
+    SharedHeartbeat, SnapshotStats, Status, Stores,
 };
 
 /// One replica of one shard, on openraft.
@@ -38,6 +42,9 @@ pub struct RaftShard {
     me: NodeId,
     pub(crate) raft: Raft<Types, Applier>,
     pub(crate) inbound: Inbound,
+    pub(crate) liveness: Arc<Liveness>,
+    /// Keeps the order of the proposals that wait for the shard to wake.
+    proposal_order: Mutex<()>,
     counters: Arc<SnapshotCounters>,
     pub(crate) leader: watch::Receiver<Option<NodeId>>,
     failed: watch::Receiver<Option<String>>,
@@ -64,7 +71,7 @@ impl RaftShard {
         voters: &[NodeId],
         stores: Stores,
         machine: Box<dyn Machine>,
-        link: Arc<dyn RaftLink>,
+        shared: Arc<SharedHeartbeat>,
         options: RaftOptions,
     ) -> Result<Arc<Self>, ConsensusError> {
         let broken = |error: std::io::Error| ConsensusError::Damaged(error.to_string());
@@ -97,7 +104,7 @@ impl RaftShard {
         let network = Network::new(
             shard,
             me,
-            Arc::clone(&link),
+            Arc::clone(&shared.link),
             log.clone(),
             inspector,
             Arc::clone(&counters),
@@ -120,8 +127,9 @@ impl RaftShard {
             return Err(broken(error));
         }
 
-        let now = status_of(shard, &raft, options.election_max);
-        let (leader_tx, leader) = watch::channel(now.leader);
+        let liveness = Arc::new(Liveness::new(shard, raft.clone(), options.election_max));
+        shared.add(&liveness);
+        let (leader_tx, leader) = watch::channel(liveness.status().leader);
         let (failed_tx, failed) = watch::channel(None);
         tokio::spawn(report(
             shard,
@@ -131,20 +139,24 @@ impl RaftShard {
             leader_tx,
             failed_tx,
         ));
-        let heard = Heard::default();
-        tokio::spawn(keep_time(raft.clone(), Arc::clone(&heard), options.clone()));
+        tokio::spawn(keep_time(
+            Arc::clone(&liveness),
+            Arc::clone(&shared),
+            options.clone(),
+            seed,
+        ));
         let this = Arc::new(Self {
             shard,
             me,
             inbound: Inbound::new(
-                shard,
-                raft.clone(),
+                Arc::clone(&liveness),
                 receiver,
                 kept,
-                link,
-                heard,
+                shared,
                 options.snapshot_first,
             ),
+            liveness,
+            proposal_order: Mutex::default(),
             counters,
             raft,
             leader,
@@ -311,7 +323,7 @@ impl RaftShard {
     /// Completes when [`Status::is_leader`] is true, and never after the replica has stopped.
     /// Entries and heartbeats do not wake a follower that waits here.
     pub async fn wait_until_leading(&self) {
-        wait_until_leading(&self.raft, self.election_max).await;
+        wait_until_leading(&self.liveness).await;
     }
 
     /// The leader, whenever it or the term changes. Cheaper to wait for than the status, which
@@ -332,7 +344,8 @@ impl RaftShard {
     /// As [`Status::is_leader`]. Cheaper than the whole status.
     #[must_use]
     pub fn is_leader(&self) -> bool {
-        leads(&self.raft.metrics().borrow_watched(), self.election_max)
+        self.liveness
+            .leads(&self.raft.metrics().borrow_watched(), self.election_max)
     }
 
     /// Makes [`purge`](Self::purge) wait with the entries after `index`, because a backup still has
@@ -386,15 +399,24 @@ impl Sequencer for RaftShard {
             proposer: self.me.0,
             data: payload,
         };
+        // Unconstrained, so that the first poll always enters the queue: of the lock, and of the engine.
+        let turn = unconstrained(self.proposal_order.lock()).await;
+        self.liveness.wake_to_write().await;
         let raft = self.raft.clone();
         // A caller that gives up leaves its payload in the log, and the payload must count
         // against the limits until it is settled.
-        let write = Uncancellable::new(async move {
+        let mut write = Uncancellable::new(async move {
             let written = raft.client_write(command).await;
             drop((place, room));
             written
         });
-        match write.await {
+        let submitted = futures_util::poll!(unconstrained(&mut write));
+        drop(turn);
+        let written = match submitted {
+            Poll::Ready(written) => written,
+            Poll::Pending => write.await,
+        };
+        match written {
             Ok(written) => Ok(Proposed {
                 index: written.log_id.index,
                 term: *written.log_id.leader_id,
@@ -405,12 +427,12 @@ impl Sequencer for RaftShard {
     }
 
     fn status(&self) -> Status {
-        status_of(self.shard, &self.raft, self.election_max)
+        self.liveness.status()
     }
 
     fn watch(&self) -> watch::Receiver<Status> {
         let (sender, status) = watch::channel(self.status());
-        tokio::spawn(publish_status(self.raft.clone(), self.election_max, sender));
+        tokio::spawn(publish_status(Arc::clone(&self.liveness), sender));
         status
     }
 
@@ -420,7 +442,16 @@ impl Sequencer for RaftShard {
 
     async fn linearizable(&self) -> Result<u64, ProposeError> {
         self.check_running()?;
-        match self.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
+        let mut read = pin!(self.raft.ensure_linearizable(ReadPolicy::ReadIndex));
+        let read = match tokio::time::timeout(self.election_max / 3, &mut read).await {
+            Ok(read) => read,
+            // The engine asks the followers once. Only its heartbeats ask again.
+            Err(_) => {
+                self.liveness.wake();
+                read.await
+            }
+        };
+        match read {
             Ok(read) => Ok(read.log_id().index),
             Err(RaftError::Fatal(fatal)) => Err(self.fatal(&fatal)),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
@@ -451,6 +482,8 @@ impl Sequencer for RaftShard {
         // replica that lacks entries cannot be elected.
         let caught_up = tokio::time::timeout(self.election_max, self.caught_up(to)).await;
         caught_up.unwrap_or(Err(ProposeError::Busy))?;
+        // If the transfer fails, the followers must miss their heartbeats.
+        self.liveness.wake();
         let asked = self.raft.trigger().transfer_leader(to.0).await;
         asked.map_err(|fatal| self.fatal(&fatal))?;
         let mut watch = self.watch();

@@ -6,14 +6,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use openraft::Raft;
 use openraft::async_runtime::WatchReceiver;
 use openraft::metrics::RaftServerMetrics;
-use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 
 use crate::RaftOptions;
-use crate::applier::Applier;
+use crate::beat::next_beat;
+use crate::liveness::Liveness;
+use crate::shared_heartbeat::SharedHeartbeat;
 use crate::types::Types;
 
 /// The duty of a replica.
@@ -38,47 +38,69 @@ impl Duty {
     }
 }
 
-/// When the replica last accepted a message of its leader.
-pub(crate) type Heard = Arc<watch::Sender<Option<Instant>>>;
-
-/// Runs until the replica stops.
-pub(crate) async fn keep_time(raft: Raft<Types, Applier>, heard: Heard, options: RaftOptions) {
+/// Runs until the replica stops. `seed` differs for each replica.
+pub(crate) async fn keep_time(
+    replica: Arc<Liveness>,
+    shared: Arc<SharedHeartbeat>,
+    options: RaftOptions,
+    seed: u64,
+) {
     let started = options.heartbeats_from.unwrap_or_else(Instant::now);
+    let beat_after = |time| next_beat(started, time, options.heartbeat);
+    let raft = &replica.raft;
     let mut metrics = raft.server_metrics();
     loop {
         let duty = Duty::of(&metrics.borrow_and_update());
-        let (now, last) = (Instant::now(), *heard.borrow());
-        // No election can begin before this time.
-        let quiet_until = last.map_or(now, |last| last + options.election_min);
-        let is_silent = quiet_until <= now;
+        let now = Instant::now();
+        let quiet_until = quiet_until(&replica, &options, seed).filter(|until| now < *until);
         // The engine's ticks start elections.
-        raft.runtime_config().tick(duty == Duty::Watch && is_silent);
-        let wake = match duty {
-            Duty::None => None,
-            Duty::Lead => Some(now),
-            Duty::Watch => Some(now.max(quiet_until)),
+        (raft.runtime_config()).tick(duty == Duty::Watch && quiet_until.is_none());
+        let wake = match (duty, quiet_until) {
+            (Duty::None, _) => None,
+            (Duty::Lead, _) if replica.is_asleep() => None,
+            (Duty::Lead, _) | (Duty::Watch, None) => Some(beat_after(now)),
+            // First at the last beat before that time, when the node is awake anyway.
+            (Duty::Watch, Some(until)) => {
+                Some(until.min(beat_after(now.max(until - options.heartbeat))))
+            }
         };
-        let wake = wake.map(|after| next_beat(started, after, options.heartbeat));
         tokio::select! {
-            biased;
-            changed = metrics.changed() => if changed.is_err() {
-                return;
-            },
-            () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {
-                if duty == Duty::Lead && raft.trigger().heartbeat().await.is_err() {
-                    return;
+                    biased;
+                    changed = metrics.changed() => match changed {
+                        Ok(()) => continue,
+                        // The shared heartbeat must not speak for an engine that has ended.
+        Err(_) => return replica.wake(),
+                    },
+                    () = replica.woken.notified() => {}
+                    () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
                 }
+        if duty == Duty::Lead {
+            if raft.trigger().heartbeat().await.is_err() {
+                return;
+            }
+            if (options.sleep_after).is_some_and(|idle| replica.try_to_sleep(idle)) {
+                shared.start(started, options.heartbeat);
             }
         }
     }
 }
 
-/// The first multiple of `interval` since `started` that is later than `after`. All timers of a
-/// node count from the same time, so that they wake the node together, and their messages share
-/// packets.
-#[must_use]
-pub fn next_beat(started: Instant, after: Instant, interval: Duration) -> Instant {
-    let micros = interval.as_micros().max(1);
-    let beats = after.saturating_duration_since(started).as_micros() / micros + 1;
-    started + Duration::from_micros(u64::try_from(beats * micros).unwrap_or(u64::MAX))
+/// No election may begin before this time.
+fn quiet_until(replica: &Liveness, options: &RaftOptions, seed: u64) -> Option<Instant> {
+    let metrics = replica.raft.metrics();
+    let metrics = metrics.borrow_watched();
+    let lease = replica.lease_in(metrics.current_term);
+    let Some(heartbeat) = replica.shared_heartbeat(&metrics) else {
+        // The engine adds its election timeout.
+        return Some(replica.heard()? + lease);
+    };
+    // The engine has heard nothing for long, and would begin at its first tick.
+    Some(heartbeat + lease + election_timeout(options, seed, metrics.current_term))
+}
+
+/// A random timeout for each replica and term, so that two followers seldom begin together.
+fn election_timeout(options: &RaftOptions, seed: u64, term: u64) -> Duration {
+    let hash = blake3::hash([seed.to_le_bytes(), term.to_le_bytes()].as_flattened());
+    let spread = options.election_max - options.election_min;
+    options.election_min + spread * u32::from(hash.as_bytes()[0]) / 256
 }

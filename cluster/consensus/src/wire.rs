@@ -31,6 +31,8 @@ pub(crate) enum Kind {
     Chunks = 7,
     /// All chunks were sent. The answer says that the snapshot is installed.
     Install = 8,
+    /// The heartbeat of all sleeping shards that the sender leads.
+    SharedHeartbeat = 9,
     /// A rejected `Manifest`, `Chunks` or `Install`; the payload is the reason as text.
     /// After [`Refused`](Self::Refused), a released version would try the reserved number 4.
     Declined = 14,
@@ -48,6 +50,7 @@ impl Kind {
             6 => Self::Manifest,
             7 => Self::Chunks,
             8 => Self::Install,
+            9 => Self::SharedHeartbeat,
             14 => Self::Declined,
             15 => Self::Refused,
             _ => return None,

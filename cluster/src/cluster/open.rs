@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-use folkmoot_consensus::{RaftOptions, Stores};
+use folkmoot_consensus::{RaftOptions, SharedHeartbeat, Stores};
 use folkmoot_gossip::{Gossip, GossipConfig, Identity, Ports};
 use folkmoot_ports::ledger::{Accounts, Ledger};
 use parking_lot::Mutex;
@@ -30,7 +30,7 @@ use crate::leader::split::SplitRequests;
 use crate::peers::gossip_link::{GossipLink, PACKETS, PortRng};
 use crate::peers::name_resolver::NameResolver;
 use crate::presence::PresenceTracker;
-use crate::reconciler::Reconciler;
+use crate::reconciler::{PeerRaftLink, Reconciler};
 use crate::replica::change_feed::Publisher;
 use crate::resubscriber::Resubscriber;
 use crate::server::StatePackets;
@@ -200,6 +200,10 @@ fn open_reconciler(
             heartbeats_from: Some(shared.view.started),
             ..parts.raft.clone()
         },
+        heartbeat: SharedHeartbeat::over(Arc::new(PeerRaftLink {
+            peers: Arc::clone(&shared.peers),
+            progress: Arc::clone(&vote_eligibility.progress),
+        })),
         links: Arc::new(FollowStreams::new(Arc::clone(&shared.peers))),
         vote_eligibility: Arc::new(vote_eligibility),
         resubscriber: Arc::new(resubscriber),

@@ -95,7 +95,7 @@ impl Reconciler {
             voters,
             self.stores.clone(),
             Box::new(machine),
-            Arc::new(self.raft_link()),
+            Arc::clone(&self.heartbeat),
             options,
         )
         .await?;

@@ -223,7 +223,7 @@ impl Reconciler {
             &shard.voters,
             self.stores.clone(),
             Box::new(machine),
-            Arc::new(self.raft_link()),
+            Arc::clone(&self.heartbeat),
             options,
         )
         .await?;

@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use folkmoot_wire::{NodeId, ShardId, proto};
 use tokio::time::Instant;
 
-use crate::{LinkError, Mark, RaftLink, RaftShard, Sequencer};
+use crate::{LinkError, Mark, RaftLink, RaftShard, Sequencer, SharedHeartbeat};
 
 const LATENCY: Duration = Duration::from_millis(5);
 
@@ -42,11 +42,11 @@ impl Hub {
         })
     }
 
-    pub(super) fn link(self: &Arc<Self>, me: NodeId) -> Arc<dyn RaftLink> {
-        Arc::new(Link {
+    pub(super) fn link(self: &Arc<Self>, me: NodeId) -> Arc<SharedHeartbeat> {
+        SharedHeartbeat::over(Arc::new(Link {
             hub: Arc::clone(self),
             me,
-        })
+        }))
     }
 
     pub(super) fn join(&self, node: NodeId, shard: &Arc<RaftShard>) {

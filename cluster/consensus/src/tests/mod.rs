@@ -14,6 +14,7 @@ mod quiet;
 mod restart;
 mod restored_folder;
 mod single;
+mod sleep;
 mod snapshot;
 mod snapshot_delta;
 mod split_init;

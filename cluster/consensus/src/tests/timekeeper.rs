@@ -13,6 +13,7 @@ async fn a_leader_sends_its_heartbeats_at_the_times_of_its_node() {
     let options = RaftOptions {
         // The trace counts from almost the same time.
         heartbeats_from: Some(Instant::now()),
+        sleep_after: None,
         ..RaftOptions::default()
     };
     let interval = options.heartbeat.as_micros();
@@ -35,8 +36,12 @@ async fn a_dead_leader_of_a_quiet_group_is_replaced_within_its_timeouts() {
     let options = RaftOptions::default();
     // The lease, and two rounds of votes: the first one can end in a tie.
     let most = options.election_max * 3 + options.heartbeat;
-    for seed in 0..6 {
-        let mut cluster = Cluster::new(3, options.clone().with_seed(seed)).await;
+    for seed in 0..12 {
+        let options = RaftOptions {
+            sleep_after: options.sleep_after.filter(|_| seed >= 6),
+            ..options.clone()
+        };
+        let mut cluster = Cluster::new(3, options.with_seed(seed)).await;
         let leader = cluster.leader().await;
         sleep(Duration::from_secs(60) + Duration::from_millis(seed * 7)).await;
         cluster.cut_power(leader, Crash::LoseUnsynced).await;

@@ -1,0 +1,262 @@
+//! When a replica last had contact with the others, and whether its shard sleeps.
+//!
+//! The engines of a sleeping shard exchange nothing, so their own leases end. The shared heartbeat
+//! of the nodes keeps up a lease here instead. Like the engine's, it only prevents needless
+//! elections: no commit and no read relies on it.
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use folkmoot_wire::{NodeId, ShardId};
+use openraft::async_runtime::WatchReceiver;
+use openraft::{Instant as _, Raft, RaftMetrics, ReadPolicy};
+use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
+use tokio::time::Instant;
+
+use crate::Status;
+use crate::applier::Applier;
+use crate::types::{Types, Vote};
+
+/// Where the log of a sleeping shard ends. All replicas have applied it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LogEnd {
+    pub(crate) shard: u32,
+    term: u64,
+    index: u64,
+}
+
+struct State {
+    /// When the replica last accepted a message of its leader.
+    heard: Option<Instant>,
+    /// The term and the time of the last shared heartbeat that this follower confirmed, or that a
+    /// quorum confirmed to this leader.
+    shared: Option<(u64, Instant)>,
+    /// When the last one left that all followers confirmed.
+    confirmed_by_all: Option<Instant>,
+    /// The last term whose leader gave up its lease for a transfer.
+    transferred_term: Option<u64>,
+    /// When the leader last had a reason to stay awake.
+    busy: Instant,
+    /// Only at the leader of a sleeping shard.
+    asleep_at: Option<LogEnd>,
+}
+
+/// The engine of one replica, and what it does not know about the other replicas.
+pub(crate) struct Liveness {
+    pub(crate) shard: ShardId,
+    pub(crate) raft: Raft<Types, Applier>,
+    pub(crate) lease: Duration,
+    /// Signals the end of a sleep, and a transfer.
+    pub(crate) woken: Notify,
+    state: Mutex<State>,
+}
+
+impl Liveness {
+    pub(crate) fn new(shard: ShardId, raft: Raft<Types, Applier>, lease: Duration) -> Self {
+        let state = State {
+            heard: None,
+            shared: None,
+            confirmed_by_all: None,
+            transferred_term: None,
+            busy: Instant::now(),
+            asleep_at: None,
+        };
+        Self {
+            shard,
+            raft,
+            lease,
+            woken: Notify::new(),
+            state: Mutex::new(state),
+        }
+    }
+
+    /// Who needs the metrics too borrows them first.
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// When this replica last accepted a message of its leader.
+    pub(crate) fn heard(&self) -> Option<Instant> {
+        self.state().heard
+    }
+
+    /// The engine has accepted a message of the leader, and so keeps the lease itself.
+    pub(crate) fn note_append(&self, arrived: Instant) {
+        let mut state = self.state();
+        (state.heard, state.shared) = (Some(arrived), None);
+    }
+
+    /// The last confirmed shared heartbeat of this term.
+    pub(crate) fn shared_heartbeat(&self, metrics: &RaftMetrics<Types>) -> Option<Instant> {
+        let (term, at) = self.state().shared?;
+        (term == metrics.current_term).then_some(at)
+    }
+
+    /// Whether the shared heartbeat has shown within the lease that the leader works.
+    pub(crate) fn has_shared_lease(&self, metrics: &RaftMetrics<Types>) -> bool {
+        let last = self.shared_heartbeat(metrics);
+        last.is_some_and(|at| at.elapsed() < self.lease_in(metrics.current_term))
+    }
+
+    /// Whether all followers have confirmed a shared heartbeat within the lease.
+    pub(crate) fn have_all_confirmed(&self) -> bool {
+        let last = self.state().confirmed_by_all;
+        last.is_some_and(|at| at.elapsed() < self.lease)
+    }
+
+    /// How long a follower keeps to the leader of a term after its last message.
+    pub(crate) fn lease_in(&self, term: u64) -> Duration {
+        match self.state().transferred_term == Some(term) {
+            true => Duration::ZERO,
+            false => self.lease,
+        }
+    }
+
+    /// The leader of a term hands over to another voter.
+    pub(crate) fn note_transfer(&self, term: u64) {
+        let mut state = self.state();
+        state.transferred_term = state.transferred_term.max(Some(term));
+        self.woken.notify_one();
+    }
+
+    /// A leader that no quorum has answered `within` this time has probably been replaced without
+    /// knowing it.
+    pub(crate) fn leads(&self, metrics: &RaftMetrics<Types>, within: Duration) -> bool {
+        // `voter_ids` would build a set, and every proposal asks this.
+        let sets = metrics.membership_config.get_joint_config();
+        let mut voters = sets.iter().flatten();
+        let first = voters.next();
+        metrics.running_state.is_ok()
+            && metrics.state.is_leader()
+            && (voters.all(|voter| Some(voter) == first)
+                || quorum_answered_engine(metrics, within)
+                || (self.shared_heartbeat(metrics)).is_some_and(|at| at.elapsed() < within))
+    }
+
+    pub(crate) fn status(&self) -> Status {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        Status {
+            shard: self.shard,
+            leader: metrics.current_leader.map(NodeId),
+            term: metrics.current_term,
+            is_leader: self.leads(&metrics, self.lease),
+            last_log: metrics.last_log_index.unwrap_or(0),
+            last_applied: metrics.last_applied.map_or(0, |applied| applied.index),
+            voters: metrics.membership_config.voter_ids().map(NodeId).collect(),
+        }
+    }
+
+    /// The end of the log, if this replica has applied it and follows or is `leader`.
+    fn log_end(&self, metrics: &RaftMetrics<Types>, leader: u32) -> Option<LogEnd> {
+        let (term, index) = (metrics.current_term, metrics.last_applied?.index);
+        let is_settled = metrics.running_state.is_ok()
+            && metrics.vote == Vote::new_committed(term, leader)
+            && metrics.last_log_index == Some(index);
+        let shard = self.shard.0;
+        is_settled.then_some(LogEnd { shard, term, index })
+    }
+
+    pub(crate) fn is_asleep(&self) -> bool {
+        self.state().asleep_at.is_some()
+    }
+
+    /// Lets the shard of this leader sleep, if all followers have answered and have had the whole
+    /// log for `idle`. Returns whether it sleeps.
+    pub(crate) fn try_to_sleep(&self, idle: Duration) -> bool {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let mut matched = metrics.replication.iter().flatten();
+        let mut answered = metrics.heartbeat.iter().flatten();
+        let all_follow = matched.all(|(_, last)| *last == metrics.last_applied)
+            && answered.all(|(node, at)| {
+                *node == metrics.id || at.as_ref().is_some_and(|at| at.elapsed() < self.lease)
+            });
+        let mut state = self.state();
+        match self.log_end(&metrics, metrics.id).filter(|_| all_follow) {
+            Some(end) if state.busy.elapsed() >= idle => state.asleep_at = Some(end),
+            Some(_) => {}
+            None => state.busy = Instant::now(),
+        }
+        state.asleep_at.is_some()
+    }
+
+    /// What the followers of a sleeping shard must confirm to this leader, and who they are. Wakes
+    /// a shard whose log or leader has changed.
+    pub(crate) fn next_heartbeat(&self) -> Option<(LogEnd, Vec<NodeId>)> {
+        let end = self.state().asleep_at?;
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        if self.log_end(&metrics, metrics.id) != Some(end) {
+            self.wake();
+            return None;
+        }
+        let nodes = metrics.membership_config.nodes().map(|(node, _)| *node);
+        let followers = nodes.filter(|node| *node != metrics.id).map(NodeId);
+        Some((end, followers.collect()))
+    }
+
+    /// Answers a shared heartbeat: whether an append of the engine would change nothing here.
+    pub(crate) fn confirm(&self, leader: NodeId, end: LogEnd) -> bool {
+        let own = self.log_end(&self.raft.metrics().borrow_watched(), leader.0);
+        let mut state = self.state();
+        // After a start, the engine first has to learn how far the leader has committed.
+        let agrees = own == Some(end) && state.heard.is_some();
+        if agrees {
+            let now = Instant::now();
+            (state.heard, state.shared) = (Some(now), Some((end.term, now)));
+        }
+        agrees
+    }
+
+    /// All followers but the `missing` ones have confirmed the shared heartbeat that left at `sent`.
+    pub(crate) fn note_answers(&self, end: LogEnd, sent: Instant, missing: &[NodeId]) {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let has_majority = |voters: &BTreeSet<u32>| {
+            let missing = missing.iter().filter(|node| voters.contains(&node.0));
+            2 * missing.count() < voters.len()
+        };
+        let sets = metrics.membership_config.get_joint_config();
+        // Only the engine renews a lease that has ended: tasks wait for its metrics to learn that.
+        let renews = sets.iter().all(has_majority) && self.leads(&metrics, self.lease);
+        if renews {
+            self.state().shared = Some((end.term, sent));
+        }
+        match renews && missing.is_empty() {
+            true => self.state().confirmed_by_all = Some(sent),
+            false => self.wake(),
+        }
+    }
+
+    /// Makes the engine send the heartbeats, at least until the shard has been idle again.
+    pub(crate) fn wake(&self) {
+        let mut state = self.state();
+        state.busy = Instant::now();
+        if state.asleep_at.take().is_some() {
+            self.woken.notify_one();
+        }
+    }
+
+    /// Wakes the shard, and waits until the engine has a lease again, without which it refuses to
+    /// write. After a sleep, this takes a round trip.
+    pub(crate) async fn wake_to_write(&self) {
+        self.wake();
+        let has_slept = {
+            let metrics = self.raft.metrics();
+            let metrics = metrics.borrow_watched();
+            self.has_shared_lease(&metrics) && !quorum_answered_engine(&metrics, self.lease / 2)
+        };
+        if has_slept {
+            // The write reports a failure. Boxed, so that it does not enlarge every proposal.
+            let _ = Box::pin(self.raft.get_read_linearizer(ReadPolicy::ReadIndex)).await;
+        }
+    }
+}
+
+fn quorum_answered_engine(metrics: &RaftMetrics<Types>, within: Duration) -> bool {
+    let answered = metrics.last_quorum_acked.as_ref();
+    answered.is_some_and(|at| at.elapsed() < within)
+}
