@@ -50,7 +50,7 @@ impl Shared {
         publisher: Arc<Publisher>,
         stop: CancellationToken,
     ) -> Result<Arc<Self>, StartError> {
-        let view = Arc::new(ClusterView::new(parts.meta.clone()));
+        let view = Arc::new(ClusterView::new(parts.meta.clone()).with_wall_clock(clock.wall_ms()));
         let peers = Arc::new(RpcClient::new(
             parts.me,
             parts.region.clone(),

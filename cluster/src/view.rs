@@ -49,7 +49,7 @@ pub struct ClusterView {
     denied_by: Mutex<BTreeSet<NodeId>>,
     denied: CancellationToken,
     /// The time from which the regular timers of this node count.
-    pub(crate) started: Instant,
+    pub(crate) beats_from: Instant,
 }
 
 impl ClusterView {
@@ -66,15 +66,22 @@ impl ClusterView {
             changed: watch::Sender::new(0),
             denied_by: Mutex::default(),
             denied: CancellationToken::new(),
-            started: Instant::now(),
+            beats_from: Instant::now(),
         }
+    }
+
+    /// Counts the beats from the last full second of this time, as the other nodes do.
+    pub(crate) fn with_wall_clock(mut self, wall_ms: u64) -> Self {
+        let second = Instant::now().checked_sub(Duration::from_millis(wall_ms % 1_000));
+        self.beats_from = second.unwrap_or(self.beats_from);
+        self
     }
 
     /// The next time for work that repeats with this interval. Waking an idle node costs more than
     /// most such work, so all of it counts from the same time.
     #[must_use]
     pub fn next_beat(&self, interval: Duration) -> Instant {
-        folkmoot_consensus::next_beat(self.started, Instant::now(), interval)
+        folkmoot_wire::beat::next_beat(self.beats_from, Instant::now(), interval)
     }
 
     /// The nodes and shards of the cluster.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_wire::NodeId;
+use folkmoot_wire::beat::{BEAT, next_beat};
 use parking_lot::Mutex;
 use rand::RngCore;
 use tokio::sync::{mpsc, oneshot, watch};
@@ -54,6 +55,8 @@ pub struct GossipConfig {
     pub swim: SwimConfig,
     /// The implementation of the exchange of node states.
     pub state: StateKind,
+    /// The time from which the regular timers of the node count.
+    pub beats_from: Instant,
 }
 
 /// The sources of randomness that gossip needs. Its clock is tokio's.
@@ -108,7 +111,9 @@ impl Gossip {
         let machine = Membership::new(config.me, config.swim, seal, ports.rng)?;
         let state: Arc<dyn NodeState> = match config.state {
             StateKind::Chitchat => {
-                Arc::new(ChitchatState::start(&config.cluster, me, incarnation, link).await?)
+                let state =
+                    ChitchatState::start(&config.cluster, me, incarnation, link, config.beats_from);
+                Arc::new(state.await?)
             }
             StateKind::Memory => {
                 Arc::new(MemoryState::start(&config.cluster, me, incarnation, link))
@@ -127,6 +132,7 @@ impl Gossip {
             timers: BTreeMap::new(),
             next_timer: 0,
             started: Instant::now(),
+            beats_from: config.beats_from,
         };
         let task = tokio::spawn(driver.run(inbox, config.seeds));
         Ok(Self {
@@ -268,13 +274,14 @@ struct Driver {
     timers: BTreeMap<(Instant, u64), Timer>,
     next_timer: u64,
     started: Instant,
+    beats_from: Instant,
 }
 
 impl Driver {
     async fn run(mut self, mut commands: mpsc::Receiver<Command>, seeds: Vec<SocketAddr>) {
         let datagrams = self.datagrams.clone();
-        let mut ticks = tokio::time::interval(Duration::from_secs(1));
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut ticks = tokio::time::interval_at(self.beats_from, Duration::from_secs(1));
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
         let mut recv_from = Instant::now();
         self.handle(Event::Announce(seeds)).await;
         loop {
@@ -324,7 +331,7 @@ impl Driver {
                 }
                 Action::Schedule { after, timer } => {
                     self.next_timer += 1;
-                    let at = Instant::now() + after;
+                    let at = self.due_after(after);
                     self.timers.insert((at, self.next_timer), timer);
                 }
                 Action::Changed => self.changed(),
@@ -336,6 +343,15 @@ impl Driver {
         let mut stats = self.machine.stats().clone();
         stats.socket_errors = self.socket_errors;
         *self.stats.lock() = stats;
+    }
+
+    /// A timer of whole beats fires at the nearest beat.
+    fn due_after(&self, wait: Duration) -> Instant {
+        let due = Instant::now() + wait;
+        match wait >= BEAT && wait.as_micros().is_multiple_of(BEAT.as_micros()) {
+            true => next_beat(self.beats_from, due - BEAT / 2, BEAT),
+            false => due,
+        }
     }
 
     fn changed(&self) {

@@ -55,7 +55,7 @@ impl Default for SwimConfig {
             indirect_probes: FANOUT,
             suspect_for: Duration::from_secs(5),
             forget_after: Duration::from_secs(300),
-            gossip_every: Duration::from_millis(200),
+            gossip_every: Duration::from_millis(250),
             announce_alone_every: Duration::from_secs(2),
             announce_every: Duration::from_secs(5),
         }

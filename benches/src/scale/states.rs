@@ -115,14 +115,15 @@ impl Cluster {
             counts: Counts::default(),
         });
         let mut rng = StdRng::seed_from_u64(seed);
-        let mut nodes = Vec::new();
+        let (mut nodes, beats_from) = (Vec::new(), Instant::now());
         for (me, inbox) in hub.topology.ids().zip(queues) {
             let link = Wire {
                 me,
                 hub: Arc::clone(&hub),
                 inbox: Mutex::new(inbox),
             };
-            let node = ChitchatState::start(&"00".repeat(16), me, 1, Arc::new(link)).await?;
+            let node =
+                ChitchatState::start(&"00".repeat(16), me, 1, Arc::new(link), beats_from).await?;
             let peers: BTreeSet<_> = (0..FIRST_PEERS)
                 .map(|_| NodeId(rng.random_range(1..=count)))
                 .filter(|peer| *peer != me)

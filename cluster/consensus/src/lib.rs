@@ -9,7 +9,6 @@
 
 mod append_pacer;
 mod applier;
-mod beat;
 mod check;
 mod codec;
 mod durable;
@@ -38,7 +37,6 @@ mod types;
 mod uncancellable;
 mod wire;
 
-pub use beat::next_beat;
 pub use check::{check, check_purge_mark};
 pub use codec::entry_author;
 pub use membership::Membership;

@@ -90,7 +90,7 @@ pub struct RaftOptions {
 impl Default for RaftOptions {
     fn default() -> Self {
         Self {
-            heartbeat: Duration::from_millis(120),
+            heartbeat: folkmoot_wire::beat::BEAT,
             heartbeats_from: None,
             sleep_after: Some(Duration::from_secs(2)),
             election_min: Duration::from_millis(200),

@@ -10,12 +10,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_wire::beat::next_beat;
 use folkmoot_wire::{NodeId, ShardId, proto};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::RaftLink;
-use crate::beat::next_beat;
 use crate::codec::damaged;
 use crate::liveness::{Liveness, LogEnd};
 use crate::wire::{Kind, decode, encode};

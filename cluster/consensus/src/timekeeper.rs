@@ -6,12 +6,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_wire::beat::next_beat;
 use openraft::async_runtime::WatchReceiver;
 use openraft::metrics::RaftServerMetrics;
 use tokio::time::{Instant, sleep_until};
 
 use crate::RaftOptions;
-use crate::beat::next_beat;
 use crate::liveness::Liveness;
 use crate::shared_heartbeat::SharedHeartbeat;
 use crate::types::Types;

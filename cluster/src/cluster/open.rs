@@ -162,6 +162,7 @@ async fn start_gossip(
         seeds: gossip.seeds,
         swim: gossip.swim,
         state: gossip.state,
+        beats_from: shared.view.beats_from,
     };
     let ports = Ports {
         rng: Box::new(PortRng(Arc::clone(&parts.random))),
@@ -197,7 +198,7 @@ fn open_reconciler(
         cuts: Arc::new(CutProgress::new(parts.purge_every)),
         blocking: Arc::clone(&parts.blocking),
         raft: RaftOptions {
-            heartbeats_from: Some(shared.view.started),
+            heartbeats_from: Some(shared.view.beats_from),
             ..parts.raft.clone()
         },
         heartbeat: SharedHeartbeat::over(Arc::new(PeerRaftLink {

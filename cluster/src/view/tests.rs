@@ -203,3 +203,14 @@ fn a_slot_that_was_split_off_is_looked_for_where_it_is() {
     assert_eq!(told(&other, 4, 3, 2), 3);
     assert_eq!(told(&other, 3, 0, 0), BIRTH.0);
 }
+
+#[tokio::test(start_paused = true)]
+async fn nodes_that_start_at_different_times_have_the_same_beats() {
+    let start = |wall_ms| ClusterView::new(MetaState::default()).with_wall_clock(wall_ms);
+    let first = start(5_020);
+    tokio::time::advance(Duration::from_millis(2_345)).await;
+    let second = start(5_020 + 2_345);
+    for interval in [folkmoot_wire::beat::BEAT, Duration::from_secs(1)] {
+        assert_eq!(first.next_beat(interval), second.next_beat(interval));
+    }
+}

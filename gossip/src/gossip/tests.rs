@@ -48,6 +48,7 @@ fn config(
         seeds,
         swim: SwimConfig::default(),
         state,
+        beats_from: tokio::time::Instant::now(),
     }
 }
 

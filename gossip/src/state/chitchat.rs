@@ -24,10 +24,11 @@ use chitchat::{
     FailureDetectorConfig, Serializable, spawn_chitchat,
 };
 use folkmoot_wire::NodeId;
+use folkmoot_wire::beat::next_beat;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
-use tokio::time::MissedTickBehavior;
+use tokio::time::{Instant, MissedTickBehavior, sleep_until};
 
 use super::outbox::{Outbox, StateTraffic};
 use super::table::Table;
@@ -75,6 +76,9 @@ struct LinkSocket {
     cluster: String,
     /// Empty until chitchat has started.
     chitchat: Arc<OnceLock<Arc<tokio::sync::Mutex<Chitchat>>>>,
+    beats_from: Instant,
+    /// The nodes that have got a `Syn`.
+    contacted: BTreeSet<NodeId>,
 }
 
 impl LinkSocket {
@@ -132,9 +136,23 @@ impl Socket for LinkSocket {
     async fn send(&mut self, to: SocketAddr, message: ChitchatMessage) -> anyhow::Result<()> {
         // Failures are counted and not returned: membership already reports an
         // unreachable node.
-        if let Some(to) = node(to) {
-            self.outbox
-                .send(to, Bytes::from(message.serialize_to_vec()));
+        let Some(to) = node(to) else {
+            return Ok(());
+        };
+        let payload = Bytes::from(message.serialize_to_vec());
+        // After the first exchange with a node, all begin at the same beat: packets and their
+        // acknowledgements then wake a node once a round, not once for each peer.
+        if payload.starts_with(&SYN) && !self.contacted.insert(to) {
+            let (outbox, due) = (
+                self.outbox.clone(),
+                next_beat(self.beats_from, Instant::now(), ROUND),
+            );
+            tokio::spawn(async move {
+                sleep_until(due).await;
+                outbox.send(to, payload);
+            });
+        } else {
+            self.outbox.send(to, payload);
         }
         Ok(())
     }
@@ -165,7 +183,7 @@ pub struct ChitchatState {
 }
 
 impl ChitchatState {
-    /// Starts the exchange on the current tokio runtime.
+    /// Starts the exchange on the current tokio runtime. Its rounds count from `beats_from`.
     ///
     /// # Errors
     /// If chitchat does not start.
@@ -174,6 +192,7 @@ impl ChitchatState {
         me: NodeId,
         incarnation: u64,
         link: Arc<dyn StateLink>,
+        beats_from: Instant,
     ) -> Result<Self, StateError> {
         let outbox = Outbox::new(link);
         let config = ChitchatConfig {
@@ -196,6 +215,8 @@ impl ChitchatState {
             outbox: outbox.clone(),
             cluster: cluster.to_owned(),
             chitchat: Arc::default(),
+            beats_from,
+            contacted: BTreeSet::new(),
         };
         let handle = spawn_chitchat(config, life, &socket)
             .await

@@ -25,7 +25,7 @@ async fn start(
     let (me, link) = (NodeId(node), links.open(NodeId(node)));
     match kind {
         StateKind::Chitchat => Arc::new(
-            ChitchatState::start(cluster, me, incarnation, link)
+            ChitchatState::start(cluster, me, incarnation, link, tokio::time::Instant::now())
                 .await
                 .unwrap(),
         ),

@@ -121,6 +121,7 @@ async fn stranger(node: &Node, cluster: &str, key: [u8; 32]) -> Gossip {
         seeds: vec![node.at.gossip.parse().expect("an address")],
         swim: SwimConfig::default(),
         state: StateKind::Memory,
+        beats_from: tokio::time::Instant::now(),
     };
     let ports = Ports {
         rng: Box::new(rand::rngs::OsRng.unwrap_err()),

@@ -8,6 +8,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_storage::Crash;
+use folkmoot_wire::beat::next_beat;
 use folkmoot_wire::{NodeId, ShardId, proto};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
@@ -220,7 +221,7 @@ impl Nodes {
             }
         }
         sleep(LONG).await;
-        let beat = crate::next_beat(
+        let beat = next_beat(
             options.heartbeats_from.unwrap(),
             Instant::now(),
             options.heartbeat,

@@ -24,7 +24,7 @@ async fn a_leader_sends_its_heartbeats_at_the_times_of_its_node() {
     sleep(Duration::from_secs(12)).await;
 
     let sent = cluster.hub.trace().split_off(before);
-    assert_eq!(sent.len(), 200, "one to each follower every 120 ms");
+    assert_eq!(sent.len(), 192, "one to each follower every 125 ms");
     for (at, from, ..) in sent {
         assert_eq!(from, leader);
         assert!(at % interval < 5_000, "sent {} µs late", at % interval);
