@@ -47,9 +47,10 @@ use folkmoot_node_core::node::Removed;
 use folkmoot_ops::AdminClient;
 use folkmoot_wire::limits;
 use tokio::net::TcpStream;
+use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::timeout;
 
-use crate::{pages, processor};
+use crate::{allocator, pages, processor};
 use output::{ReaderGone, note, print_without_waiting};
 use signals::StopSignals;
 
@@ -72,6 +73,8 @@ pub fn main() -> ExitCode {
         );
         return ExitCode::FAILURE;
     }
+    let is_node = std::env::args_os().any(|word| word == "start");
+    let failed_restart = is_node.then(allocator::restart_with_options).flatten();
     // This fails only if a provider is already set.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let runtime = match tokio::runtime::Builder::new_multi_thread()
@@ -87,6 +90,13 @@ pub fn main() -> ExitCode {
     let ended = runtime.block_on(async {
         // Before anything else: process 1 of a container misses earlier signals.
         let signals = StopSignals::of_first_process()?;
+        if let Some(error) = failed_restart {
+            // The handler stays, so that a closed connection does not end the process.
+            drop(signal(SignalKind::pipe())?);
+            note!(
+                "folkmoot: cannot set the options of the allocator, which costs some speed: {error}"
+            );
+        }
         run(&command().get_matches(), signals).await
     });
     // A name that does not resolve can occupy a thread for many seconds.

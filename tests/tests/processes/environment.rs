@@ -287,3 +287,17 @@ fn a_missing_permission_is_not_reported_as_a_missing_node() {
     denied(&["node", "verify", "--data"]);
     allow(&current, 0o600);
 }
+
+#[test]
+fn a_node_adds_the_options_of_its_allocator_and_keeps_those_of_the_operator() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut start = command();
+    start.env("MIMALLOC_PURGE_DELAY", "7");
+    let mut node = Node::spawn(start, &folder.path().join("node"), &[], &[]);
+    let variables = fs::read(format!("/proc/{}/environ", node.at.pid)).expect("its environment");
+    for option in ["MIMALLOC_PURGE_DELAY=7", "MIMALLOC_ALLOW_THP=2"] {
+        let mut variables = variables.split(|byte| *byte == 0);
+        assert!(variables.any(|it| it == option.as_bytes()), "{option}");
+    }
+    assert!(node.stop().success(), "{}", node.log());
+}

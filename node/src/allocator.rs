@@ -1,0 +1,36 @@
+//! The allocator and its options.
+
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::Command;
+use std::{env, io};
+
+/// A node makes and drops millions of small buffers a second.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// By default, mimalloc returns free memory to the system after a second, in pieces that split huge
+/// pages. A busy node needs that memory again for its next checkpoint, and pays a fault for each page.
+const OPTIONS: [(&str, &str); 2] = [
+    ("MIMALLOC_PURGE_DELAY", "10000"),
+    ("MIMALLOC_ALLOW_THP", "2"),
+];
+
+/// Runs this program again in the same process, with those options that the environment lacks:
+/// mimalloc reads them before `main`, and has no safe function to change them. Returns `None` if
+/// there is nothing to do. After an error, the process no longer ignores `SIGPIPE`.
+pub(crate) fn restart_with_options() -> Option<io::Error> {
+    let is_missing = |(name, _): &(&str, &str)| env::var_os(name).is_none();
+    let mut args = env::args_os();
+    let (program, name) = (env::current_exe().ok()?, args.next()?);
+    // Otherwise the file may be a loader that runs this program.
+    let is_this_program = program.file_name() == Path::new(&name).file_name();
+    (is_this_program && OPTIONS.iter().any(is_missing)).then(|| {
+        let missing = OPTIONS.into_iter().filter(is_missing);
+        Command::new(program)
+            .arg0(name)
+            .args(args)
+            .envs(missing)
+            .exec()
+    })
+}
