@@ -312,8 +312,11 @@ async fn shown(
         .pop()
         .flatten()
         .map(|state| state.unread());
+    // Under a hold, an expired message only looks erased.
     let is_recalled = |sealed: &&SealedEntry| {
-        sealed.is_erased() && sealed.decode_header().is_ok_and(|header| header.countable)
+        purpose != Purpose::Held
+            && sealed.is_erased()
+            && sealed.decode_header().is_ok_and(|header| header.countable)
     };
     let recalled = page.entries().filter(is_recalled).count() as u64;
     let kept = head.count - head.floor.as_ref().map_or(0, |floor| floor.count) - recalled;
