@@ -233,22 +233,13 @@ struct TimerHeader {
     erase_at_ms: u64,
 }
 
-/// What an `EntryHeader` says about an edit. The other fields are not decoded.
-#[derive(Clone, PartialEq, Message)]
-struct EditHeader {
-    #[prost(enumeration = "Kind", tag = "5")]
-    kind: i32,
-    #[prost(uint64, tag = "16")]
-    target: u64,
-}
-
 impl SealedEntry {
     /// The seq of the message whose new text this entry is. An edit has the whole text, so it is
     /// only for those who may read that message.
     #[must_use]
     pub fn edited_message(&self) -> Option<u64> {
-        let header = EditHeader::decode(&self.header[..]).ok()?;
-        (header.kind() == Kind::Edit).then_some(header.target)
+        let edit = (self.kind() == Kind::Edit).then(|| self.decode_header());
+        Some(edit?.ok()?.target)
     }
 
     /// Whether this is an edit of a message before the entry `seq`.

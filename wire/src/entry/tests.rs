@@ -182,3 +182,19 @@ fn a_chain_begins_with_the_cluster_and_the_group() {
     assert_ne!(genesis(&[1; 16], &group(1)), genesis(&[2; 16], &group(1)));
     assert_ne!(genesis(&[1; 16], &group(1)), genesis(&[1; 16], &group(2)));
 }
+
+#[test]
+fn the_kind_alone_is_that_of_the_whole_header() {
+    for kind in -1..300 {
+        let header = EntryHeader {
+            seq: 5,
+            hlc: u64::MAX,
+            id: Bytes::from_static(&[5 << 3; 16]),
+            kind,
+            target: 3,
+            ..EntryHeader::default()
+        };
+        let entry = seal(&[0; 32], &header, Bytes::new(), Bytes::new());
+        assert_eq!(entry.kind(), header.kind());
+    }
+}
