@@ -98,11 +98,16 @@ const SPECS: [Spec; Table::ALL.len()] = [
     spec(Table::Raft, 32 * MIB, 16 * KIB, None)
         .short_lived()
         .in_order(5),
-    spec(Table::Log, 32 * MIB, 16 * KIB, None).in_order(16),
+    // With many groups, each file spans all keys, so each compaction rewrites the next level.
+    spec(Table::Log, 32 * MIB, 16 * KIB, None)
+        .in_order(16)
+        .compacted_at(8),
     spec(Table::Heads, 8 * MIB, 4 * KIB, Some(10.0)).in_order(16),
     spec(Table::Rows, 16 * MIB, 8 * KIB, Some(10.0)).in_order(33),
-    // Most reads look for a missing key.
-    spec(Table::Dedup, 16 * MIB, 4 * KIB, Some(10.0)).in_order(16),
+    // Reads are rare, and most look for a missing key.
+    spec(Table::Dedup, 16 * MIB, 4 * KIB, Some(10.0))
+        .in_order(16)
+        .compacted_at(16),
     spec(Table::Shards, MIB, 4 * KIB, None),
     spec(Table::Outbox, 4 * MIB, 8 * KIB, None),
     spec(Table::Users, 4 * MIB, 4 * KIB, Some(10.0)),
@@ -135,7 +140,14 @@ impl Spec {
     const fn short_lived(self) -> Self {
         Self {
             compression: DBCompressionType::None,
-            first_level: Some([16, 40, 60]),
+            ..self.compacted_at(16)
+        }
+    }
+
+    /// More files on the first level mean fewer compactions, but a read may look into each.
+    const fn compacted_at(self, files: i32) -> Self {
+        Self {
+            first_level: Some([files, files + 24, files + 44]),
             ..self
         }
     }
