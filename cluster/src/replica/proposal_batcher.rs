@@ -20,13 +20,13 @@ use crate::replica::fair_queue::{Bounds, QueueReceiver, Size};
 /// Most payloads of one shard in flight at once.
 const IN_FLIGHT: usize = 8;
 /// A payload with this many commands does not wait for the payloads in flight.
-const LARGE: usize = 64;
+const LARGE: usize = 256;
 
 /// Bounds of the queue in front of a shard.
 pub(crate) const QUEUE: Bounds = Bounds {
     count: limits::SEQUENCER_QUEUE,
     bytes: limits::SEQUENCER_QUEUE_BYTES,
-    quantum: LARGE,
+    quantum: 64,
 };
 
 /// The size of a call in the queue. Large commands cost more of a turn.

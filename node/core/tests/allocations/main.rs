@@ -36,8 +36,8 @@ const APPLY: Cost = Cost {
     bytes: 2_770.0,
 };
 const THREE_VOTERS: Cost = Cost {
-    allocations: 58.7,
-    bytes: 44_650.0,
+    allocations: 58.5,
+    bytes: 39_360.0,
 };
 
 fn assert_costs(name: &str, counted: AllocationInfo, messages: usize, known: &Cost) {
