@@ -7313,7 +7313,7 @@ var Deferred = class {
   }
   /** Takes over what earlier visits have left. */
   async restore() {
-    for (const text of await this.#store?.deferred() ?? []) {
+    for (const text of await this.#store?.waiting("deferred") ?? []) {
       const change = JSON.parse(text);
       if (!this.#items.has(keyOf(change))) void this.#add(change, true);
     }
@@ -7401,7 +7401,7 @@ var Deferred = class {
     } else {
       replaced?.settle();
       this.#items.set(key, { change, isRestored, done: done2, settle });
-      if (!isRestored) void this.#store?.keepDeferred(key, JSON.stringify(change));
+      if (!isRestored) void this.#store?.keepWaiting("deferred", key, JSON.stringify(change));
       if (change.kind === "reaction") this.#hooks.reacted(change, done2);
       this.#kick();
     }
@@ -7412,13 +7412,13 @@ var Deferred = class {
     if (item === void 0) return;
     item.settle(error);
     this.#items.delete(key);
-    void this.#store?.deleteDeferred(key, JSON.stringify(item.change));
+    void this.#store?.deleteWaiting("deferred", key, JSON.stringify(item.change));
   }
   /** Follows what other tabs have done with a reaction. It takes over a later one, because that tab may be closed. */
   async #followOtherTabs(key, item) {
     if (this.#store === void 0 || item.change.kind !== "reaction") return;
     const own = JSON.stringify(item.change);
-    const latest = await this.#store.latestDeferred(key, own);
+    const latest = await this.#store.latestWaiting("deferred", key, own);
     if (latest === own || this.#items.get(key) !== item) return;
     if (latest === void 0) this.#end(key);
     else void this.#add(JSON.parse(latest), true);
@@ -9370,6 +9370,11 @@ init_ids();
 init_limits();
 var ALL_THREADS = 0;
 var keyOf2 = (group, root) => `${group} ${root}`;
+function merge(earlier, later) {
+  return { ...later, read: Math.max(later.read, earlier?.read ?? 0), follow: later.follow ?? earlier?.follow };
+}
+var parse = (text) => JSON.parse(text);
+var mergeTexts = (earlier, later) => JSON.stringify(merge(parse(earlier), parse(later)));
 var ThreadMarks = class {
   #store;
   #random;
@@ -9389,17 +9394,19 @@ var ThreadMarks = class {
   }
   /** Takes over the marks of earlier visits. */
   async restore() {
-    for (const text of await this.#store?.threadMarks() ?? []) {
-      const mark = JSON.parse(text);
-      this.#merge({ ...mark, follow: this.#waiting.get(keyOf2(mark.group, mark.root))?.follow ?? mark.follow });
+    for (const text of await this.#store?.waiting("threadMark") ?? []) {
+      const mark = parse(text);
+      this.#setWaiting(merge(mark, this.#waiting.get(keyOf2(mark.group, mark.root)) ?? mark));
     }
   }
-  /** Resolves when a server has accepted the mark. Rejects if it refuses it. */
+  /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
   add(mark) {
     if (this.#closed !== void 0) return Promise.reject(this.#closed);
     const key = keyOf2(mark.group, mark.root);
-    const merged = this.#merge(mark);
-    void this.#store?.keepThreadMark(key, JSON.stringify(merged));
+    const merged = merge(this.#waiting.get(key), mark);
+    const addition = { added: JSON.stringify(mark), merge: mergeTexts };
+    this.#setWaiting(merged);
+    void this.#store?.keepWaiting("threadMark", key, JSON.stringify(merged), addition);
     return new Promise((resolve, reject) => {
       this.#callers.set(key, [...this.#callers.get(key) ?? [], (error) => error ? reject(error) : resolve()]);
       this.#kick();
@@ -9431,7 +9438,11 @@ var ThreadMarks = class {
   /** Gives up the marks of a group: in another history, their seqs name other entries. */
   discard(group) {
     for (const key of this.#read.keys()) if (key.startsWith(`${group} `)) this.#read.delete(key);
-    for (const [key, mark] of this.#waiting) if (mark.group === group) this.#settle(key);
+    for (const [key, mark] of this.#waiting) {
+      if (mark.group !== group) continue;
+      this.#settle(key);
+      void this.#store?.deleteWaiting("threadMark", key);
+    }
   }
   attach(session) {
     this.#session = session;
@@ -9447,27 +9458,36 @@ var ThreadMarks = class {
     for (const settle of [...this.#callers.values()].flat()) settle(why);
     this.#callers.clear();
   }
-  #merge(mark) {
+  #setWaiting(mark) {
     const key = keyOf2(mark.group, mark.root);
-    const before = this.#waiting.get(key);
-    const merged = { ...mark, read: Math.max(mark.read, before?.read ?? 0), follow: mark.follow ?? before?.follow };
     const read = Math.max(mark.read, this.#read.get(key) ?? 0);
-    this.#waiting.set(key, merged);
+    this.#waiting.set(key, mark);
     this.#read.delete(key);
     this.#read.set(key, read);
     for (const oldest of this.#read.keys()) {
       if (this.#read.size <= THREAD_MARKS_MAX) break;
       this.#read.delete(oldest);
-      if (this.#waiting.has(oldest)) this.#settle(oldest);
+      this.#settle(oldest);
     }
-    return merged;
   }
   #settle(key, error) {
+    const mark = this.#waiting.get(key);
+    if (mark === void 0) return;
     this.#waiting.delete(key);
     if (error !== void 0) this.#read.delete(key);
-    void this.#store?.keepThreadMark(key, void 0);
+    void this.#store?.deleteWaiting("threadMark", key, JSON.stringify(mark));
     for (const settle of this.#callers.get(key) ?? []) settle(error);
     this.#callers.delete(key);
+  }
+  /** Follows what other tabs have done with a mark. It takes over what they have added, because they may be closed. */
+  async #followOtherTabs(store, key) {
+    const own = this.#waiting.get(key);
+    if (own === void 0) return;
+    const latest = await store.latestWaiting("threadMark", key, JSON.stringify(own));
+    if (this.#waiting.get(key) !== own) return this.#followOtherTabs(store, key);
+    if (latest !== void 0) return this.#setWaiting(parse(latest));
+    this.#settle(key);
+    this.#accepted(own.group);
   }
   #kick() {
     if (this.#sending !== void 0 || this.#waiting.size === 0 || !this.#session?.alive) return;
@@ -9478,7 +9498,10 @@ var ThreadMarks = class {
   }
   async #send(session) {
     let attempt2 = 0;
-    for (const [key, mark] of this.#waiting) {
+    for (const key of this.#waiting.keys()) {
+      if (this.#store !== void 0) await this.#followOtherTabs(this.#store, key);
+      const mark = this.#waiting.get(key);
+      if (mark === void 0) continue;
       const { group, root, read, follow } = mark;
       try {
         const fields = { group: groupIdBytes(group), root: BigInt(root), read: BigInt(read) };
@@ -9490,7 +9513,7 @@ var ThreadMarks = class {
         const error = asError(thrown);
         if (!session.alive) return;
         if (!error.temporary) {
-          this.#settle(key, error);
+          if (this.#waiting.get(key) === mark) this.#settle(key, error);
           continue;
         }
         const latest = this.#waiting.get(key);
@@ -13678,8 +13701,7 @@ var Database = class {
 var DRAFT = "draft ";
 var RESPONSES = "responses ";
 var NOTE = "note ";
-var THREAD_MARK = "thread mark ";
-var DEFERRED = "deferred ";
+var WAITING = { threadMark: "thread mark ", deferred: "deferred " };
 var IV = 12;
 var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
@@ -13883,35 +13905,38 @@ var Store = class {
       return drafts;
     }, /* @__PURE__ */ new Map());
   }
-  /** @internal Keeps the mark of a thread that the server does not have. Undefined: it has it now. */
-  keepThreadMark(key, mark) {
-    return this.#keepText(THREAD_MARK + key, mark);
-  }
-  /** @internal */
-  threadMarks() {
-    return this.#heldTexts(THREAD_MARK);
-  }
-  /** @internal Keeps a reaction or recall that the server does not have. It replaces that of any tab under this key. */
-  keepDeferred(key, change) {
-    return this.#writeAlone(this.#textWrite(DEFERRED + key, change));
-  }
-  /** @internal Deletes it, unless another tab has replaced it. */
-  deleteDeferred(key, change) {
-    const deletion = this.#textWrite(DEFERRED + key, void 0);
+  /** @internal Keeps a change that the server does not have. It replaces that of any tab under this key, or adds to it. */
+  keepWaiting(kind, key, change, addition) {
+    const name = WAITING[kind] + key;
+    const write = this.#textWrite(name, change);
+    if (addition === void 0) return this.#writeAlone(write);
+    this.#database.recover();
+    let runs = 0;
     const run = async (db) => {
-      if (this.problem !== void 0 || await this.#deferredIn(db, key) === change) await deletion.run(db);
+      const later = runs++ === 0 && this.problem === void 0 ? addition.added : change;
+      const earlier = await this.#textIn(db, name);
+      await this.#textWrite(name, earlier === void 0 ? later : addition.merge(earlier, later)).run(db);
+    };
+    return this.#writeAlone({ ...write, run });
+  }
+  /** @internal Deletes it, unless another tab has changed it. Without `change`, it deletes that of any tab. */
+  deleteWaiting(kind, key, change) {
+    const name = WAITING[kind] + key;
+    const deletion = this.#textWrite(name, void 0);
+    const run = async (db) => {
+      if (change === void 0 || this.problem !== void 0 || await this.#textIn(db, name) === change) await deletion.run(db);
     };
     return this.#writeAlone({ ...deletion, run });
   }
   /** @internal What has become of this tab's change. Undefined: another tab has sent it, or a later one. */
-  async latestDeferred(key, own) {
+  async latestWaiting(kind, key, own) {
     this.#database.recover();
     await this.written;
-    return this.problem === void 0 ? this.#database.read((db) => this.#deferredIn(db, key), own) : own;
+    return this.problem === void 0 ? this.#database.read((db) => this.#textIn(db, WAITING[kind] + key), own) : own;
   }
   /** @internal */
-  deferred() {
-    return this.#heldTexts(DEFERRED);
+  waiting(kind) {
+    return this.#heldTexts(WAITING[kind]);
   }
   /** @internal Keeps a text under one of the keys of `Notebook`. Undefined deletes it. */
   keepNote(key, text) {
@@ -14085,10 +14110,10 @@ var Store = class {
     const run = async (db) => {
       await db.setValue(key, text === void 0 ? void 0 : await this.#seal(new TextEncoder().encode(text)));
     };
-    return { name: key, isOnlyCopy: [DRAFT, THREAD_MARK, DEFERRED, `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === void 0, run };
+    return { name: key, isOnlyCopy: [DRAFT, ...Object.values(WAITING), `${NOTE}unsent`].some((prefix) => key.startsWith(prefix)), deletes: text === void 0, run };
   }
-  async #deferredIn(db, key) {
-    const kept = await db.value(DEFERRED + key);
+  async #textIn(db, key) {
+    const kept = await db.value(key);
     return kept && new TextDecoder().decode(await this.#unseal(kept));
   }
   /** No other tab makes a write of this name meanwhile. */

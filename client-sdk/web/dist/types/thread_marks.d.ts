@@ -29,7 +29,7 @@ export declare class ThreadMarks {
     constructor(store: Store | undefined, random: () => number, accepted: (group: string) => void);
     /** Takes over the marks of earlier visits. */
     restore(): Promise<void>;
-    /** Resolves when a server has accepted the mark. Rejects if it refuses it. */
+    /** Resolves when a server has accepted the mark, or another tab has sent it or a later one. Rejects on a refusal. */
     add(mark: Mark): Promise<void>;
     /** A thread of the server's answer, after the marks of this client. */
     apply(group: string, state: Omit<ThreadState, "$typeName">): FollowedThread;

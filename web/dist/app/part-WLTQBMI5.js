@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FQFA3PQC.js";import"./part-CO5OR3Y4.js";import"./part-IFEIS4KJ.js";import"./part-K7ELWM7O.js";import"./part-2CDTZC2F.js";import"./part-ZMQUMMXR.js";import"./part-TZPOWTS2.js";import"./part-3JGV3J2G.js";export{r as Members,o as roleName};

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-UL43EHY4.js";import"./part-XMVJ6KHW.js";import"./part-L5YGGK2M.js";import"./part-TZPOWTS2.js";import"./part-3JGV3J2G.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};
