@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
-    GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn, SetThread, Tell, TellMember,
-    UpdateOwn, command, row, server_frame,
+    CursorBatch, CursorChange, GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn,
+    SetThread, Tell, TellMember, UpdateOwn, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_length;
@@ -50,13 +50,15 @@ pub(super) async fn update(
     let entries: Vec<_> = seqs.map(|seq| entry(session, group, *seq)).collect();
     let entries = stream::iter(entries).buffered(AT_ONCE);
     let mut hide: Vec<HiddenRange> = entries.try_collect().await?;
+    let mut cleared_count = 0;
     if request.clear_to > 0 {
         let last = entry(session, group, request.clear_to).await?;
+        cleared_count = last.before + last.counted;
         hide.push(HiddenRange {
             from: 1,
             more: last.from - 1,
             before: 0,
-            counted: last.before + last.counted,
+            counted: cleared_count,
         });
     }
     let cluster_port = &session.core.cluster_port;
@@ -79,8 +81,14 @@ pub(super) async fn update(
         }
         answer => drop(answer?),
     }
-    if request.clear_to > 0 && session.group_value(group).await?.threads_apart {
-        Box::pin(read_threads(session, group, request.clear_to)).await?;
+    if request.clear_to > 0 {
+        Box::pin(read_cleared(
+            session,
+            group,
+            request.clear_to,
+            cleared_count,
+        ))
+        .await?;
     }
     let now = cluster_port.row_at_home(own, RowKey::Own(group)).await?;
     let now = now.and_then(value).unwrap_or_default();
@@ -90,16 +98,33 @@ pub(super) async fn update(
     }))
 }
 
-/// Marks the replies of a cleared chat as read. The home of the group counts them, and does not know
-/// what the user has deleted.
-async fn read_threads(session: &Session, group: GroupId, read: u64) -> Result<(), Fault> {
-    let mark = command::Op::SetThread(SetThread {
-        user: session.user.to_bytes(),
-        read,
-        ..SetThread::default()
-    });
-    ok_or_refusal(session.core.cluster_port.propose(group, mark).await?)?;
-    session.core.own_state_changed(session.user, group, None);
+/// Marks a cleared chat as read, without a receipt. The home of the group counts its mentions and
+/// replies, and does not know what the user has deleted. `count`: the running count at `seq`.
+async fn read_cleared(
+    session: &Session,
+    group: GroupId,
+    seq: u64,
+    count: u64,
+) -> Result<(), Fault> {
+    let (core, user) = (&session.core, session.user);
+    let changes = vec![CursorChange {
+        user: user.to_bytes(),
+        seq,
+        hidden: true,
+        delivered: 0,
+    }];
+    let cursor = command::Op::Cursors(CursorBatch { changes });
+    ok_or_refusal(core.cluster_port.propose(group, cursor).await?)?;
+    core.own_state_changed(user, group, Some(count));
+    if session.group_value(group).await?.threads_apart {
+        let mark = command::Op::SetThread(SetThread {
+            user: user.to_bytes(),
+            read: seq,
+            ..SetThread::default()
+        });
+        ok_or_refusal(core.cluster_port.propose(group, mark).await?)?;
+        core.own_state_changed(user, group, None);
+    }
     Ok(())
 }
 

@@ -365,3 +365,19 @@ async fn a_mention_that_an_edit_adds_to_a_read_message_is_unread() {
     .await;
     assert_eq!(summary(&mut bob).await.thread_mentions, 0);
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_mentions_of_a_cleared_chat_do_not_return_and_give_no_receipt() {
+    let (_world, mut ann, mut bob, group) = pair().await;
+    let mention = |send: &mut Send| (send.mentions, send.mentions_all) = (vec![bob.user()], true);
+    let clear_to = send(&mut ann, group, mention).await;
+    let clear = Request::UpdateOwn(UpdateOwn {
+        group: group.to_bytes(),
+        clear_to,
+        ..UpdateOwn::default()
+    });
+    bob.call(clear).await;
+    ann.say(group, "plain").await;
+    assert_eq!(counts(&mut bob).await, (1, 0, 0));
+    assert!(summary(&mut bob).await.cursor.unwrap().shown_seq() < clear_to);
+}
