@@ -7,7 +7,7 @@ use folkmoot_ports::push::Connected;
 use folkmoot_ports::{ReadState, kinds, member_of};
 use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, UserId, retry};
+use folkmoot_wire::{Fault, GroupId, UserId, hiding, retry};
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
@@ -89,9 +89,9 @@ impl Push {
         }
         let is_late = unseen.held_since.is_some() || !unseen.failures.is_empty();
         // A phone keeps the text of each conversation on its screen, so the last second counts too.
-        if is_late || devices.iter().any(has_key) {
-            self.refresh(user, unseen, is_late).await;
-        }
+        let has_phone = devices.iter().any(has_key);
+        let rereads = |one: &Conversation| is_late || (has_phone && one.has_news());
+        self.refresh(user, unseen, rereads).await;
         let shown = self.wanted(user, &unseen.conversations).await?;
         if shown.is_empty() {
             return Ok(None);
@@ -150,12 +150,17 @@ impl Push {
         remaining
     }
 
-    /// Follows what happened while the notification waited: recalls, edits, and the end of the
-    /// user's membership. Unless it `is_late`, only in the conversations with news. If a home is
-    /// unreachable, or this node's copy is behind, its messages stay as they are.
-    async fn refresh(&self, user: UserId, unseen: &mut Unseen, is_late: bool) {
+    /// Follows what happened while the messages waited: the end of the user's membership, and
+    /// recalls and edits in the conversations that it `rereads`. If a home is unreachable, or this
+    /// node's copy is behind, its messages stay as they are.
+    async fn refresh(
+        &self,
+        user: UserId,
+        unseen: &mut Unseen,
+        rereads: impl Fn(&Conversation) -> bool,
+    ) {
         let all = unseen.conversations.iter_mut();
-        let all = all.filter(|(_, conversation)| is_late || conversation.has_news());
+        let all = all.filter(|(_, one)| rereads(one) || !one.has_news());
         let refreshed = join_all(all.map(async |(group, conversation)| {
             // An older copy lacks the messages, and perhaps the join of the user.
             let head = self.cluster_port.head(*group).await.ok().flatten();
@@ -167,7 +172,9 @@ impl Push {
                 return conversation.messages.clear();
             }
             let seqs = conversation.messages.keys().copied().collect();
-            if let Ok(current) = self.contents(*group, seqs).await {
+            if rereads(conversation)
+                && let Ok(current) = self.contents(*group, seqs).await
+            {
                 conversation.set_messages(current);
             }
         }));
@@ -237,7 +244,7 @@ impl Push {
                     mutes_for_now: kept.muted_until_ms > now_ms,
                     blocks_sender: blocked.get(&message.sender) == Some(&true),
                 };
-                choices.allow(&user, message)
+                choices.allow(&user, message) && !hiding::is_hidden(&kept.hidden, message.seq)
             });
         }
         wanted.retain(|_, one| !one.messages.is_empty());

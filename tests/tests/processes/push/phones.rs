@@ -402,3 +402,23 @@ fn a_recall_takes_the_text_from_each_device_and_the_message_from_the_counts() {
         assert_eq!(plain["data"]["recalled"], true);
     });
 }
+
+#[test]
+fn a_group_that_the_user_has_left_is_in_no_later_notification() {
+    let runtime = runtime();
+    let world = World::start(&runtime, |_| false);
+    runtime.block_on(async {
+        let ann = connect(&world.node, "ann", Carrier::Quic).await;
+        let devices = vec![PushDevice::other("rustore", "tablet")];
+        let (bob, groups) = world.bob(&ann, devices, 2).await;
+        bob.close().await;
+        groups[0].send("oolong").await.expect("committed");
+        world.accepted("tablet", 1).await;
+        let bob = connect(&world.node, "bob", Carrier::Quic).await;
+        bob.group(groups[0].id()).leave().await.expect("a member");
+        bob.close().await;
+        groups[1].send("sencha").await.expect("committed");
+        let later = world.accepted("tablet", 2).await.remove(1).body;
+        assert_eq!(later["data"]["body"], "sencha");
+    });
+}
