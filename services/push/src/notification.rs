@@ -43,6 +43,9 @@ impl Notification {
         if self.thread > 0 {
             json["thread"] = self.thread.into();
         }
+        if let Some(seq) = self.quotes {
+            json["seq"] = seq.into();
+        }
         if self.is_recall {
             json["recalled"] = true.into();
         }

@@ -417,8 +417,9 @@ fn a_group_that_the_user_has_left_is_in_no_later_notification() {
         let bob = connect(&world.node, "bob", Carrier::Quic).await;
         bob.group(groups[0].id()).leave().await.expect("a member");
         bob.close().await;
-        groups[1].send("sencha").await.expect("committed");
+        let sent = groups[1].send("sencha").await.expect("committed");
         let later = world.accepted("tablet", 2).await.remove(1).body;
         assert_eq!(later["data"]["body"], "sencha");
+        assert_eq!(later["data"]["seq"], sent.seq);
     });
 }
