@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-const { reviseNotifications } = await appModule("alerts/revise.ts");
+const { closeRead, reviseNotifications } = await appModule("alerts/revise.ts");
 
 /** Shows one notification for each tag, as browsers do. */
 function notifier() {
@@ -32,6 +32,28 @@ test("a notification follows an edit without a sound, and ends with its message"
   });
   const { silent, data } = worker.shown.get("edited");
   assert.deepEqual([silent, data], [true, { group: "edited", seq: 5, thread: 1 }]);
+});
+
+test("a push closes when what it is about was read, and not while it is ahead of the list", async () => {
+  const list = (a, b) =>
+    [
+      { group: "a", ...a },
+      { group: "b", ...b },
+    ].map((one) => ({ unread: 0, mentions: 0, ...one }));
+  const [unread, both] = [{ unread: 1 }, { unread: 1, threads: 1 }];
+  for (const [data, before, now, left] of [
+    [{ group: "a" }, list(), list(), 1],
+    [{ group: "a" }, list(unread, unread), list({}, unread), 0],
+    [{ group: null }, list(unread, unread), list({}, unread), 1],
+    [{ group: null }, list(unread), list({}, { unread: 1, muted: true }), 0],
+    [{ group: "a", messages: 1, thread: 3 }, list(both), list(unread), 0],
+    [{ group: "a", messages: 1 }, list(both), list(unread), 1],
+  ]) {
+    const worker = notifier();
+    await worker.showNotification("A push", { tag: "messages", data });
+    await closeRead(worker, before, now);
+    assert.equal(worker.shown.size, left, JSON.stringify([data, now]));
+  }
 });
 
 test("a late answer brings back no notification, and touches no newer one", async () => {

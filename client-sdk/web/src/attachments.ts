@@ -71,7 +71,7 @@ export function toWire(attachment: Attachment): WireAttachment {
 }
 
 /** Says in words what a message without text contains. */
-function inWords(attachments: readonly Attachment[]): string {
+export function inWords(attachments: readonly Attachment[]): string {
   const words = attachments.map(({ type, name, waveform }) => {
     if (waveform !== undefined) return "[voice message]";
     const [kind] = type.split("/");

@@ -179,6 +179,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
   get away(): boolean {
     return this.#isAway;
   }
+
+  /** The time by the server's clock, in milliseconds since 1970. Before the first connection, by that of the device. */
+  now(): number {
+    return this.#kept.now();
+  }
   /** Id of this device. */
   get device(): bigint {
     return this.#device;

@@ -49,7 +49,10 @@ export class MarkedCounts {
         .filter(({ entry, sender, recalled }) => entry.header.countable && (sender === me || recalled))
         .map((message) => message.seq);
       const entry = messages[0]?.entry;
-      if (entry?.seq === seq) mark.uncounted = { before: entry.count - Number(entry.header.countable), skipped };
+      // The mark at a reply says nothing about the later messages outside its thread.
+      const isReply = messages[0]?.thread !== undefined && !messages[0].alsoInGroup;
+      if (entry?.seq === seq && !isReply)
+        mark.uncounted = { before: entry.count - Number(entry.header.countable), skipped };
     } catch (error) {
       // The next change of the list asks again.
       if (asError(error).temporary || !session.alive) this.#marks.delete(group);

@@ -2,6 +2,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { act, type Act } from "./act.ts";
 import { dataToWire, type AppData } from "./app_data.ts";
+import { inWords, type Attachment } from "./attachments.ts";
 import { GetMembersSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import {
   BanBodySchema, ContentSchema, JoinBodySchema, Kind, MemberStatus, MuteBodySchema, RoleBodySchema, SlowBodySchema, type Role,
@@ -30,15 +31,18 @@ export class Moderation {
   }
 
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
-  edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll }: {
+  edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] }: {
     readonly kind?: string | undefined; readonly data?: AppData | undefined; readonly preview?: LinkPreview | undefined;
     /** Ids of users that the new text mentions, in addition to those of the message. */
     readonly mentions?: readonly string[] | undefined;
     /** Ids of users that the message no longer mentions. */
     readonly removedMentions?: readonly string[] | undefined;
     readonly removesMentionOfAll?: boolean | undefined;
+    /** The `attachments` of the message, which every edit keeps. With an empty text, lists then name them, such as "[photo]". */
+    readonly keptFiles?: readonly Attachment[] | undefined;
   } = {}): Promise<number> {
-    const content = create(ContentSchema, { text, kind, data: dataToWire(data), ...(preview && { preview }) });
+    const fallback = text === "" && keptFiles.length > 0;
+    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...(preview && { preview }) });
     return this.#act(Kind.EDIT, { target: seq, mentions, removedMentions, removesMentionOfAll, body: toBinary(ContentSchema, content) });
   }
 

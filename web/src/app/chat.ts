@@ -67,7 +67,7 @@ export class Chat {
   readonly places: LocalValues<{ seq?: number | undefined; time?: number | undefined }>;
   /** The values of `useTyped`. */
   readonly typed = new Map<string, unknown>();
-  /** The groups that the user has left on this page, until they have left the list too. */
+  /** The groups that the user is known to have left, until they have left the list too. */
   readonly leaving = new Set<string>();
   readonly #openGroup: ((id: string) => Group) | undefined;
   readonly #watched = new WeakSet<Group>();

@@ -97,7 +97,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   ];
   const others: (MenuItem | false)[] = [
     mayCreate && { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
-    !isOwn && !inThread && ownsPage && { icon: "unread", text: t.markUnread, run: markUnread },
+    !isOwn && ownsPage && { icon: "unread", text: t.markUnread, run: markUnread },
     messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
     actions.select !== undefined && !inThread && { icon: "select", text: t.select, run: () => actions.select?.(message) },
     mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },

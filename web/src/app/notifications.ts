@@ -2,7 +2,7 @@
 import { useEffect } from "react";
 import { storable } from "./account.ts";
 import { currentLine, onPossibleChange } from "./alerts/messages.ts";
-import { reviseNotifications, type Subject } from "./alerts/revise.ts";
+import { closeRead, reviseNotifications, type Subject } from "./alerts/revise.ts";
 import type { Chat } from "./chat.ts";
 import { lineOf } from "./media/files.ts";
 import { tell } from "./parts/popover.tsx";
@@ -22,11 +22,11 @@ async function revise(chat: Chat, onlyGroup?: string): Promise<void> {
   await reviseNotifications(worker, async (group, seq) => {
     const line = await currentLine(chat, group, seq);
     return line && { text: lineOf(line.text), isEdited: line.isEdited === true };
-  }, onlyGroup);
+  }, chat.client.conversations.list, onlyGroup);
 }
 
 /** Phones show notifications only through the service worker, which then also receives the click. */
-export async function showNotification(chat: Chat, title: string, body: string, data: Subject): Promise<void> {
+export async function showNotification(chat: Chat, title: string, body: string, data: Subject & { group: string }): Promise<void> {
   // Without `renotify`, a notification that replaces another one makes no sound.
   const options = { body, tag: data.group, renotify: true, icon: "icon-192.png", data };
   await (await registration())?.showNotification(title, options);
@@ -114,6 +114,14 @@ export function useNotifications(): void {
     const ends = [onPossibleChange(chat, check), client.on("welcome", () => check()), () => clearInterval(timer)];
     return () => ends.forEach((end) => end());
   }, [chat, client]);
+  useEffect(() => {
+    let known = client.conversations.list;
+    return client.conversations.on("change", (list) => {
+      const before = known;
+      known = list;
+      if (preferencesNow().notifications) registration().then((worker) => worker && closeRead(worker, before, list)).catch(() => {}); // the user's return closes them
+    });
+  }, [client]);
   useEffect(() => {
     let isRenewed = false;
     const connected = async (): Promise<void> => {

@@ -1,16 +1,20 @@
 /** Tells the user when a group leaves their list without their doing. */
 import { useEffect } from "react";
 import { useChat } from "./chat.ts";
-import { tell } from "./parts/popover.tsx";
+import { retract, tell } from "./parts/popover.tsx";
 import { t } from "./preferences.ts";
 
-/** Notes at once: they cover a part of the page. */
-const NOTES_MOST = 3;
-
 export function useRemovals(): void {
-  const { client, leaving, departures } = useChat();
+  const { client, leaving, departures, changes, names } = useChat();
+  // Only the log of an open group says that the user has left on another device.
+  useEffect(() => changes.on("entries", ({ group, entries }) => {
+    const last = entries.findLast(({ kind, subject, sender }) => (kind === "join" || kind === "leave") && (subject || sender) === names.me);
+    if (last?.kind === "join") leaving.delete(group);
+    else if (last !== undefined && last.sender === names.me) leaving.add(group);
+  }), [changes, leaving, names]);
   useEffect(() => {
     let before = client.conversations.list;
+    let [note, count] = ["", 0];
     return client.conversations.on("change", (list) => {
       const listed = new Set(list.map(({ group }) => group));
       const departed = before.filter(({ group, peer }) => !listed.has(group) && peer === undefined);
@@ -18,7 +22,10 @@ export function useRemovals(): void {
       for (const group of listed) if (departures.get(group) !== undefined) departures.update(group, { name: undefined });
       const removed = departed.filter(({ group }) => !leaving.delete(group));
       before = list;
-      for (const { name } of removed.slice(0, NOTES_MOST)) tell(t.removedFrom(name || t.noName), undefined, t.close);
+      if (removed.length === 0) return;
+      count = (retract(note) ? count : 0) + removed.length;
+      note = t.removedFrom(removed[0]?.name || t.noName, count - 1);
+      tell(note, undefined, t.close);
     });
   }, [client, leaving, departures]);
 }

@@ -88,9 +88,9 @@ worker.addEventListener("fetch", (event) => {
 
 // Each push shows a notification, also while the app is visible: Safari ends the subscription after three that do not.
 worker.addEventListener("push", (event) => {
-  const { title, body, group, thread, recalled = false } = event.data?.json() as { title: string; body: string; group: string | null; thread?: number; recalled?: boolean };
+  const { title, body, group, thread, seq, messages, recalled = false } = event.data?.json() as { title: string; body: string; group: string | null; thread?: number; seq?: number; messages: number; recalled?: boolean };
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
-  event.waitUntil(worker.registration.showNotification(title, { body, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(thread && { thread }) } }));
+  event.waitUntil(worker.registration.showNotification(title, { body, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } }));
 });
 
 /** Gives the server a new subscription. If the user's token has ended, this has to wait for their next visit. */

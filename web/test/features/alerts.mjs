@@ -56,7 +56,7 @@ test("notifications follow their messages, and a draft outlasts its thread", { t
       const review = await post("Review");
       await notified("Review");
       await post("Who writes has read everything", {}, "ann");
-      await browser.value("shown[0].close()");
+      await notified("");
       await group.moderation.edit(review, "Review, Ann", { mentions: [ids.ann] });
       await notified("Review, Ann");
     });

@@ -41,7 +41,7 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.click(".inbox-head");
     await ann.reads("which one?", ".inbox-item.is-unread");
     await ann.audit("the inbox");
-    await ann.press("Reply", ".inbox-item");
+    await ann.choose(".inbox-reply", "Reply");
     await ann.hasFocus(".panel textarea");
     await ann.sees(shows(".thread .timeline-row:has(.unread-divider)", "which one?"), "the mention below the line");
     await post("One more", { thread: logo });

@@ -1,28 +1,71 @@
-/** Makes the notifications of the page follow the edits and the end of their messages. */
+/** Makes notifications, also pushed ones, follow the edits, the end and the reading of their messages. */
+import type { Conversation } from "../sdk.ts";
 
 /** The `data` of a notification. The service worker opens the group and the thread. */
 export interface Subject {
-  readonly group: string;
+  /** Null if a push is about several groups. */
+  readonly group: string | null;
   readonly thread?: number | undefined;
   /** The message whose text the notification shows. */
   readonly seq?: number | undefined;
+  /** How many messages a push is about. */
+  readonly messages?: number | undefined;
 }
 
 type Notifier = Pick<ServiceWorkerRegistration, "getNotifications" | "showNotification">;
 type ReadText = (group: string, seq: number) => Promise<{ text: string; isEdited: boolean } | undefined>;
 
+const subjectOf = ({ data }: Notification): Subject => ({ group: null, ...data });
+
+/** A push need not name its message. The list can, if only one is unread. */
+function seqOf({ group, seq, thread, messages }: Subject, list: readonly Conversation[]): number | undefined {
+  const { unread, last } = list.find((one) => one.group === group) ?? {};
+  return seq ?? (messages === 1 && thread === undefined && unread === 1 ? last?.seq : undefined);
+}
+
 /** Revises the notification of a group, or all. One whose message cannot be read now stays for the next attempt. */
-export async function reviseNotifications(notifier: Notifier, read: ReadText, onlyGroup?: string): Promise<void> {
-  const revise = async ({ data, tag }: Notification): Promise<void> => {
-    const { group, seq } = (data ?? {}) as Partial<Subject>;
-    if (group === undefined || seq === undefined) return;
-    const now = await read(group, seq);
+export async function reviseNotifications(
+  notifier: Notifier,
+  read: ReadText,
+  list: readonly Conversation[] = [],
+  onlyGroup?: string,
+): Promise<void> {
+  const revise = async (old: Notification): Promise<void> => {
+    const { tag, title, body, icon } = old;
+    const data = subjectOf(old);
+    const seq = seqOf(data, list);
+    if (data.group === null || seq === undefined || data.group !== (onlyGroup ?? data.group)) return;
+    const now = await read(data.group, seq);
     // Meanwhile the user may have closed it, or a newer one may have replaced it.
-    const shown = (await notifier.getNotifications({ tag })).find((one) => (one.data as Subject).seq === seq);
-    if (now === undefined) shown?.close();
-    else if (shown !== undefined && now.isEdited && now.text !== shown.body)
-      await notifier.showNotification(shown.title, { body: now.text, tag, icon: shown.icon, data, silent: true });
+    const [shown] = await notifier.getNotifications({ tag });
+    if (shown?.body !== body || JSON.stringify(shown.data) !== JSON.stringify(old.data)) return;
+    // A seq from the list is a guess, which must not cost the user a notification.
+    if (now === undefined && data.seq !== undefined) shown.close();
+    else if (now?.isEdited && now.text !== body)
+      await notifier.showNotification(title, { body: now.text, tag, icon, data: { ...data, seq }, silent: true });
   };
-  const all = await notifier.getNotifications(onlyGroup === undefined ? {} : { tag: onlyGroup });
-  await Promise.allSettled(all.map(revise));
+  await Promise.allSettled((await notifier.getNotifications({})).map(revise));
+}
+
+/**
+ * Closes the notifications whose messages were read between two states of the list. One state is not enough: a push can
+ * be ahead of the list.
+ */
+export async function closeRead(
+  notifier: Notifier,
+  before: readonly Conversation[],
+  now: readonly Conversation[],
+): Promise<void> {
+  const inThreads = ({ threads = 0, threadMentions = 0 }: Conversation) => threads + threadMentions > 0;
+  const inTimeline = ({ unread, mentions, mentionsAll = 0, muted, notify }: Conversation) =>
+    mentions + (muted || notify === "mentions" ? mentionsAll : unread) > 0;
+  const anywhere = (one: Conversation) => inThreads(one) || inTimeline(one);
+  for (const shown of await notifier.getNotifications({})) {
+    const { group, thread, messages } = subjectOf(shown);
+    const hasEnded = (isUnread: typeof anywhere): boolean => {
+      const matches = (one: Conversation) => one.group === (group ?? one.group) && isUnread(one);
+      return before.some(matches) && !now.some(matches);
+    };
+    if (hasEnded(anywhere) || (messages === 1 && hasEnded(thread ? inThreads : inTimeline))) shown.close();
+  }
 }

@@ -90,7 +90,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const files = isEdit ? [] : uploads.chosen(group, thread);
   const addFiles = useAddFiles(group, thread, allowed.files);
   const isOver = useDrop(area, addFiles);
-  const isEmpty = text.trim() === "" && files.length === 0 && !scheduled?.attachments.length;
+  const isEmpty = text.trim() === "" && files.length === 0 && !original?.attachments.length;
 
   /** Of the next message, in milliseconds; 0: it has none. */
   const [timer, setTimer] = useState(0);
@@ -226,11 +226,11 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
-  const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned, contentKind: kind, data }: Message): Promise<void> => {
+  const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned, contentKind: kind, data, attachments }: Message): Promise<void> => {
     const post = await composed();
     const { preview, mentions } = post;
     const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
-    if (post.text !== before || preview?.url !== previewBefore?.url) await group.moderation.edit(seq, post.text, { kind, data, preview, mentions, ...removed });
+    if (post.text !== before || preview?.url !== previewBefore?.url) await group.moderation.edit(seq, post.text, { kind, data, preview, mentions, keptFiles: attachments, ...removed });
     if (field.keepTypedSince()) onAbout(undefined);
   };
   const saveScheduled = async (message: ScheduledMessage): Promise<void> => {

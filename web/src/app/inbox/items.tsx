@@ -4,7 +4,6 @@ import { useChat, useConversations } from "../chat.ts";
 import { useParser } from "../markup.ts";
 import { isolated, useMe, useNames, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
-import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { reason, short, t } from "../preferences.ts";
 import { go } from "../route.ts";
@@ -144,7 +143,12 @@ function Item({ item, conversation }: { item: InboxItem; conversation: Conversat
           </span>
         </span>
       </button>
-      {root !== undefined && <IconButton icon="reply" label={t.reply} onClick={() => open(true)} />}
+      {root !== undefined && (
+        <button type="button" className="link-button inbox-reply" onClick={() => open(true)}>
+          <Icon name="reply" size={16} />
+          {t.reply}
+        </button>
+      )}
     </li>
   );
 }

@@ -18,6 +18,7 @@ import { ActionsProvider, useActions, type Actions } from "../timeline/actions.t
 import { useBubbles } from "../timeline/bubbles.ts";
 import { Outlines, RowList, useList } from "../timeline/list.tsx";
 import { MessageRow } from "../timeline/message.tsx";
+import { useMissed } from "../timeline/missed.ts";
 import { firstUnread, Rows, type Row } from "../timeline/rows.ts";
 import { useSeen } from "../timeline/seen.ts";
 import { words } from "../timeline/texts.ts";
@@ -46,7 +47,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const composer = useRef<ComposerHandle>(null);
   const [menu, setMenu] = useState<{ kind: Opened; message: Message; anchor: Anchor }>();
 
-  // What was unread when the thread opened. Later replies get no line: the user sees them arrive.
+  // What was unread when the thread opened. Later replies get a line only if the user does not see them arrive.
   const unread = useUnreadThreads(group).get(root);
   const isKnown = visitOf(group).after !== undefined && (group.threads.loaded || settings?.threadsApart === false);
   const [opened, setOpened] = useState<{ read: number; last: number }>();
@@ -95,6 +96,13 @@ export function Thread({ group, root }: { group: Group; root: number }) {
     setTarget((now) => (now === target ? undefined : now)); // a new one may have arrived in the same render
     setPlaced(true);
   });
+  const missed = useMissed(group, list, isPlaced, (known) => Math.max(known, root, group.threads.followed.get(root)?.read ?? 0));
+  // After a long absence, the timeline begins again with the newest page.
+  const readTo = unread?.read ?? replies.at(-1)?.seq ?? root;
+  useEffect(() => group.on("reset", () => {
+    setOpened({ read: readTo, last: group.head.seq });
+    setPlaced(false);
+  }), [group, readTo]);
   const isNearTop = (list.virtualizer.range?.startIndex ?? 0) < AHEAD;
   const oldest = replies[0]?.seq;
   useEffect(() => {
@@ -107,7 +115,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   // Without a connection, the client may not know whether the user follows the thread.
   const mayBeUnread = client.state === "waiting" && !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
   // Replies that this device does not have must stay unread.
-  const seen = (isPlaced || mayBeUnread) && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
+  const seen = (isPlaced || mayBeUnread) && !missed.isMoving && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
   const isUnread = useLooking(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
   useSeen(list.box, seen, isUnread, async (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
 
@@ -130,7 +138,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
       {settings?.threadsApart === true && <Following group={group} root={root} mayFollow={!isFirstMissing} />}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
-          group={group} list={list} className="thread is-list" label={t.replyList} isComplete={false} firstUnread={newKey} unread={unread?.count ?? 0}
+          group={group} list={list} className="thread is-list" label={t.replyList} isComplete={false} firstUnread={missed.line ?? newKey} unread={unread?.count ?? 0}
           quoted={quoted} onWrite={() => composer.current?.focus()}
           message={(message, isContinued) => (
             <MessageRow group={group} message={message} isContinued={isContinued} isMarked={list.marked === message.seq} quoted={quoted(message.replyTo)} inThread />

@@ -228,6 +228,13 @@ export function tell(text: string, action?: Note["action"], otherwise?: string):
   if (action === undefined && otherwise === undefined) setTimeout(() => close(key), NOTE_MS);
 }
 
+/** Closes the note with this text. Returns whether it was open. */
+export function retract(text: string): boolean {
+  const note = notes.find((one) => one.text === text);
+  if (note !== undefined) close(note.key);
+  return note !== undefined;
+}
+
 export async function copy(text: string): Promise<void> {
   try {
     await navigator.clipboard.writeText(text);

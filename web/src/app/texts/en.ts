@@ -96,7 +96,7 @@ export const en = {
   join: "Join",
   notHere: "This conversation shows as soon as there is a connection.",
   lost: "You are no longer a member of this group.",
-  removedFrom: (name: string) => `You are no longer a member of “${name}”.`,
+  removedFrom: (name: string, more: number) => `You are no longer a member of “${name}”${more > 0 ? ` and ${more} more` : ""}.`,
   // Messages
   bot: "bot",
   messages: "Messages",

@@ -92,7 +92,7 @@ export const zh: Texts = {
   join: "加入",
   notHere: "连接后即可显示此会话。",
   lost: "你已不再是该群组的成员。",
-  removedFrom: (name) => `你已不再是“${name}”的成员。`,
+  removedFrom: (name, more) => `你已不再是“${name}”${more > 0 ? `等 ${more + 1} 个群` : ""}的成员。`,
   bot: "机器人",
   messages: "消息",
   today: "今天",

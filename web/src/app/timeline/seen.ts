@@ -4,9 +4,11 @@ import { type RefObject, useEffect, useRef } from "react";
 /** A message that was on screen for this time is read. */
 const SEEN_MS = 400;
 
-/** On phones, a panel covers the conversation. */
-const isCovered = (element: HTMLElement): boolean =>
-  element.closest("[inert]") !== null || getComputedStyle(element).visibility !== "visible";
+/** On phones, a panel covers the conversation. An open photo does so everywhere. */
+export const isCovered = (element: HTMLElement): boolean =>
+  element.closest("[inert]") !== null ||
+  getComputedStyle(element).visibility !== "visible" ||
+  (element.getRootNode() as ParentNode).querySelector("dialog.viewer[open]") !== null;
 
 /**
  * Calls `markRead` with `seen` while `isUnread` holds and `box` is visible: one call at a time, and at most one in

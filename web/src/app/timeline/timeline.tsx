@@ -18,6 +18,7 @@ import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
 import { Outlines, RowList, useList } from "./list.tsx";
 import { MessageRow } from "./message.tsx";
+import { useMissed } from "./missed.ts";
 import { useOlder } from "./older.ts";
 import { usePlace } from "./place.ts";
 import { firstUnread, isInTimeline, Rows, seqOf } from "./rows.ts";
@@ -34,7 +35,7 @@ const AHEAD = 40;
 const LARGE_PAGE = 500;
 /** Large pages that are loaded to reach the first unread message. If it is further back, the user begins at the end, and a button leads there. */
 const UNREAD_PAGES = 4;
-/** So many unread messages fit on the screen. */
+/** So many unread messages may fit on the screen: that depends on their heights. */
 const FEW = 8;
 /** Large pages that are loaded to reach a message that the user has asked for. */
 const JUMP_PAGES = 50;
@@ -99,7 +100,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const [before, setBefore] = useState<number>();
   /** While the timeline is on its way to the first unread message: `loading`, then `loaded`. */
   const [search, setSearch] = useState<"loading" | "loaded">();
-  /** What arrives later is not marked as new: the user sees it arrive. */
+  /** What arrives later is marked as new only if the user does not see it arrive. */
   const head = useRef<number>(undefined);
   const seek = async (from: number, pagesMost: number): Promise<void> => {
     setSearch("loading");
@@ -107,25 +108,35 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     const isLoaded = (): boolean => group.complete || (group.entries[0]?.seq ?? 0) <= start() + 1;
     // The row of this member may know a later start.
     if (pagesMost > 0 && !isLoaded() && !group.members.has(me ?? "")) await group.info().catch(() => {});
-    for (let pages = 0; pages < pagesMost && !isLoaded(); pages++) {
-      if (!(await group.loadOlder(LARGE_PAGE).catch(() => false))) break;
+    // This counts entries: a call can get the smaller page that was already on its way.
+    const first = (): number => group.entries[0]?.seq ?? 0;
+    const furthest = first() - pagesMost * LARGE_PAGE;
+    for (let calls = 0; calls < 3 * pagesMost && first() > furthest && !isLoaded(); calls++) {
+      if (!(await group.loadOlder(Math.min(LARGE_PAGE, first() - furthest)).catch(() => false))) break;
     }
     setBefore(start());
     setSearch("loaded");
   };
-  const hasEntries = group.entries.length > 0;
   useEffect(() => {
-    if (head.current !== undefined || !hasEntries || read === undefined) return;
+    if (head.current !== undefined || group.entries.length === 0 || read === undefined) return;
     head.current = group.head.seq;
     void seek(read, isReplay ? 0 : UNREAD_PAGES);
-  }, [group, hasEntries, read]);
+  });
+  // After a long absence, the timeline begins again with the newest page.
+  useEffect(() => group.on("reset", () => {
+    head.current = undefined;
+    isPlaced.current = false;
+    setBefore(undefined);
+    setSkipped(false);
+  }), [group, isPlaced]);
   useEffect(() => {
     if (!isReplay) visitOf(group).change(before, new Map());
     return () => visitOf(group).change(undefined);
   }, [group, before, isReplay]);
   const isReached = !isReplay && (group.complete || (group.entries[0]?.seq ?? Infinity) <= (before ?? 0) + 1);
   const unread = useMemo(() => {
-    if (unreadFrom !== undefined) return firstUnread(all, unreadFrom - 1, unreadFrom, me);
+    const marked = unreadFrom && firstUnread(all, unreadFrom - 1, unreadFrom, me);
+    if (marked) return marked;
     return before === undefined || !isReached ? undefined : firstUnread(all, before, head.current ?? 0, me);
   }, [all, before, isReached, me, unreadFrom]);
   const [isSkipped, setSkipped] = useState(false);
@@ -134,15 +145,17 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     if (search !== "loaded" || isReturning) return;
     setSearch(undefined);
     const at = all.findIndex((row) => row.key === unread);
-    // With few unread messages, the end shows all of them.
-    if (at < 0 || all.length - at <= FEW || isPlaced.current) return;
-    show(Math.max(0, at - 1));
+    if (at < 0 || isPlaced.current) return;
+    if (all.length - at > FEW) show(Math.max(0, at - 1));
+    if (unreadFrom === undefined) missed.move();
   }, [all, search, unread, show, isReturning, isPlaced]);
+  const isOpen = before !== undefined && !isFarBehind && search === undefined;
+  const missed = useMissed(group, list, isOpen && !isReplay, () => Math.max(before ?? 0, group.readTo ?? 0));
 
   // What the user sees is read. At the end, that includes the entries without a row, such as replies.
   // An edit that mentions the user is such an entry, and its message can be far from the end.
   const onScreen = isAtEnd || (mentions > 0 && group.unread === 0) ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
-  const seen = Math.max(before ?? 0, isFarBehind || search !== undefined ? 0 : onScreen);
+  const seen = Math.max(before ?? 0, isOpen && !missed.isMoving ? onScreen : 0);
   useSeen(box, seen, useLooking(client) && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
   const threads = useUnreadThreads(group);
 
@@ -151,8 +164,11 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
 
   const latest = useRef(all);
   latest.current = all;
+  const hasOpened = useRef(false);
+  hasOpened.current = isOpen;
   /** With `orNext`, an entry without a row leads to the next row. */
   const jump = useCallback(async (seq: number, orNext = false): Promise<void> => {
+    const isOpening = !isPlaced.current && !hasOpened.current;
     isPlaced.current = true;
     const place = (): number => latest.current.findIndex((row) => row.kind === "message" && row.message.seq === seq);
     const frame = (): Promise<unknown> => new Promise((resolve) => requestAnimationFrame(resolve));
@@ -162,6 +178,11 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
     const message = await group.message(seq).catch(() => undefined);
     if (box.current === null) return;
     if (message?.thread !== undefined && !message.alsoInGroup && !orNext) {
+      if (isOpening) {
+        // The timeline beside the thread still begins at its first unread message.
+        isPlaced.current = false;
+        setSearch((now) => now ?? "loaded");
+      }
       threadTargets.set({ group: group.id, root: message.thread, seq });
       return openThread(message.thread);
     }
@@ -208,7 +229,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
       )}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
-          group={group} list={list} className="timeline" label={t.messages} isComplete={group.complete} firstUnread={unread} unread={isAtEnd ? 0 : group.unread}
+          group={group} list={list} className="timeline" label={t.messages} isComplete={group.complete} firstUnread={markedUnread === undefined ? missed.line ?? unread : unread} unread={isAtEnd ? 0 : group.unread}
           quoted={quoted} onWrite={onWrite} onDate={isReplay ? undefined : setCalendar}
           message={(message, isContinued) => (
             <MessageRow
