@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-RDTCRDFD.js";import"./part-PSTSKE6A.js";import"./part-7CE26OVR.js";import"./part-WKAXJJWK.js";import"./part-7B2VB42W.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

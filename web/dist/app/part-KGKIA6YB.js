@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-BNVMZTZS.js";import"./part-4TK7QNWB.js";import"./part-CQNAJGO3.js";import"./part-XAIVW7A3.js";import"./part-ODWREV4S.js";import"./part-OMS5NI5J.js";import"./part-WKAXJJWK.js";import"./part-7B2VB42W.js";export{r as Members,o as roleName};
