@@ -6914,7 +6914,9 @@ var MarkedCounts = class {
       const me = userIdText(session.welcome.user);
       const skipped = messages.filter(({ entry: entry2, sender, recalled }) => entry2.header.countable && (sender === me || recalled)).map((message) => message.seq);
       const entry = messages[0]?.entry;
-      if (entry?.seq === seq) mark.uncounted = { before: entry.count - Number(entry.header.countable), skipped };
+      const isReply2 = messages[0]?.thread !== void 0 && !messages[0].alsoInGroup;
+      if (entry?.seq === seq && !isReply2)
+        mark.uncounted = { before: entry.count - Number(entry.header.countable), skipped };
     } catch (error) {
       if (asError(error).temporary || !session.alive) this.#marks.delete(group);
       return;
@@ -8239,6 +8241,7 @@ var Invites = class {
 // src/moderation.ts
 init_esm();
 init_app_data();
+init_attachments();
 init_client_pb();
 init_entry_pb();
 init_ids();
@@ -8251,8 +8254,9 @@ var Moderation = class {
     this.#session = session;
   }
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
-  edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll } = {}) {
-    const content = create(ContentSchema, { text, kind, data: dataToWire(data), ...preview && { preview } });
+  edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] } = {}) {
+    const fallback = text === "" && keptFiles.length > 0;
+    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
     return this.#act(13 /* EDIT */, { target: seq, mentions, removedMentions, removesMentionOfAll, body: toBinary(ContentSchema, content) });
   }
   /** Recalls a message of this user. Admins can recall the messages of all members. */
@@ -12101,6 +12105,10 @@ var Folkmoot = class _Folkmoot extends Emitter {
    */
   get away() {
     return this.#isAway;
+  }
+  /** The time by the server's clock, in milliseconds since 1970. Before the first connection, by that of the device. */
+  now() {
+    return this.#kept.now();
   }
   /** Id of this device. */
   get device() {

@@ -47,4 +47,6 @@ export declare const NO_EXTRAS: Extras & {
 };
 export declare function attachmentOf(wire: WireAttachment): Attachment;
 export declare function toWire(attachment: Attachment): WireAttachment;
+/** Says in words what a message without text contains. */
+export declare function inWords(attachments: readonly Attachment[]): string;
 export declare function contentOf(text: string, { attachments, forwarded, forwardedFrom, poll, preview, contentKind, data }: Extras): Content;

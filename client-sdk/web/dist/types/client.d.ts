@@ -36,6 +36,8 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
      * Mark nothing as read then, or the user gets no push notification about it.
      */
     get away(): boolean;
+    /** The time by the server's clock, in milliseconds since 1970. Before the first connection, by that of the device. */
+    now(): number;
     /** Id of this device. */
     get device(): bigint;
     /** The store that the application has passed. */

@@ -47,7 +47,7 @@ export interface Conversation extends OwnSettings {
     readonly markedUnread?: boolean | undefined;
     /** With `markedUnread`: the seq of the message to which the user wants to come back. */
     readonly unreadFrom?: number | undefined;
-    /** With `unreadFrom`: the number of messages from that one on, once a server has been asked. */
+    /** With `unreadFrom`: the number of messages from that one on, once a server has been asked. A reply in a thread has none. */
     readonly markedCount?: number | undefined;
 }
 type Unsent = "waiting" | "failed" | undefined;

@@ -1,4 +1,5 @@
 import { type AppData } from "./app_data.js";
+import { type Attachment } from "./attachments.js";
 import { type Role } from "./gen/folkmoot/v1/entry_pb.js";
 import type { LinkPreview } from "./link_preview.js";
 import type { Session } from "./session.js";
@@ -19,7 +20,7 @@ export declare class Moderation {
     /** `Group` makes it. `session` throws while the client is disconnected. */
     constructor(group: Uint8Array, session: () => Session);
     /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
-    edit(seq: number, text: string, { kind, data, preview, mentions, removedMentions, removesMentionOfAll }?: {
+    edit(seq: number, text: string, { kind, data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles }?: {
         readonly kind?: string | undefined;
         readonly data?: AppData | undefined;
         readonly preview?: LinkPreview | undefined;
@@ -28,6 +29,8 @@ export declare class Moderation {
         /** Ids of users that the message no longer mentions. */
         readonly removedMentions?: readonly string[] | undefined;
         readonly removesMentionOfAll?: boolean | undefined;
+        /** The `attachments` of the message, which every edit keeps. With an empty text, lists then name them, such as "[photo]". */
+        readonly keptFiles?: readonly Attachment[] | undefined;
     }): Promise<number>;
     /** Recalls a message of this user. Admins can recall the messages of all members. */
     recall(seq: number): Promise<number>;
