@@ -27,6 +27,13 @@ test("each push shows a notification with a sound, also while the app is visible
   assert.deepEqual(shown, [["Tea", true], ["Garden", true]]);
 });
 
+test("a push shows a message without its markup, and names as they are", async () => {
+  const shown = [];
+  const give = startWorker({ registration: { showNotification: async (_, { body }) => void shown.push(body) } });
+  for (const push of [{ body: "**Lunch** at `12`, 2*3*4 [menu](https://example.org)", seq: 5 }, { body: "*Stars*, Tea" }]) await give("push", { data: { json: () => push } });
+  assert.deepEqual(shown, ["Lunch at 12, 2*3*4 menu", "*Stars*, Tea"]);
+});
+
 test("the push after a recall replaces the text without a sound", async () => {
   const shown = new Map();
   const give = startWorker({ registration: { showNotification: async (_, { tag, body, renotify, silent }) => void shown.set(tag, [body, renotify, silent]) } });

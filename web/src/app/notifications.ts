@@ -22,7 +22,7 @@ async function revise(chat: Chat, onlyGroup?: string): Promise<void> {
   await reviseNotifications(worker, async (group, seq) => {
     const line = await currentLine(chat, group, seq);
     return line && { text: lineOf(line.text), isEdited: line.isEdited === true };
-  }, chat.client.conversations.list, onlyGroup);
+  }, onlyGroup);
 }
 
 /** Phones show notifications only through the service worker, which then also receives the click. */

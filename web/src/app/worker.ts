@@ -1,5 +1,6 @@
 /** The service worker: it keeps the files of the app, so that the app opens without a connection. */
 import { renewed } from "./account.ts";
+import { plain } from "./markup_parser.ts";
 import { keptRenewal } from "./push_renewal.ts";
 import type { PushRegistration } from "./sdk.ts";
 
@@ -89,8 +90,10 @@ worker.addEventListener("fetch", (event) => {
 // Each push shows a notification, also while the app is visible: Safari ends the subscription after three that do not.
 worker.addEventListener("push", (event) => {
   const { title, body, group, thread, seq, messages, recalled = false } = event.data?.json() as { title: string; body: string; group: string | null; thread?: number; seq?: number; messages: number; recalled?: boolean };
+  // Only the text of a message has markup.
+  const line = seq === undefined ? body : plain(body) || body;
   // Each notification has the messages of the previous one, and replaces it. Without `renotify`, it would make no sound.
-  event.waitUntil(worker.registration.showNotification(title, { body, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } }));
+  event.waitUntil(worker.registration.showNotification(title, { body: line, tag: "messages", renotify: !recalled, ...(recalled && { silent: true }), icon: "icon-192.png", data: { group, ...(!recalled && { seq, messages }), ...(thread && { thread }) } }));
 });
 
 /** Gives the server a new subscription. If the user's token has ended, this has to wait for their next visit. */

@@ -148,7 +148,7 @@ test("captions, marks, pushes and removals follow what has changed", { timeout: 
     const seq = await post("Lunch at 12");
     await ann.reads("Lunch at 12", ".entry");
     await ann.browser.value(
-      `show("Bob", { body: "Lunch at 12", tag: "messages", data: { group: "${group}", messages: 1 } })`,
+      `show("Bob", { body: "Lunch at 12", tag: "messages", data: { group: "${group}", seq: ${seq}, messages: 1 } })`,
     );
     await api("PATCH", `groups/${group}/messages/${seq}?as=sub:bob`, { text: "Lunch at 2" });
     await ann.sees(`shown[0].body === "Lunch at 2" && shown[0].silent`, "the new text");

@@ -17,32 +17,20 @@ type ReadText = (group: string, seq: number) => Promise<{ text: string; isEdited
 
 const subjectOf = ({ data }: Notification): Subject => ({ group: null, ...data });
 
-/** A push need not name its message. The list can, if only one is unread. */
-function seqOf({ group, seq, thread, messages }: Subject, list: readonly Conversation[]): number | undefined {
-  const { unread, last } = list.find((one) => one.group === group) ?? {};
-  return seq ?? (messages === 1 && thread === undefined && unread === 1 ? last?.seq : undefined);
-}
-
 /** Revises the notification of a group, or all. One whose message cannot be read now stays for the next attempt. */
-export async function reviseNotifications(
-  notifier: Notifier,
-  read: ReadText,
-  list: readonly Conversation[] = [],
-  onlyGroup?: string,
-): Promise<void> {
+export async function reviseNotifications(notifier: Notifier, read: ReadText, onlyGroup?: string): Promise<void> {
   const revise = async (old: Notification): Promise<void> => {
     const { tag, title, body, icon } = old;
     const data = subjectOf(old);
-    const seq = seqOf(data, list);
+    const { seq } = data;
     if (data.group === null || seq === undefined || data.group !== (onlyGroup ?? data.group)) return;
     const now = await read(data.group, seq);
     // Meanwhile the user may have closed it, or a newer one may have replaced it.
     const [shown] = await notifier.getNotifications({ tag });
     if (shown?.body !== body || JSON.stringify(shown.data) !== JSON.stringify(old.data)) return;
-    // A seq from the list is a guess, which must not cost the user a notification.
-    if (now === undefined && data.seq !== undefined) shown.close();
-    else if (now?.isEdited && now.text !== body)
-      await notifier.showNotification(title, { body: now.text, tag, icon, data: { ...data, seq }, silent: true });
+    if (now === undefined) shown.close();
+    else if (now.isEdited && now.text !== body)
+      await notifier.showNotification(title, { body: now.text, tag, icon, data, silent: true });
   };
   await Promise.allSettled((await notifier.getNotifications({})).map(revise));
 }

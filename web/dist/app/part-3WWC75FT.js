@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-AQZNNHW3.js";import"./part-VXPVQL2K.js";import"./part-DQSVIP3T.js";import"./part-XOIJJLRA.js";import"./part-VYY3D5XM.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

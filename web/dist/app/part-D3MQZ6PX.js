@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-RDDWVQYD.js";import"./part-JR4O2WFQ.js";import"./part-IS3AQZGA.js";import"./part-AE2BKTBR.js";import"./part-EQJIX6T2.js";import"./part-W3N6COBW.js";import"./part-XOIJJLRA.js";import"./part-VYY3D5XM.js";export{r as Members,o as roleName};
