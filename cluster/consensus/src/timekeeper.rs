@@ -65,24 +65,25 @@ pub(crate) async fn keep_time(
             }
         };
         tokio::select! {
-                    biased;
-                    changed = metrics.changed() => match changed {
-                        Ok(()) => continue,
-                        // The shared heartbeat must not speak for an engine that has ended.
-        Err(_) => return replica.wake(),
-                    },
-                    () = replica.woken.notified() => {}
-                    () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
-                }
+            biased;
+            changed = metrics.changed() => match changed {
+                Ok(()) => continue,
+                Err(_) => break,
+            },
+            () = replica.woken.notified() => {}
+            () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
+        }
         if duty == Duty::Lead {
             if raft.trigger().heartbeat().await.is_err() {
-                return;
+                break;
             }
             if (options.sleep_after).is_some_and(|idle| replica.try_to_sleep(idle)) {
                 shared.start(started, options.heartbeat);
             }
         }
     }
+    // The shared heartbeat must not speak for an engine that has ended.
+    replica.wake();
 }
 
 /// No election may begin before this time.
