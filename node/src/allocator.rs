@@ -1,7 +1,6 @@
 //! The allocator and its options.
 
 use std::os::unix::process::CommandExt;
-use std::path::Path;
 use std::process::Command;
 use std::{env, io};
 
@@ -23,9 +22,9 @@ pub(crate) fn restart_with_options() -> Option<io::Error> {
     let is_missing = |(name, _): &(&str, &str)| env::var_os(name).is_none();
     let mut args = env::args_os();
     let (program, name) = (env::current_exe().ok()?, args.next()?);
-    // Otherwise the file may be a loader that runs this program.
-    let is_this_program = program.file_name() == Path::new(&name).file_name();
-    (is_this_program && OPTIONS.iter().any(is_missing)).then(|| {
+    // Somebody may have started this program through the dynamic loader.
+    let is_loader = program.file_name()?.to_string_lossy().starts_with("ld-");
+    (!is_loader && OPTIONS.iter().any(is_missing)).then(|| {
         let missing = OPTIONS.into_iter().filter(is_missing);
         Command::new(program)
             .arg0(name)
