@@ -43,6 +43,7 @@ test("a push closes when what it is about was read, and not while it is ahead of
   const [unread, both] = [{ unread: 1 }, { unread: 1, threads: 1 }];
   for (const [data, before, now, left] of [
     [{ group: "a" }, list(), list(), 1],
+    [{ group: "a", messages: 1, seq: 11 }, list(unread), list({ headSeq: 10 }), 1],
     [{ group: "a" }, list(unread, unread), list({}, unread), 0],
     [{ group: null }, list(unread, unread), list({}, unread), 1],
     [{ group: null }, list(unread), list({}, { unread: 1, muted: true }), 0],
@@ -54,6 +55,13 @@ test("a push closes when what it is about was read, and not while it is ahead of
     await closeRead(worker, before, now);
     assert.equal(worker.shown.size, left, JSON.stringify([data, now]));
   }
+});
+
+test("a push stays although the page does not know its message yet", async () => {
+  const worker = notifier();
+  await worker.showNotification("A push", { tag: "messages", data: { group: "new", seq: 3, messages: 1 } });
+  await reviseNotifications(worker, async () => undefined);
+  assert.equal(worker.shown.size, 1);
 });
 
 test("a late answer brings back no notification, and touches no newer one", async () => {

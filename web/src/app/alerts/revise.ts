@@ -28,8 +28,9 @@ export async function reviseNotifications(notifier: Notifier, read: ReadText, on
     // Meanwhile the user may have closed it, or a newer one may have replaced it.
     const [shown] = await notifier.getNotifications({ tag });
     if (shown?.body !== body || JSON.stringify(shown.data) !== JSON.stringify(old.data)) return;
-    if (now === undefined) shown.close();
-    else if (now.isEdited && now.text !== body)
+    // A push can be ahead of what the page knows. After a recall, the server replaces it.
+    if (now === undefined && data.messages === undefined) shown.close();
+    else if (now?.isEdited && now.text !== body)
       await notifier.showNotification(title, { body: now.text, tag, icon, data, silent: true });
   };
   await Promise.allSettled((await notifier.getNotifications({})).map(revise));
@@ -49,7 +50,8 @@ export async function closeRead(
     mentions + (muted || notify === "mentions" ? mentionsAll : unread) > 0;
   const anywhere = (one: Conversation) => inThreads(one) || inTimeline(one);
   for (const shown of await notifier.getNotifications({})) {
-    const { group, thread, messages } = subjectOf(shown);
+    const { group, thread, messages, seq = 0 } = subjectOf(shown);
+    if (messages !== undefined && now.some((one) => one.group === group && (one.headSeq ?? seq) < seq)) continue;
     const hasEnded = (isUnread: typeof anywhere): boolean => {
       const matches = (one: Conversation) => one.group === (group ?? one.group) && isUnread(one);
       return before.some(matches) && !now.some(matches);

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-DMMKT4C4.js";import"./part-K53F56GY.js";import"./part-EEHNLJCN.js";import"./part-UVJE4ULC.js";import"./part-R2MC2ND6.js";import"./part-ET24VBQG.js";import"./part-MZ3URJOT.js";import"./part-4YC2SM3S.js";export{r as Members,o as roleName};

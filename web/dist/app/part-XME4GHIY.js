@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-EHEOAY52.js";import"./part-BACLNPT4.js";import"./part-F2ZM62RI.js";import"./part-MZ3URJOT.js";import"./part-4YC2SM3S.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};
