@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use folkmoot_ports::Progress;
 use folkmoot_wire::proto::{
-    CursorBatch, CursorChange, GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn,
-    SetThread, Tell, TellMember, UpdateOwn, command, row, server_frame,
+    GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn, SetThread, Tell, TellMember,
+    UpdateOwn, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_length;
@@ -107,14 +108,14 @@ async fn read_cleared(
     count: u64,
 ) -> Result<(), Fault> {
     let (core, user) = (&session.core, session.user);
-    let changes = vec![CursorChange {
-        user: user.to_bytes(),
-        seq,
-        hidden: true,
+    let progress = Progress {
+        read: seq,
+        is_hidden: true,
         delivered: 0,
-    }];
-    let cursor = command::Op::Cursors(CursorBatch { changes });
-    ok_or_refusal(core.cluster_port.propose(group, cursor).await?)?;
+    };
+    if !core.cluster_port.move_cursor(group, user, progress) {
+        return Err(core.retry_within(limits::CURSORS_RETRY, Code::Busy));
+    }
     core.own_state_changed(user, group, Some(count));
     if session.group_value(group).await?.threads_apart {
         let mark = command::Op::SetThread(SetThread {

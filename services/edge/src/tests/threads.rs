@@ -377,6 +377,7 @@ async fn the_mentions_of_a_cleared_chat_do_not_return_and_give_no_receipt() {
         ..UpdateOwn::default()
     });
     bob.call(clear).await;
+    sleep(Duration::from_secs(2)).await;
     ann.say(group, "plain").await;
     assert_eq!(counts(&mut bob).await, (1, 0, 0));
     assert!(summary(&mut bob).await.cursor.unwrap().shown_seq() < clear_to);
