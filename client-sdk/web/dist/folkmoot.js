@@ -6973,6 +6973,7 @@ var Settings = class {
 };
 
 // src/conversations.ts
+var CURSOR_LAG_MS = 3e3;
 var userText2 = (id) => id.length === 0 ? "" : userIdText(id);
 function knownOf2(summary) {
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
@@ -7052,6 +7053,8 @@ var Conversations = class extends Emitter {
   #groups = /* @__PURE__ */ new Map();
   /** How far the user has read in open groups. Answers of the server can be older. */
   #read = /* @__PURE__ */ new Map();
+  /** The timers of `#recount`. */
+  #recounts = /* @__PURE__ */ new Map();
   #unsent = /* @__PURE__ */ new Map();
   #marked = new MarkedCounts(() => this.#session(), () => this.#show());
   #list = [];
@@ -7107,6 +7110,18 @@ var Conversations = class extends Emitter {
     this.#read.set(group, cursor);
     if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
     if (this.#groups.has(group)) this.#show();
+    const left = this.#list.find((one) => one.group === group);
+    if (left?.mentions || left?.mentionsAll) this.#recount(group);
+  }
+  /** Only the home knows which mentions are in the unread rest. Asks it when it has stored the read position. */
+  #recount(group) {
+    clearTimeout(this.#recounts.get(group));
+    const timer = setTimeout(() => {
+      this.#recounts.delete(group);
+      this.touch(group);
+    }, CURSOR_LAG_MS);
+    timer.unref?.();
+    this.#recounts.set(group, timer);
   }
   /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */
   threads(group, followed) {

@@ -81,6 +81,9 @@ export type ConversationsEvents = {
   change: readonly Conversation[];
 };
 
+/** The home of a group counts from a new read position at most this much later. */
+const CURSOR_LAG_MS = 3_000;
+
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
 /** What the client knows of a group. The store keeps it as JSON, which browsers read much faster than Protobuf. */
@@ -146,6 +149,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
   readonly #groups = new Map<string, Known>();
   /** How far the user has read in open groups. Answers of the server can be older. */
   readonly #read = new Map<string, Cursor>();
+  /** The timers of `#recount`. */
+  readonly #recounts = new Map<string, ReturnType<typeof setTimeout>>();
   readonly #unsent = new Map<string, Unsent>();
   readonly #marked = new MarkedCounts(() => this.#session(), () => this.#show());
   #list: readonly Conversation[] = [];
@@ -208,6 +213,19 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#read.set(group, cursor);
     if (this.#loaded && this.#groups.get(group)?.shown.unread) this.#keep();
     if (this.#groups.has(group)) this.#show();
+    const left = this.#list.find((one) => one.group === group);
+    if (left?.mentions || left?.mentionsAll) this.#recount(group);
+  }
+
+  /** Only the home knows which mentions are in the unread rest. Asks it when it has stored the read position. */
+  #recount(group: string): void {
+    clearTimeout(this.#recounts.get(group));
+    const timer = setTimeout(() => {
+      this.#recounts.delete(group);
+      this.touch(group);
+    }, CURSOR_LAG_MS);
+    (timer as { unref?: () => void }).unref?.();
+    this.#recounts.set(group, timer);
   }
 
   /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */

@@ -1,5 +1,5 @@
 /** What the components share about a client: the groups that are open, the names of people, drafts and files. */
-import { createContext, useContext } from "react";
+import { createContext, useContext, useMemo } from "react";
 import type { Draft } from "./composer/drafts.ts";
 import { useEvents } from "./hooks.ts";
 import { LocalValues } from "./local_values.ts";
@@ -65,6 +65,8 @@ export class Chat {
   readonly receipts: LocalValues<{ seq?: number; readers?: number; reached?: number }>;
   /** Where the user was reading, and when they left, by the id of the group. */
   readonly places: LocalValues<{ seq?: number | undefined; time?: number | undefined }>;
+  /** The groups whose messages the user reads as they arrive, by their ids. */
+  readonly readLive = new LocalValues<{ isLive?: true | undefined }>(undefined);
   /** The values of `useTyped`. */
   readonly typed = new Map<string, unknown>();
   /** The groups that the user is known to have left, until they have left the list too. */
@@ -209,12 +211,23 @@ export function useChat(): Chat {
   return chat;
 }
 
-export function useConversations(): readonly Conversation[] {
+function useListed(): readonly Conversation[] {
   const { client } = useChat();
   useEvents(client.conversations, "change");
   return client.conversations.list;
 }
 
+/** The list as the page shows it: what arrives before the user's eyes does not count as unread. */
+export function useConversations(): readonly Conversation[] {
+  const { readLive } = useChat();
+  const list = useListed();
+  const version = useEvents(readLive, "change");
+  return useMemo(
+    () => list.map((one) => (one.unread > 0 && readLive.get(one.group) ? { ...one, unread: 0, mentions: 0, mentionsAll: 0 } : one)),
+    [list, readLive, version],
+  );
+}
+
 export function useConversation(group: string): Conversation | undefined {
-  return useConversations().find((one) => one.group === group);
+  return useListed().find((one) => one.group === group);
 }

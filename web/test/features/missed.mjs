@@ -59,6 +59,7 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
       for (let at = 0; at < 20; at++) await post(`Live ${name} ${at}`, { thread });
       await ann.reads(`Live ${name} 19`, `${part} .message`);
       await ann.lacks(`${part} .jump-down`);
+      await sleep(READ_MS);
       await ann.sees(ALL_READ, "that all is read");
     });
   await miss("hidden", hide, 80);
@@ -155,6 +156,53 @@ test("captions, marks, pushes and removals follow what has changed", { timeout: 
     const desk = await User.start(t, Browser, `${server.url}#name=ann`, 1280, 800);
     await desk.choose(".entry", "Office");
     await ann.sees("shown.length === 0", "the end of the notification");
+  });
+  assert.deepEqual(ann.faults, []);
+});
+
+test("the counts and the view follow what ann reads", { timeout: 120_000 }, async (t) => {
+  const { ids, group, post, ann, open } = await start(t);
+  const gap = `(({ scrollHeight, scrollTop, clientHeight }) => scrollHeight - scrollTop - clientHeight)(document.querySelector(".timeline"))`;
+  await step("a mention ends when she has read it, although later messages are unread", async () => {
+    const hasMention = `document.querySelector(".entry .is-mention") !== null`;
+    await open("");
+    await post("For Ann", { mentions: [ids.ann] });
+    for (let at = 0; at < 80; at++) await post(`Line ${at}`);
+    await ann.sees(hasMention, "the mention");
+    await open(group);
+    await ann.reads("For Ann", ".message");
+    await sleep(READ_MS);
+    await open("");
+    await ann.sees(`!(${hasMention})`, "no mention");
+    assert.equal(await ann.browser.value(ALL_READ), false);
+  });
+
+  await step("after a mark as read, the group opens at its end", async () => {
+    await ann.menu(".entry", "Office");
+    await ann.press("Mark as read", ".popover");
+    await ann.sees(ALL_READ, "that all is read");
+    await open(group);
+    await sleep(READ_MS);
+    await ann.sees(`${gap} < 2`, "the end");
+  });
+
+  await step("a long draft keeps the end in view, and what arrives there never counts", async () => {
+    await ann.browser.value(`{
+      window.counted = [];
+      new MutationObserver(() => ${ALL_READ} || counted.push(document.title))
+        .observe(document.head, { subtree: true, childList: true, characterData: true });
+      document.querySelector(".composer textarea").focus();
+    }`);
+    for (const text of "a\nb\nc\nd\ne\nf") {
+      await ann.browser.call("Input.insertText", { text });
+      await sleep(100);
+    }
+    for (const text of ["One", "Two", "Three"]) {
+      await post(text);
+      await sleep(READ_MS);
+      await ann.sees(`${gap} < 2`, "the end");
+    }
+    assert.deepEqual(await ann.browser.value("counted"), []);
   });
   assert.deepEqual(ann.faults, []);
 });

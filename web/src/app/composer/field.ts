@@ -70,9 +70,13 @@ export function useField(group: Group, thread: number | undefined, original: Ori
   }, []);
   useLayoutEffect(() => {
     const element = area.current;
-    if (element === null) return;
+    const row = element?.parentElement;
+    if (!element || !row) return;
+    // If the row shrank while the field is measured, the timeline would grow, and the browser would scroll it up.
+    row.style.minHeight = `${row.offsetHeight}px`;
     element.style.height = "0";
     element.style.height = text === "" ? "" : `${element.scrollHeight}px`;
+    row.style.minHeight = "";
   }, [text]);
 
   const picked = (): readonly Picked[] =>

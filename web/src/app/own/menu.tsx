@@ -96,6 +96,7 @@ export function ConversationMenu({
               text: t.markRead,
               run: () =>
                 attempt(async () => {
+                  chat.places.update(id, { seq: undefined, time: undefined });
                   const group = await chat.ready(id);
                   if (markedUnread) await group.setOwn({ markedUnread: false });
                   await Promise.all([

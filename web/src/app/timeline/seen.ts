@@ -1,5 +1,6 @@
 /** Tells the server what was on the screen. */
 import { type RefObject, useEffect, useRef } from "react";
+import { useChat } from "../chat.ts";
 
 /** A message that was on screen for this time is read. */
 const SEEN_MS = 400;
@@ -46,4 +47,19 @@ export function useSeen(
       if (Date.now() - state.openedTime >= glanceMs) report();
     };
   }, [box, isUnread, pauseMs, glanceMs, state]);
+}
+
+/** Hides the counts of a group from the moment when all is read, for as long as the user watches its end. */
+export function useReadLive(
+  box: RefObject<HTMLElement | null>,
+  group: string,
+  isWatching: boolean,
+  isAllRead: boolean,
+): void {
+  const { readLive } = useChat();
+  useEffect(() => {
+    if (!isWatching || box.current === null || isCovered(box.current)) readLive.update(group, { isLive: undefined });
+    else if (isAllRead) readLive.update(group, { isLive: true });
+  });
+  useEffect(() => () => readLive.update(group, { isLive: undefined }), [readLive, group]);
 }

@@ -22,7 +22,7 @@ import { useMissed } from "./missed.ts";
 import { useOlder } from "./older.ts";
 import { usePlace } from "./place.ts";
 import { firstUnread, isInTimeline, Rows, seqOf } from "./rows.ts";
-import { useSeen } from "./seen.ts";
+import { useReadLive, useSeen } from "./seen.ts";
 import { threadTargets } from "./thread_target.ts";
 import { UnreadThreadsLine, useUnreadThreads, visitOf } from "./threads.tsx";
 import { readOrJoined } from "./unread.ts";
@@ -156,7 +156,9 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   // An edit that mentions the user is such an entry, and its message can be far from the end.
   const onScreen = isAtEnd || (mentions > 0 && group.unread === 0) ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
   const seen = Math.max(before ?? 0, isOpen && !missed.isMoving ? onScreen : 0);
-  useSeen(box, seen, useLooking(client) && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
+  const isLooking = useLooking(client);
+  useReadLive(box, group.id, isLooking && isOpen && isAtEnd && !missed.isMoving, group.unread === 0);
+  useSeen(box, seen, isLooking && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
   const threads = useUnreadThreads(group);
 
   const topIndex = list.virtualizer.range?.startIndex ?? 0;

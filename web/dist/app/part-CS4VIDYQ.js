@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-HA23ISXT.js";import"./part-ENOQOUPX.js";import"./part-NYERJPMJ.js";import"./part-IODRLFRW.js";import"./part-X6SBV6IQ.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-QRFJIZQ7.js";import"./part-WPZCL372.js";import"./part-XOTS2EF6.js";import"./part-G7AKW424.js";import"./part-GU6FIQHD.js";import"./part-MNF7GLLB.js";import"./part-IODRLFRW.js";import"./part-X6SBV6IQ.js";export{r as Members,o as roleName};
