@@ -9648,7 +9648,8 @@ function countUnread(read, head, entries, kept) {
   const unread = entries.slice(entries.findLastIndex(({ count }) => count <= read) + 1);
   const targets = new Set(unread.filter(({ kind }) => kind === "recall").map(({ header }) => Number(header.target)));
   const recalled = unread.filter(
-    ({ seq, header, erased: erased2 }) => header.countable && (erased2 || targets.has(seq)) && !isHidden2(kept, seq)
+    // As on the server, messages from before apply version 16 keep counting.
+    ({ seq, header, erased: erased2 }) => header.countable && header.hlcInEventId && (erased2 || targets.has(seq)) && !isHidden2(kept, seq)
   );
   return Math.max(0, head - read - hiddenUnread(kept, read) - recalled.length);
 }

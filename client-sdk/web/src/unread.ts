@@ -7,7 +7,9 @@ export function countUnread(read: number, head: number, entries: readonly Entry[
   const unread = entries.slice(entries.findLastIndex(({ count }) => count <= read) + 1);
   const targets = new Set(unread.filter(({ kind }) => kind === "recall").map(({ header }) => Number(header.target)));
   const recalled = unread.filter(
-    ({ seq, header, erased }) => header.countable && (erased || targets.has(seq)) && !isHidden(kept, seq),
+    // As on the server, messages from before apply version 16 keep counting.
+    ({ seq, header, erased }) =>
+      header.countable && header.hlcInEventId && (erased || targets.has(seq)) && !isHidden(kept, seq),
   );
   return Math.max(0, head - read - hiddenUnread(kept, read) - recalled.length);
 }

@@ -112,15 +112,19 @@ fn counts(disk: &dyn Read, home: &Home, user: UserId, hidden: &[HiddenRange]) ->
     let named = headers.iter().rev().filter(named);
     let stand = |header: &&EntryHeader| header.seq > cursor.seq && !recalled.contains(&header.seq);
     let mentions = named.take(limits::MENTIONS_KEPT).filter(stand).count();
-    let gone = headers
+    let uncounted = headers
         .iter()
-        .filter(|header| header.seq > cursor.seq && recalled.contains(&header.seq));
+        .filter(|header| header.seq > cursor.seq && recalled.contains(&header.seq))
+        .filter(|header| header.hlc_in_event_id);
     let counted =
         |header: &&EntryHeader| header.countable && !hiding::is_hidden(hidden, header.seq);
     let deleted =
-        hiding::unread(hidden, cursor.count) + gone.clone().filter(counted).count() as u64;
+        hiding::unread(hidden, cursor.count) + uncounted.clone().filter(counted).count() as u64;
     let unread = home.head.count.saturating_sub(cursor.count + deleted);
-    let gone_to_all = gone.filter(|header| header.mentions_all).count() as u64;
-    let at_all = home.head.at_all.saturating_sub(cursor.at_all + gone_to_all);
+    let recalled_to_all = uncounted.filter(|header| header.mentions_all).count() as u64;
+    let at_all = home
+        .head
+        .at_all
+        .saturating_sub(cursor.at_all + recalled_to_all);
     Some((unread, at_all.min(unread), unread.min(mentions as u64)))
 }

@@ -26,8 +26,12 @@ pub(super) fn decode(stored: Option<Bytes>) -> Result<Recalls, StoreError> {
     stored.map_or(Ok(Recalls::default()), value::decode_value)
 }
 
-/// Adds a recalled message.
+/// Adds a recalled message. One from before apply version 16, which lacks `hlc_in_event_id`, keeps
+/// counting: an upgrade changes no count.
 pub(super) fn add_message(recalls: &mut Recalls, message: &MentionHeader) {
+    if !message.hlc_in_event_id {
+        return;
+    }
     if message.countable {
         add(&mut recalls.messages, message.count, message.seq);
     }

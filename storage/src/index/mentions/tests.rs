@@ -52,6 +52,7 @@ impl Entry {
             kind: kind as i32,
             countable: self.countable,
             count: seq,
+            hlc_in_event_id: true,
             mentions: self.users.iter().map(|n| user(*n).to_bytes()).collect(),
             target: self.recalls,
             // Also checks the index of replies.

@@ -316,7 +316,9 @@ async fn shown(
     let is_recalled = |sealed: &&SealedEntry| {
         purpose != Purpose::Held
             && sealed.is_erased()
-            && sealed.decode_header().is_ok_and(|header| header.countable)
+            && sealed
+                .decode_header()
+                .is_ok_and(|header| header.countable && header.hlc_in_event_id)
     };
     let recalled = page.entries().filter(is_recalled).count() as u64;
     let kept = head.count - head.floor.as_ref().map_or(0, |floor| floor.count) - recalled;

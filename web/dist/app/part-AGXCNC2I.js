@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-DRWGTGMU.js";import"./part-XF6AK5EQ.js";import"./part-7BDEGW5Y.js";import"./part-LPSXYUGR.js";import"./part-EXBL6LDN.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-Z324IWZR.js";import"./part-XZXNRRU7.js";import"./part-2MT3VTWA.js";import"./part-WQ3B5D3L.js";import"./part-Z3CFIJAP.js";import"./part-GH4HZGLV.js";import"./part-LPSXYUGR.js";import"./part-EXBL6LDN.js";export{r as Members,o as roleName};
