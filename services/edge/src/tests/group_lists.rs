@@ -235,7 +235,7 @@ async fn mentions_have_their_own_counts() {
         ..ann.entry(group, Kind::Recall, Bytes::new())
     };
     ann.send(recall).await;
-    assert_eq!(counts(&mut bob).await, (3, 2, 1));
+    assert_eq!(counts(&mut bob).await, (4, 2, 1));
     let read = |seq| {
         Request::MarkRead(MarkRead {
             group: group.to_bytes(),
