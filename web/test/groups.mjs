@@ -12,6 +12,7 @@ test("an owner manages a group", { timeout: 300_000 }, async (t) => {
   await step("ann creates a group, and bob joins it", async () => {
     await makeGroup(ann, bob, "Tea");
     await bob.say("Which tea do you like?");
+    await ann.reads("Which tea do you like?", ".timeline");
     await ann.say("Oolong, from the shop around the corner");
   });
 
