@@ -9644,14 +9644,29 @@ var Threads = class extends Emitter {
 
 // src/unread.ts
 init_own_values();
-function countUnread(read, head, entries, kept) {
-  const unread = entries.slice(entries.findLastIndex(({ count }) => count <= read) + 1);
-  const targets = new Set(unread.filter(({ kind }) => kind === "recall").map(({ header }) => Number(header.target)));
-  const recalled = unread.filter(
-    // As on the server, messages from before apply version 16 keep counting.
-    ({ seq, header, erased: erased2 }) => header.countable && header.hlcInEventId && (erased2 || targets.has(seq)) && !isHidden2(kept, seq)
-  );
-  return Math.max(0, head - read - hiddenUnread(kept, read) - recalled.length);
+var UnreadCount = class {
+  #inputs = [];
+  #recalled = 0;
+  /** The messages between two running counts, without those that the user has deleted, and the recalled ones in `entries`. */
+  between(read, head, entries, kept) {
+    const inputs = [read, entries[0], entries.at(-1), kept];
+    if (inputs.some((input, at) => input !== this.#inputs[at])) {
+      this.#inputs = inputs;
+      this.#recalled = countRecalled(read, entries, kept);
+    }
+    return Math.max(0, head - read - hiddenUnread(kept, read) - this.#recalled);
+  }
+};
+function countRecalled(read, entries, kept) {
+  const targets = /* @__PURE__ */ new Set();
+  let recalled = 0;
+  for (let at = entries.length - 1; ; at--) {
+    const entry = entries[at];
+    if (entry === void 0 || entry.count <= read) return recalled;
+    if (entry.kind === "recall") targets.add(Number(entry.header.target));
+    if (!entry.erased && !targets.has(entry.seq)) continue;
+    if (entry.header.countable && entry.header.hlcInEventId && !isHidden2(kept, entry.seq)) recalled++;
+  }
 }
 
 // src/group.ts
@@ -9679,6 +9694,7 @@ var Group = class extends Emitter {
   #responses;
   #settings;
   #live;
+  #unread = new UnreadCount();
   #own;
   #deferred;
   /** The draft and the notices that the application knows. */
@@ -9839,7 +9855,7 @@ var Group = class extends Emitter {
   get unread() {
     const own = this.me === void 0 ? void 0 : this.#roster.cursors.get(this.me);
     const read = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
-    return countUnread(read, this.#head.count, this.entries, this.#own.get(this.id));
+    return this.#unread.between(read, this.#head.count, this.entries, this.#own.get(this.id));
   }
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
   get draft() {

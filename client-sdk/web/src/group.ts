@@ -39,7 +39,7 @@ import { Settings, type OwnSettings } from "./settings.ts";
 import type { Store } from "./store/store.ts";
 import { Sync } from "./sync.ts";
 import { Threads } from "./threads.ts";
-import { countUnread } from "./unread.ts";
+import { UnreadCount } from "./unread.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
 
@@ -69,6 +69,7 @@ export class Group extends Emitter<GroupEvents> {
   readonly #responses: ResponseRequests;
   readonly #settings: Settings;
   readonly #live: LiveSettings;
+  readonly #unread = new UnreadCount();
   readonly #own: Own;
   readonly #deferred: Deferred;
   /** The draft and the notices that the application knows. */
@@ -227,7 +228,7 @@ export class Group extends Emitter<GroupEvents> {
   get unread(): number {
     const own = this.me === undefined ? undefined : this.#roster.cursors.get(this.me);
     const read = Math.max(own?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
-    return countUnread(read, this.#head.count, this.entries, this.#own.get(this.id));
+    return this.#unread.between(read, this.#head.count, this.entries, this.#own.get(this.id));
   }
 
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */

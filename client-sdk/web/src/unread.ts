@@ -2,14 +2,31 @@
 import type { Entry } from "./entry.ts";
 import { hiddenUnread, isHidden, type Kept } from "./own_values.ts";
 
-/** The messages between two running counts, without those that the user has deleted, and the recalled ones in `entries`. */
-export function countUnread(read: number, head: number, entries: readonly Entry[], kept: Kept): number {
-  const unread = entries.slice(entries.findLastIndex(({ count }) => count <= read) + 1);
-  const targets = new Set(unread.filter(({ kind }) => kind === "recall").map(({ header }) => Number(header.target)));
-  const recalled = unread.filter(
+/** Keeps its last result: a view asks in each frame, and thousands of entries can be unread. */
+export class UnreadCount {
+  #inputs: readonly unknown[] = [];
+  #recalled = 0;
+
+  /** The messages between two running counts, without those that the user has deleted, and the recalled ones in `entries`. */
+  between(read: number, head: number, entries: readonly Entry[], kept: Kept): number {
+    const inputs = [read, entries[0], entries.at(-1), kept];
+    if (inputs.some((input, at) => input !== this.#inputs[at])) {
+      this.#inputs = inputs;
+      this.#recalled = countRecalled(read, entries, kept);
+    }
+    return Math.max(0, head - read - hiddenUnread(kept, read) - this.#recalled);
+  }
+}
+
+function countRecalled(read: number, entries: readonly Entry[], kept: Kept): number {
+  const targets = new Set<number>();
+  let recalled = 0;
+  for (let at = entries.length - 1; ; at--) {
+    const entry = entries[at];
+    if (entry === undefined || entry.count <= read) return recalled;
+    if (entry.kind === "recall") targets.add(Number(entry.header.target));
+    if (!entry.erased && !targets.has(entry.seq)) continue;
     // As on the server, messages from before apply version 16 keep counting.
-    ({ seq, header, erased }) =>
-      header.countable && header.hlcInEventId && (erased || targets.has(seq)) && !isHidden(kept, seq),
-  );
-  return Math.max(0, head - read - hiddenUnread(kept, read) - recalled.length);
+    if (entry.header.countable && entry.header.hlcInEventId && !isHidden(kept, entry.seq)) recalled++;
+  }
 }

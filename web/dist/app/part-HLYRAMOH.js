@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-YDPSMWYQ.js";import"./part-N7ESXNLE.js";import"./part-U3ZDNFZ6.js";import"./part-IM2ODVSW.js";import"./part-GSG5M7MV.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

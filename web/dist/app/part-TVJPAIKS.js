@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-RAXRC527.js";import"./part-TBES7A3C.js";import"./part-JGO7RFJF.js";import"./part-4FCH6J2W.js";import"./part-EANSOLLX.js";import"./part-2BIHO326.js";import"./part-IM2ODVSW.js";import"./part-GSG5M7MV.js";export{r as Members,o as roleName};
