@@ -72,7 +72,7 @@ impl Liveness {
         }
     }
 
-    /// Who needs the metrics too borrows them first.
+    /// Lock order: borrow the metrics before this state.
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
