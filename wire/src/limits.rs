@@ -82,6 +82,12 @@ pub const HOLDS_MAX: usize = 20;
 pub const HOOKS_MAX: usize = 50;
 pub const HOOK_KINDS_MAX: usize = 20;
 pub const HOOK_GROUPS_MAX: usize = 1_000;
+/// Skipped events that a hook remembers. A new leader may repeat an earlier one.
+pub const HOOK_SKIPPED_MAX: usize = 200;
+/// Stuck events of one hook that are listed. Further ones are only counted.
+pub const HOOK_STUCK_LISTED: usize = 100;
+/// Users who are typing through the HTTP API of one node. Further ones get `busy`.
+pub const API_TYPISTS_MAX: usize = 10_000;
 /// Maximum length of the URL of a hook, in bytes. Beyond it: `too_large`.
 pub const HOOK_URL_MAX: usize = 2_000;
 /// Number of bytes that a node reads of a request to a webhook. The message ends where they end.
@@ -335,6 +341,8 @@ pub const SESSIONS_MAX: usize = 100_000;
 pub const TURNED_AWAY: usize = 1_024;
 /// Maximum number of active groups in a session. Beyond it: `invalid`.
 pub const ACTIVE_GROUPS_MAX: usize = 1_000;
+/// Maximum number of passive groups in a session. Further groups get no bumps.
+pub const PASSIVE_GROUPS_MAX: usize = 10_000;
 
 /// Maximum number of entries in a page of history.
 pub const PAGE_ENTRIES: u32 = 500;

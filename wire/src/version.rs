@@ -79,6 +79,8 @@ pub const APPLY_FINDS_ACCOUNTS: u32 = 16;
 pub const APPLY_ROLE_PASSKEY: u32 = 16;
 /// From this apply version on, a hook can leave out direct chats.
 pub const APPLY_HOOKS_WITHOUT_DIRECT: u32 = 16;
+/// From this apply version on, an operator can skip an event of a hook.
+pub const APPLY_SKIPPED_EVENTS: u32 = 16;
 /// From this apply version on, credentials record their maker and their time, and disabling a person
 /// ends them for good.
 pub const APPLY_CREDENTIALS: u32 = 16;
@@ -92,6 +94,8 @@ pub const APPLY_THREADS: u32 = 16;
 /// From this apply version on, users have a kind, an end and a quiet time, applications turn features
 /// of groups off, and the meta shard keeps the team and the kinds.
 pub const APPLY_TEAMS: u32 = 16;
+/// The list of a user keeps the seq of each join.
+pub const APPLY_JOINED_SEQ: u32 = 16;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.

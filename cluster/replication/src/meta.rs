@@ -84,6 +84,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::SettleSplit(settled)) => splits::settle(state, &settled),
         Some(meta_command::Op::AddHook(hook)) => hooks::add(state, now, hook),
         Some(meta_command::Op::ChangeHook(change)) => hooks::change(state, change),
+        Some(meta_command::Op::SkipEvent(skip)) => hooks::skip(state, skip),
         Some(meta_command::Op::ChangeRetention(change)) => retention::change(state, now, change),
         Some(meta_command::Op::SetBot(bot)) => bots::set(state, bot, Unit::Bytes),
         Some(meta_command::Op::SetLongBot(bot)) => bots::set(state, bot, Unit::Characters),

@@ -1,7 +1,9 @@
 //! The hooks: other systems that receive the events of groups.
 
-use folkmoot_wire::proto::{ChangeHook, Hook, MetaState};
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::proto::{ChangeHook, Hook, MetaState, SkipEvent};
+use folkmoot_wire::{Code, Fault, limits, version};
+
+use super::checks::supports;
 
 /// Adds a hook, and returns its id.
 pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fault> {
@@ -43,12 +45,33 @@ pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fa
 pub(super) fn change(state: &mut MetaState, change: ChangeHook) -> Result<u32, Fault> {
     let hooks = state.hooks.get_or_insert_default();
     let Some(at) = hooks.hooks.iter().position(|hook| hook.id == change.id) else {
-        let detail = format!("there is no hook {}", change.id);
-        return Err(Fault::new(Code::NotFound, detail));
+        return Err(no_hook(change.id));
     };
     match change.off.is_empty() {
         true => drop(hooks.hooks.remove(at)),
         false => hooks.hooks[at].off = change.off,
     }
     Ok(change.id)
+}
+
+/// Notes that a hook does not get an event.
+pub(super) fn skip(state: &mut MetaState, skip: SkipEvent) -> Result<u32, Fault> {
+    if !supports(state, version::APPLY_SKIPPED_EVENTS) {
+        return Err(Code::UnknownRequest.into());
+    }
+    let event = skip.event.ok_or(Code::Invalid)?;
+    let mut hooks = state.hooks.iter_mut().flat_map(|all| &mut all.hooks);
+    let hook = hooks.find(|hook| hook.id == skip.hook);
+    let skipped = &mut hook.ok_or_else(|| no_hook(skip.hook))?.skipped;
+    if !skipped.contains(&event) {
+        skipped.push(event);
+    }
+    if skipped.len() > limits::HOOK_SKIPPED_MAX {
+        skipped.remove(0);
+    }
+    Ok(skip.hook)
+}
+
+fn no_hook(id: u32) -> Fault {
+    Fault::new(Code::NotFound, format!("there is no hook {id}"))
 }
