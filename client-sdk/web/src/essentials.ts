@@ -13,7 +13,7 @@ export type { Conversation, Conversations, ConversationsEvents, LastLine } from 
 export { genesis, type Entry, type EntryKind } from "./entry.ts";
 export { Code, FolkmootError, LocalCode } from "./errors.ts";
 export { Group } from "./group.ts";
-export type { GroupEvents, GroupHead, Post } from "./group_types.ts";
+export type { GroupEvents, GroupHead, Post, TextEdit } from "./group_types.ts";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.ts";
 export {
   clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, messageIdBytes, messageIdText, newDevice,

@@ -1,9 +1,9 @@
 /** One group: its timeline, outgoing messages, read cursors and members. */
 import { create } from "@bufbuild/protobuf";
-import { dataFromWire, dataToWire, type AppData } from "./app_data.ts";
-import { NO_EXTRAS, type Extras } from "./attachments.ts";
+import { dataToWire, type AppData } from "./app_data.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
 import type { Deferred, DeferredReaction } from "./deferred.ts";
+import { editText } from "./edit_text.ts";
 import { Emitter } from "./emitter.ts";
 import { readEntry, type Entry } from "./entry.ts";
 import { FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
@@ -13,20 +13,20 @@ import {
   type Sent, type Tentative,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Head } from "./gen/folkmoot/v1/entry_pb.ts";
-import { clientMsgIdText, groupIdText, newClientMsgId, sameBytes, userIdBytes, userIdText } from "./ids.ts";
-import { FIRST_PAGE, HIDE_AT_ONCE, REACTION_ECHO_MS, RESPONSES_MAX, TENTATIVE_MAX } from "./limits.ts";
+import { groupIdText, newClientMsgId, sameBytes, userIdBytes, userIdText } from "./ids.ts";
+import { FIRST_PAGE, HIDE_AT_ONCE, REACTION_ECHO_MS, RESPONSES_MAX } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { findMembers, findReactors, findReaders, readMembers, readReceipts } from "./members.ts";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.ts";
 import { readMessages, readSeqAt, readThread, type ThreadPage, type ThreadQuery } from "./messages.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
-import type { GroupEvents, GroupHead, GroupOptions, Post } from "./group_types.ts";
+import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
 import { Outbox, type KeptMessage, type Outgoing } from "./outbox.ts";
 import type { NewPacket } from "./packets.ts";
-import { checkPost, forwardedCopies, keptMessageOf, sendOf } from "./posts.ts";
+import { checkPost, extrasOf, forwardedCopies, keptMessageOf, sendOf } from "./posts.ts";
 import { RequestQueue } from "./request_queue.ts";
 import { Reading } from "./reading.ts";
 import { ResponseRequests } from "./response_requests.ts";
@@ -38,14 +38,11 @@ import type { Session } from "./session.ts";
 import { Settings, type OwnSettings } from "./settings.ts";
 import type { Store } from "./store/store.ts";
 import { Sync } from "./sync.ts";
+import { TentativeMessages } from "./tentative.ts";
 import { Threads } from "./threads.ts";
 import { UnreadCount } from "./unread.ts";
 import { Timeline } from "./timeline.ts";
 import { View, type Message } from "./view.ts";
-
-/** Identifies a message before and after it is committed. */
-const attempt = (of: { sender: string; device: bigint; clientMsgId: Uint8Array }): string =>
-  of.clientMsgId.length === 0 ? "" : `${of.sender} ${of.device} ${clientMsgIdText(of.clientMsgId)}`;
 
 export class Group extends Emitter<GroupEvents> {
   readonly id: string;
@@ -76,7 +73,7 @@ export class Group extends Emitter<GroupEvents> {
   #draft = "";
   #notices: readonly Notice[] = [];
   readonly #roster = new Roster();
-  readonly #tentative = new Map<string, Entry>();
+  readonly #tentative = new TentativeMessages();
   readonly #store: Store | undefined;
   readonly #user: () => string | undefined;
   readonly #changed: () => void;
@@ -129,6 +126,7 @@ export class Group extends Emitter<GroupEvents> {
       keep: (entries) => void this.#store?.keep(this.id, entries),
       kept: async (before, limit) => (await this.#store?.page(this.id, before, limit)) ?? [],
       error: (error) => this.emit("error", error),
+      refused: (error) => this.#setLost(error),
       expiring: {
         id: this.id, store: this.#store, now: () => this.#own.now(), entries: () => this.entries,
         drop: (seqs) => (this.#timeline.drop(seqs), this.#view?.drop(seqs), this.threads.refresh()),
@@ -193,7 +191,7 @@ export class Group extends Emitter<GroupEvents> {
   }
   /** Messages of other users in this region that are not committed yet, ordered by time. They have no seq. */
   get tentative(): readonly Entry[] {
-    return [...this.#tentative.values()].sort((a, b) => (a.hlc < b.hlc ? -1 : 1));
+    return this.#tentative.list;
   }
   /** How far users have read, by user id. */
   get cursors(): ReadonlyMap<string, Cursor> {
@@ -211,7 +209,7 @@ export class Group extends Emitter<GroupEvents> {
   get memberCount(): number | undefined {
     return this.#roster.count;
   }
-  /** The reason why this user can no longer read the group. */
+  /** Why the server does not send this group: the user is no member, or no longer one. It clears when they become one. */
   get lost(): FolkmootError | undefined {
     return this.#lost;
   }
@@ -246,24 +244,23 @@ export class Group extends Emitter<GroupEvents> {
    * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
    * or too many messages wait, the result has the state `failed`.
    */
-  send(text: string, options: Pick<Post, "action" | "mentions" | "mentionsAll" | "replyTo" | "thread" | "alsoInGroup" | "keepFor"> = {}): Outgoing {
-    const { action = false, mentions = [], mentionsAll, replyTo, thread, alsoInGroup, keepFor } = options;
-    return this.#outbox.add(text, action, mentions, replyTo, thread, { ...NO_EXTRAS, mentionsAll, alsoInGroup, keepFor });
+  send(text: string, options: Omit<Post, "text"> = {}): Outgoing {
+    const { action = false, mentions = [], replyTo, thread, handoverId } = options;
+    return this.#outbox.add(text, action, mentions, replyTo, thread, extrasOf(options), handoverId);
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands(): Promise<readonly SlashCommand[]> {
     return this.bots.commands();
   }
-  /** Queues a message, which may have attachments. The messages are sent in the order of the calls. */
+  /** As `send`, but the text is optional. Throws a TypeError if no server would take the message. */
   post(message: Post): Outgoing {
-    const data = dataFromWire(dataToWire(message.data)); // a copy, so that each attempt sends the same
-    if (message.data && data === undefined) throw new TypeError("the data of a message must be an object");
-    const { text = "", action = false, mentions = [], mentionsAll, keepFor, replyTo, thread, alsoInGroup, attach = [], poll, preview, kind, forwarded } = message;
-    const extras: Extras = {
-      attachments: attach, forwarded: forwarded?.times ?? 0, forwardedFrom: forwarded?.from, poll, preview, contentKind: kind, data, mentionsAll, alsoInGroup, keepFor,
-    };
-    checkPost(text, extras);
-    return this.#outbox.add(text, action, mentions, replyTo, thread, extras, message.handoverId);
+    checkPost(message);
+    return this.send(message.text ?? "", message);
+  }
+
+  /** Changes the text of any message of this user, and keeps its kind, data and files. Resolves with the seq of the edit. */
+  async editText(seq: number, text: string, options: TextEdit = {}): Promise<number> {
+    return editText(this.#need(), this.#bytes, seq, text, options);
   }
 
   /**
@@ -626,7 +623,7 @@ export class Group extends Emitter<GroupEvents> {
 
   /** Reads what the log does not contain, after the server has activated the group. */
   async #readState(session: Session, answer: Activated): Promise<void> {
-    this.#lost = undefined;
+    this.#setLost(undefined);
     this.presence.attach(session);
     this.#askResponses();
     this.#responses.attach(session);
@@ -690,10 +687,16 @@ export class Group extends Emitter<GroupEvents> {
       case "tentative":
         return this.#tell(body.value as Tentative);
       case "accessLost":
-        this.#outside = true;
-        this.#lost = FolkmootError.of((body.value as { code: number }).code);
-        this.emit("error", this.#lost);
+        this.#setLost(FolkmootError.of((body.value as { code: number }).code));
     }
+  }
+
+  #setLost(why: FolkmootError | undefined): void {
+    this.#outside = why !== undefined;
+    // After a ban, a new session only hears that there is no such group.
+    const lost = why && (this.#lost ?? why);
+    if (lost !== this.#lost) this.emit("lost", (this.#lost = lost));
+    if (why !== undefined) this.emit("error", why);
   }
 
   /** @internal Stops this group for good. Everything that waits for a session fails with `why`. */
@@ -728,17 +731,7 @@ export class Group extends Emitter<GroupEvents> {
   }
 
   #tell(push: Tentative): void {
-    for (const sealed of push.entries) {
-      const entry = readEntry(sealed);
-      // The outbox already shows the messages of this device.
-      const own = this.outgoing.some((item) => item.clientMsgId !== undefined && sameBytes(item.clientMsgId, entry.clientMsgId));
-      if (!own && this.#tentative.size < TENTATIVE_MAX) this.#tentative.set(attempt(entry), entry);
-    }
-    for (const { sender, device, clientMsgId, seq, error } of push.settled) {
-      const who = userIdText(sender);
-      this.#tentative.delete(attempt({ sender: who, device, clientMsgId }));
-      if (who === this.me) this.#outbox.settled(clientMsgId, error === undefined ? Number(seq) : FolkmootError.fromWire(error));
-    }
+    this.#tentative.take(push, this.me, this.#outbox);
     this.#outbox.covered(this.#timeline.tip);
     this.emit("tentative", this.tentative);
   }
@@ -762,7 +755,7 @@ export class Group extends Emitter<GroupEvents> {
     let told = false;
     let read = false;
     for (const entry of entries) {
-      if (this.#tentative.size > 0) told = this.#tentative.delete(attempt(entry)) || told;
+      told = this.#tentative.committed(entry) || told;
       members = this.#roster.entry(entry) || members;
       const own = entry.sender !== "" && entry.sender === this.me;
       if (own) this.#outbox.seen(entry.clientMsgId, entry.seq);

@@ -50,6 +50,8 @@ export type GroupEvents = {
   draft: string;
   /** There are other private notices. */
   notices: readonly Notice[];
+  /** The new value of `group.lost`. */
+  lost: FolkmootError | undefined;
   error: FolkmootError;
 };
 
@@ -83,6 +85,17 @@ export interface Post {
   readonly forwarded?: { readonly times: number; readonly from: string | undefined };
   /** If the message comes from a durable queue of yours: its unique id there. See `Store.hasTaken`. */
   readonly handoverId?: string;
+}
+
+/** What can change together with the text of a message. */
+export interface TextEdit {
+  /** Another link preview; null: none. Default: the message keeps its preview if the new text has its link. */
+  readonly preview?: LinkPreview | null | undefined;
+  /** Ids of users that the new text mentions, in addition to those of the message. */
+  readonly mentions?: readonly string[] | undefined;
+  /** Ids of users that the message no longer mentions. */
+  readonly removedMentions?: readonly string[] | undefined;
+  readonly removesMentionOfAll?: boolean | undefined;
 }
 
 export interface GroupOptions {

@@ -30,7 +30,7 @@ export class Moderation {
     this.#session = session;
   }
 
-  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
+  /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
   edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] }: {
     readonly kind?: string | undefined; readonly data?: AppData | undefined; readonly preview?: LinkPreview | undefined;
     /** Ids of users that the new text mentions, in addition to those of the message. */

@@ -1,6 +1,6 @@
 /** The forms of an outgoing message: checked, forwarded, stored and sent. */
 import { create, toBinary } from "@bufbuild/protobuf";
-import { dataToWire } from "./app_data.ts";
+import { dataFromWire, dataToWire } from "./app_data.ts";
 import { contentOf, type Extras } from "./attachments.ts";
 import { Code, FolkmootError } from "./errors.ts";
 import { type Send, SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
@@ -17,7 +17,7 @@ import type { Message } from "./view.ts";
 const FORWARDED_FROM_MAX = 256;
 
 /** Throws a TypeError if no server would take this message. */
-export function checkPost(text: string, { attachments, poll }: Extras): void {
+export function checkPost({ text = "", attach: attachments = [], poll }: Post): void {
   if (text === "" && attachments.length === 0 && poll === undefined) {
     throw new TypeError("a message needs a text, an attachment or a poll");
   }
@@ -25,6 +25,17 @@ export function checkPost(text: string, { attachments, poll }: Extras): void {
     throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
   }
   if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
+}
+
+/** Throws a TypeError if the data is no object. */
+export function extrasOf(post: Post): Extras {
+  const data = dataFromWire(dataToWire(post.data)); // a copy, so that each attempt sends the same
+  if (post.data && data === undefined) throw new TypeError("the data of a message must be an object");
+  const { mentionsAll, keepFor, alsoInGroup, attach = [], poll, preview, kind, forwarded } = post;
+  return {
+    ...{ attachments: attach, forwarded: forwarded?.times ?? 0, forwardedFrom: forwarded?.from },
+    ...{ poll, preview, contentKind: kind, data, mentionsAll, alsoInGroup, keepFor },
+  };
 }
 
 /** Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. */

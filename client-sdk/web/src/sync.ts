@@ -29,6 +29,8 @@ export interface SyncHooks {
   kept(before: number, limit: number): Promise<readonly SealedEntry[]>;
   head(head: Head): void;
   error(error: FolkmootError): void;
+  /** The server will not send this group. */
+  refused(error: FolkmootError): void;
   random(): number;
   /** The group, for dropping the entries that expire. */
   readonly expiring: ExpiringGroup;
@@ -97,6 +99,8 @@ export class Sync {
         const error = asError(thrown);
         activated = undefined;
         if (error.code === LocalCode.Disconnected) return undefined;
+        // A session ends its requests with its own error, such as an expired token.
+        if (!error.temporary && session.alive) return void this.#hooks.refused(error);
         this.#hooks.error(error);
         if (!error.temporary) return undefined;
         await this.#wait(attempt, error);

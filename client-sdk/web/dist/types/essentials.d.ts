@@ -13,7 +13,7 @@ export type { Conversation, Conversations, ConversationsEvents, LastLine } from 
 export { genesis, type Entry, type EntryKind } from "./entry.js";
 export { Code, FolkmootError, LocalCode } from "./errors.js";
 export { Group } from "./group.js";
-export type { GroupEvents, GroupHead, Post } from "./group_types.js";
+export type { GroupEvents, GroupHead, Post, TextEdit } from "./group_types.js";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.js";
 export { clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, messageIdBytes, messageIdText, newDevice, userIdBytes, userIdText, } from "./ids.js";
 export { Role } from "./gen/folkmoot/v1/entry_pb.js";

@@ -8,7 +8,7 @@ import { Media } from "./media.js";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
-import type { GroupEvents, GroupHead, GroupOptions, Post } from "./group_types.js";
+import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.js";
 import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
 import { type Outgoing } from "./outbox.js";
@@ -61,7 +61,7 @@ export declare class Group extends Emitter<GroupEvents> {
     get members(): ReadonlyMap<string, Member>;
     /** Number of members; undefined until the client knows it. */
     get memberCount(): number | undefined;
-    /** The reason why this user can no longer read the group. */
+    /** Why the server does not send this group: the user is no member, or no longer one. It clears when they become one. */
     get lost(): FolkmootError | undefined;
     /** Id of this user; undefined before the first connection. */
     get me(): string | undefined;
@@ -78,11 +78,13 @@ export declare class Group extends Emitter<GroupEvents> {
      * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
      * or too many messages wait, the result has the state `failed`.
      */
-    send(text: string, options?: Pick<Post, "action" | "mentions" | "mentionsAll" | "replyTo" | "thread" | "alsoInGroup" | "keepFor">): Outgoing;
+    send(text: string, options?: Omit<Post, "text">): Outgoing;
     /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
     commands(): Promise<readonly SlashCommand[]>;
-    /** Queues a message, which may have attachments. The messages are sent in the order of the calls. */
+    /** As `send`, but the text is optional. Throws a TypeError if no server would take the message. */
     post(message: Post): Outgoing;
+    /** Changes the text of any message of this user, and keeps its kind, data and files. Resolves with the seq of the edit. */
+    editText(seq: number, text: string, options?: TextEdit): Promise<number>;
     /**
      * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
      * does not name this group, and the author only if you pass `{ seq, author }` with a name. A poll begins again there.

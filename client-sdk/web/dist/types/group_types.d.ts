@@ -48,6 +48,8 @@ export type GroupEvents = {
     draft: string;
     /** There are other private notices. */
     notices: readonly Notice[];
+    /** The new value of `group.lost`. */
+    lost: FolkmootError | undefined;
     error: FolkmootError;
 };
 /** A new message. It needs a text, an attachment or a poll. */
@@ -83,6 +85,16 @@ export interface Post {
     };
     /** If the message comes from a durable queue of yours: its unique id there. See `Store.hasTaken`. */
     readonly handoverId?: string;
+}
+/** What can change together with the text of a message. */
+export interface TextEdit {
+    /** Another link preview; null: none. Default: the message keeps its preview if the new text has its link. */
+    readonly preview?: LinkPreview | null | undefined;
+    /** Ids of users that the new text mentions, in addition to those of the message. */
+    readonly mentions?: readonly string[] | undefined;
+    /** Ids of users that the message no longer mentions. */
+    readonly removedMentions?: readonly string[] | undefined;
+    readonly removesMentionOfAll?: boolean | undefined;
 }
 export interface GroupOptions {
     /** Maximum number of entries in the timeline. */

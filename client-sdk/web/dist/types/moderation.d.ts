@@ -19,7 +19,7 @@ export declare class Moderation {
     #private;
     /** `Group` makes it. `session` throws while the client is disconnected. */
     constructor(group: Uint8Array, session: () => Session);
-    /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has. */
+    /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
     edit(seq: number, text: string, { kind, data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles }?: {
         readonly kind?: string | undefined;
         readonly data?: AppData | undefined;

@@ -5,7 +5,9 @@ import type { Media } from "./media.js";
 import type { KeptMessage, Outgoing } from "./outbox.js";
 import type { Message } from "./view.js";
 /** Throws a TypeError if no server would take this message. */
-export declare function checkPost(text: string, { attachments, poll }: Extras): void;
+export declare function checkPost({ text, attach: attachments, poll }: Post): void;
+/** Throws a TypeError if the data is no object. */
+export declare function extrasOf(post: Post): Extras;
 /** Copies the files of a message into other groups. Returns what `Group.forward` would post in each of them. */
 export declare function forwardedCopies<Target extends {
     readonly id: string;

@@ -2952,6 +2952,12 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      * @generated from field: uint32 edit_mentions = 242;
      */
     editMentions: number;
+    /**
+     * The last entry before the user was a member, or that of the join. Older nodes leave it out.
+     *
+     * @generated from field: optional uint64 joined = 260;
+     */
+    joined?: bigint;
 };
 /**
  * Describes the message folkmoot.v1.GroupSummary.

@@ -1640,6 +1640,12 @@ export type ListedValue = Message<"folkmoot.v1.ListedValue"> & {
      * @generated from field: uint64 source_quiet = 4;
      */
     sourceQuiet: bigint;
+    /**
+     * The `source_seq` of the join, once a later change has moved that; else 0. From apply version 16 on.
+     *
+     * @generated from field: uint64 joined_seq = 260;
+     */
+    joinedSeq: bigint;
 };
 /**
  * Describes the message folkmoot.v1.ListedValue.

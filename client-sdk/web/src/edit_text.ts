@@ -1,0 +1,34 @@
+/** An edit replaces all of a message's content, so one that changes only the text must repeat the rest. */
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { act } from "./act.ts";
+import { inWords } from "./attachments.ts";
+import { Code, FolkmootError } from "./errors.ts";
+import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
+import type { TextEdit } from "./group_types.ts";
+import { messagesOf } from "./messages.ts";
+import type { Session } from "./session.ts";
+
+/** Returns the seq of the edit. */
+export async function editText(
+  session: Session,
+  group: Uint8Array,
+  seq: number,
+  text: string,
+  { preview: newPreview, ...mentions }: TextEdit,
+): Promise<number> {
+  // A view may lack the latest edit, and its parsed data has lost the digits of large numbers.
+  const value = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
+  const found = await session.request({ case: "getMessages", value }, "messages");
+  const [message] = messagesOf(found);
+  const latest = found.changes[0] ?? found.entries[0];
+  if (!message || !latest || message.recalled || !["message", "action", "notice"].includes(message.kind)) {
+    throw FolkmootError.of(Code.TargetNotFound);
+  }
+  const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, latest.body);
+  const preview = newPreview === undefined && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
+  const fallback = text === "" && message.attachments.length > 0;
+  const words = fallback ? inWords(message.attachments) : text;
+  const content = create(ContentSchema, { text: words, fallback, kind, data, ...(preview && { preview }) });
+  return act(session, group, Kind.EDIT, { ...mentions, target: seq, body: toBinary(ContentSchema, content) });
+}
