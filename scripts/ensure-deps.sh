@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what is missing, from Debian's packages, when it may; otherwise
-# says what to do. ensure-deps.sh build|node|web|chaos|acme|python|unpack
+# says what to do. ensure-deps.sh build|node|web|chaos|acme|python|java|debootstrap|unpack
 set -euo pipefail
 
 as_root() {
@@ -204,9 +204,10 @@ case "${1:-}" in
     acme) ensure_acme ;;
     python) ensure_python ;;
     java) ensure_java ;;
+    debootstrap) command -v debootstrap >/dev/null || install debootstrap ;;
     unpack) unpack "${@:2}" ;;
     *)
-        echo "usage: $0 build|node|web|chaos|acme|python|unpack" >&2
+        echo "usage: $0 build|node|web|chaos|acme|python|java|debootstrap|unpack" >&2
         exit 2
         ;;
 esac

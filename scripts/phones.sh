@@ -3,7 +3,7 @@
 #   lint    clippy on folkmoot-ffi
 #   python  builds the wheel, installs it, and runs its tests against a real node
 #   kotlin  compiles the SDK for the JVM, and runs its tests against a real node
-#   swift   generates the bindings, and parses the Swift that is written by hand
+#   swift   parses all Swift; compiles the SDK for Linux, and runs its tests against a real node (see ensure-swift.sh)
 #   expo    builds the Expo example for Android and iOS, and runs it on a simulated phone against a real node
 # Without a part, it runs all. FOLKMOOT names a node to use instead of building one; bindings.sh has two more variables.
 set -euo pipefail
@@ -60,8 +60,17 @@ part_kotlin() {
 
 part_swift() {
     need_library
-    scripts/bindings.sh swift "$folder/swift"
+    scripts/swift-linux-package.sh "$folder/swift"
+    # No compiler on Linux sees the code for iOS.
     "$(python_tools)/python" client-sdk/swift/parse.py client-sdk/swift docs/examples/phones/ios
+    local system
+    system=$(scripts/ensure-swift.sh)
+    if [ -z "$system" ]; then
+        echo "Swift was only parsed, not compiled: put Swift 6 into PATH, or run this as root on Debian."
+        return
+    fi
+    need_node
+    scripts/with-node.sh "$FOLKMOOT" timeout 1800 scripts/swift.sh "$folder/swift" test
 }
 
 part_expo() {

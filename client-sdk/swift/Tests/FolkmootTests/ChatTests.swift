@@ -1,10 +1,18 @@
-// Needs a node for development on this machine: FINGERPRINT is the `certificate` of `folkmoot status --json`.
+// Needs a node for development: scripts/with-node.sh starts one, and describes it in variables.
 import Folkmoot
 import XCTest
 
+#if canImport(FoundationNetworking)
+import FoundationNetworking
+#endif
+
+private func variable(_ name: String) throws -> String {
+    try XCTUnwrap(ProcessInfo.processInfo.environment[name], "\(name) is not set: use scripts/with-node.sh")
+}
+
 private func token(for user: String) async throws -> String {
     struct Issued: Decodable { let token: String }
-    var request = URLRequest(url: try XCTUnwrap(URL(string: "http://127.0.0.1:7080/v1/app/token")))
+    var request = URLRequest(url: try XCTUnwrap(URL(string: "http://\(variable("LOCAL_HTTP"))/v1/app/token")))
     request.httpMethod = "POST"
     request.setValue("application/json", forHTTPHeaderField: "content-type")
     request.httpBody = try JSONEncoder().encode(["name": user])
@@ -19,9 +27,9 @@ private func texts(_ timeline: Folkmoot.Timeline) -> [String] {
 final class ChatTests: XCTestCase {
     private func newUser() throws -> Folkmoot {
         let user = UUID().uuidString
-        let fingerprint = try XCTUnwrap(ProcessInfo.processInfo.environment["FINGERPRINT"])
+        let fingerprint = try variable("FINGERPRINT")
         let options = Folkmoot.Options(trustFingerprint: fingerprint, folder: FileManager.default.temporaryDirectory)
-        let chat = try Folkmoot(cluster: "127.0.0.1", user: user, options: options) { try await token(for: user) }
+        let chat = try Folkmoot(cluster: variable("CLUSTER"), user: user, options: options) { try await token(for: user) }
         addTeardownBlock { await chat.signOut() }
         return chat
     }
