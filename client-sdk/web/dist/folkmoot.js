@@ -4160,7 +4160,7 @@ var init_ids = __esm({
 });
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, DEFERRED_MAX, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_LIST_MS, INCOMING_GROUPS_MAX;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -4184,6 +4184,7 @@ var init_limits = __esm({
     CLOCK_ERROR_MS = 12e4;
     FRAME_MAX = 256 * 1024;
     OPEN_REQUESTS = 256;
+    UNSENT_REQUESTS = 1e4;
     BACKOFF_BASE_MS = 250;
     BACKOFF_CAP_MS = 1e4;
     OUTBOX_MAX = 1e4;
@@ -4252,6 +4253,27 @@ var init_limits = __esm({
     LIST_PAUSE_MS = 1e3;
     LIST_RETRY_MS = 5e3;
     PUSH_TRIES = 4;
+    HELLO_GROUPS = 400;
+    ACTIVE_GROUPS_MAX = 1e3;
+    WATCHED_USERS = 500;
+    EXPIRED_UNREAD_MAX = 1e4;
+    INCOMING_PAGE = 50;
+    INCOMING_AHEAD = 3;
+    INCOMING_SLOW_MS = 1e3;
+    INCOMING_LIST_MS = 6e4;
+    INCOMING_GROUPS_MAX = 1e4;
+  }
+});
+
+// src/backoff.ts
+function fullJitter(attempt2, random = Math.random) {
+  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt2, 16));
+  return Math.floor(random() * ceiling);
+}
+var init_backoff = __esm({
+  "src/backoff.ts"() {
+    "use strict";
+    init_limits();
   }
 });
 
@@ -5963,6 +5985,267 @@ var init_own_values = __esm({
   }
 });
 
+// src/posts.ts
+function checkPost({ text = "", attach: attachments = [], poll }) {
+  if (text === "" && attachments.length === 0 && poll === void 0) {
+    throw new TypeError("a message needs a text, an attachment or a poll");
+  }
+  if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
+    throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
+  }
+  if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
+}
+function extrasOf(post) {
+  const data = dataFromWire(dataToWire(post.data));
+  if (post.data && data === void 0) throw new TypeError("the data of a message must be an object");
+  const { mentionsAll, keepFor, alsoInGroup, attach = [], poll, preview, kind, forwarded } = post;
+  return {
+    ...{ attachments: attach, forwarded: forwarded?.times ?? 0, forwardedFrom: forwarded?.from },
+    ...{ poll, preview, contentKind: kind, data, mentionsAll, alsoInGroup, keepFor }
+  };
+}
+async function forwardedCopies(message, media, to, author) {
+  if (message === void 0 || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
+  if (message.packet ?? message.disappears) {
+    throw new TypeError("a red packet or a disappearing message cannot be forwarded");
+  }
+  const { text, forwarded, poll, preview, contentKind, data } = message;
+  const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
+  if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
+  const name = forwarded > 0 ? message.forwardedFrom : author;
+  const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
+  const files = message.attachments.flatMap(({ object, thumbnail }) => thumbnail ? [object, thumbnail] : [object]);
+  return Promise.all(
+    to.map(async (group) => {
+      const copies = files.length === 0 ? void 0 : await media.copyTo(group.id, files);
+      const copied = (id) => copies?.get(id) ?? id;
+      const attachments = message.attachments.map((one) => ({
+        ...one,
+        object: copied(one.object),
+        thumbnail: one.thumbnail && copied(one.thumbnail)
+      }));
+      const post = {
+        text,
+        attach: attachments,
+        preview,
+        kind: contentKind,
+        data,
+        ...poll && { poll: pollAgain(poll) }
+      };
+      return { group, post: { ...post, forwarded: { times: forwarded + 1, from: forwardedFrom } } };
+    })
+  );
+}
+function keptMessageOf(id, group, item) {
+  const { text, action, mentions, mentionsAll, replyTo, thread, clientMsgId, error } = item;
+  const { attachments, forwarded, poll, preview, keepFor, contentKind, forwardedFrom, alsoInGroup } = item;
+  return {
+    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, alsoInGroup, clientMsgId },
+    ...{ attachments, forwarded, forwardedFrom, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
+    error: error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary }
+  };
+}
+function sendOf(group, item) {
+  try {
+    return encode(group, item);
+  } catch (error) {
+    throw new FolkmootError(Code.Invalid, "invalid", asError(error).message, false);
+  }
+}
+function encode(group, item) {
+  return create(SendSchema, {
+    group,
+    clientMsgId: item.clientMsgId ?? new Uint8Array(),
+    kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
+    body: toBinary(ContentSchema, contentOf(item.text, item)),
+    mentions: item.mentions.map(userIdBytes),
+    mentionsAll: item.mentionsAll ?? false,
+    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
+    replyTo: BigInt(item.replyTo ?? 0),
+    thread: BigInt(item.thread ?? 0),
+    alsoInGroup: item.thread !== void 0 && item.alsoInGroup === true
+  });
+}
+var FORWARDED_FROM_MAX;
+var init_posts = __esm({
+  "src/posts.ts"() {
+    "use strict";
+    init_esm();
+    init_app_data();
+    init_attachments();
+    init_errors();
+    init_client_pb();
+    init_entry_pb();
+    init_ids();
+    init_limits();
+    init_polls();
+    FORWARDED_FROM_MAX = 256;
+  }
+});
+
+// src/timeline.ts
+function* verify(batch, covered, chain) {
+  const entries = [];
+  let last = covered;
+  let known = chain;
+  for (const sealed of batch.entries) {
+    const entry = readEntry(sealed);
+    if (entry.seq < batch.from || entry.seq > batch.to) {
+      throw broken(`entry ${entry.seq} outside of ${batch.from} to ${batch.to}`);
+    }
+    if (entry.seq <= covered) continue;
+    if (entry.seq <= last) throw broken(`entry ${entry.seq} after ${last}`);
+    if (batch.proven !== true && entry.seq === last + 1 && known !== void 0 && !follows(sealed, known)) {
+      throw broken(`entry ${entry.seq}`);
+    }
+    entries.push(entry);
+    last = entry.seq;
+    known = sealed.chain;
+    if (entries.length % STEP === 0) yield;
+  }
+  return entries;
+}
+function atOnce(steps) {
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  return step.value;
+}
+async function verifyOlder(batch, pause4) {
+  const steps = older(batch);
+  let step = steps.next();
+  while (step.done !== true) {
+    await pause4();
+    step = steps.next();
+  }
+  return step.value;
+}
+var batchOf, broken, STEP, older, chainOf, Timeline;
+var init_timeline = __esm({
+  "src/timeline.ts"() {
+    "use strict";
+    init_entry();
+    init_errors();
+    init_ids();
+    init_limits();
+    batchOf = (slice) => ({
+      from: Number(slice.covers?.from ?? 0n),
+      to: Number(slice.covers?.to ?? 0n),
+      entries: slice.entries,
+      chainBefore: slice.chainBefore
+    });
+    broken = (what) => new FolkmootError(LocalCode.Chain, "chain", `${what}: the log failed verification`, false);
+    STEP = 25;
+    older = (batch) => verify(batch, batch.from - 1, chainOf(batch.chainBefore));
+    chainOf = (bytes2) => bytes2 !== void 0 && bytes2.length > 0 ? bytes2 : void 0;
+    Timeline = class {
+      #entries = [];
+      #started = false;
+      #base = 0;
+      // the seq before the first one
+      #baseChain;
+      #tip = 0;
+      // the last seq
+      #tipChain;
+      // undefined if the server left out the entry at the tip
+      #resume;
+      #max;
+      constructor(max = TIMELINE_ENTRIES) {
+        this.#max = max;
+      }
+      /** The entries, oldest first. It is a new array after each change at the start. */
+      get entries() {
+        return this.#entries;
+      }
+      /** Whether the timeline has its first page. */
+      get started() {
+        return this.#started;
+      }
+      /** Beyond this number of entries, a new one drops the oldest. */
+      get capacity() {
+        return this.#max;
+      }
+      /** The first seq of the timeline. */
+      get first() {
+        return this.#base + 1;
+      }
+      /** The last seq of the timeline; 0 if it is empty. */
+      get tip() {
+        return this.#tip;
+      }
+      /** Seq and chain value of the last entry: the client resumes there. */
+      get resume() {
+        return this.#resume;
+      }
+      /** Starts the timeline with this page. Throws if the page fails verification. */
+      start(batch) {
+        this.reset();
+        const chain = chainOf(batch.chainBefore);
+        const entries = atOnce(older(batch));
+        this.#started = true;
+        this.#base = batch.from - 1;
+        this.#baseChain = chain;
+        this.#tip = this.#base;
+        this.#tipChain = chain;
+        this.#push(entries, batch.to);
+        return entries;
+      }
+      /** Adds the entries after the tip and ignores the known ones. Throws if they fail verification. */
+      append(batch) {
+        if (!this.#started || batch.from > this.#tip + 1) return { gap: true };
+        if (batch.to <= this.#tip) return { gap: false, entries: [] };
+        const before = chainOf(batch.chainBefore);
+        if (before !== void 0 && batch.from === this.#tip + 1 && this.#tipChain !== void 0) {
+          if (!sameBytes(before, this.#tipChain)) throw broken(`the page after ${this.#tip}`);
+        }
+        const entries = atOnce(verify(batch, this.#tip, this.#tipChain ?? before));
+        this.#push(entries, batch.to);
+        return { gap: false, entries };
+      }
+      /**
+       * Adds the page that ends right before the first entry. Throws if the page fails verification. `verified` is the
+       * result of `verifyOlder` for this page, if there is one.
+       */
+      prepend(batch, verified) {
+        if (!this.#started || batch.to !== this.#base || batch.from > batch.to) return [];
+        const entries = verified ?? atOnce(older(batch));
+        const last = entries.at(-1);
+        if (last?.seq === this.#base && this.#baseChain !== void 0 && !sameBytes(last.chain, this.#baseChain)) {
+          throw broken(`the page before ${this.first}`);
+        }
+        this.#entries = [...entries, ...this.#entries];
+        this.#base = batch.from - 1;
+        this.#baseChain = chainOf(batch.chainBefore);
+        return entries;
+      }
+      /** Clears the timeline. */
+      reset() {
+        this.#entries = [];
+        this.#started = false;
+        this.#base = this.#tip = 0;
+        this.#baseChain = this.#tipChain = this.#resume = void 0;
+      }
+      /** Leaves out entries that have expired. The range of seqs stays. */
+      drop(seqs2) {
+        this.#entries = this.#entries.filter(({ seq }) => !seqs2.has(seq));
+      }
+      #push(entries, to) {
+        for (const entry of entries) this.#entries.push(entry);
+        const last = entries.at(-1);
+        if (last !== void 0) this.#resume = { seq: last.seq, chain: last.chain };
+        this.#tipChain = last?.seq === to ? last.chain : to === this.#tip ? this.#tipChain : void 0;
+        this.#tip = to;
+        if (this.#entries.length > this.#max) {
+          const cut = this.#entries.length - Math.floor(this.#max * 3 / 4);
+          const edge = this.#entries[cut - 1];
+          this.#entries = this.#entries.slice(cut);
+          this.#base = edge.seq;
+          this.#baseChain = edge.chain;
+        }
+      }
+    };
+  }
+});
+
 // src/expiry.ts
 var expiry_exports = {};
 __export(expiry_exports, {
@@ -6034,6 +6317,41 @@ var init_expiry = __esm({
     PAGE2 = 500;
     timers = /* @__PURE__ */ new WeakMap();
     written = /* @__PURE__ */ new WeakMap();
+  }
+});
+
+// src/group_lists.ts
+async function allPages(read) {
+  const pages = [];
+  while (pages.length < LIST_PAGES) {
+    const page = await read(pages.at(-1)?.next ?? new Uint8Array());
+    pages.push(page);
+    if (page.next.length === 0) return pages;
+  }
+  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+}
+async function readUnread(server) {
+  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
+  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
+}
+async function readUnreadCounts(server) {
+  const { groups, unknown } = await readUnread(server);
+  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
+}
+async function readGroups(server) {
+  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
+  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
+}
+var countsOf;
+var init_group_lists = __esm({
+  "src/group_lists.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_client_pb();
+    init_ids();
+    init_limits();
+    countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
   }
 });
 
@@ -6116,6 +6434,677 @@ var init_inbox = __esm({
   }
 });
 
+// src/incoming/host.ts
+function connectionChange(host, ms) {
+  return new Promise((resolve) => {
+    const end2 = () => {
+      clearTimeout(timer);
+      for (const stop of stops) stop();
+      resolve();
+    };
+    const timer = ms === void 0 ? void 0 : setTimeout(end2, ms);
+    const stops = [host.on("state", end2), host.on("welcome", end2)];
+  });
+}
+async function persist(host, work) {
+  for (let attempt2 = 0; ; ) {
+    const [stopped, session] = [host.stopped(), host.session()];
+    if (stopped !== void 0) throw stopped;
+    if (!session?.alive) {
+      await connectionChange(host);
+      continue;
+    }
+    try {
+      return await work(session);
+    } catch (error) {
+      if (!(error instanceof FolkmootError)) throw error;
+      if (!session.alive) continue;
+      if (!canSucceedLater(error) || error.code === Code.Muted) throw error;
+      await connectionChange(host, retryPause(host, attempt2++, error));
+    }
+  }
+}
+var retryPause;
+var init_host = __esm({
+  "src/incoming/host.ts"() {
+    "use strict";
+    init_backoff();
+    init_errors();
+    retryPause = (host, attempt2, error) => Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt2, host.options.random));
+  }
+});
+
+// src/incoming/rules.ts
+function advance(from, to) {
+  const hlc2 = to.hlc && hlcText(to.hlc) > from.hlc ? hlcText(to.hlc) : from.hlc;
+  return { seq: Number(to.seq), chain: to.chain ? hex(to.chain) : "", hlc: hlc2 };
+}
+function resumeAt(origin, saved = BEGINNING) {
+  return saved.seq < origin ? advance(saved, { seq: origin }) : saved;
+}
+function isDue(position, head) {
+  return head === void 0 || Number(head.seq) !== position.seq || hasOtherChain(position, head.chain);
+}
+function isOtherHistory(position, { head, covers, chainBefore }) {
+  if (Number(head.seq) <= position.seq) return isDue(position, head);
+  return Number(covers?.from) === position.seq + 1 && hasOtherChain(position, chainBefore);
+}
+function takePage(position, origin, me, page) {
+  if (isOtherHistory(position, page)) {
+    const seq = Math.min(position.hlc === "" ? position.seq : origin, Number(page.head.seq));
+    return { gap: "restored", messages: [], end: advance(position, { seq }) };
+  }
+  const { floor } = page.head;
+  const isCut = page.gone && floor !== void 0 && position.seq < floor.seq;
+  const entries = page.entries.filter(({ seq }) => seq > position.seq);
+  const isNew = ({ kind, sender, erased: erased2, header, hlc: hlc2 }) => (kind === "message" || kind === "action") && sender !== me && !erased2 && header.saidMs === 0n && hlcText(hlc2) > position.hlc;
+  const last = entries.reduce(advance, isCut ? advance(position, { seq: floor.seq }) : position);
+  const covered = Number(page.covers?.to ?? 0);
+  return {
+    gap: isCut && position.seq > 0 ? "expired" : void 0,
+    messages: entries.filter(isNew),
+    end: covered > last.seq ? advance(last, { seq: covered }) : last
+  };
+}
+function answerId(question, key) {
+  let hash = 0xcbf29ce484222325n;
+  for (const byte of [...question.id, ...new TextEncoder().encode(key)]) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
+  }
+  const bytes2 = new Uint8Array(8);
+  new DataView(bytes2.buffer).setBigUint64(0, hash);
+  return newClientMsgId(question.hlc, bytes2);
+}
+var BEGINNING, originOf, hasOtherChain;
+var init_rules = __esm({
+  "src/incoming/rules.ts"() {
+    "use strict";
+    init_ids();
+    BEGINNING = { seq: 0, chain: "", hlc: "" };
+    originOf = (start, joined) => start === "history" ? 0 : joined;
+    hasOtherChain = ({ chain }, other) => chain !== "" && other.length > 0 && chain !== hex(other);
+  }
+});
+
+// src/incoming/message.ts
+var isWritten, Delivery;
+var init_message2 = __esm({
+  "src/incoming/message.ts"() {
+    "use strict";
+    init_esm();
+    init_entry();
+    init_errors();
+    init_client_pb();
+    init_ids();
+    init_limits();
+    init_messages();
+    init_posts();
+    init_view();
+    init_host();
+    init_rules();
+    isWritten = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.erased;
+    Delivery = class {
+      message;
+      #host;
+      #group;
+      #ownIds;
+      #answersWithoutKey = 0;
+      /** Answers leave in the order of the calls. */
+      #answers = Promise.resolve();
+      #isInterrupted = false;
+      /** `ownIds`: the client message ids of this user's entries on the same page, in hex. */
+      constructor(host, group, entry, ownIds) {
+        this.#host = host;
+        this.#group = groupIdBytes(group);
+        this.#ownIds = ownIds;
+        this.message = {
+          ...messageOf(entry),
+          group,
+          answer: (post, options) => this.#answer(typeof post === "string" ? { text: post } : post, options?.key),
+          history: (query = {}) => this.#history(query),
+          readThread: (query = {}) => this.#thread(query)
+        };
+      }
+      /** Waits for the answers. False if the end of the client has cut a call short: the loop may have caught that error. */
+      async isFinished() {
+        await this.#answers;
+        return !this.#isInterrupted;
+      }
+      async #persist(work) {
+        try {
+          return await persist(this.#host, work);
+        } catch (error) {
+          this.#isInterrupted ||= this.#host.stopped() !== void 0;
+          throw error;
+        }
+      }
+      async #answer(post, key = `#${++this.#answersWithoutKey}`) {
+        checkPost(post);
+        const clientMsgId = answerId(this.message.entry.header, key);
+        if (this.#ownIds.has(hex(clientMsgId))) return void 0;
+        const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
+        const send2 = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
+        const sent = this.#answers.then(() => this.#send(send2));
+        this.#answers = sent.catch(() => {
+        });
+        return sent;
+      }
+      async #send(value, hasNewId = false) {
+        try {
+          const sent = await this.#persist((session) => session.request({ case: "send", value }, "sent"));
+          return sent.duplicate && !hasNewId ? void 0 : { seq: Number(sent.seq) || void 0 };
+        } catch (error) {
+          const { code } = asError(error);
+          if (code === Code.Conflict) return void 0;
+          if (code !== Code.Expired || hasNewId) throw error;
+          const clientMsgId = await this.#persist(async ({ stamp }) => newClientMsgId(stamp));
+          return this.#send({ ...value, clientMsgId }, true);
+        }
+      }
+      async #history({ before = this.message.seq, limit = PAGE_MESSAGES }) {
+        if (!Number.isInteger(limit) || limit < 1 || limit > MESSAGES_AT_ONCE) {
+          throw new TypeError(`\`limit\` must be 1 to ${MESSAGES_AT_ONCE}`);
+        }
+        if (!Number.isSafeInteger(before) || before < 1) throw new TypeError("`before` must be the seq of a message");
+        const seqs2 = [];
+        let first = before;
+        for (let scanned = 0; first > 1 && seqs2.length < limit && scanned < SCANNED_ENTRIES; ) {
+          const size = scanned === 0 ? limit : LARGE_PAGE;
+          const value = create(HistorySchema, { group: this.#group, before: BigInt(first), limit: size, backward: true });
+          const page = await this.#persist((session) => session.request({ case: "history", value }, "log"));
+          const entries = page.entries.map(readEntry);
+          seqs2.unshift(...entries.filter((entry) => isWritten(entry) && fillsPage(entry)).map(({ seq }) => seq));
+          first = entries[0]?.seq ?? 1;
+          scanned += entries.length;
+        }
+        const next = seqs2.length > limit ? seqs2.at(-limit) : first;
+        return { messages: this.#shown(await this.#read(seqs2.slice(-limit))), next: next === 1 ? void 0 : next };
+      }
+      async #thread(query) {
+        const root = this.message.thread ?? this.message.seq;
+        const { messages, more } = await this.#persist((session) => readThread(session, this.#group, root, query));
+        return { messages: this.#shown([...await this.#read(more ? [] : [root]), ...messages]), more };
+      }
+      /** Reads messages with their latest edits. Long ones do not fit into one answer. */
+      async #read(seqs2) {
+        if (seqs2.length === 0) return [];
+        const found = await this.#persist((session) => readMessages(session, this.#group, seqs2));
+        const missing = seqs2.filter((seq) => !found.some((message) => message.seq === seq));
+        if (missing.length === seqs2.length) return [];
+        return [...found, ...await this.#read(missing)].sort((a, b) => a.seq - b.seq);
+      }
+      #shown(messages) {
+        return messages.filter(({ recalled, seq }) => !recalled && !this.#host.hides(this.message.group, seq));
+      }
+    };
+  }
+});
+
+// src/incoming/positions.ts
+function parse2(text, place) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new TypeError(`${place} is damaged: delete it to read its group from the start`);
+  }
+}
+function inFolder(folder) {
+  const { process: process2 } = globalThis;
+  const files = process2?.getBuiltinModule?.("node:fs/promises");
+  if (files === void 0) throw new TypeError("a folder as `positions` needs Node: pass { load, save } or a `store`");
+  return {
+    async load() {
+      await files.mkdir(folder, { recursive: true, mode: 448 });
+      await files.access(folder, files.constants.W_OK);
+      const positions = /* @__PURE__ */ new Map();
+      for (const name of await files.readdir(folder)) {
+        if (!name.endsWith(FILE_ENDING) || name.startsWith(".")) continue;
+        const path = `${folder}/${name}`;
+        positions.set(name.slice(0, -FILE_ENDING.length), parse2(await files.readFile(path, "utf8"), path));
+      }
+      return positions;
+    },
+    async save(group, position) {
+      await files.writeFile(`${folder}/${group}.new`, JSON.stringify(position), { flush: true });
+      await files.rename(`${folder}/${group}.new`, `${folder}/${group}${FILE_ENDING}`);
+    }
+  };
+}
+function inStore(store) {
+  async function run(work) {
+    let done2;
+    await store.change(async (db) => {
+      done2 = { result: await work(db) };
+    });
+    if (done2 === void 0) throw new Error(`the store cannot keep positions: ${store.problem}`);
+    return done2.result;
+  }
+  return {
+    async load() {
+      const rows = await run((db) => db.values(STORE_PREFIX));
+      const text = new TextDecoder();
+      return rows.map(([key, bytes2]) => [key.slice(STORE_PREFIX.length), parse2(text.decode(bytes2), key)]);
+    },
+    save: (group, position) => run((db) => db.setValue(STORE_PREFIX + group, new TextEncoder().encode(JSON.stringify(position))))
+  };
+}
+var FILE_ENDING, STORE_PREFIX, isPosition, SavedPositions;
+var init_positions = __esm({
+  "src/incoming/positions.ts"() {
+    "use strict";
+    FILE_ENDING = ".json";
+    STORE_PREFIX = "position ";
+    isPosition = (value) => Number.isSafeInteger(value?.seq) && /^\d+ ([0-9a-f]{64})? ([0-9a-f]{16})?$/.test(`${value?.seq} ${value?.chain} ${value?.hlc}`);
+    SavedPositions = class _SavedPositions {
+      #place;
+      #known = /* @__PURE__ */ new Map();
+      constructor(place) {
+        this.#place = place;
+      }
+      /** Without a place in the options, they are only in memory. */
+      static async load({ positions, store }, user) {
+        const place = typeof positions === "string" ? inFolder(`${positions}/${user}`) : positions ?? (store && inStore(store));
+        const saved = new _SavedPositions(place);
+        const loaded = place === void 0 ? [] : await place.load();
+        if (loaded?.[Symbol.iterator] === void 0) {
+          throw new TypeError("`positions.load` must return a Map, or pairs of a group's id and its position");
+        }
+        for (const [group, position] of loaded) {
+          if (!isPosition(position))
+            throw new TypeError(`the saved position of ${group} is not the { seq, chain, hlc } that was saved`);
+          saved.#known.set(group, position);
+        }
+        return saved;
+      }
+      get(group) {
+        return this.#known.get(group);
+      }
+      async save(group, position) {
+        const known = this.#known.get(group);
+        if (known?.seq === position.seq && known.chain === position.chain) return;
+        await this.#place?.save(group, position);
+        this.#known.set(group, position);
+      }
+    };
+  }
+});
+
+// src/incoming/reader.ts
+var isRefusal, Reader;
+var init_reader = __esm({
+  "src/incoming/reader.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_client_pb();
+    init_group_lists();
+    init_ids();
+    init_limits();
+    init_timeline();
+    init_host();
+    init_rules();
+    isRefusal = ({ code }) => [Code.NotFound, Code.Forbidden, Code.Banned].some((one) => one === code);
+    Reader = class {
+      session;
+      #options;
+      /** The user's private group. A position of it says that the first run with `now` is over. */
+      #marker;
+      #groups = /* @__PURE__ */ new Map();
+      #due = { waiting: /* @__PURE__ */ new Set(), free: INCOMING_AHEAD };
+      /** Those that have failed or have no head. However many they are, they take no place of the others. */
+      #doubtful = { waiting: /* @__PURE__ */ new Set(), free: 1 };
+      #turns = [];
+      /** Groups to find in the list, with the attempts so far: the list follows a join a moment later. */
+      #lookups = /* @__PURE__ */ new Map();
+      #timers = /* @__PURE__ */ new Set();
+      #needsList = true;
+      #isListing = false;
+      #isClosed = false;
+      #saving;
+      #failure;
+      constructor(session, options) {
+        this.session = session;
+        this.#options = options;
+        this.#marker = groupIdText(selfGroupBytes(session.welcome.user));
+        void this.#list();
+      }
+      get #isActive() {
+        return !this.#isClosed && this.#failure === void 0 && this.session.alive;
+      }
+      /** The next fetched page. Throws if the stream cannot continue. */
+      take() {
+        if (this.#failure !== void 0) throw this.#failure.error;
+        const turn = this.#turns.shift();
+        this.#fetchMore();
+        return turn;
+      }
+      /** The loop is done with a page. If its group has more, it waits behind the others. */
+      finished({ group, from, end: end2, gap }) {
+        const isBehind = end2.seq < group.newest;
+        if (isBehind && end2.seq === from.seq && gap === void 0) {
+          if (group.failures >= FETCH_TRIES) group.newest = end2.seq;
+          this.#retry(group);
+          return;
+        }
+        group.isBusy = false;
+        group.failures = 0;
+        if (isBehind) this.#queue(group, this.#due);
+      }
+      heard(id, seq) {
+        if (id === this.#marker) return;
+        const group = this.#groups.get(id);
+        if (group === void 0 || seq === void 0) {
+          this.#lookUp(id, 0);
+          return;
+        }
+        group.newest = Math.max(group.newest, seq);
+        if (seq > this.#position(group).seq) this.#queue(group, this.#due);
+      }
+      pushed(id, body) {
+        if (body.case === "accessLost") this.#lose(id, FolkmootError.of(body.value.code));
+        if (body.case === "deliver") this.heard(id, Number(body.value.covers?.to) || void 0);
+        if (body.case === "bump" || body.case === "gap" || body.case === "activated") {
+          this.heard(id, Number(body.value.head?.seq) || void 0);
+        }
+      }
+      /** Resolves when this reader saves nothing anymore. */
+      async close() {
+        this.#isClosed = true;
+        for (const timer of this.#timers) clearTimeout(timer);
+        await this.#saving?.catch(() => {
+        });
+      }
+      #lose(id, why) {
+        if (id === this.#options.only) this.#fail(why);
+        this.#drop(id);
+      }
+      #drop(id) {
+        const group = this.#groups.get(id);
+        if (group !== void 0) group.isLost = true;
+        this.#groups.delete(id);
+      }
+      #fail(error) {
+        this.#failure ??= { error };
+        this.#options.wake();
+      }
+      /** Returns a function that runs `work` earlier. */
+      #later(ms, work) {
+        if (this.#isClosed) return () => {
+        };
+        const run = () => {
+          clearTimeout(timer);
+          if (this.#timers.delete(timer)) work();
+        };
+        const timer = setTimeout(run, ms);
+        this.#timers.add(timer);
+        return run;
+      }
+      #position({ id, origin = 0 }) {
+        return resumeAt(origin, this.#options.positions.get(id));
+      }
+      #lookUp(id, attempt2) {
+        this.#lookups.set(id, attempt2);
+        void this.#list();
+      }
+      async #list() {
+        if (this.#isListing) return;
+        this.#isListing = true;
+        try {
+          while (this.#isActive && (this.#needsList || this.#lookups.size > 0)) {
+            await (this.#needsList ? this.#listAll() : this.#listNamed());
+          }
+        } catch (error) {
+          if (this.session.alive || !(error instanceof FolkmootError)) this.#fail(error);
+        }
+        this.#isListing = false;
+      }
+      async #listAll() {
+        this.#needsList = false;
+        if (this.#options.only === void 0) {
+          const pages = await allPages((page) => this.#listPage({ page }));
+          await this.#follow(pages.flatMap(({ groups }) => groups));
+        } else {
+          this.#lookups.set(this.#options.only, 0);
+        }
+        this.#later(INCOMING_LIST_MS, () => {
+          this.#needsList = true;
+          void this.#list();
+        });
+      }
+      async #listNamed() {
+        const asked = [...this.#lookups].slice(0, NAMED_GROUPS);
+        for (const [id] of asked) this.#lookups.delete(id);
+        await this.#follow((await this.#listPage({ groups: asked.map(([id]) => groupIdBytes(id)) })).groups);
+        for (const [id, attempt2] of asked) {
+          if (this.#groups.has(id)) continue;
+          if (id === this.#options.only) await this.#repeat(() => this.#history(id, 0, 1));
+          if (attempt2 < FETCH_TRIES)
+            this.#later(retryPause(this.#options.host, attempt2), () => this.#lookUp(id, attempt2 + 1));
+        }
+      }
+      #listPage(wanted) {
+        const value = create(ListGroupsSchema, wanted);
+        return this.#repeat(() => this.session.request({ case: "listGroups", value }, "groups"));
+      }
+      async #repeat(request) {
+        for (let attempt2 = 0; ; attempt2++) {
+          try {
+            return await request();
+          } catch (thrown) {
+            const error = asError(thrown);
+            if (!this.#isActive || !canSucceedLater(error)) throw error;
+            this.#options.host.report(error);
+            await new Promise((resolve) => this.#later(retryPause(this.#options.host, attempt2, error), resolve));
+          }
+        }
+      }
+      async #follow(summaries) {
+        const { only, start } = this.#options;
+        if (this.#isClosed) return;
+        const listed = /* @__PURE__ */ new Map();
+        for (const summary of summaries) {
+          const id = groupIdText(summary.group);
+          if (!summary.listed) this.#drop(id);
+          else if (id !== this.#marker && id === (only ?? id)) listed.set(id, summary);
+        }
+        if (this.#groups.size + [...listed.keys()].filter((id) => !this.#groups.has(id)).length > INCOMING_GROUPS_MAX) {
+          const help = `a session hears of at most ${INCOMING_GROUPS_MAX} groups: leave finished ones, or receive messages with hooks`;
+          throw new FolkmootError(Code.TooLarge, "too_large", help, false);
+        }
+        if (start === "now") {
+          this.#saving = this.#saveHeads(listed);
+          await this.#saving;
+        }
+        for (const [id, { joined, head }] of listed) {
+          const group = this.#groups.get(id) ?? { id, origin: 0, newest: 0, failures: 0, isBusy: false, isLost: false };
+          this.#groups.set(id, group);
+          group.origin = joined === void 0 && start !== "history" ? void 0 : originOf(start, Number(joined));
+          group.newest = Math.max(group.newest, Number(head?.seq ?? 0));
+          if (isDue(this.#position(group), head)) this.#queue(group, head === void 0 ? this.#doubtful : this.#due);
+        }
+      }
+      /** The first run with `now`. Groups that the user joins after it begin at the join. */
+      async #saveHeads(listed) {
+        const { only, positions } = this.#options;
+        if (positions.get(only ?? this.#marker) !== void 0) return;
+        for (const [id, { head, joined = 0 }] of listed) {
+          const position = advance(BEGINNING, head ?? { seq: joined, hlc: this.session.stamp });
+          if (positions.get(id) === void 0) await positions.save(id, position);
+        }
+        if (only === void 0) await positions.save(this.#marker, BEGINNING);
+      }
+      #queue(group, lane) {
+        if (!group.isBusy) lane.waiting.add(group);
+        this.#fetchMore();
+      }
+      #retry(group, error) {
+        this.#later(retryPause(this.#options.host, group.failures++, error), () => {
+          group.isBusy = false;
+          this.#queue(group, this.#doubtful);
+        });
+      }
+      #fetchMore() {
+        for (const lane of [this.#doubtful, this.#due]) {
+          for (const group of lane.waiting) {
+            if (!this.#isActive || lane.free === 0 || this.#turns.length >= INCOMING_AHEAD) break;
+            this.#due.waiting.delete(group);
+            this.#doubtful.waiting.delete(group);
+            if (!group.isLost) void this.#fetch(group, lane);
+          }
+        }
+      }
+      async #fetch(group, lane) {
+        group.isBusy = true;
+        lane.free--;
+        const makeRoom = this.#later(INCOMING_SLOW_MS, () => {
+          lane.free++;
+          this.#fetchMore();
+        });
+        try {
+          const needsGuess = group.origin === void 0 && this.#options.positions.get(group.id) === void 0;
+          this.#turns.push(await (needsGuess ? this.#guessStart(group) : this.#nextPage(group)));
+          this.#options.wake();
+        } catch (thrown) {
+          if (this.#isActive && !group.isLost) this.#fetchFailed(group, asError(thrown));
+        }
+        makeRoom();
+      }
+      #fetchFailed(group, error) {
+        if (isRefusal(error)) {
+          this.#lose(group.id, error);
+          return;
+        }
+        const text = `cannot read the new messages of ${group.id} for now: ${error.message}`;
+        this.#options.host.report(new FolkmootError(error.code, error.name, text, true, error.retryAfterMs));
+        this.#retry(group, error);
+      }
+      /** A turn that only saves a position: both of its sources move later. */
+      async #guessStart(group) {
+        const value = create(GetGroupSchema, { group: groupIdBytes(group.id) });
+        const { cursor, me, head } = await this.session.request({ case: "getGroup", value }, "group");
+        const seq = Math.max(Number(cursor?.seq ?? 0), Number(me?.authority?.seq ?? 0));
+        group.newest = Math.max(group.newest, Number(head?.seq ?? 0));
+        return {
+          group,
+          from: BEGINNING,
+          end: advance(BEGINNING, { seq }),
+          gap: void 0,
+          messages: [],
+          ownIds: /* @__PURE__ */ new Set()
+        };
+      }
+      async #nextPage(group) {
+        const [from, me] = [this.#position(group), userIdText(this.session.welcome.user)];
+        const slice = await this.#history(group.id, from.seq, INCOMING_PAGE);
+        const { head } = slice;
+        if (head === void 0) throw protocolError("it sent a page without a head");
+        const entries = await verifyOlder(batchOf(slice), async () => {
+        });
+        const step = takePage(from, group.origin ?? 0, me, { ...slice, head, entries });
+        group.newest = Math.max(group.newest, Number(head.seq));
+        const ownIds = new Set(entries.filter(({ sender }) => sender === me).map(({ clientMsgId }) => hex(clientMsgId)));
+        return { ...step, group, from, ownIds };
+      }
+      #history(id, after, limit) {
+        const value = create(HistorySchema, { group: groupIdBytes(id), after: BigInt(after), limit });
+        return this.session.request({ case: "history", value }, "log");
+      }
+    };
+  }
+});
+
+// src/incoming.ts
+var incoming_exports = {};
+__export(incoming_exports, {
+  readIncoming: () => readIncoming
+});
+function warn({ group, reason }) {
+  const what = reason === "expired" ? "has deleted old entries" : "was restored from a backup";
+  console.warn(`Folkmoot: the group ${group} ${what}, so incoming() may have missed messages`);
+}
+function checkStream({ options, streams }, start, only) {
+  const { positions, store, visit } = options;
+  if (!["joined", "now", "history"].includes(start))
+    throw new TypeError('`start` must be "joined", "now" or "history"');
+  if (visit) throw new TypeError("a client with `visit` hears of no new messages");
+  if (positions === void 0 && store === void 0 && start !== "now") {
+    const help = 'pass a folder as `positions` to Folkmoot.connect, or read with { start: "now" }';
+    throw new TypeError(`without saved positions, each run would get all messages again: ${help}`);
+  }
+  const hasCalls = typeof positions === "object" && [positions?.load, positions?.save].every((call) => typeof call === "function");
+  if (positions !== void 0 && !hasCalls && (typeof positions !== "string" || positions === "")) {
+    throw new TypeError("`positions` must be the path of a folder, or { load, save }");
+  }
+  if (only === void 0 ? streams.size > 0 : streams.has(only) || streams.has(void 0)) {
+    throw new TypeError(
+      "another loop of this client reads these messages, and a group has only one position: end that loop first"
+    );
+  }
+}
+async function* readIncoming(host, { start = "joined", onGap = warn, signal }, only) {
+  checkStream(host, start, only);
+  let reader;
+  let positions;
+  let resume = () => {
+  };
+  const wake = () => resume();
+  const isOver = () => signal?.aborted === true || host.stopped() !== void 0;
+  async function* deliver(turn, saved) {
+    const { group, gap, from, end: end2 } = turn;
+    if (gap !== void 0) await onGap({ group: group.id, reason: gap });
+    for (const entry of turn.messages) {
+      if (isOver() || group.isLost) return;
+      const delivery = new Delivery(host, group.id, entry, turn.ownIds);
+      yield delivery.message;
+      if (!await delivery.isFinished()) return;
+      await saved.save(group.id, advance(from, entry));
+    }
+    if (!group.isLost) await saved.save(group.id, end2);
+  }
+  host.streams.set(only, {
+    heard: (group, seq) => reader?.heard(group, seq),
+    pushed: (group, body) => reader?.pushed(group, body)
+  });
+  const stops = [host.on("state", wake), host.on("welcome", wake)];
+  signal?.addEventListener("abort", wake);
+  try {
+    while (!isOver()) {
+      const session = host.session();
+      if (session?.alive && session !== reader?.session) {
+        await reader?.close();
+        positions ??= await SavedPositions.load(host.options, userIdText(session.welcome.user));
+        reader = new Reader(session, { host, positions, start, only, wake });
+        continue;
+      }
+      const turn = reader?.take();
+      if (turn === void 0 || positions === void 0) {
+        await new Promise((resolve) => {
+          resume = resolve;
+        });
+        continue;
+      }
+      yield* deliver(turn, positions);
+      reader?.finished(turn);
+    }
+    if (!signal?.aborted && !host.isClosed()) throw host.stopped();
+  } finally {
+    for (const stop of stops) stop();
+    signal?.removeEventListener("abort", wake);
+    await reader?.close();
+    host.streams.delete(only);
+  }
+}
+var init_incoming = __esm({
+  "src/incoming.ts"() {
+    "use strict";
+    init_ids();
+    init_message2();
+    init_positions();
+    init_reader();
+    init_rules();
+  }
+});
+
 // src/badge.ts
 var MANY = 99;
 function badge(unread) {
@@ -6185,12 +7174,8 @@ var Background = class {
   }
 };
 
-// src/backoff.ts
-init_limits();
-function fullJitter(attempt2, random = Math.random) {
-  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt2, 16));
-  return Math.floor(random() * ceiling);
-}
+// src/client.ts
+init_backoff();
 
 // src/carriers.ts
 init_errors();
@@ -6574,9 +7559,11 @@ init_limits();
 
 // src/presence.ts
 init_esm();
+init_backoff();
 init_errors();
 init_client_pb();
 init_ids();
+init_limits();
 var PresenceWatch = class {
   #group;
   #random;
@@ -6600,7 +7587,7 @@ var PresenceWatch = class {
    * shows as online only after their first message in the group.
    */
   watch(users) {
-    const wanted = [...new Set(users)].sort();
+    const wanted = [...new Set(users)].slice(0, WATCHED_USERS).sort();
     if (wanted.length === this.#users.length && wanted.every((user, at) => user === this.#users[at])) return;
     this.#users = wanted;
     const kept = new Set(wanted);
@@ -7296,6 +8283,7 @@ var Conversations = class extends Emitter {
 
 // src/deferred.ts
 init_esm();
+init_backoff();
 init_errors();
 init_client_pb();
 init_ids();
@@ -7653,6 +8641,7 @@ async function transferRequest(access, path, request) {
 }
 
 // src/upload.ts
+init_backoff();
 init_emitter();
 init_errors();
 init_limits();
@@ -8339,6 +9328,7 @@ var Moderation = class {
 // src/outbox.ts
 init_app_data();
 init_attachments();
+init_backoff();
 init_errors();
 init_ids();
 init_limits();
@@ -8567,93 +9557,12 @@ var Outbox = class {
   }
 };
 
-// src/posts.ts
-init_esm();
-init_app_data();
-init_attachments();
-init_errors();
-init_client_pb();
-init_entry_pb();
-init_ids();
-init_limits();
-init_polls();
-var FORWARDED_FROM_MAX = 256;
-function checkPost({ text = "", attach: attachments = [], poll }) {
-  if (text === "" && attachments.length === 0 && poll === void 0) {
-    throw new TypeError("a message needs a text, an attachment or a poll");
-  }
-  if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
-    throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
-  }
-  if (attachments.length > ATTACHMENTS_MAX) throw new TypeError(`a message can have ${ATTACHMENTS_MAX} attachments`);
-}
-function extrasOf(post) {
-  const data = dataFromWire(dataToWire(post.data));
-  if (post.data && data === void 0) throw new TypeError("the data of a message must be an object");
-  const { mentionsAll, keepFor, alsoInGroup, attach = [], poll, preview, kind, forwarded } = post;
-  return {
-    ...{ attachments: attach, forwarded: forwarded?.times ?? 0, forwardedFrom: forwarded?.from },
-    ...{ poll, preview, contentKind: kind, data, mentionsAll, alsoInGroup, keepFor }
-  };
-}
-async function forwardedCopies(message, media, to, author) {
-  if (message === void 0 || message.recalled) throw FolkmootError.of(Code.TargetNotFound);
-  if (message.packet ?? message.disappears) {
-    throw new TypeError("a red packet or a disappearing message cannot be forwarded");
-  }
-  const { text, forwarded, poll, preview, contentKind, data } = message;
-  const most = forwarded >= FORWARDED_OFTEN ? 1 : FORWARDS;
-  if (to.length > most) throw new TypeError(`this message can go to at most ${most} conversations at once`);
-  const name = forwarded > 0 ? message.forwardedFrom : author;
-  const forwardedFrom = author && name && [...name].slice(0, FORWARDED_FROM_MAX).join("");
-  const files = message.attachments.flatMap(({ object, thumbnail }) => thumbnail ? [object, thumbnail] : [object]);
-  return Promise.all(
-    to.map(async (group) => {
-      const copies = files.length === 0 ? void 0 : await media.copyTo(group.id, files);
-      const copied = (id) => copies?.get(id) ?? id;
-      const attachments = message.attachments.map((one) => ({
-        ...one,
-        object: copied(one.object),
-        thumbnail: one.thumbnail && copied(one.thumbnail)
-      }));
-      const post = {
-        text,
-        attach: attachments,
-        preview,
-        kind: contentKind,
-        data,
-        ...poll && { poll: pollAgain(poll) }
-      };
-      return { group, post: { ...post, forwarded: { times: forwarded + 1, from: forwardedFrom } } };
-    })
-  );
-}
-function keptMessageOf(id, group, item) {
-  const { text, action, mentions, mentionsAll, replyTo, thread, clientMsgId, error } = item;
-  const { attachments, forwarded, poll, preview, keepFor, contentKind, forwardedFrom, alsoInGroup } = item;
-  return {
-    ...{ id, group, text, action, mentions, mentionsAll, replyTo, thread, alsoInGroup, clientMsgId },
-    ...{ attachments, forwarded, forwardedFrom, poll, preview, keepFor, contentKind, data: dataToWire(item.data) },
-    error: error && { code: error.code, name: error.name, message: error.message, temporary: error.temporary }
-  };
-}
-function sendOf(group, item) {
-  return create(SendSchema, {
-    group,
-    clientMsgId: item.clientMsgId ?? new Uint8Array(),
-    kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
-    body: toBinary(ContentSchema, contentOf(item.text, item)),
-    mentions: item.mentions.map(userIdBytes),
-    mentionsAll: item.mentionsAll ?? false,
-    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
-    replyTo: BigInt(item.replyTo ?? 0),
-    thread: BigInt(item.thread ?? 0),
-    alsoInGroup: item.thread !== void 0 && item.alsoInGroup === true
-  });
-}
+// src/group.ts
+init_posts();
 
 // src/request_queue.ts
 init_esm();
+init_backoff();
 init_errors();
 init_client_pb();
 init_own_pb();
@@ -8765,6 +9674,7 @@ var RequestQueue = class {
 
 // src/reading.ts
 init_esm();
+init_backoff();
 init_errors();
 init_client_pb();
 function pending() {
@@ -8857,6 +9767,7 @@ var Reading = class {
 
 // src/response_requests.ts
 init_esm();
+init_backoff();
 init_errors();
 init_client_pb();
 init_limits();
@@ -8932,6 +9843,7 @@ init_own_values();
 
 // src/sync.ts
 init_esm();
+init_backoff();
 init_errors();
 init_client_pb();
 init_limits();
@@ -8942,165 +9854,9 @@ function pause3() {
   return scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve));
 }
 
-// src/timeline.ts
-init_entry();
-init_errors();
-init_ids();
-init_limits();
-var broken = (what) => new FolkmootError(LocalCode.Chain, "chain", `${what}: the log failed verification`, false);
-var STEP = 25;
-function* verify(batch, covered, chain) {
-  const entries = [];
-  let last = covered;
-  let known = chain;
-  for (const sealed of batch.entries) {
-    const entry = readEntry(sealed);
-    if (entry.seq < batch.from || entry.seq > batch.to) {
-      throw broken(`entry ${entry.seq} outside of ${batch.from} to ${batch.to}`);
-    }
-    if (entry.seq <= covered) continue;
-    if (entry.seq <= last) throw broken(`entry ${entry.seq} after ${last}`);
-    if (batch.proven !== true && entry.seq === last + 1 && known !== void 0 && !follows(sealed, known)) {
-      throw broken(`entry ${entry.seq}`);
-    }
-    entries.push(entry);
-    last = entry.seq;
-    known = sealed.chain;
-    if (entries.length % STEP === 0) yield;
-  }
-  return entries;
-}
-function atOnce(steps) {
-  let step = steps.next();
-  while (step.done !== true) step = steps.next();
-  return step.value;
-}
-var older = (batch) => verify(batch, batch.from - 1, chainOf(batch.chainBefore));
-async function verifyOlder(batch, pause4) {
-  const steps = older(batch);
-  let step = steps.next();
-  while (step.done !== true) {
-    await pause4();
-    step = steps.next();
-  }
-  return step.value;
-}
-var chainOf = (bytes2) => bytes2 !== void 0 && bytes2.length > 0 ? bytes2 : void 0;
-var Timeline = class {
-  #entries = [];
-  #started = false;
-  #base = 0;
-  // the seq before the first one
-  #baseChain;
-  #tip = 0;
-  // the last seq
-  #tipChain;
-  // undefined if the server left out the entry at the tip
-  #resume;
-  #max;
-  constructor(max = TIMELINE_ENTRIES) {
-    this.#max = max;
-  }
-  /** The entries, oldest first. It is a new array after each change at the start. */
-  get entries() {
-    return this.#entries;
-  }
-  /** Whether the timeline has its first page. */
-  get started() {
-    return this.#started;
-  }
-  /** Beyond this number of entries, a new one drops the oldest. */
-  get capacity() {
-    return this.#max;
-  }
-  /** The first seq of the timeline. */
-  get first() {
-    return this.#base + 1;
-  }
-  /** The last seq of the timeline; 0 if it is empty. */
-  get tip() {
-    return this.#tip;
-  }
-  /** Seq and chain value of the last entry: the client resumes there. */
-  get resume() {
-    return this.#resume;
-  }
-  /** Starts the timeline with this page. Throws if the page fails verification. */
-  start(batch) {
-    this.reset();
-    const chain = chainOf(batch.chainBefore);
-    const entries = atOnce(older(batch));
-    this.#started = true;
-    this.#base = batch.from - 1;
-    this.#baseChain = chain;
-    this.#tip = this.#base;
-    this.#tipChain = chain;
-    this.#push(entries, batch.to);
-    return entries;
-  }
-  /** Adds the entries after the tip and ignores the known ones. Throws if they fail verification. */
-  append(batch) {
-    if (!this.#started || batch.from > this.#tip + 1) return { gap: true };
-    if (batch.to <= this.#tip) return { gap: false, entries: [] };
-    const before = chainOf(batch.chainBefore);
-    if (before !== void 0 && batch.from === this.#tip + 1 && this.#tipChain !== void 0) {
-      if (!sameBytes(before, this.#tipChain)) throw broken(`the page after ${this.#tip}`);
-    }
-    const entries = atOnce(verify(batch, this.#tip, this.#tipChain ?? before));
-    this.#push(entries, batch.to);
-    return { gap: false, entries };
-  }
-  /**
-   * Adds the page that ends right before the first entry. Throws if the page fails verification. `verified` is the
-   * result of `verifyOlder` for this page, if there is one.
-   */
-  prepend(batch, verified) {
-    if (!this.#started || batch.to !== this.#base || batch.from > batch.to) return [];
-    const entries = verified ?? atOnce(older(batch));
-    const last = entries.at(-1);
-    if (last?.seq === this.#base && this.#baseChain !== void 0 && !sameBytes(last.chain, this.#baseChain)) {
-      throw broken(`the page before ${this.first}`);
-    }
-    this.#entries = [...entries, ...this.#entries];
-    this.#base = batch.from - 1;
-    this.#baseChain = chainOf(batch.chainBefore);
-    return entries;
-  }
-  /** Clears the timeline. */
-  reset() {
-    this.#entries = [];
-    this.#started = false;
-    this.#base = this.#tip = 0;
-    this.#baseChain = this.#tipChain = this.#resume = void 0;
-  }
-  /** Leaves out entries that have expired. The range of seqs stays. */
-  drop(seqs2) {
-    this.#entries = this.#entries.filter(({ seq }) => !seqs2.has(seq));
-  }
-  #push(entries, to) {
-    for (const entry of entries) this.#entries.push(entry);
-    const last = entries.at(-1);
-    if (last !== void 0) this.#resume = { seq: last.seq, chain: last.chain };
-    this.#tipChain = last?.seq === to ? last.chain : to === this.#tip ? this.#tipChain : void 0;
-    this.#tip = to;
-    if (this.#entries.length > this.#max) {
-      const cut = this.#entries.length - Math.floor(this.#max * 3 / 4);
-      const edge = this.#entries[cut - 1];
-      this.#entries = this.#entries.slice(cut);
-      this.#base = edge.seq;
-      this.#baseChain = edge.chain;
-    }
-  }
-};
-
 // src/sync.ts
+init_timeline();
 init_view();
-var batchOf = (slice) => ({
-  from: Number(slice.covers?.from ?? 0n),
-  to: Number(slice.covers?.to ?? 0n),
-  entries: slice.entries,
-  chainBefore: slice.chainBefore
-});
 var Sync = class {
   timeline;
   #group;
@@ -9436,6 +10192,7 @@ init_limits();
 
 // src/thread_marks.ts
 init_esm();
+init_backoff();
 init_errors();
 init_threads_pb();
 init_ids();
@@ -9709,33 +10466,51 @@ var Threads = class extends Emitter {
 };
 
 // src/unread.ts
+init_limits();
 init_own_values();
 var UnreadCount = class {
   #inputs = [];
-  #recalled = 0;
-  /** The messages between two running counts, without those that the user has deleted, and the recalled ones in `entries`. */
-  between(read, head, entries, kept) {
+  #gone = 0;
+  /** The running count up to which all messages have expired. */
+  #floor = 0;
+  /** The running counts of later messages whose timers have ended, by seq. */
+  #expired = /* @__PURE__ */ new Map();
+  /** Those of `entries` with these seqs have expired, and leave the timeline. */
+  expire(entries, seqs2) {
+    this.#inputs = [];
+    for (const { seq, count, header } of entries) {
+      if (!seqs2.has(seq)) continue;
+      if (header.eraseAtMs === 0n) this.#floor = Math.max(this.#floor, count);
+      else if (header.countable && this.#expired.size < EXPIRED_UNREAD_MAX) this.#expired.set(seq, count);
+    }
+  }
+  /** The messages between two running counts, without the expired ones, those that the user has deleted, and the recalled ones in `entries`. */
+  between(cursor, head, entries, kept) {
+    const read = Math.max(cursor, this.#floor);
     const inputs = [read, entries[0], entries.at(-1), kept];
     if (inputs.some((input, at) => input !== this.#inputs[at])) {
       this.#inputs = inputs;
-      this.#recalled = countRecalled(read, entries, kept);
+      for (const [seq, count] of this.#expired) if (count <= read) this.#expired.delete(seq);
+      const gone = /* @__PURE__ */ new Set([...this.#expired.keys(), ...recalledSeqs(read, entries)]);
+      this.#gone = [...gone].filter((seq) => !isHidden2(kept, seq)).length;
     }
-    return Math.max(0, head - read - hiddenUnread(kept, read) - this.#recalled);
+    return Math.max(0, head - read - hiddenUnread(kept, read) - this.#gone);
   }
 };
-function countRecalled(read, entries, kept) {
+function recalledSeqs(read, entries) {
   const targets = /* @__PURE__ */ new Set();
-  let recalled = 0;
+  const recalled = [];
   for (let at = entries.length - 1; ; at--) {
     const entry = entries[at];
     if (entry === void 0 || entry.count <= read) return recalled;
     if (entry.kind === "recall") targets.add(Number(entry.header.target));
     if (!entry.erased && !targets.has(entry.seq)) continue;
-    if (entry.header.countable && entry.header.hlcInEventId && !isHidden2(kept, entry.seq)) recalled++;
+    if (entry.header.countable && entry.header.hlcInEventId) recalled.push(entry.seq);
   }
 }
 
 // src/group.ts
+init_timeline();
 init_view();
 var Group = class extends Emitter {
   id;
@@ -9750,6 +10525,8 @@ var Group = class extends Emitter {
   media;
   /** The threads that this user follows, in a group that counts them apart. */
   threads;
+  /** As `client.incoming`, for this group. It throws if the user is no member, or no longer one. */
+  incoming;
   #bytes;
   #timeline;
   #sync;
@@ -9784,8 +10561,9 @@ var Group = class extends Emitter {
   /** How often the server has replaced the history. */
   #histories = 0;
   /** Use `Folkmoot.group` instead. */
-  constructor(bytes2, options) {
+  constructor(bytes2, options, incoming) {
     super();
+    this.incoming = incoming;
     this.id = groupIdText(bytes2);
     this.#bytes = bytes2;
     this.#store = options.store;
@@ -9824,7 +10602,7 @@ var Group = class extends Emitter {
         store: this.#store,
         now: () => this.#own.now(),
         entries: () => this.entries,
-        drop: (seqs2) => (this.#timeline.drop(seqs2), this.#view?.drop(seqs2), this.threads.refresh())
+        drop: (seqs2) => (this.#unread.expire(this.entries, seqs2), this.#timeline.drop(seqs2), this.#view?.drop(seqs2), this.threads.refresh())
       },
       random: options.random
     });
@@ -9904,7 +10682,7 @@ var Group = class extends Emitter {
   get memberCount() {
     return this.#roster.count;
   }
-  /** Why the server does not send this group: the user is no member, or no longer one. It clears when they become one. */
+  /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
   get lost() {
     return this.#lost;
   }
@@ -10230,6 +11008,7 @@ var Group = class extends Emitter {
   #forgetHistory() {
     void this.#store?.forget(this.id);
     this.#histories++;
+    this.#unread = new UnreadCount();
     this.#head = { seq: 0, count: 0, atAll: 0 };
     this.#knowsRead = false;
     this.#roster.clear();
@@ -10241,9 +11020,12 @@ var Group = class extends Emitter {
     await this.restored;
     await keepResponses(store, this.id, view);
   }
-  /** @internal Returns whether these are the bytes of the group's id. */
-  matches(id) {
-    return sameBytes(id, this.#bytes);
+  /** @internal Tries again if the session had too many groups for this one. Returns whether it does. */
+  takeFreePlace() {
+    if (!this.#outside || this.#lost?.code !== Code.Invalid || this.#session === void 0) return false;
+    this.#outside = false;
+    void this.attach(this.#session);
+    return true;
   }
   /** @internal */
   report(error) {
@@ -10337,8 +11119,7 @@ var Group = class extends Emitter {
   }
   #setLost(why) {
     this.#outside = why !== void 0;
-    const lost = why && (this.#lost ?? why);
-    if (lost !== this.#lost) this.emit("lost", this.#lost = lost);
+    if (why?.code !== this.#lost?.code) this.emit("lost", this.#lost = why);
     if (why !== void 0) this.emit("error", why);
   }
   /** @internal Stops this group for good. Everything that waits for a session fails with `why`. */
@@ -10421,36 +11202,8 @@ var Group = class extends Emitter {
   }
 };
 
-// src/group_lists.ts
-init_esm();
-init_errors();
-init_client_pb();
-init_ids();
-init_limits();
-async function allPages(read) {
-  const pages = [];
-  while (pages.length < LIST_PAGES) {
-    const page = await read(pages.at(-1)?.next ?? new Uint8Array());
-    pages.push(page);
-    if (page.next.length === 0) return pages;
-  }
-  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
-}
-var countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
-async function readUnread(server) {
-  const pages = await allPages((page) => server.request({ case: "getUnread", value: create(GetUnreadSchema, { page }) }, "unread"));
-  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
-}
-async function readUnreadCounts(server) {
-  const { groups, unknown } = await readUnread(server);
-  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
-}
-async function readGroups(server) {
-  const pages = await allPages((page) => server.request({ case: "listGroups", value: create(ListGroupsSchema, { page }) }, "groups"));
-  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
-}
-
 // src/client.ts
+init_group_lists();
 init_ids();
 
 // src/inflate.ts
@@ -10483,6 +11236,7 @@ init_link_preview();
 
 // src/meetings.ts
 init_esm();
+init_backoff();
 init_emitter();
 init_errors();
 init_nearby_pb();
@@ -11176,6 +11930,8 @@ var Session = class _Session {
   #socket;
   #hooks;
   #open = /* @__PURE__ */ new Map();
+  /** The frames of those that wait until the server has answered others. */
+  #unsent = /* @__PURE__ */ new Map();
   #nextId = 1n;
   #dead;
   #finish;
@@ -11257,10 +12013,12 @@ var Session = class _Session {
     return this.#request(request, void 0);
   }
   /** Tells the server not to send the entries of these groups any more. */
-  deactivate(groups) {
-    const value = create(DeactivateSchema, { groups });
-    this.request({ case: "deactivate", value }, "ok").catch(() => {
-    });
+  async deactivate(groups) {
+    for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
+      const value = create(DeactivateSchema, { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) });
+      await this.request({ case: "deactivate", value }, "ok").catch(() => {
+      });
+    }
   }
   /** Tells the server whether the user has turned away, unless it knows this. */
   setAway(isAway) {
@@ -11278,19 +12036,34 @@ var Session = class _Session {
   #request(request, expect, deadlineMs = REQUEST_DEADLINE_MS) {
     return new Promise((resolve, reject) => {
       if (this.#dead !== void 0) return reject(this.#dead);
-      if (this.#open.size >= OPEN_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
+      const isPing = request.case === "ping";
+      if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
       const id = this.#nextId++;
       const bytes2 = toBinary(ClientFrameSchema, create(ClientFrameSchema, { id, request }));
       if (bytes2.length > (this.#welcome?.maxFrame || FRAME_MAX)) {
         return reject(FolkmootError.of(Code.FrameTooLarge));
       }
       const timer = setTimeout(() => {
-        this.#open.delete(id);
+        this.#forget(id);
         reject(deadlineError());
       }, deadlineMs);
       this.#open.set(id, { expect, resolve, reject, timer });
-      this.#send(bytes2);
+      if (isPing) this.#send(bytes2);
+      else this.#unsent.set(id, bytes2);
+      this.#sendUnsent();
     });
+  }
+  #forget(id) {
+    this.#open.delete(id);
+    this.#unsent.delete(id);
+    this.#sendUnsent();
+  }
+  #sendUnsent() {
+    for (const [id, bytes2] of this.#unsent) {
+      if (this.#open.size - this.#unsent.size >= OPEN_REQUESTS) return;
+      this.#unsent.delete(id);
+      this.#send(bytes2);
+    }
   }
   /** Tells the server that the client disconnects, and ends the connection. */
   goodbye() {
@@ -11325,6 +12098,7 @@ var Session = class _Session {
       open.reject(why);
     }
     this.#open.clear();
+    this.#unsent.clear();
     this.#finish(why);
   }
   /** Checks whether the connection still works, without waiting for the next heartbeat. */
@@ -11378,7 +12152,7 @@ var Session = class _Session {
     if (frame.id === 0n) return this.#push(body);
     const open = this.#open.get(frame.id);
     if (open === void 0) return;
-    this.#open.delete(frame.id);
+    this.#forget(frame.id);
     clearTimeout(open.timer);
     if (body.case === "error") open.reject(FolkmootError.fromWire(body.value));
     else if (open.expect === void 0) open.resolve(body);
@@ -11686,6 +12460,7 @@ var TabSocket = class {
 // src/client.ts
 var SETTLED_MS = 5e3;
 var TOKEN_TRIES = 5;
+var BOT_DEVICE = 0x626f74n;
 var Folkmoot = class _Folkmoot extends Emitter {
   /** Resolves when the client is connected for the first time. Rejects if the server refuses this client. */
   ready;
@@ -11702,6 +12477,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
   #edges;
   #finder;
   #groups = /* @__PURE__ */ new Map();
+  #streams = /* @__PURE__ */ new Map();
   #kept;
   #threadMarks;
   #deferred;
@@ -11736,7 +12512,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#random = options.random ?? Math.random;
     this.#edges = new EdgeList(options.urls ?? [], options.cluster, this.#platform);
     this.#finder = new EdgeFinder(this.#edges, this.#random, (edges) => this.emit("edges", this.edges = edges));
-    this.#device = options.device ?? newDevice();
+    this.#device = options.device ?? (options.positions === void 0 ? newDevice() : BOT_DEVICE);
     this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), (group) => this.media(group));
     this.push = new Push(() => this.#need());
     this.#kept = new Own(options.store, (group, hidden) => {
@@ -11857,7 +12633,32 @@ var Folkmoot = class _Folkmoot extends Emitter {
   hides(group, seq) {
     return isHidden2(this.#kept.get(group), seq);
   }
-  /** Opens a group, whose timeline stays up to date until `closeGroup`. */
+  /**
+   * Gives each new message of others, from all groups: at least once, and in the order of its group. It opens no group.
+   * A message is finished when the loop asks for the next one. The client needs `positions` or a `store` to remember
+   * that. The loop waits through lost connections, ends with `close`, and throws if the server refuses the client.
+   */
+  incoming(options = {}) {
+    return this.#incoming(options);
+  }
+  async *#incoming(options, only) {
+    const { readIncoming: readIncoming2 } = await Promise.resolve().then(() => (init_incoming(), incoming_exports));
+    const host = {
+      options: this.#options,
+      streams: this.#streams,
+      session: () => this.#session,
+      stopped: () => this.#stopped(),
+      isClosed: () => this.#state === "closed",
+      on: (event, listener) => this.on(event, listener),
+      hides: (group, seq) => this.hides(group, seq),
+      report: (error) => this.emit("error", error)
+    };
+    yield* readIncoming2(host, options, only);
+  }
+  #streamOf(group) {
+    return this.#streams.get(group) ?? this.#streams.get(void 0);
+  }
+  /** Opens a group, whose timeline stays up to date until `closeGroup`. Beyond 1,000, it is `lost` until another one closes. */
   group(id) {
     const bytes2 = groupIdBytes(id);
     let group = this.#groups.get(id);
@@ -11876,7 +12677,8 @@ var Folkmoot = class _Folkmoot extends Emitter {
         replaced: () => this.#replaced(id),
         threadMarks: this.#threadMarks,
         deferred: this.#deferred
-      });
+      }, (options = {}) => this.#incoming(options, id));
+      group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
       const { threads } = group;
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
       group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
@@ -11905,7 +12707,11 @@ var Folkmoot = class _Folkmoot extends Emitter {
     this.#groups.delete(id);
     group.shut(closedError("this group was closed"));
     this.#conversations?.outbox(id, []);
-    if (this.#tabs?.uses(id) !== true) this.#session?.deactivate([groupIdBytes(id)]);
+    if (this.#tabs?.uses(id) === true) return;
+    void this.#session?.deactivate([groupIdBytes(id)]).then(() => {
+      this.#streamOf(id)?.heard(id);
+      for (const other of this.#groups.values()) if (other.takeFreePlace()) break;
+    });
   }
   /** Deactivates the groups that were closed while Hello was under way. Without this, they would cause no bumps. */
   #dropClosed(session, activated) {
@@ -12098,7 +12904,7 @@ var Folkmoot = class _Folkmoot extends Emitter {
       device: this.#device,
       client: this.#options.client ?? "folkmoot-web/0.1.0",
       changedSince: this.#changedSince,
-      active: [...this.#groups.values()].map((g) => g.resumePoint()),
+      active: [...this.#groups.values()].slice(0, HELLO_GROUPS).map((g) => g.resumePoint()),
       away: this.#isSessionAway(),
       visit: this.#options.visit ?? false
     });
@@ -12288,18 +13094,19 @@ var Folkmoot = class _Folkmoot extends Emitter {
     if (body.case === "notesChanged") return this.emit("notes", body.value);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes2 = body.value.group;
-    if (bytes2 === void 0) return;
-    if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(groupIdText(bytes2));
-    for (const group of this.#groups.values()) {
-      if (group.matches(bytes2)) return group.push(body);
-    }
+    if (!bytes2?.length) return;
+    const id = groupIdText(bytes2);
+    if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(id);
+    this.#streamOf(id)?.pushed(id, body);
+    const group = this.#groups.get(id);
+    if (group !== void 0) return group.push(body);
     if (body.case === "activated" && this.#session !== void 0) {
       this.#dropClosed(this.#session, [body.value]);
     }
     if (body.case !== "bump") return;
-    this.#conversations?.touch(groupIdText(bytes2));
+    this.#conversations?.touch(id);
     const { unread, mentioned } = body.value;
-    this.emit("bump", { group: groupIdText(bytes2), unread: Number(unread), mentioned });
+    this.emit("bump", { group: id, unread: Number(unread), mentioned });
   }
   /** Stops this client. What waits for the next session would wait forever, so it fails. */
   #refused(refusal) {
@@ -12340,6 +13147,7 @@ init_ids();
 init_entry_pb();
 init_group_settings();
 init_polls();
+init_posts();
 
 // node_modules/@noble/ciphers/utils.js
 function isBytes2(a) {
@@ -14110,7 +14918,7 @@ function adapted(db) {
   return { execute: async (sql, values) => ({ rows: await db.getAllAsync(sql, values) }), close: () => db.closeAsync() };
 }
 var bytesOf2 = (blob) => new Uint8Array(blob);
-function encode(value) {
+function encode2(value) {
   if (value instanceof Uint8Array) return value;
   return typeof value === "bigint" ? `${value}n` : JSON.stringify(value);
 }
@@ -14154,7 +14962,7 @@ var SqliteTables = class {
     return row && decode(row.value);
   }
   setValue(key, value) {
-    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode(value));
+    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode2(value));
     return this.#run("DELETE FROM state WHERE key = ?", key);
   }
   async values(prefix) {
@@ -14471,12 +15279,12 @@ var NoteDraft = class {
     const [generation, count, changedMs] = [Number(value.generation), skipped + value.changes.length, Number(value.changedMs)];
     const isShorter = generation < progress.generation || generation === progress.generation && count < progress.known;
     if (isShorter && changedMs > progress.changedMs) progress.mustReload = true;
-    const isOtherHistory = progress.mustReload || generation > progress.generation;
-    if (isOtherHistory && (progress.sent !== void 0 || skipped > 0)) return void 0;
-    if (!isOtherHistory && (isShorter || value.changes.length === 0)) return [];
+    const isOtherHistory2 = progress.mustReload || generation > progress.generation;
+    if (isOtherHistory2 && (progress.sent !== void 0 || skipped > 0)) return void 0;
+    if (!isOtherHistory2 && (isShorter || value.changes.length === 0)) return [];
     this.#commit();
     let splices;
-    if (isOtherHistory) {
+    if (isOtherHistory2) {
       splices = this.#rebase(automerge.applyChanges(automerge.init(), value.changes)[0]);
     } else {
       [this.#confirmed] = automerge.applyChanges(this.#confirmed, value.changes);
@@ -14547,6 +15355,7 @@ var NoteDraft = class {
 
 // src/notes/note.ts
 init_esm();
+init_backoff();
 init_emitter();
 init_errors();
 init_notes_pb();
@@ -14953,6 +15762,8 @@ var Scheduled = class {
         time: Number(atMs),
         ...shown2,
         attachments,
+        kind: post.kind,
+        data: post.data,
         thread: post.thread,
         post,
         error: refused === 0 ? void 0 : FolkmootError.of(refused)

@@ -35,6 +35,7 @@ await Promise.all([
   }),
 ]);
 const files = readdirSync(".test-out").map((name) => `.test-out/${name}`);
-const flags = ["--enable-source-maps", "--test-concurrency=3", "--test-force-exit", "--test-timeout=120000"];
+const timeout = process.env.BOT_GROUPS === undefined ? 120_000 : 900_000;
+const flags = ["--enable-source-maps", "--test-concurrency=3", "--test-force-exit", `--test-timeout=${timeout}`];
 const run = spawnSync(process.execPath, ["../../scripts/retry/node.mjs", ...flags, ...files], { stdio: "inherit" });
 process.exit(run.status ?? 1);

@@ -20,9 +20,11 @@ import { Group } from "./group.ts";
 import { readGroups, readUnread, readUnreadCounts, type ListedGroup, type UnreadCounts } from "./group_lists.ts";
 import { groupIdBytes, groupIdText, newClientMsgId, newDevice, setRandomSource, userIdBytes, userIdText } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
+import type { IncomingHost, NewsListener } from "./incoming/host.ts";
+import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { canInflate } from "./inflate.ts";
 import {
-  BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
+  BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, HELLO_GROUPS, TOKEN_DEADLINE_MS, VERSION_MAX, VERSION_MIN,
 } from "./limits.ts";
 import { joinBy, previewGroup, type GroupPreview } from "./invites.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
@@ -46,6 +48,8 @@ import { ThreadMarks } from "./thread_marks.ts";
 const SETTLED_MS = 5_000;
 /** Number of tokens that the server may reject in a row before the client stops. */
 const TOKEN_TRIES = 5;
+/** A server recognizes a repeated answer by its user, device and id. So all runs of a bot are one device, on any machine. */
+const BOT_DEVICE = 0x626f74n;
 
 export class Folkmoot extends Emitter<ClientEvents> {
   /** Resolves when the client is connected for the first time. Rejects if the server refuses this client. */
@@ -63,6 +67,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
   readonly #edges: EdgeList;
   readonly #finder: EdgeFinder;
   readonly #groups = new Map<string, Group>();
+  readonly #streams: IncomingHost["streams"] = new Map();
   readonly #kept: Own;
   readonly #threadMarks: ThreadMarks;
   readonly #deferred: Deferred;
@@ -98,7 +103,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#random = options.random ?? Math.random;
     this.#edges = new EdgeList(options.urls ?? [], options.cluster, this.#platform);
     this.#finder = new EdgeFinder(this.#edges, this.#random, (edges) => this.emit("edges", (this.edges = edges)));
-    this.#device = options.device ?? newDevice();
+    this.#device = options.device ?? (options.positions === undefined ? newDevice() : BOT_DEVICE);
     this.people = new People(() => this.#need(), new Contacts(options.store, this.#random), (group) => this.media(group));
     this.push = new Push(() => this.#need());
     this.#kept = new Own(options.store, (group, hidden) => {
@@ -225,7 +230,30 @@ export class Folkmoot extends Emitter<ClientEvents> {
     return isHidden(this.#kept.get(group), seq);
   }
 
-  /** Opens a group, whose timeline stays up to date until `closeGroup`. */
+  /**
+   * Gives each new message of others, from all groups: at least once, and in the order of its group. It opens no group.
+   * A message is finished when the loop asks for the next one. The client needs `positions` or a `store` to remember
+   * that. The loop waits through lost connections, ends with `close`, and throws if the server refuses the client.
+   */
+  incoming(options: IncomingOptions = {}): AsyncGenerator<IncomingMessage, void> {
+    return this.#incoming(options);
+  }
+
+  async *#incoming(options: IncomingOptions, only?: string): AsyncGenerator<IncomingMessage, void> {
+    const { readIncoming } = await import("./incoming.ts");
+    const host: IncomingHost = {
+      options: this.#options, streams: this.#streams, session: () => this.#session, stopped: () => this.#stopped(),
+      isClosed: () => this.#state === "closed", on: (event, listener) => this.on(event, listener),
+      hides: (group, seq) => this.hides(group, seq), report: (error) => this.emit("error", error),
+    };
+    yield* readIncoming(host, options, only);
+  }
+
+  #streamOf(group: string): NewsListener | undefined {
+    return this.#streams.get(group) ?? this.#streams.get(undefined);
+  }
+
+  /** Opens a group, whose timeline stays up to date until `closeGroup`. Beyond 1,000, it is `lost` until another one closes. */
   group(id: string): Group {
     const bytes = groupIdBytes(id);
     let group = this.#groups.get(id);
@@ -236,7 +264,9 @@ export class Folkmoot extends Emitter<ClientEvents> {
         changed: () => this.#conversations?.touch(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         deferred: this.#deferred,
-      });
+      }, (options = {}) => this.#incoming(options, id));
+      // No push names the entries from just before an activation.
+      group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
       const { threads } = group;
       threads.on("change", (followed) => threads.loaded && this.#conversations?.threads(id, followed.values()));
       group.on("outbox", (outgoing) => this.#conversations?.outbox(id, outgoing));
@@ -267,7 +297,11 @@ export class Folkmoot extends Emitter<ClientEvents> {
     this.#groups.delete(id);
     group.shut(closedError("this group was closed"));
     this.#conversations?.outbox(id, []);
-    if (this.#tabs?.uses(id) !== true) this.#session?.deactivate([groupIdBytes(id)]);
+    if (this.#tabs?.uses(id) === true) return;
+    void this.#session?.deactivate([groupIdBytes(id)]).then(() => {
+      this.#streamOf(id)?.heard(id); // an entry of this moment causes neither a push nor a bump
+      for (const other of this.#groups.values()) if (other.takeFreePlace()) break;
+    });
   }
 
   /** Deactivates the groups that were closed while Hello was under way. Without this, they would cause no bumps. */
@@ -486,7 +520,7 @@ export class Folkmoot extends Emitter<ClientEvents> {
       device: this.#device,
       client: this.#options.client ?? "folkmoot-web/0.1.0",
       changedSince: this.#changedSince,
-      active: [...this.#groups.values()].map((g) => g.resumePoint()),
+      active: [...this.#groups.values()].slice(0, HELLO_GROUPS).map((g) => g.resumePoint()),
       away: this.#isSessionAway(),
       visit: this.#options.visit ?? false,
     });
@@ -690,18 +724,19 @@ export class Folkmoot extends Emitter<ClientEvents> {
     if (body.case === "notesChanged") return this.emit("notes", body.value);
     if (this.#kept.push(body) || this.people.contacts.push(body)) return;
     const bytes = (body.value as { group?: Uint8Array }).group;
-    if (bytes === undefined) return;
-    if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(groupIdText(bytes));
-    for (const group of this.#groups.values()) {
-      if (group.matches(bytes)) return group.push(body);
-    }
+    if (!bytes?.length) return;
+    const id = groupIdText(bytes);
+    if (body.case === "accessLost" || body.case === "threadsChanged") this.#conversations?.touch(id);
+    this.#streamOf(id)?.pushed(id, body);
+    const group = this.#groups.get(id);
+    if (group !== undefined) return group.push(body);
     if (body.case === "activated" && this.#session !== undefined) {
       this.#dropClosed(this.#session, [body.value as Activated]);
     }
     if (body.case !== "bump") return;
-    this.#conversations?.touch(groupIdText(bytes));
+    this.#conversations?.touch(id);
     const { unread, mentioned } = body.value as Bump;
-    this.emit("bump", { group: groupIdText(bytes), unread: Number(unread), mentioned });
+    this.emit("bump", { group: id, unread: Number(unread), mentioned });
   }
 
   /** Stops this client. What waits for the next session would wait forever, so it fails. */

@@ -4,6 +4,7 @@ import type { ClusterName } from "./edges.ts";
 import type { FolkmootError } from "./errors.ts";
 import type { EdgeInfo, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Notes } from "./gen/folkmoot/v1/notes_pb.ts";
+import type { Positions } from "./incoming/types.ts";
 import type { Platform } from "./platform/platform.ts";
 import type { SocketConstructor } from "./session.ts";
 import type { Store } from "./store/store.ts";
@@ -24,9 +25,11 @@ export interface ConnectOptions {
    * with the same store share one session.
    */
   store?: Store;
+  /** For bots: where `incoming` keeps its positions, instead of in `store`. In Node, the path of a folder will do. */
+  positions?: string | Positions;
   /** The system on which the client runs. In React Native, pass `nativePlatform(…)`. Default: a browser or Node. */
   platform?: Platform;
-  /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, or a random id. */
+  /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, a fixed id with `positions`, or a random one. */
   device?: bigint;
   /** The WebSocket class to use. Default: that of the platform, or of the package `ws` in Node 20. */
   WebSocket?: SocketConstructor;

@@ -23,6 +23,9 @@ export { Role } from "./gen/folkmoot/v1/entry_pb.ts";
 export { Rules, type GroupFeature, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 export type { Applicant, GroupPreview, Invitation, Invites, NewLink } from "./invites.ts";
 export type { InboxItem, InboxPage } from "./inbox.ts";
+export type {
+  AnswerReceipt, HistoryPage, HistoryQuery, IncomingGap, IncomingMessage, IncomingOptions, IncomingStart, Position, Positions,
+} from "./incoming/types.ts";
 export type { LinkPreview } from "./link_preview.ts";
 export type { Media } from "./media.ts";
 export type {

@@ -6,14 +6,14 @@ import type { Deferred, DeferredReaction } from "./deferred.ts";
 import { editText } from "./edit_text.ts";
 import { Emitter } from "./emitter.ts";
 import { readEntry, type Entry } from "./entry.ts";
-import { FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
+import { Code, FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
 import {
   GetCursorsSchema, GetGroupSchema,
   type Activated, type Bump, type Deliver, type Gap, type GroupInfo, type GroupProfile, type Presences, type Responses, type Resume, type RowsChanged,
   type Sent, type Tentative,
 } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Head } from "./gen/folkmoot/v1/entry_pb.ts";
-import { groupIdText, newClientMsgId, sameBytes, userIdBytes, userIdText } from "./ids.ts";
+import { groupIdText, newClientMsgId, userIdBytes, userIdText } from "./ids.ts";
 import { FIRST_PAGE, HIDE_AT_ONCE, REACTION_ECHO_MS, RESPONSES_MAX } from "./limits.ts";
 import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
@@ -22,6 +22,7 @@ import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, Re
 import { readMessages, readSeqAt, readThread, type ThreadPage, type ThreadQuery } from "./messages.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.ts";
+import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
 import { Outbox, type KeptMessage, type Outgoing } from "./outbox.ts";
@@ -57,6 +58,8 @@ export class Group extends Emitter<GroupEvents> {
   readonly media: Media;
   /** The threads that this user follows, in a group that counts them apart. */
   readonly threads: Threads;
+  /** As `client.incoming`, for this group. It throws if the user is no member, or no longer one. */
+  readonly incoming: (options?: IncomingOptions) => AsyncGenerator<IncomingMessage, void>;
   readonly #bytes: Uint8Array;
   readonly #timeline: Timeline;
   readonly #sync: Sync;
@@ -66,7 +69,7 @@ export class Group extends Emitter<GroupEvents> {
   readonly #responses: ResponseRequests;
   readonly #settings: Settings;
   readonly #live: LiveSettings;
-  readonly #unread = new UnreadCount();
+  #unread = new UnreadCount();
   readonly #own: Own;
   readonly #deferred: Deferred;
   /** The draft and the notices that the application knows. */
@@ -92,8 +95,9 @@ export class Group extends Emitter<GroupEvents> {
   #histories = 0;
 
   /** Use `Folkmoot.group` instead. */
-  constructor(bytes: Uint8Array, options: GroupOptions) {
+  constructor(bytes: Uint8Array, options: GroupOptions, incoming: Group["incoming"]) {
     super();
+    this.incoming = incoming;
     this.id = groupIdText(bytes);
     this.#bytes = bytes;
     this.#store = options.store;
@@ -129,7 +133,7 @@ export class Group extends Emitter<GroupEvents> {
       refused: (error) => this.#setLost(error),
       expiring: {
         id: this.id, store: this.#store, now: () => this.#own.now(), entries: () => this.entries,
-        drop: (seqs) => (this.#timeline.drop(seqs), this.#view?.drop(seqs), this.threads.refresh()),
+        drop: (seqs) => (this.#unread.expire(this.entries, seqs), this.#timeline.drop(seqs), this.#view?.drop(seqs), this.threads.refresh()),
       },
       random: options.random,
     });
@@ -209,7 +213,7 @@ export class Group extends Emitter<GroupEvents> {
   get memberCount(): number | undefined {
     return this.#roster.count;
   }
-  /** Why the server does not send this group: the user is no member, or no longer one. It clears when they become one. */
+  /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
   get lost(): FolkmootError | undefined {
     return this.#lost;
   }
@@ -578,6 +582,7 @@ export class Group extends Emitter<GroupEvents> {
   #forgetHistory(): void {
     void this.#store?.forget(this.id);
     this.#histories++;
+    this.#unread = new UnreadCount();
     this.#head = { seq: 0, count: 0, atAll: 0 };
     this.#knowsRead = false;
     this.#roster.clear();
@@ -591,9 +596,12 @@ export class Group extends Emitter<GroupEvents> {
     await keepResponses(store, this.id, view);
   }
 
-  /** @internal Returns whether these are the bytes of the group's id. */
-  matches(id: Uint8Array): boolean {
-    return sameBytes(id, this.#bytes);
+  /** @internal Tries again if the session had too many groups for this one. Returns whether it does. */
+  takeFreePlace(): boolean {
+    if (!this.#outside || this.#lost?.code !== Code.Invalid || this.#session === undefined) return false;
+    this.#outside = false;
+    void this.attach(this.#session);
+    return true;
   }
 
   /** @internal */
@@ -693,9 +701,7 @@ export class Group extends Emitter<GroupEvents> {
 
   #setLost(why: FolkmootError | undefined): void {
     this.#outside = why !== undefined;
-    // After a ban, a new session only hears that there is no such group.
-    const lost = why && (this.#lost ?? why);
-    if (lost !== this.#lost) this.emit("lost", (this.#lost = lost));
+    if (why?.code !== this.#lost?.code) this.emit("lost", (this.#lost = why));
     if (why !== undefined) this.emit("error", why);
   }
 

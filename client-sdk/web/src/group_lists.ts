@@ -33,7 +33,7 @@ export interface ListedGroup extends GroupUnread {
 
 type Requester = Pick<Session, "request">;
 
-async function allPages<T extends { readonly next: Uint8Array }>(read: (page: Uint8Array) => Promise<T>): Promise<T[]> {
+export async function allPages<T extends { readonly next: Uint8Array }>(read: (page: Uint8Array) => Promise<T>): Promise<T[]> {
   const pages: T[] = [];
   while (pages.length < LIST_PAGES) {
     const page = await read(pages.at(-1)?.next ?? new Uint8Array());

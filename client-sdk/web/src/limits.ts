@@ -37,8 +37,10 @@ export const AWAY_RETRY_MS = 5_000;
 export const CLOCK_ERROR_MS = 120_000;
 /** Largest frame in bytes if Welcome does not name one. */
 export const FRAME_MAX = 256 * 1024;
-/** Open requests of one session. Further requests fail with `too_many_requests`. */
+/** Open requests of one session. Further requests wait. */
 export const OPEN_REQUESTS = 256;
+/** Requests that wait so. Further ones fail with `too_many_requests`. */
+export const UNSENT_REQUESTS = 10_000;
 /** The client waits a random time before it reconnects: at most base × 2ⁿ, and never more than the cap. */
 export const BACKOFF_BASE_MS = 250;
 export const BACKOFF_CAP_MS = 10_000;
@@ -189,3 +191,21 @@ export const LIST_RETRY_MS = 5_000;
 export const PUSH_TRIES = 4;
 /** Up to this number of members, all messages notify a user who has not chosen anything else. */
 export const NOTIFY_ALL_DEFAULT_MAX = 200;
+/** Open groups in Hello: Welcome answers for no more. The client activates the others afterwards. */
+export const HELLO_GROUPS = 400;
+/** Groups whose entries a session gets. Further open ones can send, and are `lost` until another one closes. */
+export const ACTIVE_GROUPS_MAX = 1_000;
+/** Users whose presence a session can watch. Further ones show as offline. */
+export const WATCHED_USERS = 500;
+/** Unread messages with an ended timer that a group remembers. Further ones count as unread. */
+export const EXPIRED_UNREAD_MAX = 10_000;
+/** Entries of a group that the stream of new messages reads before the next group has its turn. */
+export const INCOMING_PAGE = 50;
+/** Pages that it fetches at once, and the number of waiting pages at which it pauses. */
+export const INCOMING_AHEAD = 3;
+/** After this time, a fetch no longer holds up the next one. */
+export const INCOMING_SLOW_MS = 1_000;
+/** Time after which it reads the list of groups again, in case that a bump was lost. */
+export const INCOMING_LIST_MS = 60_000;
+/** Groups for which a session gets bumps. With more, the stream fails. */
+export const INCOMING_GROUPS_MAX = 10_000;

@@ -2,7 +2,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { dataFromWire, dataToWire } from "./app_data.ts";
 import { contentOf, type Extras } from "./attachments.ts";
-import { Code, FolkmootError } from "./errors.ts";
+import { asError, Code, FolkmootError } from "./errors.ts";
 import { type Send, SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { Post } from "./group_types.ts";
@@ -89,7 +89,18 @@ export function keptMessageOf(id: string, group: string, item: Outgoing): KeptMe
   };
 }
 
-export function sendOf(group: Uint8Array, item: Outgoing): Send {
+type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;
+
+/** Throws `invalid` for a wrong id or number, as a server would. */
+export function sendOf(group: Uint8Array, item: Sendable): Send {
+  try {
+    return encode(group, item);
+  } catch (error) {
+    throw new FolkmootError(Code.Invalid, "invalid", asError(error).message, false);
+  }
+}
+
+function encode(group: Uint8Array, item: Sendable): Send {
   return create(SendSchema, {
     group,
     clientMsgId: item.clientMsgId ?? new Uint8Array(),

@@ -4,6 +4,7 @@ import { fullJitter } from "./backoff.ts";
 import { LocalCode, asError, disconnected } from "./errors.ts";
 import { TypingSchema, WatchPresenceSchema, type Presences, type UserPresence } from "./gen/folkmoot/v1/client_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
+import { WATCHED_USERS } from "./limits.ts";
 import type { Session } from "./session.ts";
 
 /** The presence of one user. */
@@ -41,7 +42,7 @@ export class PresenceWatch {
    * shows as online only after their first message in the group.
    */
   watch(users: Iterable<string>): void {
-    const wanted = [...new Set(users)].sort();
+    const wanted = [...new Set(users)].slice(0, WATCHED_USERS).sort();
     if (wanted.length === this.#users.length && wanted.every((user, at) => user === this.#users[at])) return;
     this.#users = wanted;
     const kept = new Set(wanted);

@@ -1,6 +1,6 @@
 /** Messages that the home of a group posts for this user at a later time. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { dataFromWire } from "./app_data.ts";
+import { dataFromWire, type AppData } from "./app_data.ts";
 import { attachmentOf, contentOf, type Attachment } from "./attachments.ts";
 import type { Folkmoot } from "./client.ts";
 import { FolkmootError } from "./errors.ts";
@@ -18,6 +18,9 @@ export interface ScheduledMessage {
   /** In milliseconds since 1970. */
   readonly time: number;
   readonly text: string;
+  /** These two as in `Post`. */
+  readonly kind?: string | undefined;
+  readonly data?: AppData | undefined;
   readonly attachments: readonly Attachment[];
   readonly thread: number | undefined;
   /** User ids. */
@@ -57,7 +60,7 @@ export class Scheduled {
         ...(thread > 0n && { thread: Number(thread), alsoInGroup }), ...(replyTo > 0n && { replyTo: Number(replyTo) }),
       };
       return {
-        id, time: Number(atMs), ...shown, attachments, thread: post.thread, post,
+        id, time: Number(atMs), ...shown, attachments, kind: post.kind, data: post.data, thread: post.thread, post,
         error: refused === 0 ? undefined : FolkmootError.of(refused),
       };
     });

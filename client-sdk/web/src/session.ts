@@ -7,8 +7,8 @@ import {
 import { hlcMillis } from "./ids.ts";
 import { inflate } from "./inflate.ts";
 import {
-  AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS,
-  REQUEST_DEADLINE_MS,
+  ACTIVE_GROUPS_MAX, AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HEARTBEAT_MS, OPEN_REQUESTS, PONG_DEADLINE_MS,
+  REQUEST_DEADLINE_MS, UNSENT_REQUESTS,
 } from "./limits.ts";
 
 /** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
@@ -69,6 +69,8 @@ export class Session {
   readonly #socket: Socket;
   readonly #hooks: SessionHooks;
   readonly #open = new Map<bigint, Open>();
+  /** The frames of those that wait until the server has answered others. */
+  readonly #unsent = new Map<bigint, Uint8Array>();
   #nextId = 1n;
   #dead: FolkmootError | undefined;
   #finish!: (why: FolkmootError) => void;
@@ -161,10 +163,12 @@ export class Session {
   }
 
   /** Tells the server not to send the entries of these groups any more. */
-  deactivate(groups: Uint8Array[]): void {
-    const value = create(DeactivateSchema, { groups });
-    // It fails only if the session ends, and the next session does not activate these groups.
-    this.request({ case: "deactivate", value }, "ok").catch(() => {});
+  async deactivate(groups: Uint8Array[]): Promise<void> {
+    for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
+      const value = create(DeactivateSchema, { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) });
+      // It fails only if the session ends, and the next session does not activate these groups.
+      await this.request({ case: "deactivate", value }, "ok").catch(() => {});
+    }
   }
 
   /** Tells the server whether the user has turned away, unless it knows this. */
@@ -186,19 +190,37 @@ export class Session {
   #request(request: Request, expect: ReplyCase | undefined, deadlineMs = REQUEST_DEADLINE_MS): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.#dead !== undefined) return reject(this.#dead);
-      if (this.#open.size >= OPEN_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
+      // A Ping that waits or fails would end a session that is only busy.
+      const isPing = request.case === "ping";
+      if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
       const id = this.#nextId++;
       const bytes = toBinary(ClientFrameSchema, create(ClientFrameSchema, { id, request }));
       if (bytes.length > (this.#welcome?.maxFrame || FRAME_MAX)) {
         return reject(FolkmootError.of(Code.FrameTooLarge));
       }
       const timer = setTimeout(() => {
-        this.#open.delete(id);
+        this.#forget(id);
         reject(deadlineError());
       }, deadlineMs);
       this.#open.set(id, { expect, resolve, reject, timer });
-      this.#send(bytes);
+      if (isPing) this.#send(bytes);
+      else this.#unsent.set(id, bytes);
+      this.#sendUnsent();
     });
+  }
+
+  #forget(id: bigint): void {
+    this.#open.delete(id);
+    this.#unsent.delete(id);
+    this.#sendUnsent();
+  }
+
+  #sendUnsent(): void {
+    for (const [id, bytes] of this.#unsent) {
+      if (this.#open.size - this.#unsent.size >= OPEN_REQUESTS) return;
+      this.#unsent.delete(id);
+      this.#send(bytes);
+    }
   }
 
   /** Tells the server that the client disconnects, and ends the connection. */
@@ -238,6 +260,7 @@ export class Session {
       open.reject(why);
     }
     this.#open.clear();
+    this.#unsent.clear();
     this.#finish(why);
   }
 
@@ -300,7 +323,7 @@ export class Session {
     if (frame.id === 0n) return this.#push(body);
     const open = this.#open.get(frame.id);
     if (open === undefined) return; // its deadline has passed
-    this.#open.delete(frame.id);
+    this.#forget(frame.id);
     clearTimeout(open.timer);
     if (body.case === "error") open.reject(FolkmootError.fromWire(body.value));
     else if (open.expect === undefined) open.resolve(body);

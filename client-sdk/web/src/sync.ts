@@ -11,7 +11,7 @@ import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
 import { pause } from "./platform/platform.ts";
 import type { Session } from "./session.ts";
-import { Timeline, verifyOlder, type Batch } from "./timeline.ts";
+import { Timeline, batchOf, verifyOlder, type Batch } from "./timeline.ts";
 import { fillsPage } from "./view.ts";
 
 export interface SyncHooks {
@@ -35,13 +35,6 @@ export interface SyncHooks {
   /** The group, for dropping the entries that expire. */
   readonly expiring: ExpiringGroup;
 }
-
-const batchOf = (slice: LogSlice): Batch => ({
-  from: Number(slice.covers?.from ?? 0n),
-  to: Number(slice.covers?.to ?? 0n),
-  entries: slice.entries,
-  chainBefore: slice.chainBefore,
-});
 
 export class Sync {
   readonly timeline: Timeline;

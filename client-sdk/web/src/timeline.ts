@@ -4,6 +4,7 @@
  */
 import { follows, readEntry, type Entry } from "./entry.ts";
 import { FolkmootError, LocalCode } from "./errors.ts";
+import type { LogSlice } from "./gen/folkmoot/v1/client_pb.ts";
 import type { SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { sameBytes } from "./ids.ts";
 import { TIMELINE_ENTRIES } from "./limits.ts";
@@ -18,6 +19,13 @@ export interface Batch {
   /** The client has verified these entries before, so it does not hash them again: this takes longer than the rest. */
   readonly proven?: boolean;
 }
+
+export const batchOf = (slice: LogSlice): Batch => ({
+  from: Number(slice.covers?.from ?? 0n),
+  to: Number(slice.covers?.to ?? 0n),
+  entries: slice.entries,
+  chainBefore: slice.chainBefore,
+});
 
 /** A seq and its chain. */
 export interface Point {

@@ -98,7 +98,8 @@ const withdrawn = (message: Message): Message => ({
 
 const shown = ({ text, fallback }: Entry): string => (fallback ? "" : text);
 
-function messageOf(entry: Entry): Message {
+/** @internal */
+export function messageOf(entry: Entry): Message {
   return {
     seq: entry.seq, kind: entry.kind, sender: entry.sender, nick: entry.nick, time: entry.time, text: shown(entry),
     attachments: entry.attachments, forwarded: entry.forwarded, poll: entry.poll && pollOf(entry.poll), packet: entry.packet,

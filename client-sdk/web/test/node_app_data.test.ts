@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import { Code } from "../src/errors.ts";
+import { Scheduled } from "../src/scheduled.ts";
 import { eventually } from "./support/harness.ts";
 import { RealNode } from "./support/real_node.ts";
 
@@ -44,4 +45,36 @@ test("an admin sets the data of a group, which members see in its settings and i
   await eventually(() => conversations.list[0]?.data?.shop === 3, "the data in the list");
   await cys.setData(null);
   assert.equal((await cys.settings()).data, undefined);
+});
+
+test("editText keeps kind, data and files, also of a message that is not loaded", async () => {
+  const ed = node.client({ urls: [`ws://${node.local}/v1/ws`], token: await node.token("ed"), maxEntries: 4 });
+  await ed.ready;
+  const group = await ed.createGroup({ name: "edits", nick: "ed" });
+  const file = await group.media.upload(new File(["7"], "order.txt")).done;
+  const preview = { url: "https://shop.example/7", title: "Order", description: "", picture: new Uint8Array() };
+  const seq = await group.send(`Ordr ${preview.url}`, { kind: "shop.order", data: { order: 7 }, attach: [file], preview }).done;
+  for (let more = 0; more < 6; more++) await group.send("more").done;
+  await eventually(() => (group.entries[0]?.seq ?? 0) > seq, "the message leaves the timeline");
+  const edited = async (text: string) => {
+    await group.editText(seq, text);
+    const message = await group.message(seq);
+    assert.equal(message?.text, text);
+    return [message?.contentKind, message?.data, message?.attachments[0]?.name, message?.preview?.title];
+  };
+  assert.deepEqual(await edited(`Order ${preview.url}`), ["shop.order", { order: 7 }, "order.txt", "Order"]);
+  assert.deepEqual(await edited(""), ["shop.order", { order: 7 }, "order.txt", undefined]);
+  await group.moderation.edit(seq, "Parcl", { kind: "shop.parcel", data: { parcel: 1 } });
+  assert.deepEqual(await edited("Parcel"), ["shop.parcel", { parcel: 1 }, "order.txt", undefined]);
+  await group.moderation.recall(seq);
+  for (const target of [seq, 1]) await assert.rejects(group.editText(target, "again"), { code: Code.TargetNotFound });
+});
+
+test("a scheduled message has its kind and data, and a wrong id is invalid", async () => {
+  const flo = await node.connect("flo");
+  const group = await flo.createGroup({ name: "later", nick: "flo" });
+  await assert.rejects(group.send("hi", { mentions: ["ann"] }).done, { name: "invalid", message: /not a user id/ });
+  const scheduled = new Scheduled(flo, group.id);
+  await scheduled.add({ text: "Order 7", kind: "shop.order", data: { order: 7 } }, Date.now() + 3_600_000);
+  assert.deepEqual((await scheduled.list()).map(({ kind, data }) => [kind, data]), [["shop.order", { order: 7 }]]);
 });

@@ -6,6 +6,7 @@ import { type EdgeInfo, type Groups, type Unread, type Welcome } from "./gen/fol
 import { Group } from "./group.js";
 import { type ListedGroup, type UnreadCounts } from "./group_lists.js";
 import type { InboxPage } from "./inbox.js";
+import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { type GroupPreview } from "./invites.js";
 import { type LinkPreview } from "./link_preview.js";
 import { Media } from "./media.js";
@@ -53,7 +54,13 @@ export declare class Folkmoot extends Emitter<ClientEvents> {
      * some others of the latest conversations. Call it again when the counts in `conversations` change.
      */
     inbox(): Promise<InboxPage>;
-    /** Opens a group, whose timeline stays up to date until `closeGroup`. */
+    /**
+     * Gives each new message of others, from all groups: at least once, and in the order of its group. It opens no group.
+     * A message is finished when the loop asks for the next one. The client needs `positions` or a `store` to remember
+     * that. The loop waits through lost connections, ends with `close`, and throws if the server refuses the client.
+     */
+    incoming(options?: IncomingOptions): AsyncGenerator<IncomingMessage, void>;
+    /** Opens a group, whose timeline stays up to date until `closeGroup`. Beyond 1,000, it is `lost` until another one closes. */
     group(id: string): Group;
     /** Closes a group, which then receives no more entries. */
     closeGroup(id: string): void;

@@ -4,6 +4,7 @@ import type { ClusterName } from "./edges.js";
 import type { FolkmootError } from "./errors.js";
 import type { EdgeInfo, Welcome } from "./gen/folkmoot/v1/client_pb.js";
 import type { Notes } from "./gen/folkmoot/v1/notes_pb.js";
+import type { Positions } from "./incoming/types.js";
 import type { Platform } from "./platform/platform.js";
 import type { SocketConstructor } from "./session.js";
 import type { Store } from "./store/store.js";
@@ -23,9 +24,11 @@ export interface ConnectOptions {
      * with the same store share one session.
      */
     store?: Store;
+    /** For bots: where `incoming` keeps its positions, instead of in `store`. In Node, the path of a folder will do. */
+    positions?: string | Positions;
     /** The system on which the client runs. In React Native, pass `nativePlatform(…)`. Default: a browser or Node. */
     platform?: Platform;
-    /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, or a random id. */
+    /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, a fixed id with `positions`, or a random one. */
     device?: bigint;
     /** The WebSocket class to use. Default: that of the platform, or of the package `ws` in Node 20. */
     WebSocket?: SocketConstructor;

@@ -20,6 +20,7 @@ export { Role } from "./gen/folkmoot/v1/entry_pb.js";
 export { Rules, type GroupFeature, type GroupSettings, type SettingsChange } from "./group_settings.js";
 export type { Applicant, GroupPreview, Invitation, Invites, NewLink } from "./invites.js";
 export type { InboxItem, InboxPage } from "./inbox.js";
+export type { AnswerReceipt, HistoryPage, HistoryQuery, IncomingGap, IncomingMessage, IncomingOptions, IncomingStart, Position, Positions, } from "./incoming/types.js";
 export type { LinkPreview } from "./link_preview.js";
 export type { Media } from "./media.js";
 export type { MemberPage, MemberQuery, Reactor, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts, Share, } from "./members.js";

@@ -9,6 +9,7 @@ import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, Re
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
 import type { GroupEvents, GroupHead, GroupOptions, Post, TextEdit } from "./group_types.js";
+import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
 import { type Outgoing } from "./outbox.js";
@@ -33,10 +34,12 @@ export declare class Group extends Emitter<GroupEvents> {
     readonly media: Media;
     /** The threads that this user follows, in a group that counts them apart. */
     readonly threads: Threads;
+    /** As `client.incoming`, for this group. It throws if the user is no member, or no longer one. */
+    readonly incoming: (options?: IncomingOptions) => AsyncGenerator<IncomingMessage, void>;
     /** Resolves when the group has its messages and its draft from the store. */
     readonly restored: Promise<void>;
     /** Use `Folkmoot.group` instead. */
-    constructor(bytes: Uint8Array, options: GroupOptions);
+    constructor(bytes: Uint8Array, options: GroupOptions, incoming: Group["incoming"]);
     /** The loaded messages as users see them, with edits and recalls applied. */
     get view(): View;
     /** The loaded part of the log: without gaps, and oldest first. */
@@ -61,7 +64,7 @@ export declare class Group extends Emitter<GroupEvents> {
     get members(): ReadonlyMap<string, Member>;
     /** Number of members; undefined until the client knows it. */
     get memberCount(): number | undefined;
-    /** Why the server does not send this group: the user is no member, or no longer one. It clears when they become one. */
+    /** Why the server does not send this group: the user is no member, or 1,000 others are open (`invalid`). It clears when that changes. */
     get lost(): FolkmootError | undefined;
     /** Id of this user; undefined before the first connection. */
     get me(): string | undefined;

@@ -23,6 +23,9 @@ export interface ListedGroup extends GroupUnread {
     readonly name: string;
 }
 type Requester = Pick<Session, "request">;
+export declare function allPages<T extends {
+    readonly next: Uint8Array;
+}>(read: (page: Uint8Array) => Promise<T>): Promise<T[]>;
 export declare function readUnread(server: Requester): Promise<Unread>;
 export declare function readUnreadCounts(server: Requester): Promise<UnreadCounts>;
 export declare function readGroups(server: Requester): Promise<ListedGroup[]>;

@@ -17,4 +17,7 @@ export declare function forwardedCopies<Target extends {
 }[]>;
 /** `id` identifies the message in the store. */
 export declare function keptMessageOf(id: string, group: string, item: Outgoing): KeptMessage;
-export declare function sendOf(group: Uint8Array, item: Outgoing): Send;
+type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;
+/** Throws `invalid` for a wrong id or number, as a server would. */
+export declare function sendOf(group: Uint8Array, item: Sendable): Send;
+export {};

@@ -1,3 +1,4 @@
+import { type AppData } from "./app_data.js";
 import { type Attachment } from "./attachments.js";
 import type { Folkmoot } from "./client.js";
 import { FolkmootError } from "./errors.js";
@@ -10,6 +11,9 @@ export interface ScheduledMessage {
     /** In milliseconds since 1970. */
     readonly time: number;
     readonly text: string;
+    /** These two as in `Post`. */
+    readonly kind?: string | undefined;
+    readonly data?: AppData | undefined;
     readonly attachments: readonly Attachment[];
     readonly thread: number | undefined;
     /** User ids. */

@@ -59,7 +59,7 @@ export declare class Session {
     /** Sends a request for somebody else. Resolves with its reply, whatever it is. Rejects with a FolkmootError. */
     forward(request: Request): Promise<PushBody>;
     /** Tells the server not to send the entries of these groups any more. */
-    deactivate(groups: Uint8Array[]): void;
+    deactivate(groups: Uint8Array[]): Promise<void>;
     /** Tells the server whether the user has turned away, unless it knows this. */
     setAway(isAway: boolean): void;
     /** Tells the server that the client disconnects, and ends the connection. */

@@ -57,7 +57,24 @@ export class RealNode {
     } else if (region !== undefined) {
       await promisify(execFile)(program, ["init", "--data", folder, ...all]);
     }
-    const node = new RealNode(program, folder, all);
+    return RealNode.#run(program, folder, all);
+  }
+
+  /** Saves the cluster as it is now into the folder `place`. Returns a function that starts a node from this backup. */
+  async backUp(place: string): Promise<() => Promise<RealNode>> {
+    const [program, backup, key] = [this.#process.spawnfile, path.join(place, "backup"), path.join(place, "recovery.txt")];
+    const run = (...args: string[]) => promisify(execFile)(program, args);
+    await run("--at-admin", this.admin, "backup", backup, "--new-key", key);
+    await run("--at-admin", this.admin, "backup", "off");
+    return async () => {
+      const folder = mkdtempSync(path.join(tmpdir(), "folkmoot-node-"));
+      await run("restore", backup, "--key", key, "--data", folder);
+      return RealNode.#run(program, folder, []);
+    };
+  }
+
+  static async #run(program: string, folder: string, flags: readonly string[]): Promise<RealNode> {
+    const node = new RealNode(program, folder, flags);
     const end = Date.now() + START_MS;
     while (!(await node.#ready())) {
       assert.equal(node.#process.exitCode, null, `the node stopped:\n${node.#log}`);

@@ -1,0 +1,63 @@
+/** What the stream of new messages needs of its client, and requests that outlast connections. */
+import { fullJitter } from "../backoff.ts";
+import type { ConnectOptions } from "../client_types.ts";
+import { Code, canSucceedLater, FolkmootError } from "../errors.ts";
+import type { PushBody, Session } from "../session.ts";
+
+export interface NewsListener {
+  /** The group may have new entries: up to `seq`, if that is known. */
+  heard(group: string, seq?: number): void;
+  pushed(group: string, body: PushBody): void;
+}
+
+export interface IncomingHost {
+  readonly options: ConnectOptions;
+  /** The running streams, by their group; undefined: that of all groups. */
+  readonly streams: Map<string | undefined, NewsListener>;
+  session(): Session | undefined;
+  /** Why the client will never connect again. */
+  stopped(): FolkmootError | undefined;
+  isClosed(): boolean;
+  on(event: "state" | "welcome", listener: () => void): () => void;
+  /** Whether the user has deleted this message for themselves. */
+  hides(group: string, seq: number): boolean;
+  report(error: FolkmootError): void;
+}
+
+/** Milliseconds until the next attempt. */
+export const retryPause = (host: IncomingHost, attempt: number, error?: FolkmootError): number =>
+  Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt, host.options.random));
+
+/** Waits until the connection changes, or `ms` have passed. */
+function connectionChange(host: IncomingHost, ms?: number): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      for (const stop of stops) stop();
+      resolve();
+    };
+    const timer = ms === undefined ? undefined : setTimeout(end, ms);
+    const stops = [host.on("state", end), host.on("welcome", end)];
+  });
+}
+
+/** Repeats `work` until it succeeds, a server refuses it for good, or the client stops. */
+export async function persist<T>(host: IncomingHost, work: (session: Session) => Promise<T>): Promise<T> {
+  for (let attempt = 0; ; ) {
+    const [stopped, session] = [host.stopped(), host.session()];
+    if (stopped !== undefined) throw stopped;
+    if (!session?.alive) {
+      await connectionChange(host);
+      continue;
+    }
+    try {
+      return await work(session);
+    } catch (error) {
+      if (!(error instanceof FolkmootError)) throw error;
+      if (!session.alive) continue;
+      // A mute can last for days, and the home remembers the refusal.
+      if (!canSucceedLater(error) || error.code === Code.Muted) throw error;
+      await connectionChange(host, retryPause(host, attempt++, error));
+    }
+  }
+}

@@ -1,0 +1,360 @@
+/**
+ * Finds the groups that are behind, and fetches their next pages, in one session. The next session begins again with
+ * the list: meanwhile, the user may have joined or left any group, and the server may have been restored.
+ */
+import { create } from "@bufbuild/protobuf";
+import { asError, Code, canSucceedLater, FolkmootError, protocolError } from "../errors.ts";
+import { GetGroupSchema, type GroupSummary, HistorySchema, ListGroupsSchema } from "../gen/folkmoot/v1/client_pb.ts";
+import { allPages } from "../group_lists.ts";
+import { groupIdBytes, groupIdText, hex, selfGroupBytes, userIdText } from "../ids.ts";
+import {
+  FETCH_TRIES,
+  INCOMING_AHEAD,
+  INCOMING_GROUPS_MAX,
+  INCOMING_LIST_MS,
+  INCOMING_PAGE,
+  INCOMING_SLOW_MS,
+  NAMED_GROUPS,
+} from "../limits.ts";
+import type { PushBody, Session } from "../session.ts";
+import { batchOf, verifyOlder } from "../timeline.ts";
+import { type IncomingHost, type NewsListener, retryPause } from "./host.ts";
+import type { SavedPositions } from "./positions.ts";
+import { advance, BEGINNING, isDue, originOf, resumeAt, type Step, takePage } from "./rules.ts";
+import type { IncomingStart, Position } from "./types.ts";
+
+/** A group of the user. */
+interface Followed {
+  readonly id: string;
+  /** Undefined: the node is too old to say where the user joined. */
+  origin: number | undefined;
+  /** The highest seq that a server has named. */
+  newest: number;
+  /** Fetches in a row that have brought nothing. */
+  failures: number;
+  /** Its page is on the way or with the loop, or it waits after a failure. */
+  isBusy: boolean;
+  isLost: boolean;
+}
+
+/** A fetched page. */
+export interface Turn extends Step {
+  readonly group: Followed;
+  readonly from: Position;
+  /** The client message ids of this user's entries, in hex. */
+  readonly ownIds: ReadonlySet<string>;
+}
+
+/** Groups that wait for a fetch, and how many more fetches may begin. */
+interface Lane {
+  readonly waiting: Set<Followed>;
+  free: number;
+}
+
+export interface ReaderOptions {
+  readonly host: IncomingHost;
+  readonly positions: SavedPositions;
+  readonly start: IncomingStart;
+  /** The group of a stream that has only one. */
+  readonly only: string | undefined;
+  /** `take` may have a result now. */
+  wake(): void;
+}
+
+const isRefusal = ({ code }: FolkmootError): boolean =>
+  [Code.NotFound, Code.Forbidden, Code.Banned].some((one) => one === code);
+
+export class Reader implements NewsListener {
+  readonly session: Session;
+  readonly #options: ReaderOptions;
+  /** The user's private group. A position of it says that the first run with `now` is over. */
+  readonly #marker: string;
+  readonly #groups = new Map<string, Followed>();
+  readonly #due: Lane = { waiting: new Set(), free: INCOMING_AHEAD };
+  /** Those that have failed or have no head. However many they are, they take no place of the others. */
+  readonly #doubtful: Lane = { waiting: new Set(), free: 1 };
+  readonly #turns: Turn[] = [];
+  /** Groups to find in the list, with the attempts so far: the list follows a join a moment later. */
+  readonly #lookups = new Map<string, number>();
+  readonly #timers = new Set<ReturnType<typeof setTimeout>>();
+  #needsList = true;
+  #isListing = false;
+  #isClosed = false;
+  #saving: Promise<void> | undefined;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(session: Session, options: ReaderOptions) {
+    this.session = session;
+    this.#options = options;
+    this.#marker = groupIdText(selfGroupBytes(session.welcome.user));
+    void this.#list();
+  }
+
+  get #isActive(): boolean {
+    return !this.#isClosed && this.#failure === undefined && this.session.alive;
+  }
+
+  /** The next fetched page. Throws if the stream cannot continue. */
+  take(): Turn | undefined {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const turn = this.#turns.shift();
+    this.#fetchMore();
+    return turn;
+  }
+
+  /** The loop is done with a page. If its group has more, it waits behind the others. */
+  finished({ group, from, end, gap }: Turn): void {
+    const isBehind = end.seq < group.newest;
+    if (isBehind && end.seq === from.seq && gap === undefined) {
+      // The copy that has answered lags, or a store has named a seq from before a restore.
+      if (group.failures >= FETCH_TRIES) group.newest = end.seq;
+      this.#retry(group);
+      return;
+    }
+    group.isBusy = false;
+    group.failures = 0;
+    if (isBehind) this.#queue(group, this.#due);
+  }
+
+  heard(id: string, seq?: number): void {
+    if (id === this.#marker) return;
+    const group = this.#groups.get(id);
+    if (group === undefined || seq === undefined) {
+      this.#lookUp(id, 0);
+      return;
+    }
+    group.newest = Math.max(group.newest, seq);
+    if (seq > this.#position(group).seq) this.#queue(group, this.#due);
+  }
+
+  pushed(id: string, body: PushBody): void {
+    if (body.case === "accessLost") this.#lose(id, FolkmootError.of(body.value.code));
+    if (body.case === "deliver") this.heard(id, Number(body.value.covers?.to) || undefined);
+    if (body.case === "bump" || body.case === "gap" || body.case === "activated") {
+      this.heard(id, Number(body.value.head?.seq) || undefined);
+    }
+  }
+
+  /** Resolves when this reader saves nothing anymore. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const timer of this.#timers) clearTimeout(timer);
+    await this.#saving?.catch(() => {});
+  }
+
+  #lose(id: string, why: FolkmootError): void {
+    if (id === this.#options.only) this.#fail(why);
+    this.#drop(id);
+  }
+
+  #drop(id: string): void {
+    const group = this.#groups.get(id);
+    if (group !== undefined) group.isLost = true;
+    this.#groups.delete(id);
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#options.wake();
+  }
+
+  /** Returns a function that runs `work` earlier. */
+  #later(ms: number, work: () => void): () => void {
+    if (this.#isClosed) return () => {};
+    const run = (): void => {
+      clearTimeout(timer);
+      if (this.#timers.delete(timer)) work();
+    };
+    const timer = setTimeout(run, ms);
+    this.#timers.add(timer);
+    return run;
+  }
+
+  #position({ id, origin = 0 }: Followed): Position {
+    return resumeAt(origin, this.#options.positions.get(id));
+  }
+
+  #lookUp(id: string, attempt: number): void {
+    this.#lookups.set(id, attempt);
+    void this.#list();
+  }
+
+  async #list(): Promise<void> {
+    if (this.#isListing) return;
+    this.#isListing = true;
+    try {
+      while (this.#isActive && (this.#needsList || this.#lookups.size > 0)) {
+        await (this.#needsList ? this.#listAll() : this.#listNamed());
+      }
+    } catch (error) {
+      if (this.session.alive || !(error instanceof FolkmootError)) this.#fail(error);
+    }
+    this.#isListing = false;
+  }
+
+  async #listAll(): Promise<void> {
+    this.#needsList = false;
+    if (this.#options.only === undefined) {
+      const pages = await allPages((page) => this.#listPage({ page }));
+      await this.#follow(pages.flatMap(({ groups }) => groups));
+    } else {
+      this.#lookups.set(this.#options.only, 0);
+    }
+    this.#later(INCOMING_LIST_MS, () => {
+      this.#needsList = true;
+      void this.#list();
+    });
+  }
+
+  async #listNamed(): Promise<void> {
+    const asked = [...this.#lookups].slice(0, NAMED_GROUPS);
+    for (const [id] of asked) this.#lookups.delete(id);
+    await this.#follow((await this.#listPage({ groups: asked.map(([id]) => groupIdBytes(id)) })).groups);
+    for (const [id, attempt] of asked) {
+      if (this.#groups.has(id)) continue;
+      // Only the group itself can say that the user is no member.
+      if (id === this.#options.only) await this.#repeat(() => this.#history(id, 0, 1));
+      if (attempt < FETCH_TRIES)
+        this.#later(retryPause(this.#options.host, attempt), () => this.#lookUp(id, attempt + 1));
+    }
+  }
+
+  #listPage(wanted: { page: Uint8Array } | { groups: Uint8Array[] }) {
+    const value = create(ListGroupsSchema, wanted);
+    return this.#repeat(() => this.session.request({ case: "listGroups", value }, "groups"));
+  }
+
+  async #repeat<T>(request: () => Promise<T>): Promise<T> {
+    for (let attempt = 0; ; attempt++) {
+      try {
+        return await request();
+      } catch (thrown) {
+        const error = asError(thrown);
+        if (!this.#isActive || !canSucceedLater(error)) throw error;
+        this.#options.host.report(error);
+        await new Promise<void>((resolve) => this.#later(retryPause(this.#options.host, attempt, error), resolve));
+      }
+    }
+  }
+
+  async #follow(summaries: readonly GroupSummary[]): Promise<void> {
+    const { only, start } = this.#options;
+    if (this.#isClosed) return;
+    const listed = new Map<string, GroupSummary>();
+    for (const summary of summaries) {
+      const id = groupIdText(summary.group);
+      if (!summary.listed) this.#drop(id);
+      else if (id !== this.#marker && id === (only ?? id)) listed.set(id, summary);
+    }
+    if (this.#groups.size + [...listed.keys()].filter((id) => !this.#groups.has(id)).length > INCOMING_GROUPS_MAX) {
+      const help = `a session hears of at most ${INCOMING_GROUPS_MAX} groups: leave finished ones, or receive messages with hooks`;
+      throw new FolkmootError(Code.TooLarge, "too_large", help, false);
+    }
+    if (start === "now") {
+      this.#saving = this.#saveHeads(listed);
+      await this.#saving;
+    }
+    for (const [id, { joined, head }] of listed) {
+      const group = this.#groups.get(id) ?? { id, origin: 0, newest: 0, failures: 0, isBusy: false, isLost: false };
+      this.#groups.set(id, group);
+      group.origin = joined === undefined && start !== "history" ? undefined : originOf(start, Number(joined));
+      group.newest = Math.max(group.newest, Number(head?.seq ?? 0));
+      if (isDue(this.#position(group), head)) this.#queue(group, head === undefined ? this.#doubtful : this.#due);
+    }
+  }
+
+  /** The first run with `now`. Groups that the user joins after it begin at the join. */
+  async #saveHeads(listed: ReadonlyMap<string, GroupSummary>): Promise<void> {
+    const { only, positions } = this.#options;
+    if (positions.get(only ?? this.#marker) !== undefined) return;
+    for (const [id, { head, joined = 0 }] of listed) {
+      // Without a head, the time tells old messages from new ones.
+      const position = advance(BEGINNING, head ?? { seq: joined, hlc: this.session.stamp });
+      if (positions.get(id) === undefined) await positions.save(id, position);
+    }
+    if (only === undefined) await positions.save(this.#marker, BEGINNING);
+  }
+
+  #queue(group: Followed, lane: Lane): void {
+    if (!group.isBusy) lane.waiting.add(group);
+    this.#fetchMore();
+  }
+
+  #retry(group: Followed, error?: FolkmootError): void {
+    this.#later(retryPause(this.#options.host, group.failures++, error), () => {
+      group.isBusy = false;
+      this.#queue(group, this.#doubtful);
+    });
+  }
+
+  #fetchMore(): void {
+    for (const lane of [this.#doubtful, this.#due]) {
+      for (const group of lane.waiting) {
+        if (!this.#isActive || lane.free === 0 || this.#turns.length >= INCOMING_AHEAD) break;
+        this.#due.waiting.delete(group);
+        this.#doubtful.waiting.delete(group);
+        if (!group.isLost) void this.#fetch(group, lane);
+      }
+    }
+  }
+
+  async #fetch(group: Followed, lane: Lane): Promise<void> {
+    group.isBusy = true;
+    lane.free--;
+    const makeRoom = this.#later(INCOMING_SLOW_MS, () => {
+      lane.free++;
+      this.#fetchMore();
+    });
+    try {
+      const needsGuess = group.origin === undefined && this.#options.positions.get(group.id) === undefined;
+      this.#turns.push(await (needsGuess ? this.#guessStart(group) : this.#nextPage(group)));
+      this.#options.wake();
+    } catch (thrown) {
+      if (this.#isActive && !group.isLost) this.#fetchFailed(group, asError(thrown));
+    }
+    makeRoom();
+  }
+
+  #fetchFailed(group: Followed, error: FolkmootError): void {
+    if (isRefusal(error)) {
+      this.#lose(group.id, error);
+      return;
+    }
+    const text = `cannot read the new messages of ${group.id} for now: ${error.message}`;
+    this.#options.host.report(new FolkmootError(error.code, error.name, text, true, error.retryAfterMs));
+    this.#retry(group, error);
+  }
+
+  /** A turn that only saves a position: both of its sources move later. */
+  async #guessStart(group: Followed): Promise<Turn> {
+    const value = create(GetGroupSchema, { group: groupIdBytes(group.id) });
+    const { cursor, me, head } = await this.session.request({ case: "getGroup", value }, "group");
+    const seq = Math.max(Number(cursor?.seq ?? 0), Number(me?.authority?.seq ?? 0));
+    group.newest = Math.max(group.newest, Number(head?.seq ?? 0));
+    return {
+      group,
+      from: BEGINNING,
+      end: advance(BEGINNING, { seq }),
+      gap: undefined,
+      messages: [],
+      ownIds: new Set(),
+    };
+  }
+
+  async #nextPage(group: Followed): Promise<Turn> {
+    const [from, me] = [this.#position(group), userIdText(this.session.welcome.user)];
+    const slice = await this.#history(group.id, from.seq, INCOMING_PAGE);
+    const { head } = slice;
+    if (head === undefined) throw protocolError("it sent a page without a head");
+    const entries = await verifyOlder(batchOf(slice), async () => {});
+    const step = takePage(from, group.origin ?? 0, me, { ...slice, head, entries });
+    group.newest = Math.max(group.newest, Number(head.seq));
+    const ownIds = new Set(entries.filter(({ sender }) => sender === me).map(({ clientMsgId }) => hex(clientMsgId)));
+    return { ...step, group, from, ownIds };
+  }
+
+  #history(id: string, after: number, limit: number) {
+    const value = create(HistorySchema, { group: groupIdBytes(id), after: BigInt(after), limit });
+    return this.session.request({ case: "history", value }, "log");
+  }
+}
