@@ -103,6 +103,17 @@ impl From<&Cursor> for proto::CursorValue {
     }
 }
 
+impl proto::ListedValue {
+    /// The seq after which the user is a member. `None` if the user is none.
+    #[must_use]
+    pub fn joined(&self) -> Option<u64> {
+        self.listed.then_some(match self.joined_seq {
+            0 => self.source_seq,
+            seq => seq,
+        })
+    }
+}
+
 impl proto::CursorValue {
     /// The last entry of which other members may know that this member has read it.
     #[must_use]

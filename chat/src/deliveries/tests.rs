@@ -1,11 +1,13 @@
 //! The directory, the outbox and its deliveries.
 
 use folkmoot_storage::log;
+use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    Command, GroupKind, Kind, ListedValue, OutboxAck, ResolveUser, command, outcome, row,
+    Command, GroupKind, Kind, ListedValue, OutboxAck, OutboxDelivery, ResolveUser, command,
+    outcome, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, UserId};
+use folkmoot_wire::{Code, GroupId, UserId, version};
 
 use crate::testing::{Got, Home, SHARD, check_laws, dump, got, group, user};
 use crate::{Pending, directory_place, pending};
@@ -94,6 +96,37 @@ fn a_self_group_is_created_once_in_any_order() {
             .count();
         assert_eq!(creates, 1);
         check_laws(&*receiver.store);
+    }
+}
+
+#[test]
+fn a_group_that_is_listed_again_keeps_the_seq_of_the_join() {
+    let mut home = Home::new();
+    home.raise(version::APPLY_JOINED_SEQ);
+    home.open_group(group(1), user(1), &[]);
+    let delivery = waiting(&home).remove(0).command;
+    for (seq, is_member, joined) in [
+        (1, true, Some(1)),
+        (5, true, Some(1)),
+        (6, true, Some(1)),
+        (7, false, None),
+        (9, true, Some(9)),
+    ] {
+        let mut command = delivery.clone();
+        let Some(command::Op::Delivery(OutboxDelivery {
+            effect: Some(Effect::Listed(effect)),
+            ..
+        })) = &mut command.op
+        else {
+            panic!("{delivery:?}");
+        };
+        let change = effect.listed.as_mut().expect("a change");
+        (change.source_seq, change.listed) = (seq, is_member);
+        home.run(vec![command]);
+        assert_eq!(
+            listed(&home, user(1), group(1)).expect("a row").joined(),
+            joined
+        );
     }
 }
 

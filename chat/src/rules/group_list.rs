@@ -66,12 +66,16 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
     let Ok(source) = GroupId::from_slice(&change.group) else {
         return Ok(());
     };
-    if let Some(held) = group.row::<ListedValue>(RowKey::Listed(source))?
+    let held = group.row::<ListedValue>(RowKey::Listed(source))?;
+    if let Some(held) = &held
         && (held.source_seq, held.source_quiet) >= (change.source_seq, change.source_quiet)
     {
         return Ok(());
     }
+    // A request to join lists the group again for its owner.
+    let stays = held.filter(|_| change.listed && group.supports(version::APPLY_JOINED_SEQ));
     let listed = ListedValue {
+        joined_seq: stays.and_then(|held| held.joined()).unwrap_or(0),
         source_seq: change.source_seq,
         source_quiet: change.source_quiet,
         listed: change.listed,

@@ -136,6 +136,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     listed: flags[0],
                     name,
                     source_quiet: quiet,
+                    joined_seq: seq / 2,
                 }),
                 RowKey::Departure(_) => {
                     Value::Departure(crate::proto::DepartureValue { left_ms: seq, name })

@@ -180,6 +180,7 @@ impl ClusterPort for OneGroup {
             value: Some(row::Value::Listed(ListedValue {
                 source_seq: 1,
                 source_quiet: 0,
+                joined_seq: 0,
                 listed: true,
                 name: "everybody".into(),
             })),

@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use folkmoot_wire::proto::{Head, Mentions, Row, Tombstone, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, UserId};
+use folkmoot_wire::{Code, GroupId, UserId, limits};
 use smallvec::SmallVec;
 use tokio::time::Instant;
 
 use super::group::{GroupState, Passive};
 use super::head_subscription::HeadSubscription;
-use super::{Fanout, Lookups, PASSIVE_GROUPS_MAX};
+use super::{Fanout, Lookups};
 use crate::outbound::recipient::{Recipient, SessionId};
 use folkmoot_ports::ReadState;
 
@@ -33,7 +33,7 @@ impl Fanout {
         let stripe = &mut *self.stripe(&group).lock();
         {
             let mut groups = recipient.groups.lock();
-            if groups.ended || groups.passive.len() >= PASSIVE_GROUPS_MAX {
+            if groups.ended || groups.passive.len() >= limits::PASSIVE_GROUPS_MAX {
                 return;
             }
             groups.passive.insert(group);

@@ -20,7 +20,6 @@ use super::arguments::{group_id, invalid};
 use super::changed_since::Token;
 use super::last_messages::add_last_messages;
 use super::private::hidden_in_groups;
-use crate::fanout::PASSIVE_GROUPS_MAX;
 use crate::session::Session;
 
 /// Most groups in one reply, so that their heads and names fit into a frame.
@@ -29,7 +28,7 @@ const PAGE_GROUPS: usize = 100;
 const NAMED_GROUPS: usize = 50;
 /// Most groups that are read when a session begins. The client requests further groups by
 /// page.
-const GROUPS_MAX: usize = PASSIVE_GROUPS_MAX;
+const GROUPS_MAX: usize = limits::PASSIVE_GROUPS_MAX;
 /// The first and the longest pause between attempts to follow the user's list.
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(30));
 
@@ -50,6 +49,7 @@ impl ListedGroup {
         let edits = (self.standing.inbox.as_ref()).map_or(0, |inbox| inbox.unread_edits.len());
         GroupSummary {
             group: self.group.to_bytes(),
+            joined: self.listed.joined(),
             name: self.listed.name,
             unread,
             at_all: self.standing.unread_at_all().min(unread),

@@ -243,7 +243,7 @@ async fn a_guest_finds_nobody_and_enters_only_where_somebody_adds_them() {
 async fn customers_reach_agents_and_not_each_other_from_the_next_request_on() {
     let (world, _ann, _) = cluster().await;
     let mut cyd = Client::connect(&world, "cyd").await;
-    let dan = Client::connect(&world, "dan").await;
+    let mut dan = Client::connect(&world, "dan").await;
     let kind = |name: &str, reach: &str| UserKind {
         name: name.into(),
         reach: vec![reach.into()],
@@ -260,6 +260,12 @@ async fn customers_reach_agents_and_not_each_other_from_the_next_request_on() {
     let open = open_direct(&mut cyd, &dan);
     assert!(matches!(cyd.call(open).await, Body::GroupCreated(_)));
     assert!(kinds::change(&*world, dan.user.unwrap(), Some("king".into()), None).is_err());
+
+    // The users of a removed kind do not fall back to the default one.
+    change_state(&world, |state| state.kinds = Some(UserKinds::default()));
+    let eve = Client::connect(&world, "eve").await;
+    let open = open_direct(&mut dan, &eve);
+    assert_eq!(error(dan.call(open).await).0, Code::NotFound);
 }
 
 #[tokio::test(start_paused = true)]
