@@ -8,9 +8,9 @@ use folkmoot_transport::{Dial, Fingerprint, Trust, WsDialer, WsOptions};
 use folkmoot_wire::{DeviceId, UserId, limits};
 use rand::rngs::StdRng;
 use rand::{RngCore, SeedableRng};
-use tokio::sync::{broadcast, mpsc, oneshot, watch};
+use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
-use crate::client::{Client, Inner};
+use crate::client::{Client, Inner, STREAM_CALLS};
 use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::outbox::OutboxOptions;
@@ -459,6 +459,7 @@ impl ClientBuilder {
             user,
             device,
             room: self.room,
+            stream_calls: Semaphore::new(STREAM_CALLS),
             ended,
         }))
     }

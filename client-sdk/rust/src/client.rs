@@ -9,7 +9,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, ListGroups, Responses, Unread};
 use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
-use tokio::sync::{broadcast, mpsc, oneshot};
+use tokio::sync::{Semaphore, broadcast, mpsc, oneshot};
 
 use crate::commands::Command;
 use crate::error::{ClientError, Result, unexpected_answer};
@@ -20,6 +20,9 @@ use crate::file_requests::FileRequests;
 use crate::own_state::Own;
 use crate::store::{Archive, StoreError};
 use crate::unsent::Unsents;
+
+/// Half of the calls that a client can have open: the others stay free for the application.
+pub(crate) const STREAM_CALLS: usize = 48;
 
 /// A client of one user on one device. Clones are handles of the same client.
 /// The client ends when it is closed or the last handle is dropped.
@@ -48,6 +51,8 @@ pub(crate) struct Inner {
     pub(crate) user: UserId,
     pub(crate) device: DeviceId,
     pub(crate) room: usize,
+    /// The calls that all streams of incoming messages may have open.
+    pub(crate) stream_calls: Semaphore,
     /// Why the client has ended.
     pub(crate) ended: Arc<OnceLock<ClientError>>,
 }
@@ -212,6 +217,10 @@ impl Client {
 
     pub(crate) fn archive(&self) -> Option<&Arc<dyn Archive>> {
         self.inner.archive.as_ref()
+    }
+
+    pub(crate) fn stream_calls(&self) -> &Semaphore {
+        &self.inner.stream_calls
     }
 
     pub(crate) fn room(&self) -> usize {

@@ -21,7 +21,7 @@ use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 
 /// Groups that the edge accepts in one request.
-const AT_ONCE: usize = 50;
+pub(crate) const AT_ONCE: usize = 50;
 /// The time between two requests for changed groups.
 const PAUSE: Duration = Duration::from_secs(1);
 /// The same after a failure.

@@ -73,6 +73,11 @@ impl FileRequests {
         self.edge.borrow().is_some()
     }
 
+    /// Waits until the client has a session, or has ended.
+    pub(crate) async fn wait_for_edge(&self) {
+        let _ = self.edge.clone().wait_for(Option::is_some).await;
+    }
+
     /// The URL of a path at the current edge. Waits for a session.
     pub(crate) async fn url(&self, path: &str) -> Result<String> {
         let mut edge = self.edge.clone();

@@ -6,7 +6,7 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Activated, CreateGroup, Cursors, Digest, DigestRows, GetCursors, GetGroup, GetMembers,
     GetProfile, GroupInfo, History, JoinBody, Kind, LogSlice, MarkRead, MemberOrder, MemberSelf,
-    Members, OpenDirect, ProfileBody, RenameBody, Role, UpdateSelf,
+    MemberStatus, Members, OpenDirect, ProfileBody, RenameBody, Role, UpdateSelf,
 };
 use folkmoot_wire::{GroupId, UserId, limits};
 use prost::Message;
@@ -361,6 +361,25 @@ impl Group {
             ..GetMembers::default()
         })
         .await
+    }
+
+    /// One page of the banned users. Pages work as in [`Group::members_by_nick`].
+    ///
+    /// # Errors
+    /// When this user is not an admin.
+    pub async fn bans(&self, after: Bytes) -> Result<Members> {
+        let request = GetMembers {
+            page: after,
+            banned: true,
+            ..GetMembers::default()
+        };
+        let mut page = self.page_of_members(request).await?;
+        // An older edge answers with the members.
+        page.members.retain(|member| {
+            let authority = member.value.as_ref().and_then(|value| value.authority);
+            authority.is_some_and(|authority| authority.status() == MemberStatus::Banned)
+        });
+        Ok(page)
     }
 
     async fn page_of_members(&self, ask: GetMembers) -> Result<Members> {

@@ -27,9 +27,9 @@
 //! that the user has seen can also be read and searched without a connection.
 //!
 //! An application that shows a conversation reads a [`View`]: the messages as
-//! users see them, with edits and recalls applied. A bot reads the log itself
-//! ([`Group::entries`]): every entry exactly once and in order. The chain proves
-//! each entry.
+//! users see them, with edits and recalls applied. A bot reads [`Client::incoming`]: the new
+//! messages of all its groups. [`Group::entries`] is the log itself: every entry exactly once and in
+//! order. The chain proves each entry.
 //!
 //! Inside, [`core`] has the protocol without I/O, an engine combines its parts,
 //! and one task per client does the I/O.
@@ -54,6 +54,8 @@ mod feed;
 mod file_requests;
 mod files;
 mod group;
+mod history;
+mod incoming;
 mod invites;
 mod lifecycle;
 mod meetings;
@@ -93,6 +95,7 @@ pub use client::Client;
 pub use contacts::{Contact, Contacts, GroupInvitation, Relation};
 pub use conversations::{Conversation, Conversations};
 pub use core::backoff::Backoff;
+pub use core::incoming::{Gap, IncomingStart, Position};
 pub use core::messages::{Change, Message};
 pub use core::packets::RedPacket;
 pub use core::polls::{Poll, PollOption};
@@ -104,6 +107,8 @@ pub use event::{Event, Events, Presence, TentativeEntry};
 pub use feed::Entries;
 pub use files::{Download, Upload};
 pub use group::{Group, NewGroup, Range};
+pub use history::MessagePage;
+pub use incoming::{Arrival, Incoming, IncomingMessage, IncomingOptions, PositionFiles, Positions};
 pub use invites::{Applicant, Invitation, Joined, Link, NewLink, Preview};
 pub use meetings::{Attendee, Meeting, Place};
 pub use message::SendOptions;

@@ -16,7 +16,7 @@ use crate::receipt::Sent;
 /// Each method waits until the change is committed.
 impl Group {
     /// Replaces the text of this user's own message, and removes its kind and data.
-    /// [`Group::edit_with`] sets them.
+    /// [`Group::edit_text`] keeps them, and [`Group::edit_with`] sets them.
     ///
     /// # Errors
     /// When another user sent the message, or as [`Group::send`].

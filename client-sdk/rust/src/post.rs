@@ -11,11 +11,13 @@ use prost::Message as _;
 
 use crate::app_data;
 use crate::core::polls::Poll;
+use crate::entry::Entry;
 use crate::error::Result;
 use crate::group::Group;
 use crate::message::SendOptions;
 use crate::polls::{self, NewPoll};
 use crate::receipt::Sent;
+use crate::responses::only;
 
 /// A new message. It needs a text, a file or a poll.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -175,6 +177,29 @@ impl Group {
         let mut send = edit.request(self.id());
         (send.removed_mentions, send.removes_mention_of_all) = (removed, removes_all);
         self.queue(send).await?.await
+    }
+
+    /// Changes only the text of this user's own message: kind, data and files stay. It reads the
+    /// message first, so it needs a connection.
+    ///
+    /// # Errors
+    /// As [`Group::edit`], and when this user cannot see the message.
+    pub async fn edit_text(&self, seq: u64, text: impl Into<String>) -> Result<Sent> {
+        let mut post = Post::text(text);
+        let found = self.look_up(only(seq)).await?;
+        let newest = found.changes.last().or(found.entries.last());
+        // The data stays as it was written: parsing could round its numbers.
+        let before = newest.and_then(Entry::content);
+        let before = before.ok_or_else(|| Fault::from(Code::TargetNotFound))?;
+        let content = &mut post.content;
+        (content.kind, content.data) = (before.kind, before.data);
+        content.preview = (before.preview).filter(|preview| content.text.contains(&preview.url));
+        if content.text.is_empty() {
+            let first = found.entries.last().and_then(Entry::content);
+            content.text = files_in_words(&first.unwrap_or_default().attachments);
+            content.fallback = !content.text.is_empty();
+        }
+        self.edit_with(seq, post).await
     }
 
     /// Forwards a message with its files to another group. The copy names

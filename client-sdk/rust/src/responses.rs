@@ -27,6 +27,14 @@ pub struct Replies {
     pub more: bool,
 }
 
+/// The answer to `GetMessages`.
+pub(crate) struct Found {
+    pub(crate) entries: Vec<Entry>,
+    /// The latest edit of each, or its recall.
+    pub(crate) changes: Vec<Entry>,
+    pub(crate) more: bool,
+}
+
 impl Group {
     /// Adds a reaction to a message, or removes it with `on` false. A user can
     /// have up to 5 reactions to a message.
@@ -77,7 +85,7 @@ impl Group {
             before: before.unwrap_or_default(),
             ..GetMessages::default()
         };
-        self.messages(wanted).await
+        Ok(self.current(self.look_up(wanted).await?))
     }
 
     /// A single message with its current text, such as a quoted one. `None` if
@@ -86,11 +94,7 @@ impl Group {
     /// # Errors
     /// When the group does not exist for this user.
     pub async fn message(&self, seq: u64) -> Result<Option<Message>> {
-        let wanted = GetMessages {
-            seqs: vec![seq],
-            ..GetMessages::default()
-        };
-        Ok(self.messages(wanted).await?.messages.pop())
+        Ok(self.current(self.look_up(only(seq)).await?).messages.pop())
     }
 
     /// The first entry at or after a time, in milliseconds since 1970, or else the newest one. `None`
@@ -110,7 +114,7 @@ impl Group {
         }
     }
 
-    async fn messages(&self, wanted: GetMessages) -> Result<Replies> {
+    pub(crate) async fn look_up(&self, wanted: GetMessages) -> Result<Found> {
         let request = Request::GetMessages(GetMessages {
             group: self.id.to_bytes(),
             ..wanted
@@ -125,10 +129,22 @@ impl Group {
         };
         let unreadable =
             |error: folkmoot_wire::entry::EntryError| ClientError::Protocol(error.to_string());
-        let changes = entries(&found.changes).map_err(unreadable)?;
+        Ok(Found {
+            entries: entries(&found.entries).map_err(unreadable)?,
+            changes: entries(&found.changes).map_err(unreadable)?,
+            more: found.more,
+        })
+    }
+
+    /// The messages as this user sees them now.
+    pub(crate) fn current(&self, found: Found) -> Replies {
+        let Found {
+            entries,
+            changes,
+            more,
+        } = found;
         let hidden = self.client.own().hidden(&self.id);
-        let mut messages: Vec<Message> = entries(&found.entries)
-            .map_err(unreadable)?
+        let mut messages: Vec<Message> = entries
             .into_iter()
             .filter(|entry| !is_hidden(&hidden, entry.seq()))
             .map(Message::new)
@@ -139,10 +155,15 @@ impl Group {
                 message.change(change);
             }
         }
-        Ok(Replies {
-            messages,
-            more: found.more,
-        })
+        Replies { messages, more }
+    }
+}
+
+/// The request for one message.
+pub(crate) fn only(seq: u64) -> GetMessages {
+    GetMessages {
+        seqs: vec![seq],
+        ..GetMessages::default()
     }
 }
 

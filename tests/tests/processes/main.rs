@@ -26,6 +26,7 @@ mod hooks;
 mod hooks_brokers;
 mod http_server;
 mod http_sessions;
+mod incoming;
 mod invites;
 mod lease;
 mod leaving;

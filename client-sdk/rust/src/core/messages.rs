@@ -442,7 +442,7 @@ impl Messages {
 }
 
 /// Decodes the entries of a page, which continue the chain `before`.
-fn verify(group: GroupId, page: &LogSlice, before: Chain) -> Result<Vec<Entry>, String> {
+pub(super) fn verify(group: GroupId, page: &LogSlice, before: Chain) -> Result<Vec<Entry>, String> {
     let from = page.covers.unwrap_or_default().from;
     let mut chain = before;
     let mut entries = Vec::with_capacity(page.entries.len());

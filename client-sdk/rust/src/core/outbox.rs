@@ -220,9 +220,11 @@ impl Outbox {
         let lane = self.lanes.get_mut(&group)?;
         let item = lane.next(window)?;
         let first = item.id.is_none();
-        let id = *item
-            .id
-            .get_or_insert_with(|| ClientMsgId::new(stamp, unique(item.local, rng)));
+        // The answer of a bot comes with its id.
+        let id = *item.id.get_or_insert_with(|| {
+            ClientMsgId::from_slice(&item.send.client_msg_id)
+                .unwrap_or_else(|_| ClientMsgId::new(stamp, unique(item.local, rng)))
+        });
         item.send.client_msg_id = id.to_bytes();
         item.state = State::Sending;
         let attempt = Attempt {

@@ -241,7 +241,15 @@ impl Engine {
         }
     }
 
+    /// An active group gets no bumps, so lists and streams learn of its entries here.
+    fn report_change(&self, group: GroupId) {
+        // An error means that there is neither.
+        let _ = self.changed.send(group);
+    }
+
     pub(super) fn delivered(&mut self, group: GroupId, deliver: Deliver) {
+        // Also if no reader takes the entries.
+        self.report_change(group);
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             let output = follow.timeline.deliver(deliver);
             self.pass_on(group, output);
@@ -249,6 +257,7 @@ impl Engine {
     }
 
     pub(super) fn gap(&mut self, group: GroupId, head: &Head) {
+        self.report_change(group);
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.gap(head);
             self.follows.due.now(group);
@@ -331,8 +340,7 @@ impl Engine {
     fn pass_on(&mut self, group: GroupId, output: Output) {
         self.follows.due.now(group);
         if !output.entries.is_empty() {
-            // An error means that nobody has a list of conversations.
-            let _ = self.changed.send(group);
+            self.report_change(group);
         }
         for note in output.notes {
             match note {

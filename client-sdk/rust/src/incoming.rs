@@ -1,0 +1,379 @@
+//! One stream of the new messages of all groups, for bots and inboxes.
+//!
+//! It activates no group, so it has no part in their limit, and views run beside it. It compares the
+//! heads in the user's list with its positions, fetches what is missing, and wakes at bumps.
+
+mod message;
+mod positions;
+mod schedule;
+mod source;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_wire::{ClientMsgId, GroupId};
+use tokio::sync::broadcast::{self, error::RecvError};
+use tokio::task::{JoinError, JoinSet};
+use tokio::time::{Instant, sleep, sleep_until};
+
+pub use message::IncomingMessage;
+pub use positions::{PositionFiles, Positions};
+use schedule::{Listed, Schedule};
+use source::Source;
+
+use crate::client::Client;
+use crate::conversations::AT_ONCE;
+use crate::core::incoming::{Gap, IncomingStart, Position, Turn};
+use crate::entry::Entry;
+use crate::error::{ClientError, Result};
+use crate::event::{Event, Events};
+use crate::group::Group;
+
+/// The pause after the list could not be read, or lacked a group with news.
+const LIST_RETRY: Duration = Duration::from_millis(500);
+/// How often the stream asks for a group with news: the list follows a moment after a join.
+const LIST_ATTEMPTS: u32 = 6;
+/// The stream reads the whole list this often, so that a lost bump only delays a message.
+const LIST_EVERY: Duration = Duration::from_mins(1);
+
+/// Where a stream keeps its positions, and where it begins.
+#[derive(Clone)]
+#[must_use]
+pub struct IncomingOptions {
+    positions: Arc<dyn Positions>,
+    start: IncomingStart,
+}
+
+impl IncomingOptions {
+    /// Only one stream at a time may use the position of a group.
+    pub fn new(positions: impl Positions) -> Self {
+        Self {
+            positions: Arc::new(positions),
+            start: IncomingStart::default(),
+        }
+    }
+
+    /// Where the stream begins in a group without a position.
+    pub fn start(mut self, start: IncomingStart) -> Self {
+        self.start = start;
+        self
+    }
+}
+
+impl fmt::Debug for IncomingOptions {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("IncomingOptions")
+            .field("start", &self.start)
+            .finish_non_exhaustive()
+    }
+}
+
+/// What a stream gives.
+#[derive(Debug, Clone)]
+pub enum Arrival {
+    /// A message of another sender.
+    Message(Box<IncomingMessage>),
+    /// The stream could not continue at its position in this group. It goes on.
+    Gap(GroupId, Gap),
+}
+
+/// Each message of others at least once, and in the order of its group. A message can take a second
+/// longer than in a view. Imported and recalled messages are left out.
+///
+/// ```no_run
+/// # async fn run(client: folkmoot_client::Client) -> folkmoot_client::Result<()> {
+/// use folkmoot_client::{Arrival, IncomingOptions, PositionFiles};
+///
+/// let options = IncomingOptions::new(PositionFiles::new("positions"));
+/// let mut incoming = client.incoming(options).await?;
+/// loop {
+///     if let Arrival::Message(question) = incoming.next().await?
+///         && let Err(refusal) = question.answer("One moment, please.").await
+///     {
+///         eprintln!("{refusal}");
+///     }
+/// }
+/// # }
+/// ```
+pub struct Incoming {
+    source: Source,
+    events: Events,
+    active_changes: broadcast::Receiver<GroupId>,
+    schedule: Schedule,
+    fetches: JoinSet<(GroupId, Result<(Position, Turn)>)>,
+    current: Option<CurrentTurn>,
+    /// At most one request for the list, with the groups that it must have if the user is in them.
+    listing: JoinSet<(Vec<GroupId>, Result<Vec<Listed>>)>,
+    /// Groups with news that the schedule lacks: when to ask for each, and the attempts left.
+    unlisted: BTreeMap<GroupId, (Instant, u32)>,
+    list_all_at: Instant,
+}
+
+/// The turn whose messages the application gets now.
+struct CurrentTurn {
+    group: GroupId,
+    gap: Option<Gap>,
+    messages: VecDeque<Entry>,
+    own_ids: Arc<BTreeSet<ClientMsgId>>,
+    saved: Position,
+    /// After the message that the application has.
+    given: Position,
+    end: Position,
+    head: u64,
+}
+
+impl fmt::Debug for Incoming {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Incoming")
+            .field("groups", &self.schedule.len())
+            .finish_non_exhaustive()
+    }
+}
+
+impl Client {
+    /// The new messages of all groups of this user, also of those that the user joins later. Waits
+    /// for a connection.
+    ///
+    /// # Errors
+    /// When the user is in more than 10,000 groups, the positions fail, or the client has ended.
+    pub async fn incoming(&self, options: IncomingOptions) -> Result<Incoming> {
+        Incoming::open(self, None, options).await
+    }
+}
+
+impl Group {
+    /// Like [`Client::incoming`], for this group alone.
+    ///
+    /// # Errors
+    /// When the group does not exist for this user, the positions fail, or the client has ended.
+    pub async fn incoming(&self, options: IncomingOptions) -> Result<Incoming> {
+        Incoming::open(&self.client, Some(self.id), options).await
+    }
+}
+
+impl Incoming {
+    async fn open(
+        client: &Client,
+        only: Option<GroupId>,
+        options: IncomingOptions,
+    ) -> Result<Self> {
+        let mut incoming = Self {
+            source: Source {
+                client: client.clone(),
+                positions: options.positions,
+                start: options.start,
+                only,
+            },
+            // Before the first request, so that no change is lost.
+            events: client.events(),
+            active_changes: client.changed_groups().subscribe(),
+            schedule: Schedule::default(),
+            fetches: JoinSet::new(),
+            current: None,
+            listing: JoinSet::new(),
+            unlisted: BTreeMap::new(),
+            list_all_at: Instant::now() + LIST_EVERY,
+        };
+        let groups = loop {
+            match incoming.source.open().await {
+                Err(error) if may_pass(&error) => sleep(LIST_RETRY).await,
+                groups => break groups?,
+            }
+        };
+        incoming.listed(Vec::new(), Ok(groups))?;
+        Ok(incoming)
+    }
+
+    /// Saves the position after the previous message, and waits for the next one. Lost connections
+    /// only make it wait. If you drop the future, no message is lost.
+    ///
+    /// # Errors
+    /// As [`Client::incoming`] and [`Group::incoming`]. After an error of the positions, you can call
+    /// this again.
+    pub async fn next(&mut self) -> Result<Arrival> {
+        loop {
+            if let Some(arrival) = self.continue_turn().await? {
+                return Ok(arrival);
+            }
+            let wake_at = self.start_requests(Instant::now());
+            tokio::select! {
+                // News first, so that a lost group gives no more pages.
+                biased;
+                event = self.events.next() => {
+                    let event = event.ok_or_else(|| self.source.client.ended())?;
+                    self.note(event)?;
+                }
+                group = self.active_changes.recv() => match group {
+                    Ok(group) => self.changed(group, None),
+                    Err(RecvError::Lagged(_)) => self.list_all_at = Instant::now(),
+                    Err(RecvError::Closed) => return Err(self.source.client.ended()),
+                },
+                Some(task) = self.listing.join_next() => {
+                    let (expected, groups) = output(task)?;
+                    self.listed(expected, groups)?;
+                }
+                Some(task) = self.fetches.join_next() => {
+                    let (group, turn) = output(task)?;
+                    self.fetched(group, turn)?;
+                }
+                () = sleep_until(wake_at) => {}
+            }
+        }
+    }
+
+    async fn continue_turn(&mut self) -> Result<Option<Arrival>> {
+        let Some(turn) = &mut self.current else {
+            return Ok(None);
+        };
+        if let Some(gap) = turn.gap.take() {
+            return Ok(Some(Arrival::Gap(turn.group, gap)));
+        }
+        let finished = if turn.messages.is_empty() {
+            turn.end
+        } else {
+            turn.given
+        };
+        if finished != turn.saved {
+            self.source.positions.save(turn.group, finished).await?;
+            turn.saved = finished;
+        }
+        let Some(entry) = turn.messages.pop_front() else {
+            (self.schedule).finished(turn.group, turn.end, turn.head, Instant::now());
+            self.current = None;
+            return Ok(None);
+        };
+        turn.given = turn.given.after(&entry);
+        Ok(Some(Arrival::Message(Box::new(IncomingMessage {
+            group: self.source.client.group(turn.group),
+            message: entry.into(),
+            own_ids: Arc::clone(&turn.own_ids),
+            answers: Arc::default(),
+        }))))
+    }
+
+    /// Returns when the next request is due.
+    fn start_requests(&mut self, now: Instant) -> Instant {
+        while let Some(fetch) = self.schedule.next_fetch(now) {
+            let source = self.source.clone();
+            (self.fetches).spawn(async move { (fetch.group, source.fetch(fetch).await) });
+        }
+        if self.listing.is_empty() {
+            self.start_listing(now);
+        }
+        let fetch_at = self.schedule.wake_at().unwrap_or(now + LIST_EVERY);
+        if !self.listing.is_empty() {
+            return fetch_at;
+        }
+        let unlisted = self.unlisted.values().map(|(at, _)| *at);
+        unlisted.fold(fetch_at.min(self.list_all_at), Instant::min)
+    }
+
+    fn start_listing(&mut self, now: Instant) {
+        let source = self.source.clone();
+        if self.list_all_at <= now {
+            self.list_all_at = now + LIST_EVERY;
+            let known = self.schedule.groups().collect();
+            (self.listing).spawn(async move { (known, source.list_all().await) });
+            return;
+        }
+        let mut groups = Vec::new();
+        self.unlisted.retain(|group, (at, attempts)| {
+            if *at <= now && groups.len() < AT_ONCE {
+                groups.push(*group);
+                (*at, *attempts) = (now + LIST_RETRY, *attempts - 1);
+            }
+            *attempts > 0
+        });
+        if !groups.is_empty() {
+            (self.listing).spawn(async move { (Vec::new(), source.list(&groups).await) });
+        }
+    }
+
+    fn note(&mut self, event: Event) -> Result<()> {
+        match event {
+            Event::Bump { group, head, .. } => self.changed(group, Some(Position::of_head(&head))),
+            Event::AccessLost { group, fault } if self.source.only == Some(group) => {
+                return Err(fault.into());
+            }
+            Event::AccessLost { group, .. } => self.schedule.remove(group),
+            Event::Connected { .. } | Event::Missed(_) => self.list_all_at = Instant::now(),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn changed(&mut self, group: GroupId, head: Option<Position>) {
+        if self.schedule.has(group) {
+            self.schedule.changed(group, head);
+        } else if self.source.only.is_none() && group != self.source.client.user().self_group() {
+            self.unlisted.insert(group, (Instant::now(), LIST_ATTEMPTS));
+        }
+    }
+
+    fn listed(&mut self, expected: Vec<GroupId>, groups: Result<Vec<Listed>>) -> Result<()> {
+        let now = Instant::now();
+        let groups = match groups {
+            Ok(groups) => groups,
+            Err(error) => {
+                self.list_all_at = now + LIST_RETRY;
+                return if may_pass(&error) { Ok(()) } else { Err(error) };
+            }
+        };
+        let mut missing = BTreeSet::from_iter(expected);
+        for listed in groups {
+            missing.remove(&listed.group);
+            self.schedule.add(listed, now);
+            if self.unlisted.remove(&listed.group).is_some() {
+                // Its news can be later than this answer.
+                self.schedule.changed(listed.group, None);
+            }
+        }
+        for group in missing {
+            self.schedule.remove(group);
+        }
+        source::check_number(self.schedule.len())
+    }
+
+    fn fetched(&mut self, group: GroupId, turn: Result<(Position, Turn)>) -> Result<()> {
+        match turn {
+            Ok((position, turn)) if self.schedule.has(group) => {
+                self.current = Some(CurrentTurn {
+                    group,
+                    gap: turn.gap,
+                    messages: turn.messages.into(),
+                    own_ids: Arc::new(turn.own_ids),
+                    saved: position,
+                    given: position,
+                    end: turn.end,
+                    head: turn.head,
+                });
+            }
+            Ok(_) => self.schedule.failed(group, Instant::now()),
+            Err(error) => {
+                self.schedule.failed(group, Instant::now());
+                // If the user has lost one group of many, the list will say so.
+                let spares_others = error.code().is_some() && self.source.only.is_none();
+                if !may_pass(&error) && !spares_others {
+                    return Err(error);
+                }
+                tracing::warn!(%group, %error, "cannot read the new messages of a group: trying again");
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether the same request may succeed later.
+fn may_pass(error: &ClientError) -> bool {
+    error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
+}
+
+/// Passes on a panic of the application's [`Positions`].
+fn output<T>(task: std::result::Result<T, JoinError>) -> Result<T> {
+    task.map_err(|error| match error.try_into_panic() {
+        Ok(panic) => std::panic::resume_unwind(panic),
+        Err(_) => ClientError::Closed,
+    })
+}

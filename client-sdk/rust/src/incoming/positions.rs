@@ -1,0 +1,79 @@
+//! Where a stream keeps its positions. Neither the read cursor nor the position in the local store
+//! serves: sending moves the first, and views move the second.
+
+use std::io::{self, ErrorKind};
+use std::path::PathBuf;
+
+use async_trait::async_trait;
+use folkmoot_wire::GroupId;
+
+use crate::core::incoming::Position;
+use crate::store::StoreError;
+
+/// The positions of one stream of one user, for example in your database. An error of either method
+/// is an error of the stream.
+#[async_trait]
+pub trait Positions: Send + Sync + 'static {
+    /// The position that was last saved for this group.
+    async fn load(&self, group: GroupId) -> Result<Option<Position>, StoreError>;
+
+    /// Replaces the position of this group.
+    async fn save(&self, group: GroupId, position: Position) -> Result<(), StoreError>;
+}
+
+/// A folder with a small file for each group.
+#[derive(Debug, Clone)]
+pub struct PositionFiles {
+    folder: PathBuf,
+}
+
+impl PositionFiles {
+    /// The first position creates the folder.
+    pub fn new(folder: impl Into<PathBuf>) -> Self {
+        Self {
+            folder: folder.into(),
+        }
+    }
+
+    fn path(&self, group: GroupId) -> PathBuf {
+        self.folder.join(format!("{group}.position"))
+    }
+
+    fn error(&self, group: GroupId, what: &'static str, error: &io::Error) -> StoreError {
+        StoreError::Io {
+            path: self.path(group).display().to_string(),
+            what,
+            reason: error.to_string(),
+        }
+    }
+
+    /// Replaces the file at once, so that a killed process leaves the old or the new position.
+    fn write(&self, group: GroupId, position: Position) -> io::Result<()> {
+        let mut folder = std::fs::DirBuilder::new();
+        #[cfg(unix)]
+        std::os::unix::fs::DirBuilderExt::mode(&mut folder, 0o700);
+        folder.recursive(true).create(&self.folder)?;
+        let path = self.path(group);
+        let new = path.with_extension("new");
+        std::fs::write(&new, position.to_bytes())?;
+        std::fs::rename(&new, path)
+    }
+}
+
+// Not on another thread: a cancelled save could overtake the next one there.
+#[async_trait]
+impl Positions for PositionFiles {
+    async fn load(&self, group: GroupId) -> Result<Option<Position>, StoreError> {
+        match std::fs::read(self.path(group)) {
+            // A loss of power can leave an empty file.
+            Ok(bytes) => Ok(Position::from_bytes(&bytes)),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(self.error(group, "read", &error)),
+        }
+    }
+
+    async fn save(&self, group: GroupId, position: Position) -> Result<(), StoreError> {
+        let written = self.write(group, position);
+        written.map_err(|error| self.error(group, "write", &error))
+    }
+}

@@ -1,0 +1,164 @@
+//! The requests of a stream.
+
+use std::sync::Arc;
+
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GroupSummary, ListGroups};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+
+use super::positions::Positions;
+use super::schedule::{Fetch, Listed};
+use crate::client::Client;
+use crate::core::incoming::{IncomingStart, Position, Reader, Turn};
+use crate::error::{ClientError, Result, unexpected_answer};
+use crate::group::Range;
+
+/// Entries of one turn.
+const TURN: u32 = 50;
+
+#[derive(Clone)]
+pub(super) struct Source {
+    pub(super) client: Client,
+    pub(super) positions: Arc<dyn Positions>,
+    pub(super) start: IncomingStart,
+    /// The group of a stream that has only one.
+    pub(super) only: Option<GroupId>,
+}
+
+impl Source {
+    /// Makes a call once the client has a session, and room beside the calls of the application.
+    async fn call<T>(&self, call: impl Future<Output = T>) -> T {
+        self.client.files().wait_for_edge().await;
+        let _permit = self.client.stream_calls().acquire().await;
+        call.await
+    }
+
+    /// All groups of the stream.
+    pub(super) async fn list_all(&self) -> Result<Vec<Listed>> {
+        if let Some(group) = self.only {
+            let listed = self.list(&[group]).await?;
+            if listed.is_empty() {
+                self.call(self.client.group(group).info()).await?;
+                return Err(unavailable("the user's list does not have the group yet"));
+            }
+            return Ok(listed);
+        }
+        let groups = self.call(self.client.list_groups()).await?;
+        Ok(groups.iter().filter_map(listed).collect())
+    }
+
+    /// Those of these groups that the user's list has.
+    pub(super) async fn list(&self, groups: &[GroupId]) -> Result<Vec<Listed>> {
+        let request = Request::ListGroups(ListGroups {
+            groups: groups.iter().map(GroupId::to_bytes).collect(),
+            ..ListGroups::default()
+        });
+        match self.call(self.client.call(request)).await? {
+            Body::Groups(answer) => {
+                let listed = answer.groups.iter().filter_map(listed);
+                Ok(listed.filter(|one| groups.contains(&one.group)).collect())
+            }
+            other => Err(unexpected_answer(&other)),
+        }
+    }
+
+    /// Lists the groups, and fixes what "now" is at the very first start.
+    pub(super) async fn open(&self) -> Result<Vec<Listed>> {
+        let groups = self.list_all().await?;
+        check_number(groups.len())?;
+        // A position in the self group says that the stream of all groups has started before.
+        let marker = self.only.unwrap_or(self.client.user().self_group());
+        if self.start != IncomingStart::Now || self.positions.load(marker).await?.is_some() {
+            return Ok(groups);
+        }
+        let mut has_all_heads = true;
+        for one in &groups {
+            match (self.positions.load(one.group).await?, one.head) {
+                (None, Some(head)) => self.positions.save(one.group, head).await?,
+                (None, None) => has_all_heads = false,
+                (Some(_), _) => {}
+            }
+        }
+        if !has_all_heads {
+            return Err(unavailable("the home of a group is unreachable"));
+        }
+        if self.only.is_none() {
+            self.positions.save(marker, Position::default()).await?;
+        }
+        Ok(groups)
+    }
+
+    /// The position of a group, and its next turn.
+    pub(super) async fn fetch(&self, fetch: Fetch) -> Result<(Position, Turn)> {
+        let reader = Reader {
+            group: fetch.group,
+            user: self.client.user(),
+            start: self.start,
+            joined: fetch.joined,
+        };
+        let position = match fetch.position {
+            Some(position) => position,
+            None => self.first_position(&reader).await?,
+        };
+        let position = position.at_least(reader.lowest_seq());
+        if fetch.head.is_some_and(|head| position.is_at(&head)) {
+            let nothing = Turn {
+                end: position,
+                ..Turn::default()
+            };
+            return Ok((position, nothing));
+        }
+        let range = Range {
+            after: position.seq,
+            limit: TURN,
+            ..Range::default()
+        };
+        let page = self
+            .call(self.client.group(fetch.group).history(range))
+            .await?;
+        let turn = reader
+            .turn(position, &page)
+            .map_err(ClientError::Protocol)?;
+        Ok((position, turn))
+    }
+
+    async fn first_position(&self, reader: &Reader) -> Result<Position> {
+        let saved = self.positions.load(reader.group).await?;
+        if saved.is_some() || reader.joined.is_some() || self.start == IncomingStart::History {
+            return Ok(saved.unwrap_or_default());
+        }
+        // An older node does not say where the user joined. Both guesses move, so save them now.
+        let info = self.call(self.client.group(reader.group).info()).await?;
+        let membership = info.me.and_then(|member| member.authority);
+        let position = Position::default()
+            .at_least(info.cursor.map_or(0, |cursor| cursor.seq))
+            .at_least(membership.map_or(0, |membership| membership.seq));
+        self.positions.save(reader.group, position).await?;
+        Ok(position)
+    }
+}
+
+/// Refuses more groups than get bumps.
+pub(super) fn check_number(groups: usize) -> Result<()> {
+    if groups <= limits::PASSIVE_GROUPS_MAX {
+        return Ok(());
+    }
+    let detail = format!(
+        "the user is in {groups} groups, and a stream follows at most {}: leave some, or receive the messages with a hook",
+        limits::PASSIVE_GROUPS_MAX
+    );
+    Err(Fault::new(Code::TooLarge, detail).into())
+}
+
+fn listed(summary: &GroupSummary) -> Option<Listed> {
+    Some(Listed {
+        group: GroupId::from_slice(&summary.group).ok()?,
+        joined: summary.joined,
+        head: summary.head.as_ref().map(Position::of_head),
+    })
+}
+
+fn unavailable(detail: &str) -> ClientError {
+    Fault::new(Code::Unavailable, detail).into()
+}
