@@ -23,7 +23,9 @@ test("a notification follows an edit without a sound, and ends with its message"
   for (const group of ["edited", "deleted", "same", "unreachable"]) await show(worker, group, 5, "hunter2");
   await worker.showNotification("A push", { body: "pushed", tag: "messages", data: { group: "deleted" } });
   const now = { edited: { text: "redacted", isEdited: true }, same: { text: "hunter2 and more", isEdited: false } };
-  await reviseNotifications(worker, async (group) => (group === "unreachable" ? Promise.reject(group) : now[group]));
+  await reviseNotifications(worker, [], async (group) =>
+    group === "unreachable" ? Promise.reject(group) : now[group],
+  );
   assert.deepEqual(Object.fromEntries([...worker.shown].map(([tag, { body }]) => [tag, body])), {
     edited: "redacted",
     same: "hunter2",
@@ -57,18 +59,25 @@ test("a push closes when what it is about was read, and not while it is ahead of
   }
 });
 
-test("a push stays although the page does not know its message yet", async () => {
+test("a push without a message stays only while it is ahead of the page", async () => {
   const worker = notifier();
   await worker.showNotification("A push", { tag: "messages", data: { group: "new", seq: 3, messages: 1 } });
-  await reviseNotifications(worker, async () => undefined);
-  assert.equal(worker.shown.size, 1);
+  for (const [listed, left] of [
+    [{ group: "other", headSeq: 9 }, 1],
+    [{ group: "new" }, 1],
+    [{ group: "new", headSeq: 2 }, 1],
+    [{ group: "new", headSeq: 3 }, 0],
+  ]) {
+    await reviseNotifications(worker, [listed], async () => undefined);
+    assert.equal(worker.shown.size, left, JSON.stringify(listed));
+  }
 });
 
 test("a late answer brings back no notification, and touches no newer one", async () => {
   for (const answer of [undefined, { text: "redacted", isEdited: true }]) {
     const worker = notifier();
     for (const group of ["closed", "replaced"]) await show(worker, group, 5, "old");
-    await reviseNotifications(worker, async (group) => {
+    await reviseNotifications(worker, [], async (group) => {
       if (group === "closed") worker.shown.get(group).close();
       else await show(worker, group, 6, "new");
       return answer;

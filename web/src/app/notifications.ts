@@ -19,7 +19,7 @@ const REVISE_MS = 60_000;
 async function revise(chat: Chat, onlyGroup?: string): Promise<void> {
   const worker = await registration();
   if (worker?.getNotifications === undefined) return;
-  await reviseNotifications(worker, async (group, seq) => {
+  await reviseNotifications(worker, chat.client.conversations.list, async (group, seq) => {
     const line = await currentLine(chat, group, seq);
     return line && { text: lineOf(line.text), isEdited: line.isEdited === true };
   }, onlyGroup);

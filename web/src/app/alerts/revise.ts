@@ -18,7 +18,12 @@ type ReadText = (group: string, seq: number) => Promise<{ text: string; isEdited
 const subjectOf = ({ data }: Notification): Subject => ({ group: null, ...data });
 
 /** Revises the notification of a group, or all. One whose message cannot be read now stays for the next attempt. */
-export async function reviseNotifications(notifier: Notifier, read: ReadText, onlyGroup?: string): Promise<void> {
+export async function reviseNotifications(
+  notifier: Notifier,
+  list: readonly Conversation[],
+  read: ReadText,
+  onlyGroup?: string,
+): Promise<void> {
   const revise = async (old: Notification): Promise<void> => {
     const { tag, title, body, icon } = old;
     const data = subjectOf(old);
@@ -28,8 +33,9 @@ export async function reviseNotifications(notifier: Notifier, read: ReadText, on
     // Meanwhile the user may have closed it, or a newer one may have replaced it.
     const [shown] = await notifier.getNotifications({ tag });
     if (shown?.body !== body || JSON.stringify(shown.data) !== JSON.stringify(old.data)) return;
-    // A push can be ahead of what the page knows. After a recall, the server replaces it.
-    if (now === undefined && data.messages === undefined) shown.close();
+    // A push can be ahead of what the page knows.
+    const isAhead = data.messages !== undefined && (list.find(({ group }) => group === data.group)?.headSeq ?? 0) < seq;
+    if (now === undefined && !isAhead) shown.close();
     else if (now?.isEdited && now.text !== body)
       await notifier.showNotification(title, { body: now.text, tag, icon, data, silent: true });
   };
