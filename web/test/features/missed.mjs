@@ -35,6 +35,10 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     await open(isCovered ? `${group}/thread/${root}` : group);
     await sleep(READ_MS);
   };
+  const close = async (isClosed) => {
+    await open(isClosed ? "" : group);
+    if (isClosed) await ann.lacks(".timeline"); // until then, she reads what arrives
+  };
   const miss = (name, leave, count, { thread, tail = "" } = {}) =>
     step(name, async () => {
       const part = thread ? ".panel" : ".conversation";
@@ -66,9 +70,7 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
   await miss("offline", cut, 80);
   await miss("alone", hide, 0);
   await miss("few and high", cut, 4, { tail: "\nx".repeat(12) });
-  await miss("few and high in a closed group", (isClosed) => open(isClosed ? "" : group), 4, {
-    tail: "\nx".repeat(12),
-  });
+  await miss("few and high in a closed group", close, 4, { tail: "\nx".repeat(12) });
   await miss("behind a panel", cover, 40);
   await cover(true);
   await miss("offline in a thread", cut, 40, { thread: root });

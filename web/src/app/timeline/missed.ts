@@ -25,6 +25,8 @@ export function useMissed(
   const { client, me } = useChat();
   const [line, setLine] = useState<string>();
   const [isMoving, setMoving] = useState(false);
+  // What was written before the list opened is missed, even if it arrives afterwards.
+  const [openedTime] = useState(() => client.now());
   const latest = useRef({ list, readTo });
   latest.current = { list, readTo };
   /** The list has seen the seqs up to `tip`. Those from `after` to `until` were missed, and can arrive in several pages. */
@@ -49,7 +51,7 @@ export function useMissed(
     const first = added.find((row) => row.kind === "message" && row.message.sender !== me);
     if (first === undefined) return;
     if (seqOf(first) > gap.until) {
-      const liveFrom = Math.max(hlcMillis(client.welcome?.stamp ?? 0n), client.now() - LATE_MS);
+      const liveFrom = Math.max(openedTime, hlcMillis(client.welcome?.stamp ?? 0n), client.now() - LATE_MS);
       if (first.time >= liveFrom && !client.away && !isCovered(box.current)) return;
       if (!isMoving) gap.after = known;
       gap.until = group.head.seq;
