@@ -1,54 +1,88 @@
-/** Hooks for one group. Each takes the group's id, and keeps the group open while its component is mounted. */
-import type { FolkmootError, FollowedThread, Group, Member, Message, Outgoing } from "@folkmoot/client";
+/** Hooks for one group. Each takes the group's id, and keeps the group open while its component is mounted. Without an id, it is empty. */
+import { Code, FolkmootError, type FollowedThread, type Group, type Member, type Message, type Outgoing } from "@folkmoot/client";
 import { useCallback, useMemo, useReducer, useSyncExternalStore } from "react";
-import { useLive, type Watch } from "./live.ts";
+import { EMPTY_LIST, EMPTY_MAP, useLive, type Watch } from "./live.ts";
 import { useOpenGroups } from "./provider.ts";
 
-/** The open group, for everything that has no hook. */
-export function useGroup(id: string): Group {
+/** Has the error if the client refuses to open the group: the id is malformed, or too many groups are open. */
+function useOpened(id: string | undefined): { group?: Group | undefined; error?: FolkmootError } {
   const groups = useOpenGroups();
-  return useSyncExternalStore(useCallback((replaced: () => void) => groups.retain(id, replaced), [groups, id]), () => groups.open(id));
+  const { subscribe, read } = useMemo(() => {
+    let refusal: FolkmootError | undefined;
+    const read = (): Group | FolkmootError | undefined => {
+      try {
+        return refusal ?? (id ? groups?.open(id) : undefined);
+      } catch (error) {
+        return (refusal = error instanceof FolkmootError ? error : new FolkmootError(Code.Invalid, "invalid", (error as Error).message, false));
+      }
+    };
+    return {
+      read,
+      subscribe: (replaced: () => void) => (id && groups && !refusal ? groups.retain(id, replaced) : () => {}),
+    };
+  }, [groups, id]);
+  const opened = useSyncExternalStore(subscribe, read, read);
+  return opened instanceof FolkmootError ? { error: opened } : { group: opened };
+}
+
+/** The open group, for everything that has no hook. Undefined without an id or a client. Throws if it cannot be opened. */
+export function useGroup(id: string): Group;
+export function useGroup(id: string | undefined): Group | undefined;
+export function useGroup(id: string | undefined): Group | undefined {
+  const { group, error } = useOpened(id);
+  if (error !== undefined) throw error;
+  return group;
 }
 
 /** The functions stay the same as long as the group does. */
-export interface Timeline {
-  readonly group: Group;
+export interface Timeline<Opened = Group> {
+  /** Undefined without a client or a well-formed id. `send` and `post` then throw. */
+  readonly group: Opened;
   /** Oldest first. Unchanged messages are the same objects as before, so `memo` skips their rows. */
   readonly messages: readonly Message[];
   /** The user's messages that are not in `messages` yet. They stay the same objects when their `state` changes. */
   readonly unsent: readonly Outgoing[];
   /** Whether `messages` begins with the oldest message that the user can read. */
   readonly complete: boolean;
-  /** Why the user can no longer read the group. */
+  /** Why the user cannot read the group, or no longer. */
   readonly lost: FolkmootError | undefined;
   readonly loadOlder: Group["loadOlder"];
   readonly send: Group["send"];
+  readonly post: Group["post"];
   readonly retry: Group["retry"];
   readonly discard: Group["discard"];
   readonly markRead: Group["markRead"];
 }
 
 /** The group emits `cursors` when a server has activated it. Only then does it know where the user's history begins. */
-const watchTimeline: Watch<Group> = (group, changed) => [group.view.on("change", changed), group.on("cursors", changed), group.on("error", changed)];
+const watchTimeline: Watch<Group> = (group, changed) => [group.view.on("change", changed), group.on("cursors", changed), group.on("lost", changed)];
 
 /** The messages of a group, and the functions of a chat screen. */
-export function useTimeline(id: string): Timeline {
-  const group = useGroup(id);
+export function useTimeline(id: string): Timeline;
+export function useTimeline(id: string | undefined): Timeline<Group | undefined>;
+export function useTimeline(id: string | undefined): Timeline<Group | undefined> {
+  const { group, error } = useOpened(id);
   const [, render] = useReducer((count: number) => count + 1, 0);
-  const actions = useMemo(() => ({
-    // An empty page changes `complete` without an event.
-    loadOlder: (limit?: number) => group.loadOlder(limit).finally(render),
-    send: group.send.bind(group),
-    retry: group.retry.bind(group),
-    discard: group.discard.bind(group),
-    markRead: group.markRead.bind(group),
-  }), [group]);
+  const actions = useMemo(() => {
+    const refuse = (): never => {
+      throw error ?? new Error("nothing was sent, because useTimeline has no group yet: wait for its id and the client");
+    };
+    return {
+      // An empty page changes `complete` without an event.
+      loadOlder: async (limit?: number) => group?.loadOlder(limit).finally(render) ?? false,
+      send: group?.send.bind(group) ?? refuse,
+      post: group?.post.bind(group) ?? refuse,
+      retry: group?.retry.bind(group) ?? refuse,
+      discard: group?.discard.bind(group) ?? refuse,
+      markRead: group?.markRead.bind(group) ?? (async () => {}),
+    };
+  }, [group, error]);
   return {
     group,
-    messages: useLive(group, watchTimeline, () => group.view.messages),
-    unsent: useLive(group, watchTimeline, () => group.view.unsent),
-    complete: useLive(group, watchTimeline, () => group.complete),
-    lost: useLive(group, watchTimeline, () => group.lost),
+    messages: useLive(group, watchTimeline, ({ view }) => view.messages, EMPTY_LIST),
+    unsent: useLive(group, watchTimeline, ({ view }) => view.unsent, EMPTY_LIST),
+    complete: useLive(group, watchTimeline, ({ complete }) => complete, false),
+    lost: useLive(group, watchTimeline, ({ lost }) => lost, error),
     ...actions,
   };
 }
@@ -56,9 +90,9 @@ export function useTimeline(id: string): Timeline {
 const watchThreads: Watch<Group> = (group, changed) => [group.threads.on("change", changed)];
 
 /** The threads that the user follows, by the seq of their first message. `useGroup(id).threads` marks and follows them. */
-export function useThreads(id: string): ReadonlyMap<number, FollowedThread> {
-  const group = useGroup(id);
-  return useLive(group, watchThreads, () => group.threads.followed);
+export function useThreads(id: string | undefined): ReadonlyMap<number, FollowedThread> {
+  const { group } = useOpened(id);
+  return useLive(group, watchThreads, (group) => group.threads.followed, EMPTY_MAP);
 }
 
 /** A group reports only the drafts of other devices. These listeners also learn those of other components. */
@@ -71,13 +105,14 @@ const watchDraft: Watch<Group> = (group, changed) => {
 };
 
 /** Like `useState`, for what the user is writing. The store and the user's other devices get it too. */
-export function useDraft(id: string): readonly [string, (text: string) => void] {
-  const group = useGroup(id);
+export function useDraft(id: string | undefined): readonly [string, (text: string) => void] {
+  const { group } = useOpened(id);
   const setDraft = useCallback((text: string) => {
+    if (group === undefined) return;
     group.setDraft(text);
     draftListeners.get(group)?.forEach((changed) => changed());
   }, [group]);
-  return [useLive(group, watchDraft, () => group.draft), setDraft];
+  return [useLive(group, watchDraft, (group) => group.draft, ""), setDraft];
 }
 
 /** A group changes its map of members in place, and React needs a new one for each change. */
@@ -95,7 +130,7 @@ function memberCopy(group: Group): ReadonlyMap<string, Member> {
 const watchMembers: Watch<Group> = (group, changed) => [group.on("members", changed)];
 
 /** The members by user id. In groups with more than 2,000 members, these are only some of them. */
-export function useMembers(id: string): ReadonlyMap<string, Member> {
-  const group = useGroup(id);
-  return useLive(group, watchMembers, () => memberCopy(group));
+export function useMembers(id: string | undefined): ReadonlyMap<string, Member> {
+  const { group } = useOpened(id);
+  return useLive(group, watchMembers, memberCopy, EMPTY_MAP);
 }

@@ -81,6 +81,26 @@ test("a timeline shows unsent, new and edited messages, keeps unchanged ones, an
   await eventually(() => texts(screen.current) === "elsewhere", "the other group");
 });
 
+test("a timeline waits for its id, tells a refusal from loading, and posts data", async (t) => {
+  const id = await node.createGroup("ticket", "lea");
+  const client = await node.connect("max");
+  const hooks = (id?: string) => () => ({ ...useTimeline(id), others: [useMembers(id).size, useThreads(id).size, useDraft(id)[0]] });
+  const screen = await mount(t, client, hooks());
+  for (const { current } of [screen, await mount(t, client, hooks(""))]) {
+    assert.deepEqual([current.group, current.messages, current.lost, current.others], [undefined, [], undefined, [0, 0, ""]]);
+    assert.throws(() => current.send("too early"), /no group yet/);
+    assert.equal(await current.loadOlder(), false);
+  }
+  screen.update(client, hooks("ticket 7"));
+  await eventually(() => screen.current.lost?.name === "invalid", "the malformed id");
+  screen.update(client, hooks(id));
+  await eventually(() => screen.current.group !== undefined && screen.current.lost !== undefined, "the refusal");
+  await client.joinGroup(id, "max");
+  await eventually(() => screen.current.lost === undefined, "the end of the refusal");
+  screen.current.post({ text: "Order 7", kind: "shop.order", data: { order: 7 } });
+  await eventually(() => screen.current.messages.at(-1)?.data?.order === 7, "the data");
+});
+
 test("older messages load until the timeline is complete", async (t) => {
   const id = await node.createGroup("older", "ed");
   const client = node.client({ token: await node.token("ed"), maxEntries: 2 });
