@@ -1,4 +1,4 @@
-// Bundles the app's conversation as `@folkmoot/react/web`. Usage: node build_components.mjs OUT
+// Bundles the app's conversation and list as `@folkmoot/react/web`. Usage: node build_components.mjs OUT
 // The application brings React, the client and the hooks. Everything else is in the bundle, so that apps for phones install none of it.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { notices } from "../client-sdk/web/scripts/notices.mjs";
 import { copyAutomerge } from "./automerge.mjs";
 import { writeEmoji } from "./emoji.mjs";
+import { textTypes } from "./text_types.mjs";
 
 const root = dirname(fileURLToPath(import.meta.url));
 const require = createRequire(join(root, "../client-sdk/web/package.json"));
@@ -21,13 +22,20 @@ const sharedClient = {
   setup: ({ onResolve }) => onResolve({ filter: /client-sdk\/web\/src\/(essentials|extras)\.ts$/ }, () => ({ path: "@folkmoot/client", external: true })),
 };
 
+/** What shows through a slot inherits from it. This gives it the page's variables back, where ours have the same names. */
+function withPageVariables(css) {
+  const names = [...new Set(css.match(/(?<=[{;]--)[\w-]+(?=:)/g))];
+  const copy = (to, from) => names.map((name) => `${to}${name}:var(${from}${name})`).join(";");
+  return `${css}:host{${copy("--folkmoot-page-", "--")}}slot{${copy("--", "--folkmoot-page-")}}`;
+}
+
 rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
 const styles = await build({ ...options, entryPoints: ["src/components/embedded.css"], minify: true, write: false });
 const { metafile } = await build({
   ...options, entryPoints: [ENTRY], outdir: out, format: "esm", jsx: "automatic", splitting: true, chunkNames: "part-[hash]",
   external: ["react", "react-dom", "@folkmoot/react"], plugins: [sharedClient], alias: { entities: "./src/app/character_references.ts" },
-  define: { STYLES: JSON.stringify(styles.outputFiles[0].text) }, banner: { js: '"use client";' }, legalComments: "none", metafile: true,
+  define: { STYLES: JSON.stringify(withPageVariables(styles.outputFiles[0].text)) }, banner: { js: '"use client";' }, legalComments: "none", metafile: true,
 });
 for (const file of ["route.ts", "session.ts", "appearance.ts"]) {
   if (`src/app/${file}` in metafile.inputs) throw new Error(`a component imports ${file}, which only the app may use: see host.ts`);
@@ -36,6 +44,10 @@ copyAutomerge(out);
 for (const file of writeEmoji(out)) metafile.inputs[file] = {};
 writeFileSync(join(out, "licenses.txt"), notices(root, metafile).replace(/^\/\*!\n|\*\/\n$/g, ""));
 
-const types = ts.transpileDeclaration(readFileSync(join(root, ENTRY), "utf8"), { fileName: ENTRY, reportDiagnostics: true });
-for (const { messageText } of types.diagnostics) throw new Error(`${ENTRY}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`);
-writeFileSync(join(out, "index.d.ts"), types.outputText);
+for (const [name, file] of [["index", ENTRY], ["props", "src/components/props.ts"]]) {
+  const types = ts.transpileDeclaration(readFileSync(join(root, file), "utf8"), { fileName: file, reportDiagnostics: true });
+  for (const { messageText } of types.diagnostics) throw new Error(`${file}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`);
+  writeFileSync(join(out, `${name}.d.ts`), types.outputText.replaceAll('.ts";', '.js";'));
+}
+const sources = Object.keys(metafile.inputs).filter((file) => file.startsWith("src/"));
+writeFileSync(join(out, "texts.d.ts"), textTypes(sources.map((file) => join(root, file))));

@@ -1,49 +1,20 @@
 // The built `@folkmoot/react/web` inside the page of another application. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
 import { Browser } from "./browser.mjs";
-import { require } from "./bundle.mjs";
+import { serve } from "./package.mjs";
 import { office, step, User } from "./user.mjs";
 
-const place = (path) => fileURLToPath(new URL(path, import.meta.url));
 const PAGE = `<!doctype html><html lang="fr"><title>Shop</title><link rel="icon" href="data:,">
   <style>body { text-align: center } .button { background: rgb(255, 0, 0) } textarea { display: none } .wide::part(chat) { --accent: rgb(1, 2, 3) }</style>
   <body><div id="shop"></div><script type="module" src="page.js"></script></body></html>`;
-
-/** Builds the package and the page. Returns the address of the page. */
-async function serveShop(t) {
-  const folder = mkdtempSync(join(tmpdir(), "folkmoot-components-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  execFileSync(process.execPath, [place("../build_components.mjs"), folder]);
-  await require("esbuild").build({
-    entryPoints: { page: place("components_page.tsx") }, outdir: folder, bundle: true, format: "esm", jsx: "automatic", external: ["ws"], tsconfigRaw: {},
-    alias: {
-      "@folkmoot/client": place("../../client-sdk/web/src/index.ts"), "@folkmoot/react": place("../../client-sdk/react/src/index.ts"),
-      "@folkmoot/react/web": join(folder, "index.js"), react: place("../node_modules/react"), "react-dom": place("../node_modules/react-dom"),
-    },
-  });
-  const server = createServer(({ url }, response) => {
-    const file = join(folder, url);
-    if (!/^\/[\w-]+\.(js|json|wasm)$/.test(url) || !existsSync(file)) return response.writeHead(200, { "content-type": "text/html" }).end(PAGE);
-    response.writeHead(200, { "content-type": url.endsWith(".js") ? "text/javascript" : `application/${url.split(".")[1]}` }).end(readFileSync(file));
-  });
-  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  t.after(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${server.address().port}/`;
-}
 
 test("a conversation works inside another page, and leaves that page alone", { timeout: 300_000 }, async (t) => {
   const { server, group, newGroup, post } = await office(t);
   const other = await newGroup("Orders", ["ann"]);
   await post("Welcome to the shop");
   const query = new URLSearchParams({ url: `ws://${server.node.local}/v1/ws`, token: await server.node.token("ann"), wide: group, narrow: other });
-  const address = `${await serveShop(t)}?${query}#own`;
+  const address = `${await serve(t, "components_page.tsx", PAGE)}?${query}#own`;
   const ann = await User.start(t, Browser, address, 1000, 900);
   const { browser } = ann;
   const entries = await browser.value("history.length");

@@ -65,7 +65,7 @@ export function Conversation({ group, route, target, onReached }: {
   const [selection, setSelection] = useState<Selection>();
   const actions = useMemo<Actions>(() => ({ ...opening, select: (message) => setSelection((now) => toggled(now, message)) }), [opening]);
   useOpenedMark(group, conversation);
-  useEvents(group, "error", "members");
+  useEvents(group, "lost", "members");
   useParser();
   useReadSettings(group);
   const settings = useSettings(group);
@@ -80,6 +80,7 @@ export function Conversation({ group, route, target, onReached }: {
     setHit(next);
     if (next !== undefined) actions.jump(next.seq);
   };
+  const isOn = useFeatures(group);
   const bubbles = useBubbles(group);
   const peer = conversation?.peer;
   const blockedPeer = useContact(peer ?? "").blocked ? peer : undefined;
@@ -117,7 +118,7 @@ export function Conversation({ group, route, target, onReached }: {
   return (
     <ActionsProvider value={actions}>
       <Frame className={bubbles === "" || isOutside ? "conversation" : "conversation has-ground"}>
-        <Head group={group} conversation={conversation} title={title} route={route} />
+        {isOn("header") && <Head group={group} conversation={conversation} title={title} route={route} />}
         {isOutside ? <Outside group={group} /> : (
           <>
             <Suspense>{hit === undefined ? <Above key={id} group={group} panel={route.panel} /> : <SearchSteps group={group} hit={hit} onHit={openHit} />}</Suspense>
@@ -147,7 +148,7 @@ export function Conversation({ group, route, target, onReached }: {
 function Head({ group, conversation, title, route }: { group: Group; conversation: Summary | undefined; title: string; route: Route }) {
   useEvents(group, "members");
   const { go, back, ownsPage } = useHost();
-  const menu = useConversationMenu();
+  const menu = useConversationMenu(group);
   const peer = conversation?.peer;
   const isOnline = useOnline().has(peer);
   const settings = useSettings(group);
@@ -156,7 +157,7 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
   const isSaved = isOnlyForOwner(settings);
   const elsewhere = attentionInAll(useConversations().filter((one) => ownsPage && one.group !== group.id));
   const below = peer !== undefined ? [isOnline && t.online, isolated(status)] : isSaved ? [t.onlyForYou]
-    : [group.memberCount !== undefined && t.memberCount(group.memberCount), isolated(settings?.topic ?? "")];
+    : [isOn("members") && group.memberCount !== undefined && t.memberCount(group.memberCount), isolated(settings?.topic ?? "")];
   const line = below.filter(Boolean).join(" · ");
   const toggle = (panel: string): void => go({ group: group.id, panel: route.panel === panel ? undefined : panel });
   return (
@@ -165,18 +166,18 @@ function Head({ group, conversation, title, route }: { group: Group; conversatio
         <IconButton icon="back" label={t.back} aria-describedby={elsewhere > 0 ? "unread-elsewhere" : undefined} onClick={() => back({})} />
         {elsewhere > 0 && <span id="unread-elsewhere" className="badge" role="img" aria-label={t.unreadCount(badge(elsewhere))}>{badge(elsewhere)}</span>}
       </span>
-      <button className="conversation-title" onClick={() => toggle("members")} title={settings?.topic || t.info}>
+      <button className="conversation-title" disabled={!isOn("members")} onClick={() => toggle("members")} title={settings?.topic || (isOn("members") ? t.info : undefined)}>
         <Avatar
           id={peer ?? group.id} name={title} size={40} group={peer === undefined} online={isOnline} picture={settings?.picture ?? conversation?.picture}
           icon={isSaved ? "bookmark" : title === "" ? "people" : undefined}
         />
         <span className="two-lines"><h1 dir="auto">{title || <span className="unseen">{t.messages}</span>}</h1>{line !== "" && <small className={isOnline ? "is-online" : undefined}>{line}</small>}</span>
       </button>
-      <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />
+      {isOn("search") && <IconButton icon="search" label={t.searchHere} aria-pressed={route.panel === "search"} onClick={() => toggle("search")} />}
       {isOn("threads") && <IconButton icon="thread" className="no-phone" label={t.threads} aria-pressed={route.panel === "threads"} onClick={() => toggle("threads")} />}
       {isOn("notes") && <IconButton icon="note" className="no-phone" label={t.notes} aria-pressed={route.panel?.startsWith("note") === true} onClick={() => toggle("notes")} />}
-      <IconButton icon="info" label={t.info} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />
-      {conversation !== undefined && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}
+      {isOn("members") && <IconButton icon="info" label={t.info} aria-pressed={route.panel === "members"} onClick={() => toggle("members")} />}
+      {conversation !== undefined && isOn("settings") && <IconButton icon="more" label={t.more} onClick={(event) => menu.open(conversation, anchorOf(event.currentTarget))} />}
       {menu.shown}
     </header>
   );

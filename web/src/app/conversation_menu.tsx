@@ -2,7 +2,7 @@
 import { Suspense, useState, type ReactNode } from "react";
 import { lazyPart } from "./parts/lazy.ts";
 import type { Anchor } from "./parts/popover.tsx";
-import type { Conversation } from "./sdk.ts";
+import type { Conversation, Group } from "./sdk.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const ConversationMenu = lazyPart(() => import("./own/menu.tsx"), "ConversationMenu");
@@ -12,7 +12,7 @@ const Notify = lazyPart(() => import("./own/notify.tsx"), "Notify");
 const ChooseFolder = lazyPart(() => import("./own/folders.tsx"), "ChooseFolder");
 
 /** Returns what opens the menu, and what it shows. */
-export function useConversationMenu(): { open: (conversation: Conversation, anchor: Anchor) => void; shown: ReactNode } {
+export function useConversationMenu(opened?: Group): { open: (conversation: Conversation, anchor: Anchor) => void; shown: ReactNode } {
   const [menu, setMenu] = useState<{ conversation: Conversation; anchor: Anchor }>();
   const [leaving, setLeaving] = useState<{ conversation: Conversation; title: string }>();
   const [clearing, setClearing] = useState<{ group: string; title: string }>();
@@ -22,7 +22,7 @@ export function useConversationMenu(): { open: (conversation: Conversation, anch
     <Suspense>
       {menu !== undefined && (
         <ConversationMenu
-          {...menu} onFolder={() => setFiling(menu.conversation)} onClose={() => setMenu(undefined)} onLeave={(title) => setLeaving({ conversation: menu.conversation, title })}
+          {...menu} opened={opened} onFolder={() => setFiling(menu.conversation)} onClose={() => setMenu(undefined)} onLeave={(title) => setLeaving({ conversation: menu.conversation, title })}
           onClear={(title) => setClearing({ group: menu.conversation.group, title })} onNotify={() => setChoosing(menu.conversation)}
         />
       )}

@@ -1,5 +1,13 @@
 /** What components need from the page that shows them: the app, the demo, or another application. */
-import { createContext, useContext } from "react";
+import { createContext, useContext, type ReactNode } from "react";
+import type { Features } from "../components/props.ts";
+import type { Message } from "./sdk.ts";
+
+/** What a page needs to draw a message. One that is not in the log yet has no `message`. */
+export interface Body extends Pick<Message, "contentKind" | "data" | "text" | "sender"> {
+  readonly group: string;
+  readonly message?: Message;
+}
 
 /** What the page shows. */
 export interface Route {
@@ -36,6 +44,10 @@ export interface Host {
   readonly editProfile?: () => void;
   /** Asks the browser for notifications. Missing if they are on, or impossible. */
   readonly enableNotifications?: (() => void) | undefined;
+  /** What the page hides. Ask `useFeatures`, which also knows what the server forbids. */
+  readonly features?: Features | undefined;
+  /** Returns what stands in the place of a message's text: `usual`, unless the page draws this kind itself. */
+  readonly drawBody?: (body: Body, usual: ReactNode) => ReactNode;
 }
 
 const Context = createContext<Host | undefined>(undefined);

@@ -40,6 +40,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   const settings = useSettings(group);
   const isOn = useFeatures(group);
   // Reminders and stickers live in a group of the user.
+  const isOnInOwnGroup = useFeatures();
   const mayCreate = useRights().may("create");
   const role = useRole(group);
   const { seq, sender, text, recalled, thread, entry, reactions, replies, poll, packet } = message;
@@ -56,7 +57,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     group.moderation.recall(seq).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
   };
   const removePreview = (): void => {
-    group.moderation.edit(seq, text, { kind: message.contentKind, data: message.data }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
+    group.editText(seq, text, { preview: null }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
   };
   const pin = (): void => {
     group.set(isPinned ? { unpin: seq } : { pin: seq }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
@@ -84,27 +85,27 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     case "recall": return <Confirm title={t.recallSure} action={t.recall} onClose={onClose} onConfirm={recall} />;
   }
   const hide = { icon: "eyeOff", text: t.deleteForMe, run: () => onOpen("hide"), danger: true } as const;
-  const hasThreads = !inThread && (replies > 0 || isOn("threads"));
+  const hasThreads = !inThread && isOn("threads");
   const openThread = hasThreads && { icon: "thread", text: t.replyInThread, run: () => actions.openThread(thread ?? seq) } as const;
   if (recalled) return <Menu anchor={anchor} label={t.actions} onClose={onClose} items={[replies > 0 && openThread, hide]} />;
   const mayEdit = isOwn && isInTime(message, role, settings?.rules.editWithin);
   const usual: (MenuItem | false)[] = [
-    { icon: "reply", text: t.reply, run: () => actions.reply(message) },
+    (!inThread || isOn("threads")) && { icon: "reply", text: t.reply, run: () => actions.reply(message) },
     openThread,
     text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
     mayEdit && entry.kind === "message" && !isSticker(message) && poll === undefined && packet === undefined && { icon: "edit", text: t.edit, run: () => actions.edit(message) },
-    packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
+    isOn("forwarding") && packet === undefined && message.disappears === undefined && { icon: "forward", text: t.forward, run: () => onOpen("forward") },
   ];
   const others: (MenuItem | false)[] = [
-    mayCreate && { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
+    mayCreate && isOnInOwnGroup("scheduling") && { icon: "remind", text: t.remindMe, run: () => onOpen("remind") },
     !isOwn && ownsPage && { icon: "unread", text: t.markUnread, run: markUnread },
     messageAddress !== undefined && { icon: "link", text: t.copyLink, run: () => void copy(messageAddress(group.id, seq)) },
     actions.select !== undefined && !inThread && { icon: "select", text: t.select, run: () => actions.select?.(message) },
     mayPin && { icon: "pin", text: isPinned ? t.group.unpinMessage : t.group.pinMessage, run: pin },
-    mayCreate && isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },
-    !entry.header.inThread && { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
+    mayCreate && isOnInOwnGroup("stickers") && isSticker(message) && { icon: "sticker", text: t.keepSticker, run: keepSticker },
+    isOn("members") && !entry.header.inThread && { icon: "eye", text: t.whoRead, run: () => onOpen("readers") },
     mayEdit && message.preview !== undefined && { icon: "close", text: t.removePreview, run: removePreview },
-    reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },
+    isOn("reactions") && reactions.length > 0 && { icon: "smile", text: t.reactions, run: () => onOpen("reactors") },
     (isOwn || isAdmin) && poll !== undefined && !poll.closed && { icon: "check", text: t.closePoll, run: () => onOpen("closePoll") },
     hide,
     ((isOwn && isInTime(message, role, settings?.rules.recallWithin)) || isAdmin) && !hasMoney && { icon: "trash", text: t.recall, run: () => onOpen("recall"), danger: true },
@@ -122,7 +123,7 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
   return (
     <Menu
       key={shows} anchor={anchor} label={t.actions} onClose={onClose} items={items}
-      head={<>{shows === "menu" && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
+      head={<>{shows === "menu" && isOn("reactions") && quickReactions}{isPhone && <Lifted group={group} message={message} anchor={anchor} />}</>}
     />
   );
 }

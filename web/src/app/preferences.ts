@@ -2,6 +2,7 @@
 import { useSyncExternalStore } from "react";
 import { FolkmootError, LocalCode } from "./sdk.ts";
 import { en, type Texts } from "./texts/en.ts";
+import { replaceTexts, type OwnTexts } from "./texts/replace.ts";
 
 export type Theme = "system" | "light" | "dark";
 export type Language = "en" | "zh";
@@ -33,15 +34,20 @@ async function loadChinese(): Promise<void> {
 let preferences: Preferences = { theme: "system", language: "en", notifications: false, askedToNotify: false, isPushRefused: false, sound: true, banners: true };
 /** The texts in the user's language. */
 export let t: Texts = en;
+let ownTexts: OwnTexts = {};
 const listeners = new Set<() => void>();
+
+/** The texts of a part that loads later. Other applications replace them as `section.key`, so these names are public. */
+export const translated = <Table>(section: string, en: Table, zh: Table): Table => replaceTexts(t.language === "zh" ? zh : en, ownTexts, `${section}.`);
 
 export const browserLanguage = (): Language => (navigator.language.startsWith("zh") ? "zh" : "en");
 
 /** Changes preferences until the page is closed. */
-export async function applyPreferences(changed: Partial<Preferences>): Promise<void> {
+export async function applyPreferences(changed: Partial<Preferences>, texts = ownTexts): Promise<void> {
   if (changed.language === "zh") await loadChinese();
   preferences = { ...preferences, ...changed };
-  t = TEXTS[preferences.language] ?? en;
+  ownTexts = texts;
+  t = replaceTexts(TEXTS[preferences.language] ?? en, texts);
   for (const listener of listeners) listener();
 }
 

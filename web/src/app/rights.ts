@@ -1,10 +1,9 @@
 /** The team, and what the server allows this user. The app hides the rest; the server refuses it anyway. */
+import type { Features } from "../components/props.ts";
 import { useChat } from "./chat.ts";
-import { useSettings } from "./group/live.ts";
 import { useEvents } from "./hooks.ts";
-import type { Group, GroupSettings } from "./sdk.ts";
-
-type Feature = NonNullable<GroupSettings["off"]>[number];
+import { useHost } from "./host.ts";
+import type { Group } from "./sdk.ts";
 
 export interface Rights {
   /** The name of the team, if the server has one. */
@@ -35,9 +34,11 @@ export function useRights(): Rights {
   };
 }
 
-/** Returns whether members can use a feature in this group. */
-export function useFeatures(group: Group): (feature: Feature) => boolean {
+/** Returns whether to offer a feature: the page, the team and the group can each turn it off. */
+export function useFeatures(group?: Group): (feature: keyof Features) => boolean {
   const { isOnInTeam } = useRights();
-  const off = useSettings(group)?.off;
-  return (feature) => isOnInTeam(feature) && off?.includes(feature) !== true;
+  const { features } = useHost();
+  useEvents(group, "settings");
+  const off: readonly string[] | undefined = group?.knownSettings?.off;
+  return (feature) => features?.[feature] !== false && isOnInTeam(feature) && off?.includes(feature) !== true;
 }

@@ -1,42 +1,32 @@
 /** The list of conversations, with a search over names and messages. */
-import { useVirtualizer } from "@tanstack/react-virtual";
-import { Suspense, useEffect, useRef, useState, type KeyboardEvent as KeyEvent, type MouseEvent } from "react";
+import { Suspense, useEffect, useRef, useState, type KeyboardEvent as KeyEvent } from "react";
 import { useChat, useConversations } from "./chat.ts";
 import { focusComposer } from "./composer/focus.ts";
 import { Connection } from "./connection.tsx";
 import { useConversationMenu } from "./conversation_menu.tsx";
-import { isCounted, isUnread, mentionsIn, unreadIn } from "./counts.ts";
-import { isMarkedAsSaved, SAVED_NAMES, useTitle } from "./title.ts";
-import { useContact } from "./friends/contacts.ts";
+import { isMarkedAsSaved, SAVED_NAMES } from "./title.ts";
 import { FriendsButton } from "./friends/button.tsx";
 import { PHONE, useEvents, useMedia } from "./hooks.ts";
 import { isComposing, moveFocus } from "./keys.ts";
+import { Entries, Entry, isListed } from "./list_entries.tsx";
 import { useListFilter } from "./list_filter.tsx";
-import { plain } from "./markup.ts";
 import { contains } from "./matching.ts";
-import { lineOf } from "./media/files.ts";
-import { useMe, useName, useNames, withBotLabel } from "./names.ts";
+import { useMe, useName, useNames } from "./names.ts";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { lazyPart, optionalPart } from "./parts/lazy.ts";
-import { anchorOf, pointOf, type Anchor } from "./parts/popover.tsx";
-import { short, t } from "./preferences.ts";
-import { useOnline } from "./presence.ts";
+import { t } from "./preferences.ts";
 import { useRights } from "./rights.ts";
 import { go } from "./route.ts";
-import { badge, type Conversation } from "./sdk.ts";
+import type { Conversation } from "./sdk.ts";
 import { useSession } from "./session.ts";
 
 const FoundPeople = optionalPart(() => import("./people/found.tsx"), "FoundPeople");
 const Hits = lazyPart(() => import("./search/hits.tsx"), "Hits");
 const Inbox = optionalPart(() => import("./inbox/inbox.tsx"), "Inbox");
-const Ticks = optionalPart(() => import("./list_ticks.tsx"), "Ticks");
 const TeamLinks = optionalPart(() => import("./team/links.tsx"), "TeamLinks");
 const QuietMark = optionalPart(() => import("./alerts/quiet_mark.tsx"), "QuietMark");
-
-/** Height of a conversation in the list. */
-const ENTRY_PX = 68;
 
 export function Sidebar({ current, onNew, onSettings, onFound }: {
   current: string | undefined; onNew: () => void; onSettings: () => void; onFound: (group: string, seq: number) => void;
@@ -87,12 +77,10 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
   };
   const isKnown = client.state === "online" && client.conversations.loaded;
   const filter = useListFilter(conversations, current);
-  const shown = filter.passed.filter((one) => !one.hidden || isUnread(one));
-  const hidden = filter.passed.filter((one) => one.hidden && !isUnread(one));
-  const box = useRef<HTMLDivElement>(null);
-  const virtualizer = useVirtualizer({ count: shown.length, getScrollElement: () => box.current, estimateSize: () => ENTRY_PX, overscan: 6 });
+  const shown = filter.passed.filter(isListed);
+  const hidden = filter.passed.filter((one) => !isListed(one));
   const entry = (one: Conversation) => (
-    <Entry conversation={one} isCurrent={one.group === current} me={me} onMenu={(anchor) => menu.open(one, anchor)} />
+    <Entry conversation={one} isCurrent={one.group === current} onMenu={(anchor) => menu.open(one, anchor)} />
   );
   return (
     <div ref={sidebar} className="sidebar" role={isAlone ? "main" : "navigation"} aria-label={t.conversations}>
@@ -119,13 +107,7 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
       {text.trim() === "" && conversations.length > 0 && <Suspense fallback={<div className="inbox" />}><Inbox /></Suspense>}
       {text.trim() === "" && filter.buttons}
       {text.trim() !== "" ? <Results text={text} onText={setText} conversations={conversations} current={current} onFound={onFound} onDone={opened} onKeyDown={searchKeys} /> : (
-        <div ref={box} className="conversation-list" onKeyDown={searchKeys}>
-          <ul className="entries" style={{ height: virtualizer.getTotalSize() }}>
-            {virtualizer.getVirtualItems().map(({ index, start }) => {
-              const one = shown[index];
-              return one && <li key={one.group} style={{ transform: `translateY(${start}px)` }}>{entry(one)}</li>;
-            })}
-          </ul>
+        <Entries conversations={shown} entry={entry} onKeyDown={searchKeys}>
           {filter.passed.length === 0 && !filter.isAll && <p className="empty">{t.allRead}</p>}
           {conversations.length === 0 && (
             <div className="empty">
@@ -137,67 +119,10 @@ export function Sidebar({ current, onNew, onSettings, onFound }: {
           {hidden.length > 0 && <button className="link-button hidden-toggle" aria-expanded={showsHidden} onClick={() => setShowsHidden(!showsHidden)}>{t.hidden(hidden.length)}</button>}
           {showsHidden && <ul>{hidden.map((one) => <li key={one.group}>{entry(one)}</li>)}</ul>}
           {filter.isAll && (hasDirectory || until !== undefined) && <Suspense><TeamLinks /></Suspense>}
-        </div>
+        </Entries>
       )}
       {menu.shown}
     </div>
-  );
-}
-
-function Entry({ conversation, isCurrent, me, onMenu }: {
-  conversation: Conversation; isCurrent: boolean; me: string | undefined; onMenu: (anchor: Anchor) => void;
-}) {
-  const { group, peer, last, mentionsAll = 0, markedUnread, applicants, muted, pinned, draft, threads = 0 } = conversation;
-  const title = useTitle(conversation);
-  const { uploads } = useChat();
-  useEvents(uploads, "change");
-  const isOnline = useOnline().has(peer);
-  const isSaved = isMarkedAsSaved(conversation);
-  const time = last?.time ?? conversation.changedAt;
-  const mentions = mentionsIn(conversation);
-  const unread = unreadIn(conversation);
-  const files = uploads.waiting({ id: group });
-  const unsent = files.some(({ isFailed }) => isFailed) ? "failed" : conversation.unsent ?? (files.length > 0 ? "waiting" : undefined);
-  const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
-  // The first name leaves room for the text.
-  const sender = withBotLabel(last?.sender ?? "", (useName(last?.sender) ?? last?.nick ?? "").split(" ")[0] ?? "");
-  const menu = (event: MouseEvent): void => {
-    event.preventDefault();
-    onMenu(pointOf(event));
-  };
-  return (
-    <a
-      className={`entry${isCurrent ? " is-current" : ""}${isCounted(conversation) ? " is-unread" : ""}`} href={`#/${group}`} aria-current={isCurrent ? "page" : undefined}
-      onClick={(event) => { event.preventDefault(); go({ group }); }} onContextMenu={menu}
-      onKeyDown={(event) => event.key === "F10" && event.shiftKey && onMenu(anchorOf(event.currentTarget))}
-    >
-      <Avatar id={peer ?? group} name={title} size={50} group={peer === undefined} online={isOnline} picture={conversation.picture} icon={isSaved ? "bookmark" : undefined} />
-      <span className="two-lines">
-        <span className="line">
-          <strong dir="auto">{title}</strong>
-          {muted && <span title={t.muted}><Icon name="bellOff" size={14} /></span>}
-          <span className="entry-state">
-            {unsent !== undefined ? (
-              <span className={`ticks is-${unsent}`} role="img" aria-label={t[unsent]} title={t[unsent]}><Icon name={unsent === "failed" ? "alert" : "waiting"} size={16} /></span>
-            ) : last !== undefined && last.sender === me && !last.recalled && !isSaved && <Suspense><Ticks group={group} seq={last.seq} /></Suspense>}
-            {time !== undefined && <time>{short(time)}</time>}
-          </span>
-        </span>
-        <span className="line">
-          <span className="last">
-            {draft !== undefined && !isCurrent ? <><span className="draft">{t.draft}: </span><bdi>{plain(draft)}</bdi></>
-              : last === undefined ? (unsent !== undefined ? t[unsent] : conversation.isEmpty && t.noMessages) : last.recalled ? <em>{t.recalledShort}</em> : isBlocked ? <em>{t.friends.collapsed}</em>
-                : <>{(peer === undefined || last.sender !== peer) && sender !== "" && !(isSaved && last.sender === me) && <><bdi>{last.sender === me ? t.you : sender}</bdi>: </>}<bdi>{lineOf(last.text)}</bdi></>}
-          </span>
-          {applicants > 0 && <span className="badge is-mention" title={t.group.applicants(applicants)}>+{applicants}</span>}
-          {threads > 0 && <span className="thread-mark" role="img" aria-label={t.unreadThreads(threads)} title={t.unreadThreads(threads)}><Icon name="thread" size={18} /></span>}
-          {mentions + mentionsAll > 0 && <span className="badge is-mention" title={t.mentionCount(mentions + mentionsAll)}>@</span>}
-          {unread > 0 && <span className={muted ? "badge is-muted" : "badge"} aria-label={t.unreadCount(badge(unread))}>{badge(unread)}</span>}
-          {unread === 0 && markedUnread && <span className="badge is-dot" role="img" aria-label={t.markedUnread} />}
-          {!isUnread(conversation) && pinned && <span title={t.pinned}><Icon name="pin" size={14} /></span>}
-        </span>
-      </span>
-    </a>
   );
 }
 

@@ -1,61 +1,42 @@
 /** The inside of `<Conversation>`: a host for the app's components that keeps the route in memory. */
-import { useGroup, useOpenGroups } from "@folkmoot/react";
-import { useMemo, useRef, useState } from "react";
-import { Chat, ChatProvider, useChat } from "../app/chat.ts";
+import { useGroup } from "@folkmoot/react";
+import { useCallback, useMemo, useRef, useState } from "react";
+import { useChat } from "../app/chat.ts";
 import { ConnectionState } from "../app/connection_state.tsx";
 import { Conversation } from "../app/conversation.tsx";
-import { useMedia } from "../app/hooks.ts";
 import { HostProvider, type Host, type Route } from "../app/host.ts";
 import { Boundary } from "../app/parts/boundary.tsx";
 import { Notes } from "../app/parts/popover.tsx";
-import { usePreferences } from "../app/preferences.ts";
-import type { Folkmoot } from "../app/sdk.ts";
+import { t, usePreferences } from "../app/preferences.ts";
+import type { Place } from "./frame.tsx";
+import type { ConversationProps } from "./props.ts";
+import { drawWith } from "./renderers.tsx";
 
-/** All conversations of a client share names and uploads. */
-const chats = new WeakMap<Folkmoot, Chat>();
-
-function useSharedChat(): Chat {
-  const groups = useOpenGroups();
-  const chat = chats.get(groups.client) ?? new Chat(groups.client, { openGroup: (id) => groups.open(id) });
-  chats.set(groups.client, chat);
-  return chat;
-}
-
-export function Embedded({ root, group, theme = "system", onOpen, linkAddress }: {
-  root: ShadowRoot; group: string; theme?: string | undefined;
-  onOpen?: ((group: string) => void) | undefined; linkAddress?: ((link: string) => string) | undefined;
-}) {
-  const chat = useSharedChat();
+export function Embedded({ root, overlays, group, features, renderers, onOpen, linkAddress }: ConversationProps & Place) {
   const { language } = usePreferences();
-  const isSystemDark = useMedia("(prefers-color-scheme: dark)");
-  const [overlays, setOverlays] = useState<HTMLElement | null>(null);
   const [route, setRoute] = useState<Route>({ group });
   const callbacks = useRef({ onOpen, linkAddress });
   callbacks.current = { onOpen, linkAddress };
-  const host = useMemo<Host | undefined>(() => {
-    const go = (to: Route): void => {
-      const { onOpen } = callbacks.current;
-      if (to.group !== undefined && to.group !== group && onOpen !== undefined) onOpen(to.group);
-      else setRoute({ ...to, group: to.group ?? group });
-    };
-    if (overlays === null) return undefined;
-    return { root, overlays, ownsPage: false, go, back: go, linkAddress: (link) => callbacks.current.linkAddress?.(link) ?? link };
-  }, [root, overlays, group]);
+  const go = useCallback((to: Route): void => {
+    const { onOpen } = callbacks.current;
+    if (to.group !== undefined && to.group !== group && onOpen !== undefined) onOpen(to.group);
+    else setRoute({ ...to, group: to.group ?? group });
+  }, [group]);
+  const isElsewhere = route.group !== group;
+  // A new host also brings new texts to the rows in `memo`.
+  const host = useMemo<Host>(() => ({
+    root, overlays, ownsPage: false, go, back: go, linkAddress: (link) => callbacks.current.linkAddress?.(link) ?? link,
+    features: isElsewhere ? { ...features, header: true } : features, // the header has the way back
+    drawBody: drawWith(renderers ?? {}, root.host),
+  }), [root, overlays, go, features, renderers, isElsewhere, t]);
   return (
-    <div className="embedded" part="chat" lang={language} data-theme={theme === "system" ? (isSystemDark ? "dark" : "light") : theme}>
-      {host !== undefined && (
-        <HostProvider value={host}>
-          <ChatProvider value={chat}>
-            <div key={language} className={`stage${route.group === group ? "" : " is-elsewhere"}${route.panel === undefined ? "" : " has-panel"}`}>
-              <ConnectionState />
-              <Boundary key={route.group}><Retained id={route.group ?? group} route={route} /></Boundary>
-            </div>
-          </ChatProvider>
-        </HostProvider>
-      )}
-      <div ref={setOverlays} />
+    <HostProvider value={host}>
+      <div key={language} className={`stage${isElsewhere ? " is-elsewhere" : ""}${route.panel === undefined ? "" : " has-panel"}`}>
+        <ConnectionState />
+        {route.group ? <Boundary key={route.group}><Retained id={route.group} route={route} /></Boundary> : <p className="empty">{t.noneChosen}</p>}
+      </div>
       <Notes />
-    </div>
+    </HostProvider>
   );
 }
 

@@ -161,7 +161,7 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await api("PATCH", `groups/${garden}`, { off: ["files", "packets", "scheduling"] });
     await ann.write("Soon");
     await ann.lacks(".send-later");
-    await ann.press("Files and polls", ".composer");
+    await ann.press("Add", ".composer");
     await ann.sees(
       `/^New poll\\s+Disappearing messages$/.test(document.querySelector("[role=menu]")?.innerText.trim())`,
       "what is on",

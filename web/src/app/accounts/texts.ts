@@ -1,5 +1,5 @@
 /** The texts about accounts, in both languages. The app loads them with the pages that show them. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   // Signing in
@@ -190,4 +190,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("accounts", en, zh);

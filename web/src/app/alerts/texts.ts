@@ -1,5 +1,5 @@
 /** The texts about sounds, banners and quiet hours, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   inThread: "New reply in a thread",
@@ -38,4 +38,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("alerts", en, zh);

@@ -5,7 +5,7 @@ import { lazyPart } from "../parts/lazy.ts";
 import { type Anchor, Menu } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Group, Post } from "../sdk.ts";
-import type { Allowed } from "./allowed.ts";
+import { type Allowed, addLabel } from "./allowed.ts";
 import { draftKey } from "./drafts.ts";
 import { words } from "./texts.ts";
 
@@ -52,7 +52,7 @@ export function AddMenu({
       {anchor !== undefined && (
         <Menu
           anchor={anchor}
-          label={t.addToMessage}
+          label={addLabel(allowed)}
           onClose={onClose}
           items={[
             allowed.files && { icon: "picture", text: words().photo, run: () => onFiles("image/*,video/*") },

@@ -1,15 +1,22 @@
 /** What the composer offers in a group. The server decides again when the user sends something. */
 import { useChat } from "../chat.ts";
+import { t } from "../preferences.ts";
 import { useFeatures } from "../rights.ts";
 import type { Group } from "../sdk.ts";
 
-export type Allowed = Readonly<Record<"files" | "polls" | "packets" | "stickers" | "timers" | "scheduling", boolean>>;
+export type Allowed = Readonly<
+  Record<"files" | "voice" | "polls" | "packets" | "stickers" | "timers" | "scheduling", boolean>
+>;
+
+/** The name of the clip and its menu, which promises nothing that is off. */
+export const addLabel = ({ files, polls }: Allowed): string => (files && polls ? t.addToMessage : t.add);
 
 export function useAllowed(group: Group): Allowed {
   const { hasFiles } = useChat();
   const isOn = useFeatures(group);
   return {
     files: hasFiles && isOn("files"),
+    voice: hasFiles && isOn("files") && isOn("voice"),
     stickers: hasFiles && isOn("stickers"),
     polls: isOn("polls"),
     packets: isOn("packets"),

@@ -22,7 +22,7 @@ import { dayAndTime, reason, t } from "../preferences.ts";
 import type { Group, LinkPreview, Message, Outgoing, Post, UploadOptions } from "../sdk.ts";
 import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
-import { useAllowed } from "./allowed.ts";
+import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
 import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT } from "./drafts.ts";
@@ -226,11 +226,11 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
-  const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned, contentKind: kind, data, attachments }: Message): Promise<void> => {
+  const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned }: Message): Promise<void> => {
     const post = await composed();
     const { preview, mentions } = post;
     const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
-    if (post.text !== before || preview?.url !== previewBefore?.url) await group.moderation.edit(seq, post.text, { kind, data, preview, mentions, keptFiles: attachments, ...removed });
+    if (post.text !== before || preview?.url !== previewBefore?.url) await group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed });
     if (field.keepTypedSince()) onAbout(undefined);
   };
   const saveScheduled = async (message: ScheduledMessage): Promise<void> => {
@@ -305,7 +305,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     }
   };
 
-  const isRecordable = text === "" && isEmpty && !isEdit && allowed.files && canRecord();
+  const isRecordable = text === "" && isEmpty && !isEdit && allowed.voice && canRecord();
   const mayAdd = allowed.files || allowed.polls || allowed.timers || (allowed.packets && thread === undefined);
   const subject = about?.message ?? (scheduled && { ...scheduled, poll: undefined, packet: undefined });
   return (
@@ -333,7 +333,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
       {isRecording && <Recorder onDone={sendVoice} onCancel={endRecording} />}
       <div className="composer-row" hidden={isRecording}>
-        {!isEdit && <IconButton icon="clip" className={mayAdd ? "" : "only-phone"} label={t.addToMessage} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
+        {!isEdit && <IconButton icon="clip" className={mayAdd ? "" : "only-phone"} label={addLabel(allowed)} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
         <input
           ref={chooser} type="file" multiple hidden
           onChange={({ target }) => {

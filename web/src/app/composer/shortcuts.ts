@@ -6,7 +6,7 @@ import type { Mark } from "./marks.ts";
 export const MARK_KEYS: Readonly<Record<string, Mark>> = { b: "bold", i: "italic", X: "strike", e: "code" };
 
 /** There, Ctrl+B and Ctrl+E move the caret. */
-export const isApple = /Mac|iPhone|iPad/.test(navigator.userAgent);
+export const isApple = /Mac|iPhone|iPad/.test(globalThis.navigator?.userAgent ?? ""); // servers import the components too
 
 export function markOf({ key, code, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): Mark | undefined {
   if (altKey || !(isApple ? metaKey : ctrlKey)) return undefined;

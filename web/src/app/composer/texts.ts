@@ -1,5 +1,5 @@
 /** The texts of the parts around the composer that load later, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   photo: "Photo or video",
@@ -36,4 +36,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("composer", en, zh);

@@ -1,5 +1,5 @@
 /** The texts about the photos, files and links of a conversation, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   tabs: { photos: "Photos", files: "Files", links: "Links" },
@@ -17,4 +17,4 @@ const zh: typeof en = {
   onlyDevice: "服务器暂时无法搜索，这里只显示本设备上的内容。",
 };
 
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("gallery", en, zh);

@@ -12,7 +12,7 @@ import { Icon, type IconName } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { copy } from "../parts/popover.tsx";
 import { day, t } from "../preferences.ts";
-import { useRights } from "../rights.ts";
+import { useFeatures, useRights } from "../rights.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 import { isOnlyForOwner, useRole, useSettings } from "./live.ts";
@@ -89,10 +89,11 @@ export function Above({ group, panel }: { group: Group; panel: string | undefine
   const { announcement = "", pins = [], applicants = 0 } = settings ?? {};
   const text = announcement.trim();
   const pinned = useMessage(group, pins.at(-1));
-  const invitation = useInvitation(group, useRights().may("invite") && isAdmin, panel);
+  const managesMembers = useFeatures(group)("members") && isAdmin;
+  const invitation = useInvitation(group, useRights().may("invite") && managesMembers, panel);
   const show = (panel: string) => () => go({ group: group.id, panel });
   const all: (Item | false)[] = [
-    isAdmin && applicants > 0 && { key: `applicants ${applicants}`, icon: "addPerson", title: t.group.applicants(applicants), open: show("invite") },
+    managesMembers && applicants > 0 && { key: `applicants ${applicants}`, icon: "addPerson", title: t.group.applicants(applicants), open: show("invite") },
     text !== "" && text !== closed && {
       key: `announcement ${text}`, icon: "announcement", title: t.group.announcement, text: plain(text), open: show("note-announcement"),
       buttons: <IconButton icon="close" label={t.group.closeAnnouncement} onClick={() => close(text)} />,

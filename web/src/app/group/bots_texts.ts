@@ -1,5 +1,5 @@
 /** The texts about webhooks and bots, in both languages. The app loads them with the settings of a group. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   title: "Webhooks and bots",
@@ -28,4 +28,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("bots", en, zh);

@@ -1,7 +1,7 @@
 /** Disappearing messages: the period of a conversation, and the timer of the next message. */
 import { useState } from "react";
 import { Confirm, Dialog, tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { reason, t, translated } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useRole, useSettings } from "./live.ts";
 import { lengthInWords } from "./slow.ts";
@@ -40,7 +40,7 @@ const zh: typeof en = {
   done: "完成",
 };
 
-const words = (): typeof en => (t.language === "zh" ? zh : en);
+const words = (): typeof en => translated("timers", en, zh);
 
 function options(known: readonly number[], now: number, none: string) {
   const all = known.includes(now) ? known : [...known, now];

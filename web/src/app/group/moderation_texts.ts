@@ -1,5 +1,5 @@
 /** The texts with which admins mute and ban people and set slow mode, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   title: "Moderation",
@@ -54,4 +54,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const moderationWords = (): typeof en => (t.language === "zh" ? zh : en);
+export const moderationWords = (): typeof en => translated("moderation", en, zh);

@@ -1,4 +1,4 @@
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   inbox: "Inbox",
@@ -30,4 +30,4 @@ const zh: typeof en = {
   inSomeThread: "· 话题",
 };
 
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("inbox", en, zh);

@@ -1,5 +1,5 @@
 /** The texts about invitations, in both languages. The app loads them with the pages that show them. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const people = (count: number): string => (count === 1 ? "1 person" : `${count.toLocaleString("en")} people`);
 
@@ -144,4 +144,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("invites", en, zh);

@@ -1,5 +1,5 @@
 /** The texts about scheduled messages and reminders, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   inMinutes: (count: number) => `In ${count} minutes`,
@@ -52,4 +52,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("scheduling", en, zh);

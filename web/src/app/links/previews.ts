@@ -43,5 +43,5 @@ export async function addPreviewLater(client: Folkmoot, group: Group, { text, do
   const seq = await done;
   const preview = seq === 0 ? undefined : await previewIn(client, text);
   const message = preview && await group.message(seq);
-  if (message !== undefined && message.edited === undefined && !message.recalled) await group.moderation.edit(seq, text, { preview });
+  if (message !== undefined && message.edited === undefined && !message.recalled) await group.editText(seq, text, { preview });
 }

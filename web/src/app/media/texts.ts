@@ -1,5 +1,5 @@
 /** The texts of the viewer and of uploads, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   zoomIn: "Zoom in",
@@ -17,4 +17,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("media", en, zh);

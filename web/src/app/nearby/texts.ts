@@ -1,5 +1,5 @@
 /** The texts about groups made face to face, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   digits: "Four digits",
@@ -49,4 +49,4 @@ const zh: typeof en = {
   unreachable: "暂时无法连接服务器，应用会自动重试。",
 };
 
-export const texts = (): typeof en => (t.language === "zh" ? zh : en);
+export const texts = (): typeof en => translated("nearby", en, zh);

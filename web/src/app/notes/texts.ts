@@ -1,5 +1,5 @@
 /** The texts about notes, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   newNote: "New note",
@@ -76,4 +76,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("notes", en, zh);

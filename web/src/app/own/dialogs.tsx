@@ -3,7 +3,7 @@ import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Confirm, Dialog, tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { reason, t, translated } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 
@@ -34,7 +34,7 @@ const zh: typeof en = {
   tooLong: "提示太长了。",
   sent: "已发送",
 };
-const texts = (): typeof en => (t.language === "zh" ? zh : en);
+const texts = (): typeof en => translated("own", en, zh);
 
 export function DeleteForMe({ group, seq, onClose }: { group: Group; seq: number; onClose: () => void }) {
   const { deleteSure, deleteHelp } = texts();

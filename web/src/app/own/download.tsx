@@ -2,7 +2,7 @@
 import { useState } from "react";
 import { useChat } from "../chat.ts";
 import { tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { reason, t, translated } from "../preferences.ts";
 
 const en = {
   download: "Download my data",
@@ -20,7 +20,7 @@ const KEPT_MS = 600_000;
 export function DownloadData() {
   const { client } = useChat();
   const [isWaiting, setWaiting] = useState(false);
-  const words = t.language === "zh" ? zh : en;
+  const words = translated("download", en, zh);
   const download = async (): Promise<void> => {
     if (isWaiting) return;
     setWaiting(true);

@@ -6,7 +6,7 @@ import { hasScreenKeyboard } from "../hooks.ts";
 import { foldersOf } from "../list_filter.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Dialog } from "../parts/popover.tsx";
-import { t } from "../preferences.ts";
+import { t, translated } from "../preferences.ts";
 import type { Conversation } from "../sdk.ts";
 
 /** In characters: the limit of the servers. */
@@ -16,7 +16,7 @@ const en = { newFolder: "New folder", takeOut: "Take out of the folder", help: "
 const zh: typeof en = { newFolder: "新建文件夹", takeOut: "移出文件夹", help: "文件夹显示在会话列表上方，并在你的所有设备间同步。仅你自己可见。" };
 
 export function ChooseFolder({ conversation, onClose }: { conversation: Conversation; onClose: () => void }) {
-  const words = t.language === "zh" ? zh : en;
+  const words = translated("folders", en, zh);
   const chat = useChat();
   const folders = foldersOf(useConversations());
   const [name, setName] = useState("");

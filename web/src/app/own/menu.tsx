@@ -7,6 +7,7 @@ import { useHost } from "../host.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, Confirm, Dialog, Menu } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
+import { useFeatures } from "../rights.ts";
 import { type Conversation, type Group, Role } from "../sdk.ts";
 import { useTitle } from "../title.ts";
 
@@ -26,6 +27,7 @@ export function Leave({
   const group = useMemo(() => chat.open(id), [chat, id]);
   const role = useRole(group);
   const settings = useSettings(group);
+  const isOn = useFeatures(group);
   const leave = (): void => attempt(() => chat.leave(id).then(() => go({})));
   if (role === Role.OWNER && settings?.dissolved !== true) {
     return (
@@ -42,16 +44,18 @@ export function Leave({
           >
             {t.group.settings}
           </button>
-          <button
-            type="button"
-            className="button"
-            onClick={() => {
-              onClose();
-              go({ group: id, panel: "members" });
-            }}
-          >
-            {t.members}
-          </button>
+          {isOn("members") && (
+            <button
+              type="button"
+              className="button"
+              onClick={() => {
+                onClose();
+                go({ group: id, panel: "members" });
+              }}
+            >
+              {t.members}
+            </button>
+          )}
         </div>
       </Dialog>
     );
@@ -67,7 +71,10 @@ export function ConversationMenu({
   onClear,
   onNotify,
   onFolder,
+  opened,
 }: {
+  /** The group, if the menu is in its head. */
+  opened: Group | undefined;
   onFolder: () => void;
   conversation: Conversation;
   anchor: Anchor;
@@ -79,9 +86,7 @@ export function ConversationMenu({
   const chat = useChat();
   const { go } = useHost();
   const title = useTitle(conversation);
-  const hasThreads = !chat.openGroups
-    .find((one) => one.id === conversation.group)
-    ?.knownSettings?.off?.includes("threads");
+  const isOn = useFeatures(opened ?? chat.openGroups.find((one) => one.id === conversation.group));
   const { group: id, muted, pinned, hidden, peer, markedUnread } = conversation;
   const set = (own: Parameters<Group["setOwn"]>[0]) => () => attempt(async () => (await chat.ready(id)).setOwn(own));
   return (
@@ -106,7 +111,7 @@ export function ConversationMenu({
                 }),
             }
           : { icon: "unread", text: t.markUnread, run: set({ markedUnread: true }) },
-        hasThreads && { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
+        isOn("threads") && { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
         { icon: "pin", text: pinned ? t.unpin : t.pin, run: set({ pinned: !pinned }) },
         { icon: "folder", text: t.moveToFolder, run: onFolder },
         { icon: muted ? "bell" : "bellOff", text: muted ? t.unmute : t.mute, run: set({ muted: !muted }) },

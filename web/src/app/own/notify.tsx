@@ -3,7 +3,7 @@ import { useState } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Dialog } from "../parts/popover.tsx";
-import { t } from "../preferences.ts";
+import { t, translated } from "../preferences.ts";
 import { NOTIFY_ALL_DEFAULT_MAX, type Conversation, type NotifyAbout } from "../sdk.ts";
 
 const en = {
@@ -23,7 +23,7 @@ const zh: typeof en = {
 
 export function Notify({ conversation: { group: id, notify }, onClose }: { conversation: Conversation; onClose: () => void }) {
   const chat = useChat();
-  const texts = t.language === "zh" ? zh : en;
+  const texts = translated("notify", en, zh);
   const isSmall = (chat.client.group(id).memberCount ?? 0) <= NOTIFY_ALL_DEFAULT_MAX;
   const [chosen, setChosen] = useState<NotifyAbout>(notify === "default" ? (isSmall ? "all" : "mentions") : notify);
   const choose = (level: NotifyAbout): void => {

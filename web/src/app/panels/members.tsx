@@ -123,7 +123,7 @@ export function Members({ group, conversation, title }: { group: Group; conversa
           {tile("shared", "picture", t.shared)}
           {isOn("threads") && tile("threads", "thread", t.threads)}
           {isOn("notes") && tile("notes", "note", t.notes)}
-          {!isDirect && tile("settings", "settings", t.group.settings)}
+          {!isDirect && isOn("settings") && tile("settings", "settings", t.group.settings)}
         </div>
         {!isDirect && !isSaved && (mayAdd || (mayInvite && settings?.open === true)) && (
           <button className="button" onClick={() => go({ group: group.id, panel: "invite" })}>

@@ -13,6 +13,7 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { tell, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
+import { useFeatures } from "../rights.ts";
 import type { Group, Message } from "../sdk.ts";
 import { ActionsProvider, useActions, type Actions } from "../timeline/actions.ts";
 import { useBubbles } from "../timeline/bubbles.ts";
@@ -42,6 +43,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const me = useMe();
   const bubbles = useBubbles(group);
   const settings = useSettings(group);
+  const isOn = useFeatures(group);
   const outer = useActions();
   const [about, setAbout] = useAbout(group, root);
   const composer = useRef<ComposerHandle>(null);
@@ -146,10 +148,12 @@ export function Thread({ group, root }: { group: Group; root: number }) {
         />
         {rows.length === 0 && <Outlines />}
       </div>
-      <Composer
-        ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={list.toEnd}
-        lastOwn={() => replies.findLast((message) => message.sender === me)}
-      />
+      {(isOn("threads") || about?.kind === "edit") && (
+        <Composer
+          ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={list.toEnd}
+          lastOwn={() => replies.findLast((message) => message.sender === me)}
+        />
+      )}
       {menu !== undefined && (
         <Suspense>
           <MessageMenu

@@ -1,5 +1,5 @@
 /** The texts about pictures, status, receipts and finding people, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   known: "People you know",
@@ -49,4 +49,4 @@ const zh: typeof en = {
   reached: "已送达，尚未阅读",
 };
 
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("people", en, zh);

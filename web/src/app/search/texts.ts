@@ -1,5 +1,5 @@
 /** The texts of the search for messages, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   help: "Type some words, or choose a filter. You can also write from:name, before:2026-01-31 and after:2026-01-31.",
@@ -40,4 +40,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("search", en, zh);

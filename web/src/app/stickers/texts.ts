@@ -1,5 +1,5 @@
 /** The texts about own emoji and stickers, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   ofUser: "Yours",
@@ -54,4 +54,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("stickers", en, zh);

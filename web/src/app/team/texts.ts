@@ -1,5 +1,5 @@
 /** The texts about the team, in both languages. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   people: "People",
@@ -36,4 +36,4 @@ const zh: typeof en = {
 };
 
 /** The texts in the language of the user. */
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("team", en, zh);

@@ -145,6 +145,7 @@ export const en = {
   actions: "Message actions",
   react: "React",
   moreReactions: "More reactions",
+  morePeople: (count: number) => `${count.toLocaleString("en")} more`,
   reactedWith: (emoji: string, count: number) => `${emoji}: ${people(count)}`,
   reply: "Reply",
   replyInThread: "Reply in a thread",

@@ -138,6 +138,7 @@ export const zh: Texts = {
   actions: "消息操作",
   react: "回应",
   moreReactions: "更多表情",
+  morePeople: (count) => `另外 ${count} 人`,
   reactedWith: (emoji, count) => `${emoji}：${number(count)} 人`,
   reply: "回复",
   replyInThread: "在话题中回复",

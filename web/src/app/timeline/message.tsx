@@ -11,8 +11,10 @@ import { Icon } from "../parts/icon.tsx";
 import { optionalPart } from "../parts/lazy.ts";
 import { anchorOf } from "../parts/popover.tsx";
 import { clock, dayAndTime, short, t } from "../preferences.ts";
+import { useFeatures } from "../rights.ts";
 import { badge, type Group, type Message } from "../sdk.ts";
 import { useActions, useSelection } from "./actions.ts";
+import { MessageBody } from "./body.ts";
 import { CardOutline, excerptOf, Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { ReactionButton } from "./reaction.tsx";
 import { Receipt } from "./receipt.tsx";
@@ -58,6 +60,7 @@ function ShownMessage(props: MessageProps) {
   const edited = text === entry.text && text.includes("://") ? undefined : message.edited;
   const me = useMe();
   const actions = useActions();
+  const isOn = useFeatures(group);
   const [isPointed, setPointed] = useState(false);
   const nick = useNamesIn(group)(sender, message.nick);
   const isOwn = sender === me;
@@ -87,7 +90,7 @@ function ShownMessage(props: MessageProps) {
       )}
       <Side isContinued={isContinued} time={time}>
         <button
-          className="avatar-button" tabIndex={-1} aria-label={`${t.profile}: ${nick}`}
+          className="avatar-button" tabIndex={-1} disabled={!isOn("members")} aria-label={`${t.profile}: ${nick}`}
           onClick={(event) => actions.openProfile(sender, nick, anchorOf(event.currentTarget))}
         >
           <Avatar id={sender} name={nick} online={isOnline} />
@@ -102,15 +105,19 @@ function ShownMessage(props: MessageProps) {
         <Attachments group={group} files={attachments} message={message} asSticker={isSticker(message)} />
         {poll !== undefined && <PollCard group={group} poll={poll} message={message} />}
         {packet !== undefined && <Suspense fallback={<CardOutline height={PACKET_PX} />}><PacketCard group={group} packet={packet} message={message} /></Suspense>}
-        {recalled ? <p className="is-recalled">{t.recalled}</p> : !isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
-          <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
-            {entry.kind === "action" && <span className="actor">{nick} </span>}
-            <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={message.mentionsAll === true} /></NoteOrText>
-            {edited !== undefined && <span className="edited">{t.edited}</span>}
-          </div>
+        {recalled ? <p className="is-recalled">{t.recalled}</p> : (
+          <MessageBody group={group.id} message={message} sender={sender} text={text} contentKind={message.contentKind} data={message.data}>
+            {!isSticker(message) && (text !== "" || (attachments.length === 0 && poll === undefined && packet === undefined)) && (
+              <div className={`text${entry.kind === "action" ? " is-action" : ""}${edited === undefined ? "" : " is-edited"}`}>
+                {entry.kind === "action" && <span className="actor">{nick} </span>}
+                <NoteOrText group={group} message={message}><Text group={group} text={text} mentions={mentions} mentionsAll={message.mentionsAll === true} /></NoteOrText>
+                {edited !== undefined && <span className="edited">{t.edited}</span>}
+              </div>
+            )}
+            {preview !== undefined && <Suspense><LinkCard preview={preview} /></Suspense>}
+          </MessageBody>
         )}
-        {preview !== undefined && <Suspense><LinkCard preview={preview} /></Suspense>}
-        {reactions.length > 0 && (
+        {reactions.length > 0 && isOn("reactions") && (
           <div className="reactions" role="group" aria-label={t.reactions}>
             {reactions.map((reaction) => (
               <ReactionButton
@@ -127,12 +134,12 @@ function ShownMessage(props: MessageProps) {
       {hasReceipt && <Receipt group={group} seq={seq} />}
       {isPointed && !recalled && isSelected === undefined && (
         <div className="message-tools" role="toolbar" aria-label={t.actions}>
-          {QUICK_REACTIONS.slice(0, 2).map((emoji) => (
+          {isOn("reactions") && QUICK_REACTIONS.slice(0, 2).map((emoji) => (
             <button key={emoji} className="icon-button" tabIndex={-1} aria-label={`${t.react} ${emoji}`} onClick={() => actions.react(message, emoji)}>{emoji}</button>
           ))}
-          <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />
-          <IconButton icon="reply" tabIndex={-1} label={t.reply} onClick={() => actions.reply(message)} />
-          {!inThread && !group.knownSettings?.off?.includes("threads") && <IconButton icon="thread" tabIndex={-1} label={t.replyInThread} onClick={() => actions.openThread(message.thread ?? seq)} />}
+          {isOn("reactions") && <IconButton icon="smile" tabIndex={-1} label={t.react} onClick={(event) => actions.openReactions(message, anchorOf(event.currentTarget))} />}
+          {(!inThread || isOn("threads")) && <IconButton icon="reply" tabIndex={-1} label={t.reply} onClick={() => actions.reply(message)} />}
+          {!inThread && isOn("threads") && <IconButton icon="thread" tabIndex={-1} label={t.replyInThread} onClick={() => actions.openThread(message.thread ?? seq)} />}
           <IconButton icon="more" tabIndex={-1} label={t.more} onClick={(event) => actions.openMenu(message, anchorOf(event.currentTarget))} />
         </div>
       )}

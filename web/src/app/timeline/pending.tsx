@@ -13,6 +13,7 @@ import { lazyPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { type Entry, type Group, type Message, type Outgoing, pollOf, STICKER_KIND } from "../sdk.ts";
+import { MessageBody } from "./body.ts";
 import { Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { Status } from "./receipt.tsx";
 import { isOnContent } from "./touch.ts";
@@ -122,9 +123,17 @@ export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: O
       <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
       {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
       {text !== "" && !isSticker(outgoing) && (
-        <div className="text">
-          <Text group={group} text={text} mentions={mentions} />
-        </div>
+        <MessageBody
+          group={group.id}
+          text={text}
+          sender={group.me ?? ""}
+          contentKind={outgoing.contentKind}
+          data={outgoing.data}
+        >
+          <div className="text">
+            <Text group={group} text={text} mentions={mentions} />
+          </div>
+        </MessageBody>
       )}
       {state === "sending" && outgoing.delayedBy?.message.includes("short of disk space") === true && (
         <p className="failure" role="status">
@@ -154,9 +163,11 @@ export function WaitingRow({ waiting, ...row }: RowProps & { waiting: Waiting })
       {post.forwarded !== undefined && <Forwarded from={post.forwarded.from} />}
       <WaitingContent group={group} waiting={waiting} />
       {text !== "" && kind !== STICKER_KIND && (
-        <div className="text">
-          <Text group={group} text={text} mentions={mentions} />
-        </div>
+        <MessageBody group={group.id} text={text} sender={group.me ?? ""} contentKind={kind} data={post.data}>
+          <div className="text">
+            <Text group={group} text={text} mentions={mentions} />
+          </div>
+        </MessageBody>
       )}
       {isKept === false && !isFailed && <small role="status">{t.stayHere}</small>}
       {isFailed && (
@@ -182,9 +193,11 @@ export function TentativeRow({ group, entry, isContinued }: { group: Group; entr
       </Side>
       <div className="message-main">
         {!isContinued && <Head id={sender} name={nick} time={time} isBot={sender === ""} />}
-        <div className="text">
-          <Text group={group} text={text} mentions={mentions} />
-        </div>
+        <MessageBody group={group.id} text={text} sender={sender} contentKind={entry.contentKind} data={entry.data}>
+          <div className="text">
+            <Text group={group} text={text} mentions={mentions} />
+          </div>
+        </MessageBody>
       </div>
       <Status icon="waiting" label={t.tentative} />
     </article>

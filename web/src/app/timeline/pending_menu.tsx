@@ -29,6 +29,8 @@ export function PendingMenu({
   const isPlain = isWaiting
     ? post.poll === undefined && post.attach === undefined
     : unsent.poll === undefined && unsent.attachments.length === 0 && unsent.forwarded === 0;
+  // The composer would send it again without them.
+  const hasKindOrData = Boolean(isWaiting ? post.kind || post.data : unsent.contentKind || unsent.data);
   const isHere = isWaiting || unsent.state === "sending" || unsent.state === "failed";
   /** Returns false if the message has left while the menu was open. */
   const remove = (keepsFiles: boolean): boolean => {
@@ -48,7 +50,10 @@ export function PendingMenu({
       onClose={onClose}
       items={[
         text !== "" && { icon: "copy", text: t.copy, run: () => void copy(text) },
-        isHere && isPlain && hasComposer(group, post.thread) && { icon: "edit", text: t.edit, run: edit },
+        isHere &&
+          isPlain &&
+          !hasKindOrData &&
+          hasComposer(group, post.thread) && { icon: "edit", text: t.edit, run: edit },
         { icon: "trash", text: words().cancelSending, run: () => remove(false), danger: true },
       ]}
     />

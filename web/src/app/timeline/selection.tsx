@@ -7,7 +7,8 @@ import { useMe, useSenderNames } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { IconButton } from "../parts/button.tsx";
 import { copy, Dialog, useBackCloses } from "../parts/popover.tsx";
-import { dayAndTime, t } from "../preferences.ts";
+import { dayAndTime, t, translated } from "../preferences.ts";
+import { useFeatures } from "../rights.ts";
 import { Role, type Group, type Message } from "../sdk.ts";
 
 const en = {
@@ -22,8 +23,9 @@ const zh: typeof en = {
 };
 
 export function SelectionBar({ group, selected, onEnd }: { group: Group; selected: ReadonlyMap<number, Message>; onEnd: () => void }) {
-  const words = t.language === "zh" ? zh : en;
+  const words = translated("selection", en, zh);
   const [asks, setAsks] = useState<"forward" | "delete">();
+  const isOn = useFeatures(group);
   const me = useMe();
   const role = useRole(group);
   const within = useSettings(group)?.rules.recallWithin;
@@ -53,7 +55,7 @@ export function SelectionBar({ group, selected, onEnd }: { group: Group; selecte
       <IconButton icon="close" label={t.cancel} onClick={onEnd} />
       <strong className="grow" role="status">{words.selected(all.length)}</strong>
       <IconButton icon="copy" label={t.copy} disabled={present.length === 0} onClick={finish(() => copy(asText()))} />
-      <IconButton icon="forward" label={t.forward} disabled={!isOrdinary || present.some(({ disappears }) => disappears !== undefined)} onClick={() => setAsks("forward")} />
+      {isOn("forwarding") && <IconButton icon="forward" label={t.forward} disabled={!isOrdinary || present.some(({ disappears }) => disappears !== undefined)} onClick={() => setAsks("forward")} />}
       <IconButton icon="trash" label={words.remove} onClick={() => setAsks("delete")} />
       {asks === "forward" && <Forward group={group} messages={present} onClose={() => setAsks(undefined)} onSent={onEnd} />}
       {asks === "delete" && (

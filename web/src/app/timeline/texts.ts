@@ -1,5 +1,5 @@
 /** The texts of the timeline's parts that load later. */
-import { t } from "../preferences.ts";
+import { translated } from "../preferences.ts";
 
 const en = {
   cancelSending: "Cancel sending",
@@ -45,4 +45,4 @@ const zh: typeof en = {
   olderThreads: "查找更早的话题",
 };
 
-export const words = (): typeof en => (t.language === "zh" ? zh : en);
+export const words = (): typeof en => translated("timeline", en, zh);

@@ -13,6 +13,7 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
+import { useFeatures } from "../rights.ts";
 import type { Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 import { useBubbles } from "./bubbles.ts";
@@ -79,11 +80,12 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   const from = group.complete ? 0 : group.entries[0]?.seq ?? Infinity;
   const notices = group.notices.filter((notice) => notice.behind >= from);
   const told = notices.map((one) => one.id).join();
-  const isPrivate = isOnlyForOwner(useSettings(group));
+  const isOn = useFeatures(group);
+  const hidesEvents = isOnlyForOwner(useSettings(group)) || !isOn("events");
   const all = useMemo(() => {
     const made = rows.of(messages, outgoing, undefined, waiting, tentative, notices);
-    return isPrivate ? made.filter(({ kind }) => kind !== "events") : made;
-  }, [rows, messages, sending, uploading, others, told, isPrivate]);
+    return hidesEvents ? made.filter(({ kind }) => kind !== "events") : made;
+  }, [rows, messages, sending, uploading, others, told, hidesEvents]);
 
   const list = useList(all);
   const { box, isAtEnd, show, mark } = list;

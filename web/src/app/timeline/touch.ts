@@ -3,6 +3,7 @@ import { useEffect, useRef, type MouseEvent, type PointerEvent } from "react";
 import { TOUCH } from "../hooks.ts";
 import { pointOf } from "../parts/popover.tsx";
 import { followSwipe } from "../parts/swipe.ts";
+import { useFeatures } from "../rights.ts";
 import type { Message } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 
@@ -14,8 +15,11 @@ const REPLY_PX = 72;
 
 type Handlers = Record<"onClick" | "onContextMenu", (event: MouseEvent) => void> & { onPointerDown: (event: PointerEvent<HTMLElement>) => void };
 
-/** Whether a click is meant for a link, a button or a selected text of the message. */
-export const isOnContent = ({ target }: MouseEvent): boolean => (target as Element).closest("a, button, input, pre") !== null || String(getSelection()) !== "";
+const CONTROLS = "a, button, input, pre, [slot] :is(label, select, textarea, summary, [role=button])";
+
+/** Whether a click is meant for a control or a selected text of the message, or for a dialog that its renderer has opened. */
+export const isOnContent = ({ target, currentTarget, nativeEvent }: MouseEvent): boolean =>
+  (target as Element).closest(CONTROLS) !== null || String(getSelection()) !== "" || !nativeEvent.composedPath().includes(currentTarget);
 
 /** The styles let the message bounce while it has this attribute. */
 function bounce(element: Element): void {
@@ -25,6 +29,7 @@ function bounce(element: Element): void {
 
 export function useTouches(message: Message): Handlers {
   const actions = useActions();
+  const isOn = useFeatures();
   const tap = useRef({ isFinger: false, timer: 0 }).current;
   useEffect(() => () => clearTimeout(tap.timer), [tap]);
   return {
@@ -41,7 +46,7 @@ export function useTouches(message: Message): Handlers {
         tap.timer = 0;
         actions.openMenu(message, point);
       }, DOUBLE_TAP_MS);
-      if (!isSecond || message.recalled) return;
+      if (!isSecond || message.recalled || !isOn("reactions")) return;
       if (!message.reactions.some(({ emoji, own }) => own && emoji === DOUBLE_TAP_REACTION)) bounce(event.currentTarget);
       actions.react(message, DOUBLE_TAP_REACTION);
     },

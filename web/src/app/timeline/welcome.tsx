@@ -6,7 +6,7 @@ import { useMe, useNames } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { t, usePreferences } from "../preferences.ts";
-import { useRights } from "../rights.ts";
+import { useFeatures, useRights } from "../rights.ts";
 import { type Group, Role } from "../sdk.ts";
 import { useTitle } from "../title.ts";
 import { words } from "./texts.ts";
@@ -22,7 +22,8 @@ export function Welcome({ group }: { group: Group }) {
   const { notifications } = usePreferences();
   const peer = conversation?.peer;
   const isPrivate = isOnlyForOwner(settings);
-  const hasRight = useRights().may("invite");
+  const isOn = useFeatures(group);
+  const hasRight = useRights().may("invite") && isOn("members");
   const mayAdd =
     hasRight && settings?.direct === false && !settings.dissolved && (role >= Role.ADMIN || settings.rules.membersAdd);
   const steps: [IconName, string, false | undefined | (() => void)][] = [

@@ -40,7 +40,7 @@ export function WhoReacted({ id, group, seq, reaction, anchor, onClose }: {
   }, []);
   const names = [...(own ? [t.you] : []), ...(users ?? []).filter((user) => user !== me).map((user) => isolated(nameOf(user)))].slice(0, NAMES_MOST);
   const more = count - names.length;
-  if (more > 0) names.push(t.language === "zh" ? `另外 ${more} 人` : `${more.toLocaleString("en")} more`);
+  if (more > 0) names.push(t.morePeople(more));
   const middle = (anchor.left + anchor.right) / 2;
   const side = middle < HALF_PX ? { left: anchor.left } : middle > innerWidth - HALF_PX ? { right: innerWidth - anchor.right } : { left: middle, translate: "-50%" };
   return createPortal(

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-Y6UYARGP.js";import"./part-2FGMS5AW.js";import"./part-T6ISPJBP.js";import"./part-5Y5IB3ZW.js";import"./part-PVFGOOTN.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

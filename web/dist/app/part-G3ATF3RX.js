@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-D7QIWTO6.js";import"./part-TU5TNMNT.js";import"./part-3Z7DFBEV.js";import"./part-QIUXNIOX.js";import"./part-BXKA324L.js";import"./part-E65YFEW6.js";import"./part-5Y5IB3ZW.js";import"./part-PVFGOOTN.js";export{r as Members,o as roleName};

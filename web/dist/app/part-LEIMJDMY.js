@@ -1,1 +1,0 @@
-import{a as o}from"./part-BJLTQ3MX.js";import"./part-PVFGOOTN.js";export{o as EmojiPopover};

@@ -1,0 +1,220 @@
+/** The rows of a list of conversations. */
+import { useVirtualizer } from "@tanstack/react-virtual";
+import { type KeyboardEvent, type MouseEvent, type ReactNode, Suspense, useRef } from "react";
+import { useChat } from "./chat.ts";
+import { isCounted, isUnread, mentionsIn, unreadIn } from "./counts.ts";
+import { useContact } from "./friends/contacts.ts";
+import { useEvents } from "./hooks.ts";
+import { useHost } from "./host.ts";
+import { plain } from "./markup.ts";
+import { lineOf } from "./media/files.ts";
+import { useMe, useName, withBotLabel } from "./names.ts";
+import { Avatar } from "./parts/avatar.tsx";
+import { Icon } from "./parts/icon.tsx";
+import { optionalPart } from "./parts/lazy.ts";
+import { type Anchor, anchorOf, pointOf } from "./parts/popover.tsx";
+import { short, t } from "./preferences.ts";
+import { useOnline } from "./presence.ts";
+import { badge, type Conversation } from "./sdk.ts";
+import { isMarkedAsSaved, useTitle } from "./title.ts";
+
+const Ticks = optionalPart(() => import("./list_ticks.tsx"), "Ticks");
+
+/** Height of a conversation in the list. */
+const ENTRY_PX = 68;
+
+/** A conversation that the user has hidden comes back while it is unread. */
+export const isListed = (conversation: Conversation): boolean => !conversation.hidden || isUnread(conversation);
+
+interface EntriesProps {
+  conversations: readonly Conversation[];
+  entry: (conversation: Conversation) => ReactNode;
+  onKeyDown: (event: KeyboardEvent) => void;
+  /** Stands below the rows. */
+  children: ReactNode;
+}
+
+/** Only the rows on screen are elements. */
+export function Entries({ conversations, entry, onKeyDown, children }: EntriesProps) {
+  const box = useRef<HTMLDivElement>(null);
+  const virtualizer = useVirtualizer({
+    count: conversations.length,
+    getScrollElement: () => box.current,
+    estimateSize: () => ENTRY_PX,
+    overscan: 6,
+  });
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: the keys come from the rows
+    <div ref={box} className="conversation-list" onKeyDown={onKeyDown}>
+      <ul className="entries" style={{ height: virtualizer.getTotalSize() }}>
+        {virtualizer.getVirtualItems().map(({ index, start }) => {
+          const one = conversations[index];
+          return (
+            one && (
+              <li key={one.group} style={{ transform: `translateY(${start}px)` }}>
+                {entry(one)}
+              </li>
+            )
+          );
+        })}
+      </ul>
+      {children}
+    </div>
+  );
+}
+
+export function Entry({
+  conversation,
+  isCurrent,
+  onMenu,
+}: {
+  conversation: Conversation;
+  isCurrent: boolean;
+  onMenu?: (anchor: Anchor) => void;
+}) {
+  const {
+    group,
+    peer,
+    last,
+    mentionsAll = 0,
+    markedUnread,
+    applicants,
+    muted,
+    pinned,
+    draft,
+    threads = 0,
+  } = conversation;
+  const { go, ownsPage } = useHost();
+  const me = useMe();
+  const title = useTitle(conversation);
+  const { uploads } = useChat();
+  useEvents(uploads, "change");
+  const isOnline = useOnline().has(peer);
+  const isSaved = isMarkedAsSaved(conversation);
+  const time = last?.time ?? conversation.changedAt;
+  const mentions = mentionsIn(conversation);
+  const unread = unreadIn(conversation);
+  const files = uploads.waiting({ id: group });
+  const unsent = files.some(({ isFailed }) => isFailed)
+    ? "failed"
+    : (conversation.unsent ?? (files.length > 0 ? "waiting" : undefined));
+  const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
+  // The first name leaves room for the text.
+  const sender = withBotLabel(last?.sender ?? "", (useName(last?.sender) ?? last?.nick ?? "").split(" ")[0] ?? "");
+  const menu = (event: MouseEvent): void => {
+    event.preventDefault();
+    onMenu?.(pointOf(event));
+  };
+  // Only the app has addresses.
+  const Row = ownsPage ? "a" : "button";
+  return (
+    <Row
+      className={`entry${isCurrent ? " is-current" : ""}${isCounted(conversation) ? " is-unread" : ""}`}
+      href={ownsPage ? `#/${group}` : undefined}
+      aria-current={isCurrent ? "page" : undefined}
+      onClick={(event) => {
+        event.preventDefault();
+        go({ group });
+      }}
+      onContextMenu={onMenu && menu}
+      onKeyDown={(event) => event.key === "F10" && event.shiftKey && onMenu?.(anchorOf(event.currentTarget))}
+    >
+      <Avatar
+        id={peer ?? group}
+        name={title}
+        size={50}
+        group={peer === undefined}
+        online={isOnline}
+        picture={conversation.picture}
+        icon={isSaved ? "bookmark" : undefined}
+      />
+      <span className="two-lines">
+        <span className="line">
+          <strong dir="auto">{title}</strong>
+          {muted && (
+            <span title={t.muted}>
+              <Icon name="bellOff" size={14} />
+            </span>
+          )}
+          <span className="entry-state">
+            {unsent !== undefined ? (
+              <span className={`ticks is-${unsent}`} role="img" aria-label={t[unsent]} title={t[unsent]}>
+                <Icon name={unsent === "failed" ? "alert" : "waiting"} size={16} />
+              </span>
+            ) : (
+              last !== undefined &&
+              last.sender === me &&
+              !last.recalled &&
+              !isSaved && (
+                <Suspense>
+                  <Ticks group={group} seq={last.seq} />
+                </Suspense>
+              )
+            )}
+            {time !== undefined && <time>{short(time)}</time>}
+          </span>
+        </span>
+        <span className="line">
+          <span className="last">
+            {draft !== undefined && !isCurrent ? (
+              <>
+                <span className="draft">{t.draft}: </span>
+                <bdi>{plain(draft)}</bdi>
+              </>
+            ) : last === undefined ? (
+              unsent !== undefined ? (
+                t[unsent]
+              ) : (
+                conversation.isEmpty && t.noMessages
+              )
+            ) : last.recalled ? (
+              <em>{t.recalledShort}</em>
+            ) : isBlocked ? (
+              <em>{t.friends.collapsed}</em>
+            ) : (
+              <>
+                {(peer === undefined || last.sender !== peer) && sender !== "" && !(isSaved && last.sender === me) && (
+                  <>
+                    <bdi>{last.sender === me ? t.you : sender}</bdi>:{" "}
+                  </>
+                )}
+                <bdi>{lineOf(last.text)}</bdi>
+              </>
+            )}
+          </span>
+          {applicants > 0 && (
+            <span className="badge is-mention" title={t.group.applicants(applicants)}>
+              +{applicants}
+            </span>
+          )}
+          {threads > 0 && (
+            <span
+              className="thread-mark"
+              role="img"
+              aria-label={t.unreadThreads(threads)}
+              title={t.unreadThreads(threads)}
+            >
+              <Icon name="thread" size={18} />
+            </span>
+          )}
+          {mentions + mentionsAll > 0 && (
+            <span className="badge is-mention" title={t.mentionCount(mentions + mentionsAll)}>
+              @
+            </span>
+          )}
+          {unread > 0 && (
+            <span className={muted ? "badge is-muted" : "badge"} role="img" aria-label={t.unreadCount(badge(unread))}>
+              {badge(unread)}
+            </span>
+          )}
+          {unread === 0 && markedUnread && <span className="badge is-dot" role="img" aria-label={t.markedUnread} />}
+          {!isUnread(conversation) && pinned && (
+            <span title={t.pinned}>
+              <Icon name="pin" size={14} />
+            </span>
+          )}
+        </span>
+      </span>
+    </Row>
+  );
+}

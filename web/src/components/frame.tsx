@@ -1,0 +1,68 @@
+/** What surrounds each component: a shadow root that keeps its styles apart from the page's, the theme, and the chat. */
+import { useOpenGroups } from "@folkmoot/react";
+import { type ReactNode, useCallback, useState } from "react";
+import { createPortal } from "react-dom";
+import { Chat, ChatProvider } from "../app/chat.ts";
+import { useMedia } from "../app/hooks.ts";
+import { usePreferences } from "../app/preferences.ts";
+import { usePageTexts } from "./page_texts.ts";
+import type { CommonProps } from "./props.ts";
+
+/** The text of embedded.css. The build defines it. */
+declare const STYLES: string;
+let sheet: CSSStyleSheet | undefined;
+
+export interface Place {
+  readonly root: ShadowRoot;
+  readonly overlays: HTMLElement;
+}
+
+type FrameProps = CommonProps & { children: (place: Place) => ReactNode };
+type OpenGroups = NonNullable<ReturnType<typeof useOpenGroups>>;
+
+/** All components of a client share names and uploads. With the key, nothing of one user stays for the next. */
+const chats = new WeakMap<OpenGroups, { chat: Chat; key: number }>();
+let nextKey = 0;
+
+function sharedChat(groups: OpenGroups): { chat: Chat; key: number } {
+  const openGroup = (id: string) => groups.open(id);
+  const shared = chats.get(groups) ?? { chat: new Chat(groups.client, { openGroup }), key: nextKey++ };
+  chats.set(groups, shared);
+  return shared;
+}
+
+export function Frame(props: FrameProps) {
+  const groups = useOpenGroups();
+  const [root, setRoot] = useState<ShadowRoot>();
+  const hasTexts = usePageTexts(props);
+  const attach = useCallback((element: HTMLElement | null) => {
+    if (element === null) return;
+    if (sheet === undefined) {
+      sheet = new CSSStyleSheet();
+      sheet.replaceSync(STYLES);
+    }
+    const shadow = element.shadowRoot ?? element.attachShadow({ mode: "open" });
+    shadow.adoptedStyleSheets = [sheet];
+    setRoot(shadow);
+  }, []);
+  return (
+    <div ref={attach} className={props.className} style={props.style}>
+      {root && groups && hasTexts && createPortal(<Inside {...props} root={root} groups={groups} />, root)}
+    </div>
+  );
+}
+
+function Inside({ root, groups, theme = "system", children }: FrameProps & { root: ShadowRoot; groups: OpenGroups }) {
+  const { chat, key } = sharedChat(groups);
+  const { language } = usePreferences();
+  const systemTheme = useMedia("(prefers-color-scheme: dark)") ? "dark" : "light";
+  const [overlays, setOverlays] = useState<HTMLElement | null>(null);
+  return (
+    <div className="embedded" part="chat" lang={language} data-theme={theme === "system" ? systemTheme : theme}>
+      <ChatProvider key={key} value={chat}>
+        {overlays && children({ root, overlays })}
+      </ChatProvider>
+      <div ref={setOverlays} />
+    </div>
+  );
+}
