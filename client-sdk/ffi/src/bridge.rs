@@ -8,11 +8,13 @@ use futures_util::FutureExt;
 use tokio::runtime::{Builder, Handle};
 use tokio_util::sync::CancellationToken;
 
-use crate::calls::Calls;
+use crate::calls;
 use crate::failure::{BridgeError, Failure, Result};
 use crate::options::Settings;
+use crate::readers::Readers;
 use crate::requests::{Answer, News, Request, Topic};
 use crate::session::Session;
+use crate::shared::Shared;
 
 /// Runs all clients of the process, on one thread. Calls then begin in their order, which the
 /// scheduler for several threads does not keep. And a reader cannot subscribe to a feed in the
@@ -29,7 +31,8 @@ static RUNTIME: LazyLock<std::io::Result<Handle>> = LazyLock::new(|| {
 #[derive(uniffi::Object)]
 pub struct Bridge {
     runtime: Handle,
-    calls: Arc<Calls>,
+    shared: Arc<Shared>,
+    readers: Readers,
     /// Cancelled when the client is closed.
     ended: CancellationToken,
 }
@@ -52,7 +55,8 @@ impl Bridge {
         let session = Arc::new(Session::new(settings));
         let bridge = Self {
             runtime: runtime.clone(),
-            calls: Arc::new(Calls::new(session.clone())),
+            shared: Arc::new(Shared::new(session.clone())),
+            readers: Readers::default(),
             ended: CancellationToken::new(),
         };
         let ended = bridge.ended.clone();
@@ -71,16 +75,15 @@ impl Bridge {
     /// # Errors
     /// When the client is closed, or too many calls are open.
     pub fn call(&self, call: u64, request: Request) -> std::result::Result<(), BridgeError> {
-        let calls = self.calls.clone();
-        self.start(call, async move { calls.answer(request).await })
+        self.start(call, calls::answer(self.shared.clone(), request))
     }
 
     /// Opens a reader with the number `reader`, which the layer chooses.
     ///
     /// # Errors
-    /// When the id of the group is invalid, or too many readers are open.
+    /// When too many readers are open.
     pub fn open_reader(&self, reader: u64, topic: Topic) -> std::result::Result<(), BridgeError> {
-        Ok(self.calls.readers.open(reader, topic)?)
+        Ok(self.readers.open(&self.shared, reader, topic)?)
     }
 
     /// Starts a call that waits for the next value of a reader.
@@ -88,39 +91,39 @@ impl Bridge {
     /// # Errors
     /// As [`Bridge::call`].
     pub fn read(&self, call: u64, reader: u64) -> std::result::Result<(), BridgeError> {
-        self.start(call, self.calls.readers.read(reader))
+        self.start(call, self.readers.read(reader))
     }
 
     /// Closes a reader. A call that reads it fails.
     pub fn close_reader(&self, reader: u64) {
-        self.calls.readers.close(reader);
+        self.readers.close(reader);
     }
 
     /// Blocks until there are news, and returns all of them. Empty: the client is closed and has
     /// released its files; calls without an answer will get none.
     #[must_use]
     pub fn next_news(&self) -> Vec<News> {
-        self.calls.session.mailbox.take()
+        self.shared.session.mailbox.take()
     }
 
     /// Answers [`News::TokenWanted`].
     pub fn give_token(&self, token: String) {
-        self.calls.session.mailbox.give_token(&Ok(token));
+        self.shared.session.mailbox.give_token(&Ok(token));
     }
 
     /// Answers [`News::TokenWanted`] without a token. The client asks again later.
     pub fn deny_token(&self, reason: String) {
-        self.calls.session.mailbox.give_token(&Err(reason));
+        self.shared.session.mailbox.give_token(&Err(reason));
     }
 
     /// In the background, the client sends what waits, and then has a session only for calls.
     pub fn set_in_front(&self, is_in_front: bool) {
-        self.calls.session.set_in_front(is_in_front);
+        self.shared.session.set_in_front(is_in_front);
     }
 
     /// Lets the client check its connection, or connect, at once.
     pub fn network_changed(&self) {
-        if let Some(client) = self.calls.session.running_client() {
+        if let Some(client) = self.shared.session.running_client() {
             self.runtime
                 .spawn(async move { client.network_changed().await });
         }
@@ -129,7 +132,7 @@ impl Bridge {
     /// Sends what waits, for up to 10 seconds, and closes the client. With `erases_files`, then
     /// deletes all files of this user.
     pub fn shut_down(&self, erases_files: bool) {
-        let session = self.calls.session.clone();
+        let session = self.shared.session.clone();
         // As a task, so that earlier calls begin first.
         self.runtime
             .spawn(async move { session.close(erases_files) });
@@ -142,7 +145,7 @@ impl Bridge {
         call: u64,
         work: impl Future<Output = Result<Answer>> + Send + 'static,
     ) -> std::result::Result<(), BridgeError> {
-        let mailbox = self.calls.session.mailbox.clone();
+        let mailbox = self.shared.session.mailbox.clone();
         mailbox.begin_call()?;
         let ended = self.ended.clone();
         self.runtime.spawn(async move {
@@ -150,12 +153,7 @@ impl Bridge {
             let Some(outcome) = ended.run_until_cancelled(work).await else {
                 return;
             };
-            let outcome = outcome.unwrap_or_else(|_| {
-                Err(Failure::new(
-                    Code::Internal.name(),
-                    "the SDK has a bug: the call panicked",
-                ))
-            });
+            let outcome = outcome.unwrap_or_else(|_| Err(Failure::bug("the call panicked")));
             mailbox.answer(
                 call,
                 outcome.unwrap_or_else(|failure| Answer::Failed { failure }),

@@ -1,13 +1,26 @@
 //! The list of the user's conversations.
 
-use folkmoot_client::Client;
+use folkmoot_client::{Client, Conversation, GroupId};
 
-use crate::failure::{Failure, Result};
-use crate::feed::{Feed, Subscription, changed_rows, persist, publish};
-use crate::requests::Answer;
-use crate::rows::ConversationRow;
+use crate::failure::Failure;
+use crate::feed::{Feed, Stream, Subscription, changed_rows, persist, publish};
+use crate::records::records;
 
-pub(crate) type Snapshot = Vec<ConversationRow>;
+#[derive(PartialEq)]
+pub(crate) struct Snapshot {
+    shown: Vec<Conversation>,
+    hidden: Vec<Conversation>,
+}
+
+pub(crate) struct ConversationsChange {
+    groups: Vec<GroupId>,
+    changed: Vec<Conversation>,
+}
+
+records! {
+    /// Internal: the ids of all conversations in their order, and those that this reader lacks.
+    ConversationsChange(it: ConversationsChange) { groups: Vec<GroupId>, changed: Vec<Conversation> }
+}
 
 /// Publishes the list until it ends, and returns the reason.
 pub(crate) async fn follow(client: &Client, feed: &Feed<Snapshot>) -> Failure {
@@ -16,8 +29,9 @@ pub(crate) async fn follow(client: &Client, feed: &Feed<Snapshot>) -> Failure {
         Err(failure) => return failure,
     };
     loop {
-        let shown = conversations.list().iter().filter(|row| !row.hidden);
-        publish(feed, shown.map(ConversationRow::from).collect());
+        let all = conversations.list().iter().cloned();
+        let (hidden, shown) = all.partition(|conversation| conversation.hidden);
+        publish(feed, Snapshot { shown, hidden });
         if conversations.next().await.is_none() {
             let ended = client.stored().await.err();
             return ended.map_or_else(Failure::closed, Failure::from);
@@ -25,11 +39,16 @@ pub(crate) async fn follow(client: &Client, feed: &Feed<Snapshot>) -> Failure {
     }
 }
 
-pub(crate) async fn read(subscription: &mut Subscription<Snapshot>) -> Result<Answer> {
-    let (before, now) = subscription.next().await?;
-    let before = before.as_deref().map_or(&[][..], Vec::as_slice);
-    Ok(Answer::ConversationsChanged {
-        groups: now.iter().map(|row| row.group.clone()).collect(),
-        rows: changed_rows(before, &now, |row| &row.group),
+pub(crate) fn changes(subscription: Subscription<Snapshot>) -> Stream<ConversationsChange> {
+    subscription.changes(|before, now| {
+        let before = before.map_or(&[][..], |before| &before.shown);
+        ConversationsChange {
+            groups: now.shown.iter().map(|row| row.group).collect(),
+            changed: changed_rows(before, &now.shown, |row| row.group),
+        }
     })
+}
+
+pub(crate) fn hidden(subscription: Subscription<Snapshot>) -> Stream<Vec<Conversation>> {
+    subscription.states(|now| now.hidden.clone())
 }

@@ -34,6 +34,17 @@ impl Failure {
         Self::new(Code::Invalid.name(), reason)
     }
 
+    pub(crate) fn bug(what: impl Display) -> Self {
+        Self::new(Code::Internal.name(), format!("the SDK has a bug: {what}"))
+    }
+
+    pub(crate) fn access_lost() -> Self {
+        Self {
+            reason: "this user may no longer read the group".to_owned(),
+            ..ClientError::Inactive.into()
+        }
+    }
+
     pub(crate) fn closed() -> Self {
         ClientError::Closed.into()
     }

@@ -1,10 +1,12 @@
-//! The newest snapshot of something that several readers share.
+//! Streams, and the newest snapshot of something that several readers share.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_client::ClientError;
+use futures_util::StreamExt;
+use futures_util::stream::{BoxStream, try_unfold};
 use tokio::sync::watch;
 
 use crate::failure::{Failure, Result};
@@ -13,7 +15,34 @@ use crate::failure::{Failure, Result};
 /// no request.
 const LINGER: Duration = Duration::from_secs(30);
 /// The time between two attempts to begin a feed.
-const RETRY: Duration = Duration::from_secs(1);
+pub(crate) const RETRY: Duration = Duration::from_secs(1);
+
+/// The values of a reader. It works only while the application waits for the next one.
+pub(crate) struct Stream<T> {
+    pub(crate) values: BoxStream<'static, Result<T>>,
+    pub(crate) skips_repeats: bool,
+}
+
+impl<T> Stream<T> {
+    pub(crate) fn new(
+        values: impl futures_util::Stream<Item = Result<T>> + Send + 'static,
+    ) -> Self {
+        Self {
+            values: values.boxed(),
+            skips_repeats: false,
+        }
+    }
+
+    /// The application gets a value only if it differs from the last one.
+    pub(crate) fn of_states(
+        values: impl futures_util::Stream<Item = Result<T>> + Send + 'static,
+    ) -> Self {
+        Self {
+            values: values.boxed(),
+            skips_repeats: true,
+        }
+    }
+}
 
 /// The end of the task that makes the snapshots. An error is its last value.
 pub(crate) type Feed<T> = watch::Sender<Option<Result<Arc<T>>>>;
@@ -61,7 +90,7 @@ pub(crate) struct Subscription<T> {
     last_read: Option<Arc<T>>,
 }
 
-impl<T: PartialEq> Subscription<T> {
+impl<T: PartialEq + Send + Sync + 'static> Subscription<T> {
     pub(crate) fn new(feed: &Feed<T>) -> Self {
         let mut snapshots = feed.subscribe();
         snapshots.mark_changed();
@@ -69,6 +98,25 @@ impl<T: PartialEq> Subscription<T> {
             snapshots,
             last_read: None,
         }
+    }
+
+    /// What `show` makes of each snapshot.
+    pub(crate) fn states<State: 'static>(self, show: fn(&T) -> State) -> Stream<State> {
+        Stream::of_states(self.changes(move |_, now| show(now)).values)
+    }
+
+    /// What `compare` makes of each snapshot and the one that this reader had before.
+    pub(crate) fn changes<Change>(
+        self,
+        compare: impl Fn(Option<&T>, &T) -> Change + Copy + Send + 'static,
+    ) -> Stream<Change>
+    where
+        Change: 'static,
+    {
+        Stream::new(try_unfold(self, move |mut subscription| async move {
+            let (before, now) = subscription.next().await?;
+            Ok(Some((compare(before.as_deref(), &now), subscription)))
+        }))
     }
 
     /// Waits for a snapshot that differs from the last one. Returns the last one, and the new one.

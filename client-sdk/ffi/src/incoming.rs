@@ -1,103 +1,136 @@
-//! Each message of a group once, for bots.
-//!
-//! The position has a file of its own. The position in the local store does not serve: timelines
-//! move it too, and the client saves it only now and then.
+//! The streams of new messages. A group has one position, so only one stream reads it: the newer
+//! one takes over.
 
-use std::io::ErrorKind;
-use std::path::{Path, PathBuf};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
 
-use folkmoot_client::proto::Kind;
-use folkmoot_client::{Client, Entries, GroupId, Message, Point, Start};
+use folkmoot_client::{
+    Arrival, Client, ClientError, Code, Gap, Group, GroupId, Incoming, IncomingMessage,
+    IncomingOptions, IncomingStart, Message, PositionFiles, UserId,
+};
+use futures_util::stream::try_unfold;
+use parking_lot::Mutex;
+use tokio_util::sync::{CancellationToken, DropGuard};
 
+use crate::datum::{Datum, Kept, Output};
 use crate::failure::{Failure, Result};
-use crate::feed::persist;
-use crate::options::create_private_folder;
-use crate::requests::Answer;
-use crate::rows::MessageRow;
-use crate::timeline::why_reading_ended;
+use crate::feed::Stream;
+use crate::records::{records, words};
+use crate::types::{Type, Typed};
 
-pub(crate) struct Incoming {
-    client: Client,
-    entries: Entries,
-    path: PathBuf,
-    /// The message that the application has now.
-    unfinished: Option<Point>,
+pub(crate) struct Delivery {
+    message: Option<Kept<IncomingMessage>>,
+    gap: Option<(GroupId, Gap)>,
 }
 
-impl Incoming {
-    /// Continues after the last finished message. The first time, begins with the first unread one
-    /// since the user joined or got another role: a bot must not answer the whole history.
-    pub(crate) async fn open(client: Client, group: GroupId, folder: &Path) -> Result<Self> {
-        let path = folder.join(format!("{group}.position"));
-        let group = client.group(group);
-        let position = if let Some(position) = load(&path)? {
-            position
-        } else {
-            let info = persist(|| group.info()).await?;
-            let read_to = info.cursor.map_or(0, |cursor| cursor.seq);
-            let membership = info.me.and_then(|member| member.authority);
-            let joined_at = membership.map_or(0, |membership| membership.seq);
-            let position = Point {
-                seq: read_to.max(joined_at),
-                chain: None,
-            };
-            save(&path, position)?;
-            position
-        };
-        // An active group would ignore the position.
-        group.deactivate().await?;
-        let entries = group.entries_from(Start::After(position)).await?;
-        Ok(Self {
-            client,
-            entries,
-            path,
-            unfinished: None,
-        })
+words! {
+    IncomingStart { Joined = "joined", Now = "now", History = "history" }
+    Gap { Expired = "expired", Restored = "restored" }
+}
+
+records! {
+    /// Internal: has one of the two.
+    Delivery(it: Delivery) { message: Option<Kept<IncomingMessage>>, gap: Option<(GroupId, Gap)> }
+    /// `incoming` could not continue at its position in a group: messages have expired before it
+    /// read them, or an operator has restored a backup.
+    Gap(it: (GroupId, Gap)) { group: GroupId = it.0, reason: Gap = it.1 }
+}
+
+impl Typed for IncomingMessage {
+    const TYPE: Type = Message::TYPE;
+}
+
+impl Output for IncomingMessage {
+    fn to_datum(&self, reader: Option<UserId>) -> Datum {
+        self.message.to_datum(reader)
+    }
+}
+
+pub(crate) struct IncomingReaders {
+    positions: PositionFiles,
+    /// Cancelled when the stream of this group, or of all, has ended or must end.
+    turns: Mutex<BTreeMap<Option<GroupId>, CancellationToken>>,
+}
+
+/// The right to use positions.
+struct Turn {
+    ended: CancellationToken,
+    _end: DropGuard,
+}
+
+impl IncomingReaders {
+    pub(crate) fn new(folder: PathBuf) -> Self {
+        Self {
+            positions: PositionFiles::new(folder),
+            turns: Mutex::default(),
+        }
     }
 
-    /// Finishes the last message, and waits for the next one of another sender.
-    pub(crate) async fn read(&mut self) -> Result<Answer> {
-        if let Some(position) = self.unfinished.take() {
-            save(&self.path, position)?;
-        }
-        let reader = self.client.user();
-        while let Some(entry) = self.entries.next().await {
-            let is_message = matches!(entry.kind(), Kind::Message | Kind::Action);
-            if is_message && !entry.erased && entry.sender() != Some(reader) {
-                self.unfinished = Some(Point {
-                    seq: entry.seq(),
-                    chain: Some(entry.chain),
-                });
-                let rows = vec![MessageRow::new(&Message::from(entry), reader)];
-                return Ok(Answer::Messages { rows });
+    pub(crate) async fn of_all_groups(
+        &self,
+        client: &Client,
+        start: IncomingStart,
+    ) -> Result<Stream<Delivery>> {
+        let turn = self.take_over(None);
+        let incoming = turn.run(client.incoming(self.options(start))).await??;
+        Ok(deliveries(incoming, turn))
+    }
+
+    pub(crate) async fn of_group(
+        &self,
+        group: &Group,
+        start: IncomingStart,
+    ) -> Result<Stream<Delivery>> {
+        let turn = self.take_over(Some(group.id()));
+        let incoming = turn.run(group.incoming(self.options(start))).await??;
+        Ok(deliveries(incoming, turn))
+    }
+
+    fn options(&self, start: IncomingStart) -> IncomingOptions {
+        IncomingOptions::new(self.positions.clone()).start(start)
+    }
+
+    fn take_over(&self, group: Option<GroupId>) -> Turn {
+        let mut turns = self.turns.lock();
+        turns.retain(|other, ended| {
+            if group.is_none() || other.is_none() || *other == group {
+                ended.cancel();
             }
+            !ended.is_cancelled()
+        });
+        let ended = CancellationToken::new();
+        turns.insert(group, ended.clone());
+        Turn {
+            _end: ended.clone().drop_guard(),
+            ended,
         }
-        Err(why_reading_ended(&self.client).await)
     }
 }
 
-/// The file has the seq in 8 bytes, and then the chain if it is known.
-fn load(path: &Path) -> Result<Option<Point>> {
-    let bytes = match std::fs::read(path) {
-        Ok(bytes) => bytes,
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-        Err(error) => return Err(Failure::file("read", path, &error)),
-    };
-    // A loss of power can leave an empty file.
-    Ok(bytes.split_first_chunk().map(|(seq, chain)| Point {
-        seq: u64::from_be_bytes(*seq),
-        chain: chain.try_into().ok(),
+impl Turn {
+    async fn run<T>(&self, work: impl Future<Output = T>) -> Result<T> {
+        let reason = "a newer loop over `incoming` has taken over: only one can read a group";
+        tokio::select! {
+            biased;
+            () = self.ended.cancelled() => Err(Failure::new("replaced", reason)),
+            outcome = work => Ok(outcome),
+        }
+    }
+}
+
+fn deliveries(incoming: Incoming, turn: Turn) -> Stream<Delivery> {
+    Stream::new(try_unfold((incoming, turn), |(mut incoming, turn)| async {
+        let (message, gap) = match turn.run(incoming.next()).await?.map_err(why_ended)? {
+            Arrival::Message(message) => (Some(Kept::new(*message)), None),
+            Arrival::Gap(group, gap) => (None, Some((group, gap))),
+        };
+        Ok(Some((Delivery { message, gap }, (incoming, turn))))
     }))
 }
 
-/// Replaces the file at once, so that a killed process leaves the old or the new position.
-fn save(path: &Path, position: Point) -> Result<()> {
-    let mut bytes = position.seq.to_be_bytes().to_vec();
-    bytes.extend(position.chain.into_iter().flatten());
-    if let Some(folder) = path.parent() {
-        create_private_folder(folder)?;
+fn why_ended(error: ClientError) -> Failure {
+    match error.code() {
+        Some(Code::NotFound | Code::Forbidden | Code::Banned) => Failure::access_lost(),
+        _ => error.into(),
     }
-    let new = path.with_extension("new");
-    let saved = std::fs::write(&new, bytes).and_then(|()| std::fs::rename(&new, path));
-    saved.map_err(|error| Failure::file("write", path, &error))
 }

@@ -1,7 +1,8 @@
 //! The Rust SDK as a library for Kotlin, Swift and Python.
 //!
 //! Applications do not use this crate. Each language has a thin layer over the
-//! bindings that UniFFI generates from it.
+//! bindings that UniFFI generates from it. Most of each layer is generated too,
+//! from the calls in `table.rs`.
 //!
 //! No `async` function and no callback crosses the border: there, a damaged
 //! buffer aborts the process instead of raising an exception. The layer gives
@@ -16,17 +17,26 @@
 mod bridge;
 mod calls;
 mod conversations;
+mod datum;
 mod failure;
 mod feed;
+mod feeds;
 mod incoming;
+mod lines;
 mod mailbox;
 mod options;
+mod presence;
 mod push;
 mod readers;
+mod records;
 mod requests;
 mod rows;
+mod sending;
 mod session;
+mod shared;
+mod table;
 mod timeline;
+mod types;
 
 pub use bridge::Bridge;
 

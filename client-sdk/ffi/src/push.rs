@@ -5,8 +5,7 @@ use folkmoot_client::{OpenedPush, PushDevice, PushKey};
 use crate::failure::{Failure, Result};
 
 /// How a device gets push notifications.
-#[derive(uniffi::Record)]
-pub struct PushRegistration {
+pub(crate) struct PushRegistration {
     /// `apns`, `fcm`, or a service of the application.
     pub service: String,
     pub token: String,

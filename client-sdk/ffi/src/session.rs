@@ -4,7 +4,7 @@
 use std::pin::pin;
 use std::sync::Arc;
 
-use folkmoot_client::{Client, ClientError, Event, Events};
+use folkmoot_client::{Client, ClientError, Event, Events, UserId};
 use futures_util::future::{Fuse, FusedFuture, FutureExt};
 use tokio::sync::{Mutex, broadcast, watch};
 
@@ -101,6 +101,11 @@ impl Session {
 
     pub(crate) fn is_online(&self) -> bool {
         self.status.borrow().phase == Phase::Online
+    }
+
+    /// Unknown until the first session on this device.
+    pub(crate) fn user(&self) -> Option<UserId> {
+        self.status.borrow().user.as_ref()?.parse().ok()
     }
 
     /// The client, if it runs.

@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
-use folkmoot_client::{Change, Client, ClientError, Code, Fault, GroupId, View};
+use folkmoot_client::{Change, Client, Code, Fault, GroupId, Message, Notice, Unsent, View};
 use futures_util::FutureExt;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::failure::{Failure, Result};
-use crate::feed::{Feed, Subscription, changed_rows, persist, publish};
-use crate::requests::Answer;
-use crate::rows::{MessageRow, UnsentRow};
+use crate::feed::{Feed, Stream, Subscription, changed_rows, persist, publish};
+use crate::records::records;
 use crate::session::Session;
 
 /// Entries that one call adds at the start.
@@ -21,11 +20,31 @@ const OFFLINE_WAIT: Duration = Duration::from_secs(2);
 /// A caller who waits for older messages.
 pub(crate) type OlderWaiter = oneshot::Sender<Result<()>>;
 
-#[derive(PartialEq, Eq)]
+#[derive(PartialEq)]
 pub(crate) struct Snapshot {
-    messages: Vec<MessageRow>,
-    unsent: Vec<UnsentRow>,
+    messages: Vec<Message>,
+    unsent: Vec<Unsent>,
+    notices: Vec<Notice>,
     has_older: bool,
+}
+
+pub(crate) struct TimelineChange {
+    seqs: Vec<u64>,
+    changed: Vec<Message>,
+    unsent: Vec<Unsent>,
+    notices: Vec<Notice>,
+    has_older: bool,
+}
+
+records! {
+    /// Internal: the seqs of all messages in their order, and those that this reader lacks.
+    TimelineChange(it: TimelineChange) {
+        seqs: Vec<u64>,
+        changed: Vec<Message>,
+        unsent: Vec<Unsent>,
+        notices: Vec<Notice>,
+        has_older: bool,
+    }
 }
 
 /// Publishes the timeline until it ends, and returns the reason.
@@ -43,12 +62,11 @@ pub(crate) async fn follow(
     };
     let mut may_have_older = true;
     loop {
-        let messages = view.messages();
-        let messages = messages.map(|message| MessageRow::new(message, client.user()));
-        let messages: Vec<MessageRow> = messages.collect();
+        let messages: Vec<Message> = view.messages().cloned().collect();
         let snapshot = Snapshot {
-            has_older: may_have_older && messages.first().is_none_or(|first| first.seq > 1),
-            unsent: view.unsent().into_iter().map(UnsentRow::from).collect(),
+            has_older: may_have_older && messages.first().is_none_or(|first| first.seq() > 1),
+            unsent: view.unsent(),
+            notices: view.notices().to_vec(),
             messages,
         };
         publish(feed, snapshot);
@@ -75,10 +93,7 @@ pub(crate) async fn follow(
 /// Why the entries of a group have ended: the client has ended, or the user may no longer read them.
 pub(crate) async fn why_reading_ended(client: &Client) -> Failure {
     match client.stored().await {
-        Ok(()) => Failure {
-            reason: "this user may no longer read the group".to_owned(),
-            ..ClientError::Inactive.into()
-        },
+        Ok(()) => Failure::access_lost(),
         Err(error) => error.into(),
     }
 }
@@ -95,13 +110,15 @@ async fn load_older(view: &mut View, is_online: bool) -> Result<bool> {
     Ok(loaded?)
 }
 
-pub(crate) async fn read(subscription: &mut Subscription<Snapshot>) -> Result<Answer> {
-    let (before, now) = subscription.next().await?;
-    let before = before.as_ref().map_or(&[][..], |before| &before.messages);
-    Ok(Answer::TimelineChanged {
-        seqs: now.messages.iter().map(|row| row.seq).collect(),
-        rows: changed_rows(before, &now.messages, |row| row.seq),
-        unsent: now.unsent.clone(),
-        has_older: now.has_older,
+pub(crate) fn changes(subscription: Subscription<Snapshot>) -> Stream<TimelineChange> {
+    subscription.changes(|before, now| {
+        let before = before.map_or(&[][..], |before| &before.messages);
+        TimelineChange {
+            seqs: now.messages.iter().map(Message::seq).collect(),
+            changed: changed_rows(before, &now.messages, Message::seq),
+            unsent: now.unsent.clone(),
+            notices: now.notices.clone(),
+            has_older: now.has_older,
+        }
     })
 }

@@ -13,10 +13,12 @@ import kotlinx.coroutines.cancel
 import kotlinx.coroutines.ensureActive
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.map
 import kotlinx.coroutines.launch
 import org.folkmoot.bindings.Answer
 import org.folkmoot.bindings.Bridge
 import org.folkmoot.bindings.BridgeException
+import org.folkmoot.bindings.Datum
 import org.folkmoot.bindings.News
 import org.folkmoot.bindings.Request
 import org.folkmoot.bindings.Settings
@@ -48,7 +50,11 @@ internal class Calls(settings: Settings, private val getToken: suspend () -> Str
         thread(name = "folkmoot-news", isDaemon = true) { collectNews() }
     }
 
-    suspend fun call(request: Request): Answer = answerTo { bridge.call(it, request) }
+    suspend fun call(name: String, vararg arguments: Datum): Datum =
+        (answerTo { bridge.call(it, Request(name, arguments.asList())) } as Answer.Done).datum
+
+    fun stream(name: String, vararg arguments: Datum): Flow<Datum> =
+        read(Topic.Line(Request(name, arguments.asList()))).map { (it as Answer.Done).datum }
 
     /** Each collector has a reader of its own, which ends when the client is closed. */
     fun read(topic: Topic): Flow<Answer> = flow {

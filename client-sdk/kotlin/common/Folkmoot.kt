@@ -15,9 +15,6 @@ import kotlinx.coroutines.flow.stateIn
 import kotlinx.coroutines.withContext
 import kotlinx.coroutines.withTimeoutOrNull
 import org.folkmoot.bindings.Answer
-import org.folkmoot.bindings.PushRegistration
-import org.folkmoot.bindings.Query
-import org.folkmoot.bindings.Request
 import org.folkmoot.bindings.Settings
 import org.folkmoot.bindings.Topic
 
@@ -39,18 +36,8 @@ class Folkmoot internal constructor(
     options: Options,
     startsInFront: Boolean,
     token: suspend () -> String,
-) {
-    companion object {
-        /**
-         * Starts a client. [cluster] is a name that leads to any node, with the port if it is not 7443. [user] is any
-         * text that tells the users of this device apart: each has a local store in [folder]. The client calls [token]
-         * for each session.
-         */
-        fun open(folder: File, cluster: String, user: String, options: Options = Options(), token: suspend () -> String) =
-            Folkmoot(folder, cluster, user, options, startsInFront = true, token)
-    }
-
-    internal val calls = Calls(
+) : FolkmootCalls(
+    Calls(
         Settings(
             cluster = cluster,
             user = user,
@@ -63,7 +50,18 @@ class Folkmoot internal constructor(
             layer = "kotlin",
         ),
         token,
-    )
+    ),
+) {
+    companion object {
+        /**
+         * Starts a client. [cluster] is a name that leads to any node, with the port if it is not 7443. [user] is any
+         * text that tells the users of this device apart: each has a local store in [folder]. The client calls [token]
+         * for each session.
+         */
+        fun open(folder: File, cluster: String, user: String, options: Options = Options(), token: suspend () -> String) =
+            Folkmoot(folder, cluster, user, options, startsInFront = true, token)
+    }
+
     private val pushKeys = PushKeyFile(folder)
     private val pushOwner = "$cluster/$user"
 
@@ -82,10 +80,9 @@ class Folkmoot internal constructor(
     /** The user's conversations: pinned ones first, then by their newest message. Unchanged ones stay the same objects. */
     val conversations: Flow<List<Conversation>> = flow {
         var known = emptyMap<String, Conversation>()
-        calls.read(Topic.Conversations).collect { answer ->
-            answer as Answer.ConversationsChanged
-            val changed = answer.rows.associate { it.group to it.toConversation() }
-            known = answer.groups.associateWith { changed[it] ?: known.getValue(it) }
+        conversationChanges().collect { change ->
+            val changed = change.changed.associateBy { it.group }
+            known = change.groups.associateWith { changed[it] ?: known.getValue(it) }
             emit(known.values.toList())
         }
     }
@@ -96,51 +93,24 @@ class Folkmoot internal constructor(
         Refusal(row.group, row.text, row.failure.toException())
     }
 
-    /** Waits up to 30 seconds for a session, and returns the id of this user. */
-    suspend fun connect(): String = checkNotNull((calls.call(Request.Connect) as Answer.Text).text)
+    /**
+     * For bots: each message of other senders, from all groups, in each group's order, as it was first sent. A message
+     * counts as finished when the collector returns, so do not add a buffer. The next collector continues after it, also
+     * in a new process. [onGap] learns where it could not continue; the default logs a warning.
+     */
+    fun incoming(start: Start = Start.JOINED, onGap: suspend (Gap) -> Unit = { logGap(it) }): Flow<Message> =
+        deliveries(start.name.lowercase()).messages(onGap)
 
     /** The group with this id. This sends no request. */
     fun group(id: String) = Group(calls, id)
 
-    /** Creates a group that this user owns. Every user can join an [open] one. */
-    suspend fun createGroup(name: String, open: Boolean = false) = group(checkNotNull(textOf(Query.CreateGroup(name, open))))
-
-    /** The conversation with one other user. */
-    suspend fun openDirect(user: String) = group(checkNotNull(textOf(Query.OpenDirect(user))))
-
-    /** Joins with a link, or with the id of an open group. Null: its admins must agree first. */
-    suspend fun join(link: String): Group? = textOf(Query.JoinBy(link))?.let(::group)
-
-    /** The id of the user with this `sub`, if that user has signed in before. */
-    suspend fun findUser(subject: String): String? = textOf(Query.FindUser(subject))
-
-    suspend fun people(users: List<String>): Map<String, Person> = (ask(Query.GetPeople(users)) as Answer.People).rows
-        .associate { it.user to Person(it.user, it.name, it.status, it.picture, it.json) }
-
-    suspend fun setName(name: String) {
-        ask(Query.SetName(name))
-    }
-
-    /** Blocks a user, or no longer does. A blocked user cannot write to this user directly, or add this user to groups. */
-    suspend fun block(user: String, on: Boolean = true) {
-        ask(Query.Block(user, on))
-    }
-
     /** Saves the picture of a [Person]. */
-    suspend fun downloadPicture(user: String, picture: String, to: File) {
-        ask(Query.DownloadPicture(user, picture, to.absolutePath))
-    }
-
-    /** The newest messages with this text that timelines have shown on this device. */
-    suspend fun search(text: String, limit: Int = 50): List<Message> {
-        val answer = calls.call(Request.Search(text, limit.coerceAtLeast(0).toUInt())) as Answer.Found
-        return answer.rows.zip(answer.groups) { row, group -> row.toMessage(group) }
-    }
+    suspend fun downloadPicture(user: String, picture: String, to: File) = savePicture(user, picture, to)
 
     /** Lets this device get sealed push notifications. Call it at each start, and when the token changes. */
     suspend fun registerPush(token: PushToken) {
         val key = withContext(Dispatchers.IO) { pushKeys.keyOf(pushOwner) }
-        ask(Query.RegisterPush(PushRegistration(token.service, token.token, key, Locale.getDefault().language, null, false)))
+        registerDevice(token.service, token.token, key, Locale.getDefault().language)
     }
 
     /** Lets the client check its connection at once. Android calls it. */
@@ -153,11 +123,7 @@ class Folkmoot internal constructor(
     suspend fun signOut(): Unit = withContext(NonCancellable + Dispatchers.IO) {
         pushKeys.forgetIf { it == pushOwner }
         // Without a network the pushes continue, but nobody can open them.
-        withTimeoutOrNull(5.seconds) { runCatching { ask(Query.RemovePush) } }
+        withTimeoutOrNull(5.seconds) { runCatching { removePush() } }
         calls.close(erasesFiles = true)
     }
-
-    private suspend fun ask(query: Query) = calls.call(Request.OfCluster(query))
-
-    private suspend fun textOf(query: Query) = (ask(query) as Answer.Text).text
 }

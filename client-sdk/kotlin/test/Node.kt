@@ -18,7 +18,7 @@ class Node(private val folder: File, vararg flags: String) : AutoCloseable {
     private val http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()
     private val log = File("$folder.log")
     private val process = ProcessBuilder(
-        listOf(System.getenv("FOLKMOOT"), "start", "--data=$folder", *flags) +
+        listOf(System.getenv("FOLKMOOT"), "start", "--data=$folder", "--link-previews=off", "--acme=off", *flags) +
             listOf("listen", "gossip", "admin", "local-http").map { "--$it=127.0.0.1:0" },
     ).redirectErrorStream(true).redirectOutput(log).start()
 

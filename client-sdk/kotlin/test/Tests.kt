@@ -5,7 +5,10 @@ import com.sun.net.httpserver.HttpServer
 import java.io.File
 import java.net.InetSocketAddress
 import java.nio.file.Files
+import java.time.Instant
+import java.time.temporal.ChronoUnit
 import java.util.Base64
+import java.util.jar.JarFile
 import kotlin.time.Duration.Companion.hours
 import kotlin.time.Duration.Companion.minutes
 import kotlin.time.Duration.Companion.seconds
@@ -14,8 +17,10 @@ import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
 import kotlinx.coroutines.channels.Channel
+import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.collect
 import kotlinx.coroutines.flow.first
+import kotlinx.coroutines.flow.last
 import kotlinx.coroutines.flow.produceIn
 import kotlinx.coroutines.flow.receiveAsFlow
 import kotlinx.coroutines.flow.toList
@@ -23,9 +28,11 @@ import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withTimeout
 import org.folkmoot.Folkmoot
 import org.folkmoot.FolkmootException
+import org.folkmoot.Gap
 import org.folkmoot.Options
 import org.folkmoot.Push
 import org.folkmoot.PushToken
+import org.folkmoot.Start
 import org.folkmoot.State
 import org.folkmoot.Timeline
 
@@ -90,6 +97,77 @@ private class Tests(val node: Node, val folder: File, val pushes: Channel<String
         listOf(ann, bob).forEach { it.close() }
         collector.await()
         expect(codeOf { tea.send("closed") }, "closed")
+    }
+
+    suspend fun aBotAnswersOnceAndLearnsOfGaps() {
+        val (customer, bot) = open("customer") to open("bot")
+        val ticket = customer.createGroup("Ticket")
+        ticket.send("my order?", wait = true)
+        ticket.add(bot.connect())
+        // `first` leaves the message unfinished, so it comes again.
+        val answer = bot.incoming(Start.HISTORY).first().answer("on its wy", kind = "shop.order")!!
+        val again = bot.incoming(Start.HISTORY).first()
+        expect(again.answer("other words"), null)
+        expect(codeOf { again.copy().answer("hi") }, "invalid")
+        bot.group(ticket.id).editText(answer, "on its way")
+        expect(ticket.history().messages.map { it.text to it.kind }, listOf("my order?" to null, "on its way" to "shop.order"))
+
+        listOf("lost", "kept").forEach { ticket.send(it, wait = true) }
+        ticket.keepMessages(1)
+        while (ticket.history().messages.size > 1) delay(100)
+        val gaps = mutableListOf<Gap>()
+        expect(bot.group(ticket.id).incoming { gaps += it }.first().text, "kept")
+        expect(gaps, listOf(Gap(ticket.id, "expired")))
+        listOf(customer, bot).forEach { it.close() }
+    }
+
+    suspend fun CoroutineScope.eachTypeOfTheTable() {
+        val (fay, gus) = open("fay") to open("gus")
+        val (fayId, gusId) = fay.connect() to gus.connect()
+        val tea = fay.createGroup("Tea", open = true)
+        val gussTea = gus.join(tea.id)!!
+        val presence = tea.watchPresence().produceIn(this)
+        presence.receive()
+        gussTea.typing()
+        expect(presence.receiveAsFlow().first { people -> people.any { it.isTyping } }.single().user, gusId)
+        presence.cancel()
+
+        val tomorrow = Instant.now().plus(1, ChronoUnit.DAYS).truncatedTo(ChronoUnit.MILLIS)
+        val seq = tea.sendPoll("Which?", listOf("green", "black"), closesAt = tomorrow)
+        gussTea.vote(seq, listOf(1))
+        gussTea.markRead(seq)
+        val poll = tea.timeline.first { it.messages.last().poll?.voters == 1L }.messages.last().poll!!
+        expect(poll.options.map { it.votes } to poll.closesAt, listOf(0L, 1L) to tomorrow)
+        tea.watchReceipts().first { it[gusId]?.read == seq }
+        tea.keepFor(48.hours)
+        tea.pin(seq)
+        expect(gussTea.watchSettings().first { it.pins == listOf(seq) }.keepFor, 48.hours)
+
+        // Half of these random ids are negative here.
+        repeat(8) { tea.cancelScheduled(tea.schedule("never", tomorrow)) }
+        expect(tea.scheduled(), emptyList<Any>())
+        val note = tea.newNote().apply { setText("Shopping") }
+        System.gc()
+        expect(note.sync(), gussTea.watchNote(note.id).first())
+        val file = tea.upload(File(folder, "list.txt").apply { writeText("milk") }).last().file!!
+        val reply = tea.send(thread = seq, uploaded = listOf(file), wait = true)
+        expect(gussTea.thread(seq).messages.map { it.seq to it.files }, listOf(reply to listOf(file)))
+        expect(fay.watchMeeting("4711", 52.52, 13.4, 10.0).first().count, 1)
+        gus.block(fayId)
+        expect(gus.watchContacts().first { it.isNotEmpty() }.map { it.user to it.isBlocked }, listOf(fayId to true))
+
+        expect(codeOf { tea.vote(seq, listOf(-1)) }, "invalid")
+        expect(codeOf { tea.setRole(gusId, "boss") }, "invalid")
+        listOf(fay, gus).forEach { it.close() }
+    }
+
+    /** Android has this function only from version 9 on. */
+    fun theBindingsRunOnAndroid8() {
+        JarFile(File(Folkmoot::class.java.protectionDomain.codeSource.location.toURI())).use { jar ->
+            val classes = jar.entries().toList().filter { it.name.endsWith(".class") }
+            check(classes.any { "/bindings/" in it.name })
+            expect(classes.find { "reachabilityFence" in jar.getInputStream(it).readBytes().decodeToString() }, null)
+        }
     }
 
     suspend fun twoUsersShareAPhoneAndOnlyTheCurrentOneOpensPushes() {
@@ -178,6 +256,9 @@ fun main() {
         Node(File(folder, "node"), *pushFlags).use { node ->
             with(Tests(node, folder, pushes)) {
                 test("two users chat") { twoUsersChat() }
+                test("a bot answers once") { aBotAnswersOnceAndLearnsOfGaps() }
+                test("each type of the table") { eachTypeOfTheTable() }
+                test("Android 8") { theBindingsRunOnAndroid8() }
                 test("two users share a phone") { twoUsersShareAPhoneAndOnlyTheCurrentOneOpensPushes() }
                 test("the shared examples of pushes") { opensTheSharedExamplesOfPushes() }
                 test("10,000 calls with cancellations") { tenThousandCallsWithCancellations() }

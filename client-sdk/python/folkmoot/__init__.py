@@ -1,32 +1,12 @@
-"""The Python SDK of Folkmoot."""
+"""The Python SDK of Folkmoot. Ids are strings, and durations are seconds."""
+from . import _table
 from ._client import Folkmoot
+from ._error import FolkmootError
 from ._group import Group
-from ._values import (
-    Conversation,
-    File,
-    FolkmootError,
-    Member,
-    Message,
-    Person,
-    Reaction,
-    Refusal,
-    State,
-    Timeline,
-    Unsent,
-)
+from ._table import *
+from ._values import Refusal, State, Timeline
 
-__all__ = [
-    "Conversation",
-    "File",
-    "Folkmoot",
-    "FolkmootError",
-    "Group",
-    "Member",
-    "Message",
-    "Person",
-    "Reaction",
-    "Refusal",
-    "State",
-    "Timeline",
-    "Unsent",
-]
+File = _table.Attachment
+
+__all__ = ["File", "Folkmoot", "FolkmootError", "Group", "Refusal", "State", "Timeline"]
+__all__ += _table.__all__

@@ -3,8 +3,8 @@ import asyncio
 import itertools
 import threading
 
-from ._bindings import Answer, Bridge, BridgeError, News
-from ._values import FolkmootError, to_error
+from ._bindings import Answer, Bridge, BridgeError, News, Request, Topic
+from ._error import FolkmootError, to_error
 
 
 def _checked(function, *arguments):
@@ -17,8 +17,9 @@ def _checked(function, *arguments):
 class Calls:
     """Belongs to the event loop in which it was created."""
 
-    def __init__(self, settings, get_token):
+    def __init__(self, settings, get_token, group):
         self.bridge = _checked(Bridge, settings)
+        self.group = group
         self._get_token = get_token
         self._token_task = None
         self._loop = asyncio.get_running_loop()
@@ -27,8 +28,12 @@ class Calls:
         self._ended = asyncio.Event()
         threading.Thread(target=self._collect_news, name="folkmoot-news", daemon=True).start()
 
-    async def call(self, request):
-        return await self._wait_for(self.bridge.call, request)
+    async def call(self, name, arguments):
+        return (await self._wait_for(self.bridge.call, Request(name=name, arguments=arguments))).datum
+
+    def stream(self, name, arguments, convert):
+        topic = Topic.LINE(request=Request(name=name, arguments=arguments))
+        return self.read(topic, lambda answer: convert(answer.datum))
 
     async def read(self, topic, convert):
         """Yields `convert` of each answer of a reader, until the client is closed."""

@@ -5,25 +5,16 @@ import inspect
 import json
 import logging
 import os
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from pathlib import Path
 
-from ._bindings import Query, Request, Settings, Topic
+from ._bindings import Settings, Topic
 from ._calls import Calls
+from ._error import FolkmootError, to_error
 from ._group import Group
-from ._values import (
-    Conversation,
-    FolkmootError,
-    Message,
-    Person,
-    Refusal,
-    State,
-    to_conversation,
-    to_error,
-    to_message,
-    to_person,
-    to_state,
-)
+from ._incoming import OnGap, Start, log_gap, messages_of
+from ._table import Conversation, FolkmootCalls, Message
+from ._values import Refusal, State, to_state
 
 log = logging.getLogger("folkmoot")
 
@@ -39,7 +30,7 @@ def _default_folder():
     return Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state") / "folkmoot"
 
 
-class Folkmoot:
+class Folkmoot(FolkmootCalls):
     """The client of one user. Use it with `async with`; it connects in the background.
 
     cluster: a name that leads to any node, with the port if it is not 7443.
@@ -83,7 +74,7 @@ class Folkmoot:
     async def __aenter__(self) -> "Folkmoot":
         if self._open_calls:
             raise RuntimeError("a client can be opened only once: create another one")
-        self._open_calls = Calls(self._settings, self._get_token)
+        self._open_calls = Calls(self._settings, self._get_token, self.group)
         # The event loop keeps only weak references to its tasks.
         self._loggers = [asyncio.create_task(self._log_states()), asyncio.create_task(self._log_refusals())]
         return self
@@ -98,9 +89,15 @@ class Folkmoot:
         """
         await self._calls.close(erase)
 
-    async def connect(self) -> str:
-        """Waits up to 30 seconds for a session, and returns the id of this user."""
-        return (await self._calls.call(Request.CONNECT())).text
+    def incoming(self, *, start: Start = "joined", on_gap: OnGap = log_gap) -> AsyncIterator[Message]:
+        """For bots: each message of other senders, from all groups, in each group's order, as it was first sent.
+
+        A message counts as finished when the loop asks for the next one. The next loop continues
+        after the last finished message, also in a new process. In a group without a position, it
+        begins where this user `joined`, after the messages that exist `now`, or with the whole
+        `history`. `on_gap` learns where it could not continue; it may be `async`.
+        """
+        return messages_of(self._deliveries(start), on_gap)
 
     def states(self) -> AsyncIterator[State]:
         """The current state of the client, and then each later one."""
@@ -110,13 +107,13 @@ class Folkmoot:
         """The user's conversations, and then each later list: pinned ones first, then by their newest message."""
         known = {}
 
-        def update(answer):
+        def update(change):
             nonlocal known
-            known.update((row.group, to_conversation(row)) for row in answer.rows)
-            known = {group: known[group] for group in answer.groups}
+            known.update((row.group, row) for row in change.changed)
+            known = {group: known[group] for group in change.groups}
             return list(known.values())
 
-        return self._calls.read(Topic.CONVERSATIONS(), update)
+        return (update(change) async for change in self._conversation_changes())
 
     def refusals(self) -> AsyncIterator[Refusal]:
         """The stored messages that the cluster refuses from now on."""
@@ -128,41 +125,9 @@ class Folkmoot:
         """The group with this id. This sends no request."""
         return Group(self._calls, id)
 
-    async def create_group(self, name: str, *, open: bool = False) -> Group:
-        """Creates a group that this user owns. Every user can join an `open` one."""
-        return self.group((await self._ask(Query.CREATE_GROUP(name=name, is_open=open))).text)
-
-    async def open_direct(self, user: str) -> Group:
-        """The conversation with one other user."""
-        return self.group((await self._ask(Query.OPEN_DIRECT(user=user))).text)
-
-    async def join(self, link: str) -> Group | None:
-        """Joins with a link, or with the id of an open group. `None`: its admins must agree first."""
-        group = (await self._ask(Query.JOIN_BY(link=link))).text
-        return group and self.group(group)
-
-    async def find_user(self, subject: str) -> str | None:
-        """The id of the user with this `sub`, if that user has signed in before."""
-        return (await self._ask(Query.FIND_USER(subject=subject))).text
-
-    async def people(self, users: Iterable[str]) -> dict[str, Person]:
-        return {row.user: to_person(row) for row in (await self._ask(Query.GET_PEOPLE(users=list(users)))).rows}
-
-    async def set_name(self, name: str) -> None:
-        await self._ask(Query.SET_NAME(name=name))
-
-    async def block(self, user: str, *, on: bool = True) -> None:
-        """Blocks a user, or no longer does. A blocked user cannot write to this one, or add this one to groups."""
-        await self._ask(Query.BLOCK(user=user, is_on=on))
-
     async def download_picture(self, user: str, picture: str, path: str | os.PathLike[str]) -> None:
         """Saves the `picture` of a `Person`."""
-        await self._ask(Query.DOWNLOAD_PICTURE(user=user, file=picture, path=os.path.abspath(path)))
-
-    async def search(self, text: str, limit: int = 50) -> list[Message]:
-        """The newest messages with this text that timelines have shown on this device."""
-        answer = await self._calls.call(Request.SEARCH(text=text, limit=limit))
-        return list(map(to_message, answer.groups, answer.rows))
+        await self._save_picture(user, picture, path)
 
     def set_in_front(self, is_in_front: bool) -> None:
         """In the background, the client has a session only while a call needs one."""
@@ -173,9 +138,6 @@ class Folkmoot:
         if self._open_calls is None:
             raise RuntimeError("open the client first: `async with Folkmoot(...) as chat:`")
         return self._open_calls
-
-    async def _ask(self, query):
-        return await self._calls.call(Request.OF_CLUSTER(query=query))
 
     async def _get_token(self):
         # A function that blocks must not stop the event loop.

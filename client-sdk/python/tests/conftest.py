@@ -11,9 +11,9 @@ import urllib.request
 
 import pytest
 
-from folkmoot import Folkmoot
+from folkmoot import Folkmoot, FolkmootError
 
-PATIENCE = 300
+PATIENCE = int(os.environ.get("PATIENCE", 300))
 
 
 def _base64(data):
@@ -32,6 +32,7 @@ class Node:
         """Starts on free ports, and later on the same ones."""
         flags = [f"--{name.replace('_', '-')}={address}" for name, address in self.addresses.items()]
         flags += ["--link-previews=off", "--sends-per-second=100000", "--sends-burst=100000"]
+        flags += ["--acme=off", "--groups-daily=10000", "--adds-daily=10000", "--added-daily=10000"]
         with open(self.folder / "node.log", "a") as log:
             command = [os.environ["FOLKMOOT"], "start", "--data", self.folder / "data", *flags]
             self.process = subprocess.Popen(command, stdout=log, stderr=log)
@@ -61,6 +62,9 @@ class Node:
         )
         with urllib.request.urlopen(request) as response:
             return json.load(response)
+
+    def command(self, *arguments):
+        subprocess.run([os.environ["FOLKMOOT"], *arguments, "--at-admin", self.addresses["admin"]], check=True)
 
     def token(self, user):
         return self.admin("/v1/client-token", {"subject": user})["token"]
@@ -116,6 +120,19 @@ async def until(stream, condition):
         if condition(value):
             return value
     raise AssertionError("the stream has ended")
+
+
+async def eventually(call, condition):
+    """Repeats a call until its result meets the condition."""
+    while not condition(result := await call()):
+        await asyncio.sleep(0.1)
+    return result
+
+
+async def error_of(call):
+    with pytest.raises(FolkmootError) as raised:
+        await call
+    return raised.value
 
 
 def texts(timeline):

@@ -2,15 +2,9 @@
 import asyncio
 
 import pytest
-from conftest import texts, until
+from conftest import error_of, texts, until
 
 from folkmoot import Folkmoot, FolkmootError
-
-
-async def error_of(call):
-    with pytest.raises(FolkmootError) as raised:
-        await call
-    return raised.value
 
 
 async def test_two_users_chat(client, tmp_path):
@@ -105,11 +99,6 @@ async def test_readers_share_a_group(client):
         for timeline in first, second:
             now = await until(timeline, lambda now: "last" in texts(now))
             assert (texts(now), now.has_older) == (sent + ["last"], False)
-
-        incoming = asyncio.ensure_future(anext(group.incoming()))
-        assert (await error_of(until(first, lambda _: False))).code == "replaced"
-        assert "last" in texts(await until(group.timeline(), lambda now: "last" in texts(now)))
-        assert (await error_of(incoming)).code == "replaced"
 
 
 async def test_bad_input_gets_a_clear_error(client, node, tmp_path):

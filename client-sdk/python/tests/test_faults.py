@@ -46,7 +46,7 @@ async def test_the_bot_of_the_readme_answers_each_message_once(client, node, tmp
                 assert pong.reply_to == pings.pop(0)
 
         async def position_is_saved(seq):
-            while [int.from_bytes(file.read_bytes()[:8], "big") for file in tmp_path.glob("bot/*/*/*.position")] != [seq]:
+            while all(int.from_bytes(file.read_bytes()[:8], "big") < seq for file in tmp_path.glob("bot/*/*/*.position")):
                 await asyncio.sleep(0.05)
 
         bot = await start_bot()

@@ -31,17 +31,28 @@ final class Calls: @unchecked Sendable {
         thread.start()
     }
 
-    @discardableResult
-    func call(_ request: Request) async throws -> Answer {
-        try await answer { try self.bridge.call(call: $0, request: request) }
+    func call(_ name: String, _ arguments: [Datum]) async throws -> Datum {
+        let request = Request(name: name, arguments: arguments)
+        let result = try await answer { try self.bridge.call(call: $0, request: request) }
+        guard case .done(let datum) = result else { throw FolkmootError.wrongAnswer }
+        return datum
+    }
+
+    func stream<Value>(
+        _ name: String, _ arguments: [Datum], _ read: @escaping (Datum, Calls) throws -> Value
+    ) -> AsyncThrowingStream<Value, Error> {
+        stream(of: .line(request: Request(name: name, arguments: arguments))) { answer -> Value? in
+            guard case .done(let datum) = answer else { return nil }
+            return try read(datum, self)
+        }
     }
 
     /// A stream that reads only when its consumer asks. It ends when the client is closed, or its task is cancelled.
-    func stream<Value>(of topic: Topic, _ convert: @escaping (Answer) -> Value?) -> AsyncThrowingStream<Value, Error> {
+    func stream<Value>(of topic: Topic, _ convert: @escaping (Answer) throws -> Value?) -> AsyncThrowingStream<Value, Error> {
         let opened = Result { try Reader(calls: self, topic: topic) }
         return AsyncThrowingStream(unfolding: {
             guard let answer = try await opened.get().next() else { return nil }
-            guard let value = convert(answer) else { throw FolkmootError.wrongAnswer }
+            guard let value = try convert(answer) else { throw FolkmootError.wrongAnswer }
             return value
         })
     }

@@ -24,7 +24,7 @@ public final class Folkmoot: Sendable {
         }
     }
 
-    private let calls: Calls
+    let calls: Calls
     private let lifecycle: Lifecycle
     private let pushOwner: String
 
@@ -60,12 +60,11 @@ public final class Folkmoot: Sendable {
     /// The user's conversations, and then each later list: pinned ones first, then by their newest message.
     public var conversations: AsyncThrowingStream<[Conversation], Error> {
         var known: [String: Conversation] = [:]
-        return calls.stream(of: .conversations) { answer -> [Conversation]? in
-            guard case .conversationsChanged(let groups, let rows) = answer else { return nil }
-            for row in rows {
-                known[row.group] = Conversation(row)
+        return conversationChanges().converted { change -> [Conversation]? in
+            for conversation in change.changed {
+                known[conversation.id] = conversation
             }
-            let list = groups.compactMap { known[$0] }
+            let list = change.groups.compactMap { known[$0] }
             known = Dictionary(uniqueKeysWithValues: list.map { ($0.id, $0) })
             return list
         }
@@ -79,10 +78,11 @@ public final class Folkmoot: Sendable {
         }
     }
 
-    /// Waits up to 30 seconds for a session, and returns the id of this user.
-    @discardableResult
-    public func connect() async throws -> String {
-        try await calls.call(.connect).requiredText()
+    /// For bots: each message of other senders, from all groups, in each group's order, as it was first sent. A message
+    /// counts as finished when the loop asks for the next one. The next loop continues after it, also in a new process.
+    /// `onGap` learns where it could not continue; the default logs that.
+    public func incoming(start: Start = .joined, onGap: (@Sendable (Gap) -> Void)? = nil) -> AsyncThrowingStream<Message, Error> {
+        deliveries(start.rawValue).messages(onGap: onGap)
     }
 
     /// The group with this id. This sends no request.
@@ -90,66 +90,22 @@ public final class Folkmoot: Sendable {
         Group(id: id, calls: calls)
     }
 
-    /// Creates a group that this user owns. Every user can join an open one.
-    public func createGroup(_ name: String, isOpen: Bool = false) async throws -> Group {
-        try await group(ask(.createGroup(name: name, isOpen: isOpen)).requiredText())
-    }
-
-    /// The conversation with one other user.
-    public func openDirect(with user: String) async throws -> Group {
-        try await group(ask(.openDirect(user: user)).requiredText())
-    }
-
-    /// Joins with a link, or with the id of an open group. Nil: its admins must agree first.
-    public func join(_ link: String) async throws -> Group? {
-        try await ask(.joinBy(link: link)).optionalText().map { group($0) }
-    }
-
-    /// The id of the user with this `sub`, if that user has signed in before.
-    public func findUser(_ subject: String) async throws -> String? {
-        try await ask(.findUser(subject: subject)).optionalText()
-    }
-
-    public func people(_ users: [String]) async throws -> [String: Person] {
-        let answer = try await ask(.getPeople(users: users))
-        guard case .people(let rows) = answer else { throw FolkmootError.wrongAnswer }
-        let people = rows.map { Person(user: $0.user, name: $0.name, status: $0.status, picture: $0.picture, data: $0.json) }
-        return Dictionary(uniqueKeysWithValues: people.map { ($0.user, $0) })
-    }
-
-    public func setName(_ name: String) async throws {
-        try await ask(.setName(name: name))
-    }
-
-    /// Blocks a user, or no longer does. A blocked user cannot write to this user directly, or add this user to groups.
-    public func block(_ user: String, on: Bool = true) async throws {
-        try await ask(.block(user: user, isOn: on))
-    }
-
     /// Saves the picture of a `Person`.
     public func downloadPicture(_ picture: String, of user: String, to url: URL) async throws {
-        try await ask(.downloadPicture(user: user, file: picture, path: url.path))
-    }
-
-    /// The newest messages with this text that timelines have shown on this device.
-    public func search(_ text: String, limit: Int = 50) async throws -> [Message] {
-        let answer = try await calls.call(.search(text: text, limit: UInt32(clamping: limit)))
-        guard case .found(let groups, let rows) = answer else { throw FolkmootError.wrongAnswer }
-        return zip(rows, groups).map { Message($0.0, in: $0.1) }
+        try await savePicture(user, picture: picture, path: url)
     }
 
     /// Lets this device get sealed push notifications. Call it at each start, and when the token changes.
     public func registerPush(_ token: PushToken) async throws {
         let key = try PushKeychain.key(of: pushOwner)
-        let registration = PushRegistration(
-            service: token.service,
+        try await registerDevice(
+            token.service,
             token: token.token,
             key: key,
             language: Locale.preferredLanguages.first ?? "en",
             app: token.app,
             isSandbox: token.isSandbox
         )
-        try await ask(.registerPush(registration: registration))
     }
 
     /// In the background, the client has a session only while a call needs one. On iOS the client notices this itself.
@@ -166,7 +122,7 @@ public final class Folkmoot: Sendable {
     public func signOut() async {
         PushKeychain.forgetKey(of: pushOwner)
         // Without a network the pushes continue, but nobody can open them.
-        let removal = Task { try await self.ask(.removePush) }
+        let removal = Task { try await self.removePush() }
         let deadline = Task {
             try await Task.sleep(nanoseconds: 5_000_000_000)
             removal.cancel()
@@ -174,11 +130,6 @@ public final class Folkmoot: Sendable {
         _ = await removal.result
         deadline.cancel()
         await calls.close(erasesFiles: true)
-    }
-
-    @discardableResult
-    private func ask(_ query: Query) async throws -> Answer {
-        try await calls.call(.ofCluster(query: query))
     }
 
     /// Outside of backups: two devices with one local store would count as one.

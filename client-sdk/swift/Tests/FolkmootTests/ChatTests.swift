@@ -24,6 +24,27 @@ private func texts(_ timeline: Folkmoot.Timeline) -> [String] {
     timeline.messages.filter { $0.event == "message" }.map { $0.text }
 }
 
+private func first<Value>(
+    of stream: AsyncThrowingStream<Value, Error>, where condition: (Value) -> Bool = { _ in true }
+) async throws -> Value {
+    let value = try await stream.first(where: condition)
+    return try XCTUnwrap(value, "the stream has ended")
+}
+
+/// Unlike `XCTAssertEqual`, this takes `await` in its arguments.
+private func expect<Value: Equatable>(_ actual: Value, _ expected: Value, line: UInt = #line) {
+    XCTAssertEqual(actual, expected, line: line)
+}
+
+private func errorCode(of call: () async throws -> Void) async -> String? {
+    do {
+        try await call()
+        return nil
+    } catch {
+        return (error as? FolkmootError)?.code
+    }
+}
+
 final class ChatTests: XCTestCase {
     private func newUser() throws -> Folkmoot {
         let user = UUID().uuidString
@@ -56,6 +77,80 @@ final class ChatTests: XCTestCase {
         } catch let error as FolkmootError {
             XCTAssertEqual(error.code, "invalid")
         }
+    }
+
+    func testABotAnswersOnceAndLearnsOfGaps() async throws {
+        let (customer, bot) = try (newUser(), newUser())
+        let ticket = try await customer.createGroup("Ticket")
+        try await ticket.send("my order?", wait: true)
+        try await ticket.add(bot.connect())
+        // `first` leaves the message unfinished, so it comes again.
+        let answer = try await first(of: bot.incoming(start: .history)).answer("on its wy", kind: "shop.order")
+        try await expect(first(of: bot.incoming(start: .history)).answer("other words"), nil)
+        try await bot.group(ticket.id).editText(XCTUnwrap(answer), text: "on its way")
+        let history = try await ticket.history().messages
+        expect(history.map { $0.text }, ["my order?", "on its way"])
+        expect(history.last?.kind, "shop.order")
+        await expect(errorCode { try await history[0].answer("hi") }, "invalid")
+
+        try await ticket.send("lost")
+        try await ticket.send("kept", wait: true)
+        try await ticket.keepMessages(1)
+        while try await ticket.history().messages.count > 1 {
+            try await Task.sleep(nanoseconds: 100_000_000)
+        }
+        let (gaps, reported) = AsyncThrowingStream<Folkmoot.Gap, Error>.makeStream()
+        try await expect(first(of: bot.group(ticket.id).incoming(onGap: { reported.yield($0) })).text, "kept")
+        reported.finish()
+        try await expect(first(of: gaps).reason, "expired")
+        try await expect(first(of: bot.group(ticket.id).incoming).text, "kept")
+    }
+
+    func testEachTypeOfTheTable() async throws {
+        let (ann, bob) = try (newUser(), newUser())
+        let (annId, bobId) = try await (ann.connect(), bob.connect())
+        let tea = try await ann.createGroup("Tea", isOpen: true)
+        try await bob.join(tea.id)
+        let bobsTea = bob.group(tea.id)
+        try await expect(Set(tea.members().map { $0.role }), ["owner", "member"])
+        let presence = tea.watchPresence()
+        _ = try await first(of: presence)
+        try await bobsTea.typing()
+        try await expect(first(of: presence) { $0.first?.isTyping == true }.map { $0.user }, [bobId])
+
+        let tomorrow = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded() + 86_400)
+        let seq = try await tea.sendPoll("Which?", options: ["green", "black"], closesAt: tomorrow)
+        try await bobsTea.vote(seq, choices: [1])
+        try await bobsTea.react(to: seq, with: "👍")
+        try await bobsTea.markRead(seq)
+        let poll = try await first(of: tea.timeline) { $0.messages.last?.poll?.voters == 1 }.messages.last?.poll
+        expect(poll?.options.map { $0.votes }, [0, 1])
+        expect(poll?.closesAt, tomorrow)
+        try await expect(tea.reactors(seq).map { $0.emoji }, [["👍"]])
+        _ = try await first(of: tea.watchReceipts()) { $0[bobId]?.read == seq }
+        try await tea.keepFor(172_800)
+        try await tea.pin(seq)
+        try await expect(first(of: bobsTea.watchSettings()) { $0.pins == [seq] }.keepFor, 172_800)
+
+        let note = try await tea.newNote()
+        try await note.setText("Shopping")
+        try await expect(note.sync(), first(of: bobsTea.watchNote(note.id)))
+        let url = FileManager.default.temporaryDirectory.appendingPathComponent("\(UUID()).txt")
+        try Data("milk".utf8).write(to: url)
+        defer { try? FileManager.default.removeItem(at: url) }
+        var files: [Folkmoot.Attachment] = []
+        for try await progress in tea.upload(url) {
+            if let file = progress.file { files.append(file) }
+        }
+        try await tea.send(thread: seq, wait: true, uploaded: files)
+        try await expect(bobsTea.thread(seq).messages.first?.files.map { $0.size }, [4])
+        try await expect(first(of: ann.watchMeeting("4711", latitude: 52.52, longitude: 13.4, accuracy: 10)).count, 1)
+        try await expect(ann.openDirect(with: bobId).id, bob.openDirect(with: annId).id)
+        try await bob.block(annId)
+        try await expect(first(of: bob.watchContacts()) { !$0.isEmpty }.map { $0.isBlocked }, [true])
+
+        await expect(errorCode { try await tea.vote(seq, choices: [-1]) }, "invalid")
+        await expect(errorCode { try await tea.setRole(of: bobId, to: "boss") }, "invalid")
     }
 
     func testTenThousandCallsWithCancellations() async throws {

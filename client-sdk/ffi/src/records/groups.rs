@@ -1,0 +1,150 @@
+//! Groups, their members and their invitations.
+
+use std::time::Duration;
+
+use folkmoot_client::proto::{
+    Ban, DirectoryEntry, Member, MemberAuthority, NotifyAbout, Role, Unread, UnreadCount,
+};
+use folkmoot_client::{
+    AppData, Applicant, Conversation, GroupId, GroupSettings, Invitation, Link, Preview,
+    SlashCommand, UserId, Webhook,
+};
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::ObjectId;
+
+use super::{file_id, group_id, plain_name, required, user_id};
+use crate::datum::{Count, Time};
+
+pub(crate) struct BannedUser(pub(crate) Member);
+
+words! {
+    Role { Owner = "owner", Admin = "admin", Member = "member", ReadOnly = "read_only" }
+    NotifyAbout { Default = "default", All = "all", Mentions = "mentions", Nothing = "nothing" }
+}
+
+records! {
+    Conversation(it: Conversation) {
+        group: GroupId,
+        name: String,
+        /// The other user of a direct conversation.
+        peer: Option<UserId>,
+        picture: Option<ObjectId> = file_id(&it.picture),
+        data: Option<AppData>,
+        unread: Count = Count(it.unread),
+        mentions: Count = Count(it.mentions),
+        last_nick: Option<String> = it.last.as_ref().map(|last| last.nick.clone()),
+        last_text: Option<String> = it.last.as_ref().map(|last| last.text.clone()),
+        last_time: Option<Time> = it.last.as_ref().map(|last| Time(Hlc::from_u64(last.hlc).millis())),
+        is_muted: bool = it.muted,
+        muted_until: Option<Time> = Time::unless_zero(it.muted_until_ms),
+        is_pinned: bool = it.pinned,
+        draft: String,
+        #[default("default")] notify: NotifyAbout,
+        #[default(0)] unread_threads: u32 = it.threads,
+        #[default(0)] thread_mentions: u32,
+        /// How many users wait for an answer of the admins.
+        #[default(0)] applicants: u32,
+    }
+    Unread(it: Unread) {
+        /// The groups with unread messages.
+        groups: Vec<UnreadCount>,
+        /// The groups without a count, because their home is unreachable.
+        unknown: Vec<GroupId> = it.unknown.iter().filter_map(|group| group_id(group)).collect(),
+    }
+    UnreadCount(it: UnreadCount) {
+        group: String = required(group_id(&it.group)),
+        unread: Count = Count(it.unread),
+        mentions: Count = Count(it.mentions),
+        mentions_of_all: Count = Count(it.at_all),
+    }
+    GroupSettings(it: GroupSettings) {
+        name: String,
+        topic: String,
+        announcement: String,
+        /// The seqs of the pinned messages.
+        pins: Vec<u64>,
+        picture: Option<ObjectId> = file_id(&it.picture),
+        data: Option<AppData>,
+        is_open: bool = it.open,
+        is_direct: bool = it.direct,
+        is_dissolved: bool = it.dissolved,
+        members: u32,
+        member_cap: u32,
+        applicants: u32,
+        admins_post: bool = it.rules.admins_post,
+        members_add: bool = it.rules.members_add,
+        members_pin: bool,
+        edit_within: Option<Duration> = it.rules.edit_within,
+        recall_within: Option<Duration> = it.rules.recall_within,
+        keep_for: Option<Duration>,
+        keep_messages: Option<u64>,
+        threads_apart: bool,
+        /// What members cannot use, such as `polls`.
+        off: Vec<String> =
+            it.off.iter().map(|feature| plain_name(feature.as_str_name(), "GROUP_FEATURE_")).collect(),
+    }
+    Member(it: Member) {
+        user: String = required(user_id(&it.user)),
+        nick: String = nick(it),
+        role: Role = authority(it).role(),
+        /// The member cannot post before this time.
+        #[default(None)] muted_until: Option<Time> = Time::unless_zero(authority(it).muted_until_ms),
+    }
+    BannedUser(it: BannedUser) {
+        user: String = required(user_id(&it.0.user)),
+        nick: String = nick(&it.0),
+        until: Option<Time> = Time::unless_zero(authority(&it.0).banned_until_ms),
+    }
+    OwnBan(it: Ban) {
+        group_name: String = it.name,
+        reason: String,
+        until: Option<Time> = Time::unless_zero(it.until_ms),
+    }
+    /// A link into a group, or the invitation of one `user`.
+    Invitation(it: Invitation) {
+        link: Link,
+        user: Option<UserId>,
+        created_by: UserId = it.by,
+        until: Time = Time(it.until_ms),
+        /// 0: any number.
+        uses: u32,
+        used: u32,
+        needs_approval: bool = it.approval,
+    }
+    /// A user who has asked to join.
+    Applicant(it: Applicant) { user: UserId, name: String, reason: String, time: Time = Time(it.asked_ms) }
+    /// What a user sees of a group before joining it.
+    GroupPreview(it: Preview) {
+        name: String,
+        picture: Option<ObjectId> = file_id(&it.picture),
+        members: u32,
+        needs_approval: bool = it.approval,
+        is_member: bool = it.member,
+        has_asked: bool = it.asked,
+    }
+    OpenGroup(it: (GroupId, DirectoryEntry)) {
+        group: GroupId = it.0,
+        name: String = it.1.name,
+        topic: String = it.1.topic,
+        picture: Option<ObjectId> = file_id(&it.1.picture),
+        members: u32 = it.1.members,
+    }
+    /// A URL with which another system posts into a group.
+    Webhook(it: Webhook) {
+        name: String,
+        created_by: Option<UserId> = it.by,
+        time: Time = Time(it.created_ms),
+    }
+    /// To run it, send a slash, its name and more text, such as `/dice 2`.
+    SlashCommand(it: SlashCommand) { name: String, hint: String, bot: String }
+}
+
+fn nick(member: &Member) -> String {
+    let own = member.value.as_ref().and_then(|value| value.self_.as_ref());
+    own.map(|own| own.nick.clone()).unwrap_or_default()
+}
+
+fn authority(member: &Member) -> MemberAuthority {
+    let authority = member.value.as_ref().and_then(|value| value.authority);
+    authority.unwrap_or_default()
+}

@@ -1,0 +1,89 @@
+//! What the calls of one client share.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_client::{Client, Code, Fault};
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
+
+use crate::failure::{Failure, Result};
+use crate::feeds::Feeds;
+use crate::incoming::IncomingReaders;
+use crate::presence::Watchers;
+use crate::rows::Phase;
+use crate::session::Session;
+
+/// Calls that use the network at once; the others wait. The Rust SDK allows 96, and readers need
+/// some.
+const CALLS_AT_ONCE: usize = 32;
+/// How long a call can wait for its turn, or for the first session of a new user.
+const START_WAIT: Duration = Duration::from_secs(30);
+
+pub(crate) struct Shared {
+    pub(crate) session: Arc<Session>,
+    pub(crate) feeds: Feeds,
+    pub(crate) incoming: IncomingReaders,
+    pub(crate) presence: Arc<Watchers>,
+    /// The protocol replaces all preferences, so a change must not read them during another one.
+    pub(crate) preferences_order: Mutex<()>,
+    turns: Semaphore,
+}
+
+impl Shared {
+    pub(crate) fn new(session: Arc<Session>) -> Self {
+        Self {
+            feeds: Feeds::new(session.clone()),
+            incoming: IncomingReaders::new(session.settings.user_folder()),
+            presence: Arc::default(),
+            preferences_order: Mutex::default(),
+            turns: Semaphore::new(CALLS_AT_ONCE),
+            session,
+        }
+    }
+
+    pub(crate) async fn client(&self) -> Result<Client> {
+        self.in_time(self.session.client()).await
+    }
+
+    pub(crate) async fn turn(&self) -> Result<SemaphorePermit<'_>> {
+        let turn = async {
+            self.session.client().await?;
+            self.turns.acquire().await.map_err(|_| Failure::closed())
+        };
+        self.in_time(turn).await
+    }
+
+    /// Limits a wait. If the client has no session then, fails with the reason for that.
+    pub(crate) async fn in_time<T>(&self, wait: impl Future<Output = Result<T>>) -> Result<T> {
+        let outcome = tokio::time::timeout(START_WAIT, wait).await;
+        outcome.unwrap_or_else(|_| {
+            let reason = self.session.status.borrow().failure.clone();
+            let detail = "the call could not begin in time, so it has changed nothing";
+            Err(reason.unwrap_or_else(|| Fault::new(Code::Unavailable, detail).into()))
+        })
+    }
+
+    pub(crate) async fn connected(&self) -> Result<()> {
+        let mut status = self.session.status.subscribe();
+        let settled = async {
+            let now = status.wait_for(|now| matches!(now.phase, Phase::Online | Phase::Refused));
+            let failure = now.await.map_err(|_| Failure::closed())?.failure.clone();
+            failure.map_or(Ok(()), Err)
+        };
+        self.in_time(settled).await
+    }
+
+    /// For work that is of no use later.
+    pub(crate) async fn unless_offline(
+        &self,
+        work: impl Future<Output = Result<()>>,
+    ) -> Result<()> {
+        let mut status = self.session.status.subscribe();
+        let offline = async { drop(status.wait_for(|now| now.phase == Phase::Waiting).await) };
+        tokio::select! {
+            biased;
+            () = offline => Ok(()),
+            outcome = self.in_time(work) => outcome,
+        }
+    }
+}

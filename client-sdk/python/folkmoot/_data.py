@@ -1,0 +1,80 @@
+"""Converts the arguments and results of the generated calls."""
+
+import json
+import os
+from collections.abc import Iterable, Iterator
+from datetime import UTC, datetime
+from typing import Any, NamedTuple, TypeVar
+
+from ._bindings import Datum
+from ._error import FolkmootError
+
+Item = TypeVar("Item")
+Record = TypeVar("Record", bound="Kept")
+
+
+class Origin(NamedTuple):
+    calls: Any
+    datum: Any
+
+
+class Kept:
+    """A record whose original stays in the library. That is no field, so `asdict` and `pickle` work."""
+
+    def _keep(self: Record, originals: list[Any], calls: Any) -> Record:
+        for datum in originals:
+            vars(self)["_origin"] = Origin(calls, datum)
+        return self
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: value for name, value in vars(self).items() if name != "_origin"}
+
+
+def origin_of(record: Kept) -> Origin:
+    origin: Origin | None = getattr(record, "_origin", None)
+    if origin is None:
+        raise FolkmootError(
+            "invalid",
+            "this needs the value as the SDK gave it, not a copy: a message from `incoming`, a file from `upload`",
+        )
+    return origin
+
+
+def items(values: Iterable[Item], name: str) -> Iterable[Item]:
+    if isinstance(values, str):
+        raise TypeError(f"`{name}` must be a list, not a string")
+    return values
+
+
+def pairs(datum: Any) -> Iterator[Any]:
+    return (pair.value for pair in datum.value)
+
+
+def of_seconds(seconds: float) -> Any:
+    if not isinstance(seconds, int | float):
+        raise TypeError(f"a duration must be a number of seconds, not {seconds!r}")
+    if seconds < 0:
+        raise ValueError(f"a duration cannot be negative: {seconds}")
+    return Datum.WHOLE(value=round(min(seconds * 1000, 2**63)))
+
+
+def of_time(time: datetime) -> Any:
+    if not isinstance(time, datetime):
+        raise TypeError(f"a time must be a `datetime`, not {time!r}")
+    return of_seconds(max(time.timestamp(), 0))
+
+
+def to_time(datum: Any) -> datetime:
+    return datetime.fromtimestamp(datum.value / 1000, UTC)
+
+
+def of_path(path: str | os.PathLike[str]) -> Any:
+    return Datum.TEXT(value=os.path.abspath(path))
+
+
+def of_json(data: dict[str, Any]) -> Any:
+    return Datum.TEXT(value=json.dumps(data, ensure_ascii=False, separators=(",", ":")))
+
+
+def to_json(datum: Any) -> Any:
+    return json.loads(datum.value)
