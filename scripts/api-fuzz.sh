@@ -17,13 +17,13 @@ until [ -s "$folder/node/running.json" ]; do
     sleep 0.2
 done
 value() { python3 -c 'import json, sys; print(json.load(open(sys.argv[1]))[sys.argv[2]])' "$folder/node/running.json" "$1"; }
-FOLKMOOT_URL="http://$(value local_http)"
-FOLKMOOT_KEY=$("$folkmoot" --at-admin "$(value admin)" key create --name fuzz --scope users,groups,messages,moderation)
-export FOLKMOOT_URL FOLKMOOT_KEY
+CHAT_URL="http://$(value local_http)"
+CHAT_KEY=$("$folkmoot" --at-admin "$(value admin)" key create --name fuzz --scope users,groups,messages,moderation)
+export CHAT_URL CHAT_KEY
 
 # Most requests are about this user and this group. Otherwise nodes would refuse nearly all.
 post() {
-    curl --silent --fail --header "Authorization: Bearer $FOLKMOOT_KEY" --json "$2" "$FOLKMOOT_URL$1"
+    curl --silent --fail --header "Authorization: Bearer $CHAT_KEY" --json "$2" "$CHAT_URL$1"
 }
 post /v1/users '{"sub": "ann", "name": "Ann"}' >/dev/null
 new_group() {
@@ -53,12 +53,12 @@ END
 # JSON Schema counts characters and the API bytes: so a request can match the document and still
 # be refused.
 cd "$folder"
-"$schemathesis" --config-file "$folder/schemathesis.toml" run "$FOLKMOOT_URL/v1/openapi.json" \
-    --header "Authorization: Bearer $FOLKMOOT_KEY" \
+"$schemathesis" --config-file "$folder/schemathesis.toml" run "$CHAT_URL/v1/openapi.json" \
+    --header "Authorization: Bearer $CHAT_KEY" \
     --rate-limit auto --exclude-checks positive_data_acceptance "$@"
 
 cp "$OLDPWD/docs/examples/server.ts" .
 echo '{"private": true, "type": "module"}' >package.json
 npm install --silent --no-audit --no-fund openapi-fetch@0.17.0 openapi-typescript@7.13.0 typescript@5.9.3 @types/node@20
-npx openapi-typescript "$FOLKMOOT_URL/v1/openapi.json" --output api.d.ts
+npx openapi-typescript "$CHAT_URL/v1/openapi.json" --output api.d.ts
 npx tsc --strict --noEmit --target es2022 --module nodenext --skipLibCheck --allowImportingTsExtensions server.ts
