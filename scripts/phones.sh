@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Tests the SDKs for phones, and the one for Python, on a machine without Android, Xcode or Docker: phones.sh [PART…]
 #   lint    clippy on folkmoot-ffi
+#   table   whether the generated calls of the three languages match the table in client-sdk/ffi
 #   python  builds the wheel, installs it, and runs its tests against a real node
 #   kotlin  compiles the SDK for the JVM, and runs its tests against a real node
 #   swift   parses all Swift; compiles the SDK for Linux, and runs its tests against a real node (see ensure-swift.sh)
 #   expo    builds the Expo example for Android and iOS, and runs it on a simulated phone against a real node
-# Without a part, it runs all. FOLKMOOT names a node to use instead of building one; bindings.sh has two more variables.
+# Without a part, it runs all of these. The part `generate` writes the files that `table` checks.
+# FOLKMOOT names a node to use instead of building one; bindings.sh has two more variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 folder=$(mktemp -d)
@@ -36,6 +38,16 @@ python_tools() {
 
 part_lint() {
     cargo clippy --locked "${PACKAGES[@]}" --lib -- -D warnings
+}
+
+part_table() {
+    need_library
+    python3 -B client-sdk/ffi/generate/main.py --check
+}
+
+part_generate() {
+    need_library
+    python3 -B client-sdk/ffi/generate/main.py
 }
 
 part_python() {
@@ -94,10 +106,10 @@ part_expo() {
     )
 }
 
-[ $# -gt 0 ] || set -- lint python kotlin swift expo
+[ $# -gt 0 ] || set -- lint table python kotlin swift expo
 for part in "$@"; do
     if ! declare -F "part_$part" >/dev/null; then
-        echo "usage: $0 [lint|python|kotlin|swift|expo]…" >&2
+        echo "usage: $0 [lint|table|generate|python|kotlin|swift|expo]…" >&2
         exit 2
     fi
 done
