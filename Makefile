@@ -1,7 +1,7 @@
 # make demo         three regions on this machine, a real log, a page to look at
 # make check        for each commit: checks what differs from main, in minutes; BASE=HEAD~3 from another commit
 # make test         everything that continuous integration runs
-# make test-all     for a release: also swapped browsers, a real Kafka broker, bench, phones, monitoring and upgrade
+# make test-all     for a release: also swapped browsers, a real Kafka broker, bench, phones, monitoring, upgrade and the packages
 # make sim          the simulator over SEEDS=20 seeds, beginning FROM=0; SIM='--json' and more
 # make sim-mutants  removes one safeguard at a time and shows that the simulator notices
 # make chaos        nine real nodes under every fault for ten minutes; CHAOS='--seconds 60' and more
@@ -9,15 +9,18 @@
 # make upgrade      upgrades nine nodes under load, from the last release
 # make api-fuzz     generated requests to the HTTP API; FUZZ='--seed 7' and more
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
-# make phones       the Python and Kotlin SDKs and the Expo example against a real node; PHONES='python swift' for parts
+# make phones       the Python, Kotlin and Swift SDKs and the Expo example against a real node; PHONES='python swift' for parts
 # make monitoring   checks the alerts with promtool, and the chart with helm
-# make package      a Debian package, with the optimised build
+# make package      the optimised program in artifacts/, as a Debian package and as an archive
+# make sdks         the SDKs in artifacts/, for npm, pip, Maven and SwiftPM
+# make artifacts    both of these
+# make install-test  uses artifacts/ from empty projects, without Rust; INSTALLS='npm archive' for parts
 # make audit        known vulnerabilities of the Rust and npm dependencies, where the network allows
 # make help         this
 
 SHELL := /bin/bash
 
-.PHONY: help demo release package check test test-all api-fuzz bench phones monitoring
+.PHONY: help demo release package sdks artifacts install-test check test test-all api-fuzz bench phones monitoring
 .PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
 .PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
 .PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-brokers deps-build
@@ -36,6 +39,14 @@ release: deps
 
 package: deps
 	@scripts/package.sh
+
+sdks: deps-build deps-node
+	@scripts/sdks.sh
+
+artifacts: sdks package
+
+install-test: deps-node
+	@scripts/install-test.sh $(INSTALLS)
 
 api-fuzz: deps
 	@scripts/api-fuzz.sh $(FUZZ)
@@ -96,7 +107,7 @@ test: deps-build deps-node
 
 test-all:
 	@BROWSERS=both KAFKA=tansu $(MAKE) test
-	@$(MAKE) bench phones monitoring upgrade
+	@$(MAKE) bench phones monitoring upgrade artifacts install-test
 	@AUDIT=strict $(MAKE) audit
 
 deps-build:
@@ -133,6 +144,7 @@ deps-brokers:
 fmt:
 	cargo fmt --all --check
 	@scripts/check-shell.sh
+	@scripts/version.sh >/dev/null
 
 lint: tidy lint-scripts clippy
 

@@ -15,10 +15,10 @@ add_library() {
     local abi=$1 target=$2 compiler="$tools/$3-clang"
     rustup target add "$target"
     # Newer phones have pages of 16 KiB.
-    TARGET_CC=$compiler TARGET_AR=$tools/llvm-ar cargo rustc --locked --release --package folkmoot-ffi --target "$target" \
+    TARGET_CC=$compiler TARGET_AR=$tools/llvm-ar cargo rustc --locked --profile dist --package folkmoot-ffi --target "$target" \
         --config "target.$target.linker='$compiler'" -- -C link-arg=-Wl,-z,max-page-size=16384
     mkdir -p "$output/libraries/$abi"
-    "$tools/llvm-strip" -o "$output/libraries/$abi/libfolkmoot_ffi.so" "$(scripts/target-dir.sh)/$target/release/libfolkmoot_ffi.so"
+    "$tools/llvm-strip" -o "$output/libraries/$abi/libfolkmoot_ffi.so" "$(scripts/target-dir.sh)/$target/dist/libfolkmoot_ffi.so"
 }
 add_library arm64-v8a aarch64-linux-android aarch64-linux-android26
 add_library armeabi-v7a armv7-linux-androideabi armv7a-linux-androideabi26

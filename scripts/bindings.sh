@@ -8,8 +8,8 @@ mkdir -p "$2"
 folder=$(cd "$2" && pwd)
 cd "$(dirname "$0")/.."
 if [ -z "${FOLKMOOT_FFI:-}" ]; then
-    cargo build --locked --release --package folkmoot-ffi
-    FOLKMOOT_FFI="$(scripts/target-dir.sh)/release/libfolkmoot_ffi.so"
+    cargo build --locked --profile dist --package folkmoot-ffi
+    FOLKMOOT_FFI="$(scripts/target-dir.sh)/dist/libfolkmoot_ffi.so"
     [ "$(uname)" != Darwin ] || FOLKMOOT_FFI="${FOLKMOOT_FFI%.so}.dylib"
 fi
 if [ -z "${UNIFFI_BINDGEN:-}" ]; then

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs what is missing, from Debian's packages, when it may; otherwise
-# says what to do. ensure-deps.sh build|node|web|chaos|acme|python|java|debootstrap|unpack
+# says what to do. ensure-deps.sh build|node|web|chaos|acme|python|java|debootstrap|package|unpack
 set -euo pipefail
 
 as_root() {
@@ -182,6 +182,16 @@ TEXT
     exit 1
 }
 
+ensure_package() {
+    { command -v dpkg-shlibdeps && command -v xz; } >/dev/null && return
+    if may_install; then
+        install dpkg-dev xz-utils
+        return
+    fi
+    echo "Tools for Debian packages are missing: apt-get install dpkg-dev xz-utils" >&2
+    exit 1
+}
+
 # Unpacks a package instead of installing it, which would start its service: DIR PACKAGE
 unpack() {
     if may_install && ! apt-cache show "$2" >/dev/null 2>&1; then
@@ -205,9 +215,10 @@ case "${1:-}" in
     python) ensure_python ;;
     java) ensure_java ;;
     debootstrap) command -v debootstrap >/dev/null || install debootstrap ;;
+    package) ensure_package ;;
     unpack) unpack "${@:2}" ;;
     *)
-        echo "usage: $0 build|node|web|chaos|acme|python|java|debootstrap|unpack" >&2
+        echo "usage: $0 build|node|web|chaos|acme|python|java|debootstrap|package|unpack" >&2
         exit 2
         ;;
 esac

@@ -1,7 +1,39 @@
 #!/usr/bin/env bash
-# Builds a Debian package of the node with its systemd unit, and prints its path.
-# Build on the oldest Debian that is to run it: the package needs the glibc of the build machine.
+# Puts the node into artifacts/, as a Debian package and as an archive, both with its systemd unit.
+# Build on the oldest Debian that is to run it: the program needs the glibc of the build machine.
+# FOLKMOOT names a program to pack instead of building one.
 set -euo pipefail
+program=${FOLKMOOT:+$(realpath -e "$FOLKMOOT")}
 cd "$(dirname "$0")/.."
-cargo_deb=$(scripts/ensure-tool.sh cargo-deb 3.8.0)
-"$cargo_deb" deb --package folkmoot-node --locked --profile dist --output "$(scripts/target-dir.sh)/debian/"
+umask 022
+version=$(scripts/version.sh)
+# The system's xz does the hard work, so this tool needs no optimisation.
+cargo_deb=$(scripts/ensure-tool.sh cargo-deb 3.8.0 --debug --no-default-features)
+scripts/ensure-deps.sh package
+if [ -n "$program" ]; then
+    echo "==> FOLKMOOT is set: packing $program instead of an optimised build"
+else
+    cargo build --locked --profile dist --package folkmoot-node --bin folkmoot
+    program="$(scripts/target-dir.sh)/dist/folkmoot"
+fi
+if [ "$("$program" --version)" != "folkmoot $version" ]; then
+    echo "$program is not folkmoot $version: nothing was packed." >&2
+    exit 1
+fi
+build=$(mktemp -d)
+trap 'rm -rf "$build"' EXIT
+# Without "node", pip would take the archive for the sources of the Python SDK.
+name=folkmoot-node-$version-linux-$(uname -m)
+mkdir -p "$build"/{dist,packages,"$name"} artifacts
+
+strip --strip-unneeded -o "$build/dist/folkmoot" "$program"
+CARGO_TARGET_DIR=$build "$cargo_deb" deb --package folkmoot-node --locked --profile dist --no-build \
+    --compress-system --output "$build/packages/" >/dev/null
+
+cp -R "$build/dist/folkmoot" LICENSE README.md CHANGELOG.md docs/operating \
+    deploy/{folkmoot.service,debian/folkmoot.toml,monitoring/{alerts.yml,dashboards}} "$build/$name"
+tar --create --gzip --owner=0 --group=0 --file "$build/packages/$name.tar.gz" -C "$build" "$name"
+
+rm -f artifacts/folkmoot_*.deb artifacts/folkmoot-node-*.tar.gz
+mv "$build"/packages/* artifacts
+scripts/checksums.sh

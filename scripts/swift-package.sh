@@ -22,8 +22,8 @@ add_platform() {
     shift
     for target in "$@"; do
         rustup target add "$target"
-        cargo rustc --locked --release --package folkmoot-ffi --target "$target" --crate-type staticlib
-        libraries+=("$(scripts/target-dir.sh)/$target/release/libfolkmoot_ffi.a")
+        cargo rustc --locked --profile dist --package folkmoot-ffi --target "$target" --crate-type staticlib
+        libraries+=("$(scripts/target-dir.sh)/$target/dist/libfolkmoot_ffi.a")
     done
     mkdir "$build/$name"
     lipo -create "${libraries[@]}" -output "$build/$name/libfolkmoot_ffi.a"

@@ -1,4 +1,4 @@
-# Builds what `make phones` cannot: the Swift SDK, the library for Android, and their examples.
+# Builds what `make phones` cannot: the Swift SDK for Apple's systems, the library for Android, and their examples.
 # Release neither SDK unless this has passed.
 name: phones
 
@@ -6,6 +6,7 @@ on:
   workflow_dispatch:
   push:
     branches: [main]
+    tags-ignore: [npm-*]
     paths: [.github/workflows/phones.yml, Cargo.lock, client-sdk/**, docs/examples/phones/**, scripts/*.sh, wire/**]
 
 permissions:
@@ -23,11 +24,7 @@ jobs:
         run: cargo build --locked --profile demo --package folkmoot-node --bin folkmoot
       - name: Test against the node
         timeout-minutes: 20
-        run: |
-          target/demo/folkmoot start --data "$RUNNER_TEMP/node" &
-          trap 'kill $!' EXIT
-          curl --silent --fail --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:7445/readyz
-          FINGERPRINT=$(target/demo/folkmoot status --json | jq -r .certificate) swift test --package-path client-sdk/swift
+        run: scripts/with-node.sh target/demo/folkmoot swift test --package-path client-sdk/swift
       - name: Build the example for the simulator
         working-directory: docs/examples/phones/ios
         run: |
@@ -53,9 +50,9 @@ jobs:
           gradle-version: "8.14"
       - run: rustup default 1.95
       - run: scripts/android-libraries.sh
-      - run: gradle --project-dir client-sdk/kotlin assembleRelease
+      - run: gradle --project-dir client-sdk/kotlin publish
       - run: gradle --project-dir docs/examples/phones/android assembleDebug
       - uses: actions/upload-artifact@v4
         with:
           name: android-library
-          path: client-sdk/kotlin/build/outputs/aar/*.aar
+          path: client-sdk/kotlin/build/maven

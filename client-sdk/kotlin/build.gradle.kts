@@ -2,6 +2,7 @@
 plugins {
     id("com.android.library") version "8.13.0"
     id("org.jetbrains.kotlin.android") version "2.3.0"
+    `maven-publish`
 }
 
 group = "org.folkmoot"
@@ -18,6 +19,21 @@ android {
         manifest.srcFile("AndroidManifest.xml")
         java.setSrcDirs(listOf("common", "android", "build/rust/bindings"))
         jniLibs.setSrcDirs(listOf("build/rust/libraries"))
+    }
+    publishing {
+        singleVariant("release")
+    }
+}
+
+// `gradle publish` writes the AAR with its POM into build/maven.
+publishing {
+    publications {
+        register<MavenPublication>("release") {
+            afterEvaluate { from(components["release"]) }
+        }
+    }
+    repositories {
+        maven { url = uri(layout.buildDirectory.dir("maven")) }
     }
 }
 
