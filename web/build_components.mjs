@@ -35,11 +35,13 @@ const styles = await build({ ...options, entryPoints: ["src/components/embedded.
 const { metafile } = await build({
   ...options, entryPoints: [ENTRY], outdir: out, format: "esm", jsx: "automatic", splitting: true, chunkNames: "part-[hash]",
   external: ["react", "react-dom", "@folkmoot/react"], plugins: [sharedClient], alias: { entities: "./src/app/character_references.ts" },
-  define: { STYLES: JSON.stringify(withPageVariables(styles.outputFiles[0].text)) }, banner: { js: '"use client";' }, legalComments: "none", metafile: true,
+  define: { STYLES: JSON.stringify(withPageVariables(styles.outputFiles[0].text)) }, legalComments: "none", metafile: true,
 });
 for (const file of ["route.ts", "session.ts", "appearance.ts"]) {
   if (`src/app/${file}` in metafile.inputs) throw new Error(`a component imports ${file}, which only the app may use: see host.ts`);
 }
+// Only in the entry: bundlers warn about each file that has it.
+writeFileSync(join(out, "index.js"), `"use client";\n${readFileSync(join(out, "index.js"), "utf8")}`);
 copyAutomerge(out);
 for (const file of writeEmoji(out)) metafile.inputs[file] = {};
 writeFileSync(join(out, "licenses.txt"), notices(root, metafile).replace(/^\/\*!\n|\*\/\n$/g, ""));

@@ -204,6 +204,16 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     await ann.reads("4.00", ".order");
   });
 
+  await step("a chat that the page has folded away reads nothing", async () => {
+    await shape({ style: { display: "none" } });
+    await ann.sees(`document.querySelector(".chat").offsetHeight === 0`, "no chat");
+    await post("Still there?");
+    await list.reads(".entry.is-unread", "Still there?");
+    await shape({});
+    await chat.reads(".message", "Still there?");
+    await list.lacks(".is-unread");
+  });
+
   await step("the next user sees nothing of it", async () => {
     await signIn("cy");
     await list.reads(".empty", "No tickets");

@@ -57,6 +57,8 @@ test("a customer gets answers from the bot and an agent", { timeout: 300_000 }, 
 
   await step("the bot answers each question once, also those from while it was stopped", async () => {
     await tickets.reads(".empty", "No open tickets");
+    await ann.reads("Start a chat");
+    await ann.shot("support-welcome");
     await ann.press("Start a chat");
     await hers.reads(".message", "Hello!");
     await hers.say("Where is order 1001?");

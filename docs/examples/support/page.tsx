@@ -45,18 +45,23 @@ const chat = { ...look, className: "chat", features, texts, renderers: { "shop.o
 
 function Customer() {
   const [tickets, isLoaded] = [useConversations(), useConversationsLoaded()];
-  const open = tickets.find(({ data }) => data?.open);
+  const ticket = tickets.find(({ data }) => data?.open) ?? tickets[0];
+  const start = <Action path="/open" label="Start a chat" />;
   return (
     <main className="customer">
       <header>
         <h1>Teashop support</h1>
-        {isLoaded && !open && <Action path="/open" label="Start a chat" />}
+        {ticket && !ticket.data?.open && start}
       </header>
-      <Conversation
-        {...chat}
-        group={(open ?? tickets[0])?.group}
-        texts={{ ...texts, noneChosen: "How can we help?" }}
-      />
+      {ticket ? (
+        <Conversation {...chat} group={ticket.group} />
+      ) : (
+        <section className="welcome">
+          <h2>How can we help?</h2>
+          <p>Ask about an order, or talk to our team.</p>
+          {isLoaded ? start : "Connecting…"}
+        </section>
+      )}
     </main>
   );
 }

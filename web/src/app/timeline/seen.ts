@@ -5,9 +5,10 @@ import { useChat } from "../chat.ts";
 /** A message that was on screen for this time is read. */
 const SEEN_MS = 400;
 
-/** On phones, a panel covers the conversation. An open photo does so everywhere. */
+/** On phones, a panel covers the conversation. An open photo does so everywhere, and another page can fold it away. */
 export const isCovered = (element: HTMLElement): boolean =>
   element.closest("[inert]") !== null ||
+  element.getClientRects().length === 0 ||
   getComputedStyle(element).visibility !== "visible" ||
   (element.getRootNode() as ParentNode).querySelector("dialog.viewer[open]") !== null;
 

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ONOHSIJT.js";import"./part-J67CNN3X.js";import"./part-F4DABRFE.js";import"./part-LQESZB6O.js";import"./part-U3VCAV6Z.js";import"./part-HL63Z5PR.js";import"./part-6JGD56ZN.js";import"./part-MGTY7JVR.js";export{r as Members,o as roleName};

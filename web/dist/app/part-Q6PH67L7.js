@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-N5OXZ7B3.js";import"./part-7MUCXLMT.js";import"./part-PUDTF3RR.js";import"./part-6JGD56ZN.js";import"./part-MGTY7JVR.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};
