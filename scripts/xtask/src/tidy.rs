@@ -10,6 +10,7 @@ mod edges;
 mod modules;
 mod panics;
 mod places;
+mod sdk_calls;
 mod size;
 #[cfg(test)]
 mod tests;
@@ -70,6 +71,7 @@ pub fn check(repo: &Repo) -> Result<Vec<Finding>> {
     findings.extend(access::check(repo));
     findings.extend(docs::check(repo));
     findings.extend(default_members::check(repo)?);
+    findings.extend(sdk_calls::check(repo)?);
     findings.extend(unused::check(repo)?);
     Ok(findings)
 }

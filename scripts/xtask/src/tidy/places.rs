@@ -1,7 +1,7 @@
 //! A rule that lists a folder or a file checks nothing after the place has
 //! moved. So every listed place must exist.
 
-use super::{Finding, access, cores, docs, panics, size};
+use super::{Finding, access, cores, docs, panics, sdk_calls, size};
 use crate::repo::Repo;
 
 /// The beginnings of paths that the rules list, each with the name of its rule.
@@ -11,6 +11,7 @@ pub(super) fn listed() -> Vec<(&'static str, &'static str)> {
         ("cores", cores::places()),
         ("docs", docs::places()),
         ("panics", panics::places()),
+        ("sdk_calls", sdk_calls::places()),
         ("size", size::places()),
     ]
     .into_iter()
