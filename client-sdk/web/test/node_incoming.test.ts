@@ -7,7 +7,12 @@ import { join } from "node:path";
 import test, { after, before, describe } from "node:test";
 import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { Code } from "../src/errors.ts";
-import { type ClientFrame, ClientFrameSchema, ServerFrameSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import {
+  type ClientFrame,
+  ClientFrameSchema,
+  HistorySchema,
+  ServerFrameSchema,
+} from "../src/gen/folkmoot/v1/client_pb.ts";
 import {
   BrowserStore,
   type ConnectOptions,
@@ -109,13 +114,19 @@ describe("incoming", { concurrency: 6 }, () => {
 
   test("it reports messages that have expired while the bot was stopped", async () => {
     const { bot, ticket, ann } = await shop();
-    const group = await ticket(...range(1, 12).map(String));
-    await group.set({ keepMessages: 2 });
-    await eventually(async () => Number((await ann.group(group.id).info()).head?.floor?.seq) > 5, "the deletion");
+    const group = await ticket("missed");
+    const seq = await group.send("missed too").done;
+    await group.set({ keepFor: 2_000 });
+    const value = create(HistorySchema, { group: groupIdBytes(group.id), after: BigInt(seq - 1) });
+    await eventually(async () => (await ann.request({ case: "history", value }, "log")).gone, "the end of the period");
     const gaps: IncomingGap[] = [];
-    const first = await next(bot().incoming({ onGap: (gap) => gaps.push(gap) }));
-    assert.deepEqual([first.text, gaps], ["11", [{ group: group.id, reason: "expired" }]]);
-    assert.deepEqual(await first.history(), { messages: [], next: undefined });
+    const onGap = async (gap: IncomingGap) => {
+      gaps.push(gap);
+      await group.set({ keepFor: 3_600_000 });
+      group.send("new");
+    };
+    assert.deepEqual(await texts(bot().incoming({ onGap }), 1), ["new"]);
+    assert.deepEqual(gaps[0], { group: group.id, reason: "expired" });
   });
 
   test("a token that expires pauses the stream and its answers", async () => {
