@@ -232,6 +232,10 @@ impl Client {
         sent.map_err(|_| self.ended())
     }
 
+    pub(crate) fn has_ended(&self) -> bool {
+        self.inner.ended.get().is_some()
+    }
+
     /// Why the client has ended.
     pub(crate) fn ended(&self) -> ClientError {
         let reason = self.inner.ended.get();

@@ -193,6 +193,10 @@ impl Incoming {
     /// As [`Client::incoming`] and [`Group::incoming`]. After an error of the positions, you can call
     /// this again.
     pub async fn next(&mut self) -> Result<Arrival> {
+        if self.source.client.has_ended() {
+            // The answer to the previous message may have failed for that, so it is not finished.
+            return Err(self.source.client.ended());
+        }
         loop {
             if let Some(arrival) = self.continue_turn().await? {
                 return Ok(arrival);

@@ -103,7 +103,9 @@ fn a_bot_in_another_region_gets_the_first_question_and_answers_it_once() {
             .await
             .expect("said");
         expect(&mut incoming, "another").await;
-        expect(&mut open(&bot).await, "another").await;
+        bot.close().await;
+        assert!(incoming.next().await.is_err());
+        expect(&mut open(&other_device).await, "another").await;
     });
 }
 

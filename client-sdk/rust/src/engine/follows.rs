@@ -203,6 +203,8 @@ impl Engine {
             let _ = waiter.send(Ok(answer.clone()));
         }
         self.pass_on(group, output);
+        // The bump for its last entries no longer comes.
+        self.report_change(group);
         let floor = answer.head.as_ref().map_or(0, Head::floor_seq);
         let keep_ms = answer.keep_ms;
         self.note_kept(group, Kept { floor, keep_ms });

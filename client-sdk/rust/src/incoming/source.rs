@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GroupSummary, ListGroups};
@@ -40,7 +41,8 @@ impl Source {
             let listed = self.list(&[group]).await?;
             if listed.is_empty() {
                 self.call(self.client.group(group).info()).await?;
-                return Err(unavailable("the user's list does not have the group yet"));
+                let detail = "the user's list does not have the group yet";
+                return Err(Fault::new(Code::Unavailable, detail).into());
             }
             return Ok(listed);
         }
@@ -72,16 +74,17 @@ impl Source {
         if self.start != IncomingStart::Now || self.positions.load(marker).await?.is_some() {
             return Ok(groups);
         }
-        let mut has_all_heads = true;
+        // The time serves for a group whose home is unreachable.
+        let now = Position {
+            hlc: Hlc::from_parts(self.client.expiry().now_ms(), 0).as_u64(),
+            ..Position::default()
+        };
         for one in &groups {
-            match (self.positions.load(one.group).await?, one.head) {
-                (None, Some(head)) => self.positions.save(one.group, head).await?,
-                (None, None) => has_all_heads = false,
-                (Some(_), _) => {}
+            if self.positions.load(one.group).await?.is_none() {
+                self.positions
+                    .save(one.group, one.head.unwrap_or(now))
+                    .await?;
             }
-        }
-        if !has_all_heads {
-            return Err(unavailable("the home of a group is unreachable"));
         }
         if self.only.is_none() {
             self.positions.save(marker, Position::default()).await?;
@@ -157,8 +160,4 @@ fn listed(summary: &GroupSummary) -> Option<Listed> {
         joined: summary.joined,
         head: summary.head.as_ref().map(Position::of_head),
     })
-}
-
-fn unavailable(detail: &str) -> ClientError {
-    Fault::new(Code::Unavailable, detail).into()
 }
