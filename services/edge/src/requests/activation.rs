@@ -214,7 +214,8 @@ async fn subscribe(session: &Arc<Session>, group: GroupId) -> Result<GroupSubscr
     // First, so that the node does not follow groups for outsiders.
     session.member(group).await?;
     let active = session.recipient.groups.lock().active.len();
-    if active >= limits::ACTIVE_GROUPS_MAX {
+    let is_active = || session.core.fanout.is_active(&session.recipient, &group);
+    if active >= limits::ACTIVE_GROUPS_MAX && !is_active() {
         let detail = format!("at most {} active groups", limits::ACTIVE_GROUPS_MAX);
         return Err(invalid(detail));
     }
