@@ -24,8 +24,10 @@ fn embed(page: &str) -> Result<(), Box<dyn Error>> {
     let out = PathBuf::from(env::var("OUT_DIR")?);
     let mut list = String::from("&[\n");
     for (number, name) in names(&root)?.iter().enumerate() {
-        let path = root.join(name);
-        let plain = fs::read(&path)?;
+        let plain = fs::read(root.join(name))?;
+        // A copy, because the page may be built again before this crate is compiled.
+        let path = out.join(format!("{page}-{number}"));
+        fs::write(&path, &plain)?;
         let compressed = out.join(format!("{page}-{number}.gz"));
         let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
         gzip.write_all(&plain)?;
