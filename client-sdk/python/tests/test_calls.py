@@ -122,6 +122,16 @@ async def test_receipts(tea):
         assert (await bob.people([bob.id]))[bob.id].hides_receipts
 
 
+async def test_the_list_learns_that_an_open_group_was_read(tea):
+    async with tea as (ann, bob):
+        seq = await ann.tea.send("tea is ready", wait=True)
+        await until(bob.tea.timeline(), texts)
+        await until(bob.conversations(), lambda rows: rows and rows[0].unread == 1)
+        await asyncio.sleep(1.5)  # An idle list asks at once, before the home has the cursor.
+        await bob.tea.mark_read(seq)
+        await until(bob.conversations(), lambda rows: rows[0].unread == 0)
+
+
 async def test_threads(tea):
     async with tea as (ann, bob):
         await ann.tea.keep_threads_apart()
