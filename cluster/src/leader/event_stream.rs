@@ -9,6 +9,7 @@
 mod backlog;
 mod stream;
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -18,8 +19,10 @@ use folkmoot_chat::events::{Position, kept_positions};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumer, ConsumerId, Consumers};
 use folkmoot_storage::Store;
-use folkmoot_wire::proto::{Command, ConsumerStatus, KeepPositions, KeptPosition, command};
-use folkmoot_wire::{Code, Fault, RegionId, ShardId};
+use folkmoot_wire::proto::{
+    Command, ConsumerStatus, KeepPositions, KeptPosition, StuckEvent, command,
+};
+use folkmoot_wire::{Code, Fault, RegionId, ShardId, limits};
 use parking_lot::Mutex;
 use tokio::time::interval;
 use tokio_util::sync::CancellationToken;
@@ -30,6 +33,7 @@ use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;
 use crate::write::outcome::judged;
 use crate::write::router::Router;
+use backlog::Backlog;
 use stream::Stream;
 
 /// How often the shard keeps positions that have changed. A new leader repeats at most the entries
@@ -199,16 +203,19 @@ struct Reported {
     waiting: u64,
     behind_ms: u64,
     error: String,
+    stuck: Vec<StuckEvent>,
+    stuck_groups: u64,
     /// The position that the shard should keep.
     keep: Option<Position>,
 }
 
 impl Progress {
-    fn set(&self, (waiting, behind_ms): (u64, u64), keep: Option<Position>, error: &str) {
+    fn set(&self, backlog: &mut Backlog, error: &str) {
         let mut reported = self.0.lock();
-        (reported.waiting, reported.behind_ms) = (waiting, behind_ms);
+        (reported.waiting, reported.behind_ms) = backlog.status();
+        (reported.stuck, reported.stuck_groups) = backlog.stuck();
         error.clone_into(&mut reported.error);
-        reported.keep = keep.or(reported.keep);
+        reported.keep = backlog.next_kept().or(reported.keep);
     }
 }
 
@@ -237,6 +244,10 @@ impl EventProgress {
             let status = by_consumer.entry(*consumer).or_default();
             status.consumer = *consumer;
             status.waiting += shard.waiting;
+            status.stuck_groups += shard.stuck_groups;
+            status.stuck.extend_from_slice(&shard.stuck);
+            status.stuck.sort_by_key(|one| Reverse(one.attempts));
+            status.stuck.truncate(limits::HOOK_STUCK_LISTED);
             let behind = [status.behind_ms, shard.behind_ms].into_iter();
             status.behind_ms = behind.filter(|ms| *ms > 0).min().unwrap_or(0);
             if !shard.error.is_empty() {

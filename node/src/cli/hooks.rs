@@ -1,13 +1,13 @@
-//! `hook add`, `hook ls` and `hook rm`.
+//! `hook add`, `hook ls`, `hook skip` and `hook rm`.
 
-use anyhow::bail;
+use anyhow::{Context, bail};
 use clap::builder::BoolishValueParser;
-use clap::{Arg, ArgAction, ArgMatches, Command};
+use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use serde_json::json;
 
 use super::output::{json_lines, note, out};
-use super::table::Column;
-use super::views::{list, text};
+use super::table::{self, Column};
+use super::views::text;
 use folkmoot_ops::AdminClient;
 
 const HOOKS: &[Column] = &[
@@ -20,6 +20,13 @@ const HOOKS: &[Column] = &[
     ("state", "state"),
     ("waiting events", "waiting"),
     ("behind by (s)", "behind_seconds"),
+    ("last error", "error"),
+];
+const STUCK: &[Column] = &[
+    ("group", "group"),
+    ("seq", "seq"),
+    ("attempts", "attempts"),
+    ("waiting events", "waiting"),
     ("last error", "error"),
 ];
 
@@ -62,6 +69,18 @@ pub(super) fn commands(hook: Command) -> Command {
             ),
     )
     .subcommand(
+        Command::new("skip")
+            .about("Give up a stuck event, so that the later events of its group follow")
+            .arg(Arg::new("hook").required(true).help("Number of the hook"))
+            .arg(Arg::new("group").required(true).help("Id of the group, as in `hook ls`"))
+            .arg(
+                Arg::new("seq")
+                    .required(true)
+                    .value_parser(value_parser!(u64))
+                    .help("Number of the event in its group, as in `hook ls`"),
+            ),
+    )
+    .subcommand(
         Command::new("rm")
             .about("Remove a hook")
             .arg(Arg::new("hook").required(true).help("Number of the hook")),
@@ -70,7 +89,8 @@ pub(super) fn commands(hook: Command) -> Command {
 
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
-        Some(("ls", _)) => list(api, "/v1/hooks", "hooks", HOOKS).await,
+        Some(("ls", _)) => list(api).await,
+        Some(("skip", args)) => skip(api, args).await,
         Some(("add", args)) => add(api, args).await,
         Some(("rm", args)) => {
             let hook = text(args, "hook");
@@ -83,6 +103,40 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
             }
         }
         _ => bail!("unknown command"),
+    }
+}
+
+async fn list(api: &AdminClient) -> anyhow::Result<()> {
+    let answer = api.get("/v1/hooks").await?;
+    if answer["silent_nodes"].as_u64() > Some(0) {
+        note!("Not all nodes have answered, so more events may wait: see `folkmoot node ls`");
+    }
+    if api.json {
+        return json_lines(&answer["hooks"]);
+    }
+    let hooks = answer["hooks"]
+        .as_array()
+        .context("the response has no list")?;
+    table::print(HOOKS, hooks)?;
+    for hook in hooks {
+        let Some(stuck) = hook["stuck"].as_array().filter(|stuck| !stuck.is_empty()) else {
+            continue;
+        };
+        let (id, all) = (&hook["hook"], &hook["stuck_groups"]);
+        out!("Stuck events of hook {id} ({} of {all}):", stuck.len())?;
+        table::print(STUCK, stuck)?;
+        note!("The nodes keep trying. `folkmoot hook skip {id} GROUP SEQ` gives one up");
+    }
+    Ok(())
+}
+
+async fn skip(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let (hook, group) = (text(args, "hook"), text(args, "group"));
+    let body = json!({ "group": group, "seq": args.get_one::<u64>("seq") });
+    let answer = api.post(&format!("/v1/hooks/{hook}/skip"), &body).await?;
+    match api.json {
+        true => json_lines(&answer),
+        false => out!("hook {hook} skips event {} of {group}", answer["seq"]),
     }
 }
 

@@ -67,6 +67,7 @@ impl Receiver {
             "/elsewhere" if !repaired => {
                 return respond(stream, 307, "location: /fine\r\n", "");
             }
+            "/picky" if request.body.contains("refused") => return respond(stream, 500, "", ""),
             "/gone" => return respond(stream, 410, "", ""),
             "/endless" => {
                 write!(
@@ -319,6 +320,64 @@ fn a_broken_receiver_delays_only_its_own_events() {
         let waiting = state("/silent", "waiting") == 0 && state("/silent", "error").is_null();
         waiting.then_some(())
     });
+}
+
+#[test]
+fn an_operator_sees_and_skips_a_stuck_event() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let flags = [LOCAL, "--shards=1", "--link-previews=off"];
+    let mut node = Node::start(&folder.path().join("node"), &flags, &[]);
+    let (receiver, at) = Receiver::start();
+    let groups = ["a", "b", "c", "healthy"].map(|name| make_group(&node, name, "local"));
+    add(&node, &[&format!("{at}/picky"), "--kind", "message"]);
+    let runtime = runtime();
+    let say = |node: &Node, group: usize, text: &str| {
+        runtime.block_on(async {
+            let ann = connect(node, "ann", Carrier::Quic).await;
+            ann.group(groups[group].0)
+                .send(text)
+                .await
+                .expect("sent")
+                .seq
+        })
+    };
+    let has = |group: usize, text: &str| {
+        let texts = receiver.texts("/picky", &groups[group].1);
+        texts.iter().any(|one| one == text)
+    };
+    let [stuck, ..] = [0, 1, 2].map(|group| say(&node, group, "refused"));
+    let behind = say(&node, 0, "behind");
+    until("stuck events", || {
+        (hooks(&node)[0]["stuck_groups"] == 3).then_some(())
+    });
+    say(&node, 3, "fine");
+    until("the healthy group", || has(3, "fine").then_some(()));
+    assert!(!has(0, "behind"));
+    let listed = node.json(&["hook", "ls"])[0]["stuck"].to_string();
+    assert!(
+        listed.contains(&groups[0].1) && listed.contains("with 500"),
+        "{listed}"
+    );
+
+    let skip = |seq: u64| node.ask(&["hook", "skip", "1", &groups[0].1, &seq.to_string()]);
+    let wrong = skip(behind);
+    assert!(
+        String::from_utf8_lossy(&wrong.stderr).contains("not among the stuck"),
+        "{wrong:?}"
+    );
+    assert!(skip(stuck).status.success());
+    until("the next event", || has(0, "behind").then_some(()));
+    until("one less", || {
+        (hooks(&node)[0]["stuck_groups"] == 2).then_some(())
+    });
+    assert!(skip(stuck).status.success(), "safe to repeat");
+
+    // The other two hold the position back, so the node reads the skipped event again.
+    node.kill();
+    node.again();
+    until("the node", || node.at.ready().then_some(()));
+    say(&node, 0, "later");
+    until("a later event", || has(0, "later").then_some(()));
 }
 
 /// The node that leads the shard of a group.

@@ -1,13 +1,15 @@
 //! The entries of a shard that a consumer does not have yet: which groups have some, which of them
 //! can be delivered now, and up to where the consumer has everything. Reads no clock and no store.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_chat::events::{Position, Start};
 use folkmoot_storage::Place;
-use folkmoot_wire::{GroupId, RegionId, retry, without};
+use folkmoot_wire::proto::{EventPlace, StuckEvent};
+use folkmoot_wire::{GroupId, RegionId, limits, retry, without};
 use tokio::time::Instant;
 
 use crate::replica::change_feed::NewEntries;
@@ -16,9 +18,13 @@ use crate::replica::change_feed::NewEntries;
 pub(super) const GROUPS_MAX: usize = 10_000;
 /// Groups to which a shard delivers at the same time.
 const AT_ONCE: usize = 16;
-/// When deliveries of this many groups fail in a row, the consumer is down: then one group tries
-/// for all.
+/// How many of them may repeat a failed delivery. The other places stay free for healthy groups.
+const RETRIES_AT_ONCE: usize = AT_ONCE / 2;
+/// When deliveries of this many groups fail in a row, the consumer may be down: then they are
+/// repeated one after the other. It may also refuse just these events, so other groups do not wait.
 const DOWN: usize = 3;
+/// The pause between those repetitions is up to this long.
+const DOWN_PAUSE: Duration = Duration::from_secs(4);
 /// Longest pause between two attempts.
 const PAUSE_MAX: Duration = Duration::from_mins(1);
 /// Most batches whose positions are known for one group. With more, its position is older than
@@ -31,6 +37,16 @@ fn pause(failures: u32, asked: Duration, random: u64) -> Duration {
     retry::pause(backoff.min(PAUSE_MAX), asked, random)
 }
 
+/// Why a delivery has failed.
+#[derive(Debug, Default)]
+pub(super) struct Failure {
+    /// What the consumer has not taken. `None`: the store has failed.
+    pub(super) event: Option<EventPlace>,
+    pub(super) error: String,
+    /// The pause that the consumer has asked for.
+    pub(super) asked: Duration,
+}
+
 /// The waiting entries of a group.
 #[derive(Debug)]
 struct Waiting {
@@ -39,7 +55,9 @@ struct Waiting {
     last: u64,
     /// First entries of batches, in order, each with the position before the batch.
     marks: VecDeque<(u64, Position)>,
+    /// Failed attempts to deliver `next`, and the last one.
     failures: u32,
+    failure: Failure,
 }
 
 /// A search through the heads of all groups, in the order of their keys.
@@ -70,11 +88,13 @@ impl Scan {
 pub(super) struct Backlog {
     region: RegionId,
     groups: BTreeMap<GroupId, Waiting>,
-    /// Groups whose entries can be delivered now, in turn.
+    /// Groups whose next entry has not failed, in turn.
     ready: VecDeque<GroupId>,
     /// Groups whose last delivery failed, by the time of the next attempt.
     paused: BTreeSet<(Instant, GroupId)>,
+    /// Deliveries that run, and how many of them are repetitions.
     delivering: usize,
+    retrying: usize,
     scan: Option<Scan>,
     /// New entries after this position were not noted, so another scan has to find them.
     missed: Option<Position>,
@@ -86,13 +106,10 @@ pub(super) struct Backlog {
     changed: bool,
     /// Groups whose deliveries failed since the last success.
     failed: BTreeSet<GroupId>,
-    attempts: u32,
-    /// While the consumer is down: the time of the next attempt.
-    probe: Option<Instant>,
-    /// The same for groups that have not failed yet. Only their own failures count here: a consumer
-    /// that keeps refusing a few events is not down for the others.
-    first_attempts: u32,
-    first_probe: Option<Instant>,
+    /// While the consumer is down: no delivery is repeated before this time.
+    next_retry: Option<Instant>,
+    /// While it is down: it has asked for no calls at all before this time.
+    asked_until: Option<Instant>,
 }
 
 impl Backlog {
@@ -104,6 +121,7 @@ impl Backlog {
             ready: VecDeque::new(),
             paused: BTreeSet::new(),
             delivering: 0,
+            retrying: 0,
             kept: scan.base,
             // A new consumer gets its first position soon.
             changed: matches!(start, Start::Since(_)),
@@ -111,10 +129,8 @@ impl Backlog {
             scan: Some(scan),
             missed: None,
             failed: BTreeSet::new(),
-            attempts: 0,
-            probe: None,
-            first_attempts: 0,
-            first_probe: None,
+            next_retry: None,
+            asked_until: None,
         }
     }
 
@@ -159,6 +175,7 @@ impl Backlog {
             last,
             marks: VecDeque::from([(next, before)]),
             failures: 0,
+            failure: Failure::default(),
         };
         self.groups.insert(group, waiting);
         self.ready.push_back(group);
@@ -200,60 +217,52 @@ impl Backlog {
         self.failed.len() >= DOWN
     }
 
-    /// While the consumer is down: when the group whose turn it is may try.
-    fn next_probe(&self) -> Option<Instant> {
-        let waiting = self.ready.front().and_then(|group| self.groups.get(group));
-        match waiting.is_some_and(|waiting| waiting.failures == 0) {
-            true => self.first_probe,
-            false => self.probe,
-        }
+    /// When the next failed delivery may be repeated. `None`: there is none, or no place for it.
+    fn retry_at(&self) -> Option<Instant> {
+        let places = if self.is_down() { 1 } else { RETRIES_AT_ONCE };
+        let (due, _) = self.paused.first().filter(|_| self.retrying < places)?;
+        Some(*due).max(self.next_retry).max(self.asked_until)
     }
 
     /// A group to which to deliver now, with its first and its last waiting entry.
     pub(super) fn next(&mut self, now: Instant) -> Option<(GroupId, (u64, u64))> {
-        if self.is_down() {
-            let may_try = self.delivering == 0 && self.next_probe().is_none_or(|at| at <= now);
-            if !may_try {
-                return None;
-            }
-            if self.ready.is_empty() {
-                self.ready
-                    .extend(self.paused.pop_first().map(|(_, group)| group));
-            }
-        } else {
-            while let Some(&(_, group)) = self.paused.first().filter(|(at, _)| *at <= now) {
-                self.paused.pop_first();
-                self.ready.push_back(group);
-            }
-        }
-        if self.delivering >= AT_ONCE {
+        if self.delivering >= AT_ONCE || self.asked_until.is_some_and(|until| now < until) {
             return None;
         }
-        let group = self.ready.pop_front()?;
+        let group = match self.retry_at().is_some_and(|at| at <= now) {
+            true => self.paused.pop_first()?.1,
+            false => self.ready.pop_front()?,
+        };
         let waiting = self.groups.get(&group)?;
         self.delivering += 1;
+        self.retrying += usize::from(waiting.failures > 0);
         Some((group, (waiting.next, waiting.last)))
     }
 
     /// When [`Backlog::next`] may return another group, without any news.
     pub(super) fn wakes_at(&self) -> Option<Instant> {
-        match self.is_down() {
-            true => self.next_probe().filter(|_| self.delivering == 0),
-            false => self.paused.first().map(|(at, _)| *at),
-        }
+        let first_attempt = self.asked_until.filter(|_| !self.ready.is_empty());
+        let at = first_attempt.or_else(|| self.retry_at());
+        at.filter(|_| self.delivering < AT_ONCE)
+    }
+
+    /// Frees the place of a delivery. Returns whether it was a repetition.
+    fn end_delivery(&mut self, group: GroupId) -> bool {
+        let was_retry = self.groups.get(&group).is_some_and(|one| one.failures > 0);
+        self.delivering -= 1;
+        self.retrying -= usize::from(was_retry);
+        was_retry
     }
 
     /// The consumer has the entries of a group before `next`.
-    pub(super) fn delivered(&mut self, group: GroupId, next: u64) {
-        self.delivering -= 1;
-        if self.is_down() {
+    pub(super) fn delivered(&mut self, group: GroupId, next: u64, now: Instant) {
+        if self.end_delivery(group) && self.is_down() {
             // The consumer is back: nobody has to wait any longer.
-            let paused = std::mem::take(&mut self.paused).into_iter();
-            self.ready.extend(paused.map(|(_, group)| group));
+            let paused = self.paused.iter();
+            self.paused = paused.map(|&(at, group)| (at.min(now), group)).collect();
         }
         self.failed.clear();
-        (self.attempts, self.probe) = (0, None);
-        (self.first_attempts, self.first_probe) = (0, None);
+        (self.next_retry, self.asked_until) = (None, None);
         if self.advance(group, next) {
             self.ready.push_back(group);
         }
@@ -265,30 +274,45 @@ impl Backlog {
         group: GroupId,
         next: u64,
         now: Instant,
-        wait: Duration,
+        failure: Failure,
         random: u64,
     ) {
-        self.delivering -= 1;
+        let was_retry = self.end_delivery(group);
         if !self.advance(group, next) {
             return;
         }
         let Some(waiting) = self.groups.get_mut(&group) else {
             return;
         };
+        let asked = failure.asked;
         waiting.failures += 1;
-        let is_first = waiting.failures == 1;
-        let again = now + pause(waiting.failures, wait, random);
+        waiting.failure = failure;
+        let again = now + pause(waiting.failures, asked, random);
         self.paused.insert((again, group));
         self.failed.insert(group);
         if self.is_down() {
-            self.attempts += 1;
-            self.probe = Some(now + pause(self.attempts, wait, random));
-            let mut first_pause = retry::pause(Duration::ZERO, wait, random);
-            if is_first {
-                self.first_attempts += 1;
-                first_pause = pause(self.first_attempts, wait, random);
+            let until = now + retry::pause(Duration::ZERO, asked, random);
+            self.asked_until = self.asked_until.max(Some(until));
+            if was_retry {
+                self.next_retry = Some(now + retry::pause(DOWN_PAUSE, Duration::ZERO, random));
             }
-            self.first_probe = self.first_probe.max(Some(now + first_pause));
+        }
+    }
+
+    /// Ends the pause of the group that is stuck at this event, which its next delivery leaves out.
+    pub(super) fn skipped(&mut self, event: &EventPlace) {
+        let Ok(group) = GroupId::from_slice(&event.group) else {
+            return;
+        };
+        let waiting = self.groups.get_mut(&group);
+        let Some(waiting) = waiting.filter(|one| one.failure.event.as_ref() == Some(event)) else {
+            return;
+        };
+        // While a delivery runs, the group is not paused.
+        if let Some(&pause) = self.paused.iter().find(|(_, paused)| *paused == group) {
+            self.paused.remove(&pause);
+            (waiting.failures, waiting.failure) = Default::default();
+            self.ready.push_back(group);
         }
     }
 
@@ -299,7 +323,7 @@ impl Backlog {
         };
         if next > waiting.next {
             waiting.next = next;
-            waiting.failures = 0;
+            (waiting.failures, waiting.failure) = Default::default();
         }
         while waiting
             .marks
@@ -355,6 +379,23 @@ impl Backlog {
             false => self.has().hlc.millis(),
         };
         (waiting.sum(), behind)
+    }
+
+    /// The events that have failed most often, and the number of all that have failed.
+    pub(super) fn stuck(&self) -> (Vec<StuckEvent>, u64) {
+        let groups = self.groups.values();
+        let mut all: Vec<_> = groups.filter(|one| one.failure.event.is_some()).collect();
+        all.sort_by_key(|one| Reverse(one.failures));
+        let listed = all
+            .iter()
+            .take(limits::HOOK_STUCK_LISTED)
+            .map(|one| StuckEvent {
+                event: one.failure.event.clone(),
+                attempts: one.failures,
+                waiting: one.last + 1 - one.next,
+                error: one.failure.error.clone(),
+            });
+        (listed.collect(), all.len() as u64)
     }
 }
 

@@ -8,13 +8,14 @@ use folkmoot_chat::{away, home_record};
 use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, StoreError, keys, log};
+use folkmoot_wire::proto::EventPlace;
 use folkmoot_wire::{Fault, GroupId};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, interval, sleep_until};
 
-use super::backlog::Backlog;
+use super::backlog::{Backlog, Failure};
 use super::{EventStream, Progress};
 use crate::read::local_reads::storage;
 use crate::replica::change_feed::NewEntries;
@@ -44,7 +45,26 @@ struct Delivered {
     group: GroupId,
     /// The consumer has all entries before this one.
     next: u64,
-    result: Result<(), Fault>,
+    result: Result<(), Failure>,
+}
+
+fn failure(event: Option<EventPlace>, fault: &Fault) -> Failure {
+    let mut error = fault.to_string();
+    error.truncate(error.floor_char_boundary(ERROR_MAX));
+    let asked = Duration::from_millis(fault.retry_after_ms);
+    Failure {
+        event,
+        error,
+        asked,
+    }
+}
+
+fn place_of(event: &Event) -> EventPlace {
+    EventPlace {
+        group: event.group.to_bytes(),
+        seq: event.header.seq,
+        hlc: event.header.hlc,
+    }
 }
 
 impl Stream {
@@ -94,7 +114,12 @@ impl Stream {
                 Some(done) = deliveries.next(), if !deliveries.is_empty() => {
                     error = self.ended(&mut backlog, done);
                 }
-                _ = report.tick() => self.progress.set(backlog.status(), backlog.next_kept(), &error),
+                _ = report.tick() => {
+                    for event in self.skipped(|_| true) {
+                        backlog.skipped(&event);
+                    }
+                    self.progress.set(&mut backlog, &error);
+                }
                 () = async {}, if backlog.scan().is_some() => {
                     if let Err(error) = self.scan(&mut backlog) {
                         self.wait_for_store(&error).await;
@@ -113,17 +138,14 @@ impl Stream {
             next,
             result,
         } = done;
-        let Err(fault) = result else {
-            backlog.delivered(group, next);
+        let Err(failure) = result else {
+            backlog.delivered(group, next, Instant::now());
             return String::new();
         };
-        tracing::debug!(shard = self.of.voter.id.0, consumer = self.id, %group, next, %fault, "a consumer did not take an event: trying again");
-        let wait = Duration::from_millis(fault.retry_after_ms);
-        let random = self.of.router.random.number();
-        backlog.failed(group, next, Instant::now(), wait, random);
-        let mut text = fault.to_string();
-        text.truncate(text.floor_char_boundary(ERROR_MAX));
-        text
+        tracing::debug!(shard = self.of.voter.id.0, consumer = self.id, %group, next, fault = failure.error, "a consumer did not take an event: trying again");
+        let (error, random) = (failure.error.clone(), self.of.router.random.number());
+        backlog.failed(group, next, Instant::now(), failure, random);
+        error
     }
 
     /// Searches the next groups for entries that the consumer does not have.
@@ -173,15 +195,21 @@ impl Stream {
         }
     }
 
-    async fn deliver_page(&self, group: &GroupId, next: &mut u64, last: u64) -> Result<(), Fault> {
+    async fn deliver_page(
+        &self,
+        group: &GroupId,
+        next: &mut u64,
+        last: u64,
+    ) -> Result<(), Failure> {
+        let of_store = |error| failure(None, &storage(error));
         let keyspace = Keyspace::new(&*self.of.store, self.of.region);
         let page = log::read_entries(&keyspace, group, *next - 1, last + 1, PAGE, PAGE_BYTES);
-        let page = page.map_err(storage)?;
+        let page = page.map_err(of_store)?;
         let Some(first) = page.first().map(|(seq, _)| *seq) else {
-            let head = log::read_head(&keyspace, group).map_err(storage)?;
+            let head = log::read_head(&keyspace, group).map_err(of_store)?;
             let is_cut = head.is_some_and(|head| head.floor_seq() >= last);
             if is_cut && has_slot(self.of.voter.extent.slots(), group) {
-                self.consumer.lost(group, last).await?;
+                self.report_lost(group, last).await?;
             }
             // Or the group has moved, and its next home delivers these entries. Or the slot of the
             // group belongs to a shard that was split off, which does the same.
@@ -189,7 +217,7 @@ impl Stream {
             return Ok(());
         };
         if first > *next && has_slot(self.of.voter.extent.slots(), group) {
-            self.consumer.lost(group, first - 1).await?;
+            self.report_lost(group, first - 1).await?;
         }
         *next = first;
         let after = page.last().map_or(*next, |(seq, _)| seq + 1);
@@ -206,14 +234,40 @@ impl Stream {
             };
             self.consumer.wants(group, &event.header).then_some(event)
         });
-        let events: Vec<Event> = events.collect();
+        let mut events: Vec<Event> = events.collect();
+        for skipped in self.skipped(|event| event.group[..] == group.as_bytes()[..]) {
+            events.retain(|event| place_of(event) != skipped);
+        }
         if !events.is_empty()
             && let Err(NotTaken { taken, why }) = self.consumer.take(&events).await
         {
             *next = events.get(taken).map_or(after, |event| event.header.seq);
-            return Err(why);
+            return Err(failure(events.get(taken).map(place_of), &why));
         }
         *next = after;
         Ok(())
+    }
+
+    async fn report_lost(&self, group: &GroupId, up_to: u64) -> Result<(), Failure> {
+        let event = EventPlace {
+            group: group.to_bytes(),
+            seq: up_to,
+            hlc: 0,
+        };
+        if !self.skipped(|skipped| *skipped == event).is_empty() {
+            return Ok(());
+        }
+        let reported = self.consumer.lost(group, up_to).await;
+        reported.map_err(|fault| failure(Some(event), &fault))
+    }
+
+    /// Events that an operator has skipped for this consumer.
+    fn skipped(&self, is_wanted: impl Fn(&EventPlace) -> bool) -> Vec<EventPlace> {
+        let placement = self.of.view.placement();
+        let hooks = placement.state().hooks.iter().flat_map(|all| &all.hooks);
+        let events = hooks
+            .filter(|hook| hook.id == self.id)
+            .flat_map(|hook| &hook.skipped);
+        events.filter(|event| is_wanted(event)).cloned().collect()
     }
 }

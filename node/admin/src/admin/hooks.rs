@@ -1,5 +1,6 @@
 //! Adds, lists and removes hooks: other systems that receive the events of groups.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
@@ -7,8 +8,10 @@ use axum::{Extension, Json};
 use folkmoot_node_core::audit::{Notes, Way, without_path, without_secrets};
 use folkmoot_node_core::node::Node;
 use folkmoot_wire::id::Class;
-use folkmoot_wire::proto::{ChangeHook, ConsumerStatus, Hook, meta_command::Op};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, version};
+use folkmoot_wire::proto::{
+    ChangeHook, ConsumerStatus, EventPlace, Hook, SkipEvent, StuckEvent, meta_command::Op,
+};
+use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -107,13 +110,58 @@ pub(super) async fn remove(
     State(admin): State<Arc<Admin>>,
     Path(hook): Path<String>,
 ) -> Result<Json<Value>, Refusal> {
-    let id = hook.parse().map_err(|_| {
-        let detail = format!("there is no hook {hook}: see `folkmoot hook ls`");
-        Fault::new(Code::NotFound, detail)
-    })?;
+    let id = hook.parse().map_err(|_| no_hook(&hook))?;
     let off = String::new();
     run(&admin, Op::ChangeHook(ChangeHook { id, off })).await?;
     Ok(Json(json!({ "hook": id, "removed": true })))
+}
+
+fn no_hook(hook: &str) -> Fault {
+    let detail = format!("there is no hook {hook}: see `folkmoot hook ls`");
+    Fault::new(Code::NotFound, detail)
+}
+
+#[derive(Deserialize)]
+pub(super) struct SkipRequest {
+    group: String,
+    seq: u64,
+}
+
+/// Gives up a stuck event. The request names its seq, so a repetition skips no other one.
+pub(super) async fn skip(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+    Json(SkipRequest { group, seq }): Json<SkipRequest>,
+) -> Result<Json<Value>, Refusal> {
+    let node = &admin.running.node;
+    let placement = node.cluster.view.placement();
+    let hooks = placement.state().hooks.as_ref();
+    let hook = hooks.and_then(|all| all.hooks.iter().find(|hook| hook.id.to_string() == id));
+    let hook = hook.ok_or_else(|| no_hook(&id))?;
+    let group: GroupId = group.parse().map_err(|_| {
+        let detail = format!("{group} is not the id of a group: see `folkmoot hook ls`");
+        Fault::new(Code::Invalid, detail)
+    })?;
+    if group.is_record() {
+        caller.require(Right::ReadWholeAudit)?;
+    }
+    node.cluster
+        .check_meta_voters(version::APPLY_SKIPPED_EVENTS)
+        .await?;
+    let progress = Progress::of_cluster(node).await;
+    let event = Some(progress.event_to_skip(hook, group, seq)?);
+    run(
+        &admin,
+        Op::SkipEvent(SkipEvent {
+            hook: hook.id,
+            event,
+        }),
+    )
+    .await?;
+    Ok(Json(
+        json!({ "hook": hook.id, "group": group.to_string(), "seq": seq, "skipped": true }),
+    ))
 }
 
 pub(super) async fn list(
@@ -122,30 +170,68 @@ pub(super) async fn list(
 ) -> Json<Value> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
-    let nodes = placement.nodes().map(|(id, _)| id);
-    let statuses = join_all(nodes.map(|id| status_on(node, id))).await;
+    let progress = Progress::of_cluster(node).await;
     let now = node.cluster.wall_ms();
     let hooks = placement.state().hooks.iter();
     let hooks = hooks.flat_map(|hooks| &hooks.hooks);
     let hooks: Vec<Value> = hooks
-        .map(|hook| {
-            let here = statuses.iter().flatten();
-            let here = here.filter(|status| status.consumer == hook.id);
-            view(&caller, hook, here.collect(), now)
-        })
+        .map(|hook| view(&caller, hook, progress.of_hook(hook.id).collect(), now))
         .collect();
-    Json(json!({ "hooks": hooks }))
+    Json(json!({ "hooks": hooks, "silent_nodes": progress.silent_nodes }))
 }
 
-/// The consumers on one node; none if it does not answer.
-async fn status_on(node: &Node, id: NodeId) -> Vec<ConsumerStatus> {
-    let status = node.cluster.status_of(id).await;
-    status.map(|status| status.consumers).unwrap_or_default()
+/// What the nodes report about their deliveries.
+struct Progress {
+    consumers: Vec<ConsumerStatus>,
+    /// The number of nodes that have not answered.
+    silent_nodes: usize,
+}
+
+impl Progress {
+    async fn of_cluster(node: &Node) -> Self {
+        let placement = node.cluster.view.placement();
+        let asked = placement.nodes().map(|(id, _)| node.cluster.status_of(id));
+        let answers = join_all(asked).await;
+        let silent_nodes = answers.len() - answers.iter().flatten().count();
+        let consumers = answers
+            .into_iter()
+            .flatten()
+            .flat_map(|status| status.consumers);
+        Self {
+            consumers: consumers.collect(),
+            silent_nodes,
+        }
+    }
+
+    fn of_hook(&self, hook: u32) -> impl Iterator<Item = &ConsumerStatus> {
+        self.consumers
+            .iter()
+            .filter(move |one| one.consumer == hook)
+    }
+
+    fn event_to_skip(&self, hook: &Hook, group: GroupId, seq: u64) -> Result<EventPlace, Fault> {
+        let stuck = self.of_hook(hook.id).flat_map(|one| &one.stuck);
+        let mut events = stuck.flat_map(|one| &one.event).chain(&hook.skipped);
+        let event = events.find(|event| event.seq == seq && event.group == group.to_bytes());
+        event.cloned().ok_or_else(|| match self.silent_nodes {
+            0 => {
+                let detail = format!("event {seq} of {group} is not among the stuck ones: see `folkmoot hook ls`");
+                Fault::new(Code::NotFound, detail)
+            }
+            _ => {
+                let detail = "this event is not stuck at the nodes that have answered, but some have not: see `folkmoot node ls`";
+                Fault::new(Code::Unavailable, detail)
+            }
+        })
+    }
 }
 
 pub(super) fn view(caller: &Caller, hook: &Hook, shards: Vec<&ConsumerStatus>, now: u64) -> Value {
     let behind = shards.iter().map(|one| one.behind_ms).filter(|ms| *ms > 0);
     let error = shards.iter().find(|one| !one.error.is_empty());
+    let mut stuck: Vec<_> = shards.iter().flat_map(|one| &one.stuck).collect();
+    stuck.sort_by_key(|one| Reverse(one.attempts));
+    stuck.truncate(limits::HOOK_STUCK_LISTED);
     json!({
         "hook": hook.id,
         "url": shown_url(caller, &hook.url),
@@ -159,6 +245,19 @@ pub(super) fn view(caller: &Caller, hook: &Hook, shards: Vec<&ConsumerStatus>, n
         },
         "waiting": shards.iter().map(|one| one.waiting).sum::<u64>(),
         "behind_seconds": behind.min().map_or(0, |ms| now.saturating_sub(ms) / 1_000),
-        "error": error.map(|one| &one.error),
+        "error": error.map(|one| &one.error).or(stuck.first().map(|one| &one.error)),
+        "stuck_groups": shards.iter().map(|one| one.stuck_groups).sum::<u64>(),
+        "stuck": stuck.into_iter().filter_map(stuck_json).collect::<Vec<_>>(),
     })
+}
+
+fn stuck_json(stuck: &StuckEvent) -> Option<Value> {
+    let event = stuck.event.as_ref()?;
+    Some(json!({
+        "group": GroupId::from_slice(&event.group).ok()?.to_string(),
+        "seq": event.seq,
+        "attempts": stuck.attempts,
+        "waiting": stuck.waiting,
+        "error": stuck.error,
+    }))
 }

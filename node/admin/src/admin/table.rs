@@ -39,6 +39,7 @@ fn cluster() -> Vec<Route> {
         Route::read("/hooks", Right::SeeCluster, "Lists the hooks", hooks::list),
         Route::change("/hooks", Right::OperateCluster, "hook.add", "Adds a hook", hooks::add).body(&["url", "kinds", "groups", "direct_chats"]),
         Route::change("/hooks/{hook}/remove", Right::OperateCluster, "hook.remove", "Removes a hook", hooks::remove),
+        Route::change("/hooks/{hook}/skip", Right::OperateCluster, "hook.skip", "Gives up a stuck event of a hook", hooks::skip).body(&["group", "seq"]),
         Route::read("/retention", Right::OperateCluster, "Shows the limits for the age of messages, and what has expired under them", retention::show),
         Route::change("/retention", Right::OperateCluster, "retention.propose", "Proposes limits, and shows what they would delete", retention::propose).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),
         Route::change("/retention/enforce", Right::OperateCluster, "retention.enforce", "Enforces the proposed limits: nodes delete what has expired", retention::enforce).body(&["keep_seconds", "at_least_seconds", "dissolved_seconds"]),

@@ -3,6 +3,21 @@
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
+/// An event that has failed this often is a finding, also while the hook takes other events.
+const STUCK_ATTEMPTS: u32 = 6;
+
+fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
+    let consumers = survey
+        .statuses
+        .values()
+        .flat_map(|status| &status.consumers);
+    let mut stuck = consumers
+        .filter(|one| one.consumer == hook)
+        .flat_map(|one| &one.stuck);
+    let is_stuck = stuck.any(|one| one.attempts >= STUCK_ATTEMPTS);
+    is_stuck.then_some("it keeps refusing single events: see `folkmoot hook ls`")
+}
+
 pub(super) fn of(survey: &Survey) -> Vec<Finding> {
     let state = survey.placement.state();
     let mut findings = Vec::new();
@@ -33,7 +48,8 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
             let calls = survey.calls(|report| &report.hook_calls, &id);
             let text = format!("Hook {id} fails");
             let meaning = "Its events wait, and the nodes keep trying. Repair the system behind it, and send a test.";
-            add("hook_failing", &id, &text, meaning, calls.failure());
+            let why = calls.failure().or(stuck_reason(survey, hook.id));
+            add("hook_failing", &id, &text, meaning, why);
         } else {
             let text = format!("Hook {id} is switched off");
             let meaning = "It gets no events. Remove it, and add it again if you still need it.";

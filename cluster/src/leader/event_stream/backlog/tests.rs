@@ -44,13 +44,13 @@ fn a_position_waits_for_all_entries_before_it() {
     assert_eq!(first, (group(1), (11, 14)));
     assert_eq!(backlog.next(now), Some((group(2), (11, 14))));
     assert_eq!(backlog.next(now), None, "one delivery for each group");
-    backlog.delivered(group(1), 15);
+    backlog.delivered(group(1), 15, now);
     assert_eq!(backlog.next_kept(), None);
-    backlog.delivered(group(2), 13);
+    backlog.delivered(group(2), 13, now);
     assert_eq!(backlog.next_kept(), Some(at(12)));
     assert_eq!(backlog.status(), (2, 12));
     assert_eq!(backlog.next(now), Some((group(2), (13, 14))));
-    backlog.delivered(group(2), 15);
+    backlog.delivered(group(2), 15, now);
     assert_eq!(backlog.next_kept(), Some(at(14)));
     // The batch that keeps the position has no entries, and changes nothing.
     backlog.add(&news(15, &[]));
@@ -77,7 +77,7 @@ fn a_scan_finds_what_the_news_did_not_say() {
     // An earlier entry of the group may be among the lost news.
     backlog.add(&news(13, &[(2, 8)]));
     assert_eq!(backlog.next(now), Some((group(1), (5, 5))));
-    backlog.delivered(group(1), 6);
+    backlog.delivered(group(1), 6, now);
     assert_eq!(backlog.next(now), None);
     assert_eq!(backlog.next_kept(), Some(at(11)));
     let scan = backlog.scan().expect("is necessary");
@@ -85,7 +85,7 @@ fn a_scan_finds_what_the_news_did_not_say() {
     backlog.found(group(2), (7, 8));
     backlog.scanned(None);
     assert_eq!(backlog.next(now), Some((group(2), (7, 8))));
-    backlog.delivered(group(2), 9);
+    backlog.delivered(group(2), 9, now);
     assert_eq!(backlog.next_kept(), Some(at(13)));
 }
 
@@ -101,63 +101,100 @@ fn during_a_scan_only_groups_behind_it_use_the_news() {
     backlog.add(&news(11, &[(1, 5), (2, 9)]));
     assert_eq!(backlog.next(now), Some((group(1), (3, 5))));
     assert_eq!(backlog.next(now), None);
-    backlog.delivered(group(1), 6);
+    backlog.delivered(group(1), 6, now);
     assert_eq!(backlog.next_kept(), None, "the scan has not ended");
     backlog.found(group(2), (8, 9));
     backlog.scanned(None);
     assert_eq!(backlog.next(now), Some((group(2), (8, 9))));
 }
 
-#[test]
-fn a_failing_group_delays_no_other_and_a_dead_consumer_gets_few_calls() {
-    let (mut backlog, mut now) = (caught_up(), Instant::now());
-    backlog.add(&news(11, &[(1, 1), (2, 1)]));
-    let failed = |backlog: &mut Backlog, n: u8, now| {
-        let (next, _) = backlog.next(now).expect("a group");
-        assert_eq!(next, group(n));
-        backlog.failed(group(n), 1, now, Duration::ZERO, 0);
-    };
-    failed(&mut backlog, 1, now);
-    assert_eq!(backlog.next(now), Some((group(2), (1, 1))));
-    backlog.delivered(group(2), 2);
-    assert_eq!(backlog.next(now), None);
-    now = backlog.wakes_at().expect("tries again");
-    failed(&mut backlog, 1, now);
-
-    backlog.add(&news(12, &[(3, 1), (4, 1), (5, 1), (6, 1)]));
-    failed(&mut backlog, 3, now);
-    failed(&mut backlog, 4, now);
-    assert_eq!(backlog.next(now), None, "three groups failed: it is down");
-    for _ in 0..9 {
-        now = backlog.wakes_at().expect("tries again");
-        let (group, _) = backlog.next(now).expect("one group tries");
-        assert_eq!(backlog.next(now), None);
-        backlog.failed(group, 1, now, Duration::ZERO, 0);
+fn first_event(group: GroupId) -> EventPlace {
+    EventPlace {
+        group: group.to_bytes(),
+        seq: 1,
+        hlc: 7,
     }
-    now = backlog.wakes_at().expect("tries again");
-    let (back, _) = backlog.next(now).expect("one group tries");
-    backlog.delivered(back, 2);
-    let others = std::iter::from_fn(|| backlog.next(now)).count();
-    assert_eq!(others, 4, "all others follow at once");
-    assert!(backlog.next_kept() < Some(at(12)), "they are not delivered");
+}
+
+fn refusal(group: GroupId, asked: Duration) -> Failure {
+    Failure {
+        event: Some(first_event(group)),
+        error: "refused".into(),
+        asked,
+    }
+}
+
+/// The first of two events of each of these groups has failed once.
+fn with_stuck_groups(groups: u8, now: Instant, asked: Duration) -> Backlog {
+    let mut backlog = caught_up();
+    for n in 1..=groups {
+        backlog.add(&news(11, &[(n, 1), (n, 2)]));
+        assert_eq!(backlog.next(now), Some((group(n), (1, 2))), "at once");
+        backlog.failed(group(n), 1, now, refusal(group(n), asked), 0);
+    }
+    backlog
 }
 
 #[test]
-fn refused_events_of_a_few_groups_delay_no_healthy_group() {
-    for asked in [Duration::ZERO, Duration::from_secs(30)] {
-        let (mut backlog, mut now) = (caught_up(), Instant::now());
-        backlog.add(&news(11, &[(1, 1), (2, 1), (3, 1)]));
-        for attempt in 0..12 {
-            if attempt >= DOWN {
-                now = backlog.wakes_at().expect("tries again");
-            }
-            let (group, _) = backlog.next(now).expect("a group");
-            backlog.failed(group, 1, now, asked, 0);
-        }
-        backlog.add(&news(12, &[(4, 1)]));
-        assert_eq!(backlog.wakes_at(), Some(now + asked));
-        assert_eq!(backlog.next(now + asked), Some((group(4), (1, 1))));
+fn a_dead_consumer_gets_few_repetitions_and_all_events_when_it_is_back() {
+    let mut now = Instant::now();
+    let mut backlog = with_stuck_groups(5, now, Duration::ZERO);
+    for _ in 0..40 {
+        assert_eq!(backlog.next(now), None);
+        now = backlog.wakes_at().expect("tries again");
+        let (group, _) = backlog.next(now).expect("one group tries");
+        assert_eq!((backlog.next(now), backlog.wakes_at()), (None, None));
+        backlog.failed(group, 1, now, refusal(group, Duration::ZERO), 0);
     }
+    now = backlog.wakes_at().expect("tries again");
+    let (back, _) = backlog.next(now).expect("one group tries");
+    backlog.delivered(back, 3, now);
+    let others = std::iter::from_fn(|| backlog.next(now)).count();
+    assert_eq!(others, 4, "all others follow at once");
+    assert!(backlog.next_kept() < Some(at(11)), "they are not delivered");
+}
+
+#[test]
+fn repetitions_that_hang_delay_no_healthy_group() {
+    let start = Instant::now();
+    let mut backlog = with_stuck_groups(40, start, Duration::ZERO);
+    let now = start + PAUSE_MAX;
+    for (seq, hanging) in [(1, 1), (2, RETRIES_AT_ONCE - 1), (3, 0)] {
+        assert_eq!(std::iter::from_fn(|| backlog.next(now)).count(), hanging);
+        backlog.add(&news(11 + seq, &[(99, seq)]));
+        assert_eq!(backlog.next(now), Some((group(99), (seq, seq))));
+        backlog.delivered(group(99), seq + 1, now);
+    }
+}
+
+#[test]
+fn a_consumer_that_asks_several_groups_to_wait_gets_no_call_meanwhile() {
+    let (now, asked) = (Instant::now(), Duration::from_secs(30));
+    let mut backlog = with_stuck_groups(3, now, asked);
+    backlog.add(&news(12, &[(4, 1)]));
+    assert_eq!(backlog.next(now), None);
+    assert_eq!(backlog.wakes_at(), Some(now + asked));
+    let mut tried = std::iter::from_fn(|| backlog.next(now + asked));
+    assert!(tried.any(|(one, _)| one == group(4)));
+}
+
+#[test]
+fn a_skipped_event_ends_the_pause_of_its_group_only() {
+    let now = Instant::now();
+    let mut backlog = with_stuck_groups(150, now, Duration::ZERO);
+    let (listed, all) = backlog.stuck();
+    assert_eq!((listed.len(), all), (limits::HOOK_STUCK_LISTED, 150));
+    assert_eq!((listed[0].attempts, listed[0].waiting), (1, 2));
+    let event = first_event(group(2));
+    backlog.skipped(&EventPlace {
+        hlc: 6,
+        ..event.clone()
+    });
+    assert_eq!(backlog.next(now), None, "that one was lost in a restore");
+    backlog.skipped(&event);
+    assert_eq!(backlog.next(now), Some((group(2), (1, 2))));
+    backlog.skipped(&event);
+    assert_eq!((backlog.next(now), backlog.stuck().1), (None, 149));
 }
 
 #[test]
@@ -178,7 +215,7 @@ fn groups_that_fail_together_repeat_apart_and_not_before_the_consumer_wants() {
     backlog.add(&news(11, &[(1, 1), (2, 1)]));
     for random in [700, 100] {
         let (group, _) = backlog.next(now).expect("a group");
-        backlog.failed(group, 1, now, asked, random);
+        backlog.failed(group, 1, now, refusal(group, asked), random);
     }
     let first = backlog.wakes_at().expect("tries again");
     assert!(first >= now + asked);
