@@ -2,7 +2,7 @@
 
     folkmoot start      # prints a client token
     pip install blake3 grpcio-tools protobuf requests websockets
-    export FOLKMOOT_TOKEN=… PYTHONPATH=$(mktemp -d)
+    export CHAT_TOKEN=… PYTHONPATH=$(mktemp -d)
     python3 -m grpc_tools.protoc -I wire/proto --python_out=$PYTHONPATH wire/proto/folkmoot/v1/*.proto
     python3 docs/examples/client.py [--frames]
 
@@ -21,8 +21,8 @@ from folkmoot.v1.client_pb2 import ClientFrame, ServerFrame
 from folkmoot.v1.entry_pb2 import KIND_MESSAGE, Content, EntryHeader
 from websockets.sync.client import connect
 
-address = os.environ.get("FOLKMOOT_URL", "http://127.0.0.1:7080")
-token = os.environ["FOLKMOOT_TOKEN"]
+address = os.environ.get("CHAT_URL", "http://127.0.0.1:7080")
+token = os.environ["CHAT_TOKEN"]
 STANDARD, CROCKFORD = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567", "0123456789abcdefghjkmnpqrstvwxyz"
 
 

@@ -1,16 +1,16 @@
 """The server of an application: creates two users and a group, posts as a bot, and mutes a user.
 
     folkmoot start
-    export FOLKMOOT_KEY=$(folkmoot key create --name shop --scope users,groups,messages,moderation)
+    export CHAT_KEY=$(folkmoot key create --name shop --scope users,groups,messages,moderation)
     pip install requests && python3 docs/examples/server.py
 """
 import os
 
 import requests
 
-address = os.environ.get("FOLKMOOT_URL", "http://127.0.0.1:7080")
+address = os.environ.get("CHAT_URL", "http://127.0.0.1:7080")
 api = requests.Session()
-api.headers["Authorization"] = "Bearer " + os.environ["FOLKMOOT_KEY"]
+api.headers["Authorization"] = "Bearer " + os.environ["CHAT_KEY"]
 
 
 def call(method, path, **body):

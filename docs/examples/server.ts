@@ -1,15 +1,15 @@
 // The server of an application, with types from the API's own description. In a folder with this file:
 //
 //     folkmoot start
-//     export FOLKMOOT_KEY=$(folkmoot key create --name shop --scope users,groups,read,post)
+//     export CHAT_KEY=$(folkmoot key create --name shop --scope users,groups,read,post)
 //     npm init --yes && npm pkg set type=module && npm install openapi-fetch openapi-typescript tsx
 //     npx openapi-typescript http://127.0.0.1:7080/v1/openapi.json --output api.d.ts
 //     npx tsx server.ts
 import createClient from "openapi-fetch";
 import type { components, paths } from "./api.d.ts";
 
-const { FOLKMOOT_KEY = "", FOLKMOOT_URL = "http://127.0.0.1:7080" } = process.env;
-const api = createClient<paths>({ baseUrl: FOLKMOOT_URL, headers: { Authorization: `Bearer ${FOLKMOOT_KEY}` } });
+const { CHAT_KEY = "", CHAT_URL = "http://127.0.0.1:7080" } = process.env;
+const api = createClient<paths>({ baseUrl: CHAT_URL, headers: { Authorization: `Bearer ${CHAT_KEY}` } });
 
 const user = await api.POST("/v1/users", { body: { sub: "ann", name: "Ann" } });
 if (user.error !== undefined) throw new Error(user.error.error.message);

@@ -5,6 +5,7 @@ use std::process::Command;
 
 use folkmoot_demo::ports;
 use folkmoot_demo::supervisor::Process;
+use folkmoot_wire::limits;
 use serde_json::{Value, json};
 use tokio::time::{Duration, sleep};
 
@@ -44,8 +45,8 @@ fn example(name: &str, node: &Node, key: &str) -> Command {
     let mut command = python();
     command
         .arg(root().join("docs/examples").join(name))
-        .env("FOLKMOOT_KEY", key)
-        .env("FOLKMOOT_URL", format!("http://{address}"));
+        .env("CHAT_KEY", key)
+        .env("CHAT_URL", format!("http://{address}"));
     command
 }
 
@@ -56,6 +57,7 @@ fn a_bot_answers_what_users_write() {
         "--local-http",
         "127.0.0.1:0",
         "--outgoing-networks=127.0.0.0/8",
+        "--link-previews=off",
     ];
     let node = Node::start(&folder.path().join("node"), &flags, &[]);
     let port = ports::free().expect("a port").port().to_string();
@@ -65,7 +67,7 @@ fn a_bot_answers_what_users_write() {
         let hook = node.json(&["hook", "add", &url, "--kind", "message"]);
         let mut bot = example("bot.py", &node, &shop.key);
         bot.env(
-            "FOLKMOOT_SECRET",
+            "CHAT_HOOK_SECRET",
             hook["secret"].as_str().expect("a secret"),
         );
         let _bot = Process::from(bot.env("PORT", port).spawn().expect("python runs"));
@@ -76,6 +78,9 @@ fn a_bot_answers_what_users_write() {
             "/v1/groups/{}/messages",
             group["id"].as_str().expect("an id")
         );
+        // The answer to this one is too long for good, and must not hold up the next one.
+        let long = json!({ "text": "x".repeat(limits::BODY_MAX - 8) });
+        assert_eq!(shop.post(&format!("{path}?as=sub:ann"), long).await.0, 201);
         let hello = json!({ "text": "hello" });
         let posted = shop.post(&format!("{path}?as=sub:ann"), hello).await;
         assert_eq!(posted.0, 201, "{}", posted.1);
@@ -127,7 +132,7 @@ fn the_example_of_a_client_works() {
     let flags = ["--local-http", "127.0.0.1:0"];
     let node = Node::start(&folder.path().join("node"), &flags, &[]);
     let output = example("client.py", &node, "")
-        .env("FOLKMOOT_TOKEN", node.at.token("ann"))
+        .env("CHAT_TOKEN", node.at.token("ann"))
         .env("PYTHONPATH", folder.path())
         .env("PYTHONUTF8", "1")
         .output()
@@ -137,6 +142,17 @@ fn the_example_of_a_client_works() {
         String::from_utf8_lossy(&output.stdout),
         "2 <ann> hello\n  👍 1\n3 <ann> the menu\n  menu.txt: green tea\n"
     );
+}
+
+/// A node in the same shell would take such a variable as its own setting.
+#[test]
+fn no_example_reads_a_variable_of_the_node() {
+    let files = std::fs::read_dir(root().join("docs/examples")).expect("the examples");
+    let paths = files.map(|file| file.expect("a file").path());
+    for path in paths.filter(|path| path.is_file()) {
+        let source = std::fs::read_to_string(&path).expect("text");
+        assert!(!source.contains("FOLKMOOT_"), "{path:?}");
+    }
 }
 
 #[test]
