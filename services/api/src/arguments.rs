@@ -6,11 +6,12 @@ use bytes::Bytes;
 use folkmoot_ports::people::{Asker, find_person};
 use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::proto::{PersonValue, row};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, UserId, limits};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
+use utoipa::IntoParams;
 
 use crate::app_data::{self, AppData};
 use crate::{Api, Application, Failure};
@@ -97,6 +98,24 @@ pub(crate) fn page_start(page: Option<&str>) -> Result<Bytes, Failure> {
     }
     let byte = |at| u8::from_str_radix(&text[at..at + 2], 16).map_err(|_| invalid_page());
     (0..text.len()).step_by(2).map(byte).collect()
+}
+
+/// The same for a list of rows of one kind.
+pub(crate) fn rows_after(page: Option<&str>, kind: RowKind) -> Result<Bytes, Failure> {
+    let after = page_start(page)?;
+    match after.is_empty() || RowKey::from_slice(&after).is_ok_and(|key| key.kind() == kind) {
+        true => Ok(after),
+        false => Err(invalid_page()),
+    }
+}
+
+/// The query of a list whose pages have no fixed size.
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct OnlyPage {
+    /// `next` of the previous answer.
+    pub(crate) page: Option<String>,
 }
 
 pub(crate) fn invalid_page() -> Failure {

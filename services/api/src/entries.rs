@@ -1,4 +1,4 @@
-//! Lists the messages and the other entries of a group.
+//! Reads the messages and the other entries of a group.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use folkmoot_ports::{LogRange, all_messages};
 use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::paging::{Pager, is_in_timeline};
 use folkmoot_wire::proto::{
-    Cipher, Content, EntryHeader, JoinBody, Kind, LogSlice, RenameBody, SealedEntry,
+    Cipher, Content, EntryHeader, GetMessages, JoinBody, Kind, LogSlice, RenameBody, SealedEntry,
 };
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use prost::Message;
@@ -30,7 +30,10 @@ use crate::{Api, Application, Failure};
 const PAGE_MAX: u32 = limits::MESSAGES as u32;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
-    OpenApiRouter::new().routes(routes!(list_entries))
+    OpenApiRouter::new()
+        .routes(routes!(list_entries))
+        .routes(routes!(get_entry))
+        .routes(routes!(list_replies))
 }
 
 /// An entry in the log of a group: a message, or an event such as a join.
@@ -104,6 +107,31 @@ pub(crate) struct EntriesQuery {
     replies: Option<bool>,
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct RepliesQuery {
+    /// Only replies before this one. Missing: the latest ones.
+    before: Option<u64>,
+    /// Number of replies, at most 100. Missing: 50. A page can have fewer although more follow.
+    #[param(minimum = 1, maximum = 100)]
+    limit: Option<u32>,
+}
+
+/// An entry that applications may see.
+pub(crate) struct Visible {
+    pub(crate) header: EntryHeader,
+    pub(crate) sealed: SealedEntry,
+    /// Its latest edit, or its recall.
+    change: Option<SealedEntry>,
+}
+
+impl Visible {
+    pub(crate) fn is_recalled(&self) -> bool {
+        headers(self.change.as_slice()).any(|(change, _)| change.kind() == Kind::Recall)
+    }
+}
+
 /// List the messages and events of a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages",
@@ -116,41 +144,98 @@ async fn list_entries(
     Place(group): Place<String>,
     Params(query): Params<EntriesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
-    let group = api.chat(&application, &group).await?;
     if query.before.is_some() && query.after.is_some() {
         return Err(Failure::invalid("use either `before` or `after`"));
     }
     check_number("before", query.before)?;
     check_number("after", query.after)?;
     let limit = page_limit(query.limit.unwrap_or(50), PAGE_MAX)?;
-    api.group_value(group).await?;
-    let reader = (application.name.clone(), group);
-    if api.logged_reads.take(reader, Instant::now()).is_ok() {
-        tracing::info!(key = application.name, %group, "an application reads the log of a group");
-    }
+    let group = api.chat_to_read(&application, &group).await?;
     let (entries, next) = api.listed_entries(group, &query, limit).await?;
     let changes = api.changes(group, &entries).await?;
-    let users = headers(&entries)
-        .flat_map(|(header, _)| {
-            [header.sender, header.subject]
-                .into_iter()
-                .chain(header.mentions)
-        })
-        .collect();
-    let subs = api.subs(users).await;
-    // A recalled message has a recall. An erased one without it has expired a moment ago.
-    let now_ms = api.cluster_port.wall_ms();
-    let has_expired = |header: &EntryHeader, sealed: &SealedEntry| {
-        sealed.erase_at_ms().is_some_and(|ms| ms <= now_ms)
-            || (sealed.is_erased() && !changes.contains_key(&header.seq))
+    let entries = api.describe_entries(&api.visible(&entries, changes)).await;
+    Ok(Json(EntryList { entries, next }))
+}
+
+/// Show a message or an event
+///
+/// A recalled message has no content. One that has expired does not exist.
+#[utoipa::path(
+    get, path = "/v1/groups/{group}/messages/{seq}",
+    params(
+        ("group" = String, Path, description = "The id of the group"),
+        ("seq" = u64, Path, description = "The number of the message"),
+    ),
+    responses((status = 200, body = Entry, description = "The message with its latest edit")),
+)]
+async fn get_entry(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place((group, seq)): Place<(String, u64)>,
+) -> Result<Json<Entry>, Failure> {
+    let group = api.chat_to_read(&application, &group).await?;
+    let found = api.visible_entry(group, seq).await?;
+    let entry = api.describe_entries(&[found]).await.pop();
+    entry.map(Json).ok_or_else(no_message)
+}
+
+/// List the replies in a thread
+///
+/// Without the message with which it begins. The replies remain if that is recalled or expires.
+#[utoipa::path(
+    get, path = "/v1/groups/{group}/messages/{seq}/replies",
+    params(
+        ("group" = String, Path, description = "The id of the group"),
+        ("seq" = u64, Path, description = "The number of the message with which the thread begins"),
+        RepliesQuery,
+    ),
+    responses((status = 200, body = EntryList, description = "A page of replies")),
+)]
+async fn list_replies(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place((group, seq)): Place<(String, u64)>,
+    Params(query): Params<RepliesQuery>,
+) -> Result<Json<EntryList>, Failure> {
+    check_number("seq", Some(seq))?;
+    check_number("before", query.before)?;
+    let wanted = GetMessages {
+        thread: seq,
+        before: query.before.map_or(0, |before| before.max(1)),
+        limit: page_limit(query.limit.unwrap_or(50), PAGE_MAX)?,
+        ..GetMessages::default()
     };
-    let shown = headers(&entries).filter(|(header, sealed)| !has_expired(header, sealed));
-    let entries =
-        shown.map(|(header, sealed)| entry(&header, sealed, changes.get(&header.seq), &subs));
+    let group = api.chat_to_read(&application, &group).await?;
+    // First, because it lets this node catch up: a hook can hear of a reply before this node has it.
+    let root = api.visible_entry(group, seq).await;
+    let found = api.cluster_port.messages(group, wanted, 0).await?;
+    if found.entries.is_empty() && query.before.is_none() {
+        root?;
+    }
+    let oldest = headers(&found.entries).next().map(|(header, _)| header.seq);
+    let replies = api.visible(&found.entries, by_target(found.changes));
     Ok(Json(EntryList {
-        entries: entries.collect(),
-        next,
+        entries: api.describe_entries(&replies).await,
+        next: oldest.filter(|_| found.more),
     }))
+}
+
+fn no_message() -> Failure {
+    Failure::new(Code::TargetNotFound, "there is no such message")
+}
+
+fn is_change(header: &EntryHeader) -> bool {
+    matches!(header.kind(), Kind::Edit | Kind::Recall)
+}
+
+fn has_timed_out(sealed: &SealedEntry, now_ms: u64) -> bool {
+    sealed.erase_at_ms().is_some_and(|ms| ms <= now_ms)
+}
+
+/// Edits and recalls, by the seq of their message.
+fn by_target(changes: Vec<SealedEntry>) -> BTreeMap<u64, SealedEntry> {
+    let with_target = |sealed: SealedEntry| Some((sealed.decode_header().ok()?.target, sealed));
+    changes.into_iter().filter_map(with_target).collect()
 }
 
 /// The entries whose headers are readable.
@@ -166,7 +251,7 @@ fn user_text(bytes: &[u8]) -> Option<String> {
 }
 
 /// The content of an entry; empty if it has none, or if users have encrypted it.
-fn content_of(header: &EntryHeader, sealed: &SealedEntry) -> Content {
+pub(crate) fn content_of(header: &EntryHeader, sealed: &SealedEntry) -> Content {
     if header.cipher() != Cipher::None {
         return Content::default();
     }
@@ -240,6 +325,99 @@ pub(crate) fn entry(
 }
 
 impl Api {
+    /// The group whose messages a request reads, if it exists and the key may read them.
+    pub(crate) async fn chat_to_read(
+        &self,
+        application: &Application,
+        text: &str,
+    ) -> Result<GroupId, Failure> {
+        let group = self.chat(application, text).await?;
+        self.group_value(group).await?;
+        let reader = (application.name.clone(), group);
+        if self.logged_reads.take(reader, Instant::now()).is_ok() {
+            tracing::info!(key = application.name, %group, "an application reads the log of a group");
+        }
+        Ok(group)
+    }
+
+    /// Leaves out expired messages, and edits, which have former texts.
+    fn visible(
+        &self,
+        entries: &[SealedEntry],
+        mut changes: BTreeMap<u64, SealedEntry>,
+    ) -> Vec<Visible> {
+        let now_ms = self.cluster_port.wall_ms();
+        let visible = headers(entries).filter_map(|(header, sealed)| {
+            let change = changes.remove(&header.seq);
+            // A recalled message has a recall. An erased one without it has expired a moment ago.
+            let has_expired =
+                has_timed_out(sealed, now_ms) || (sealed.is_erased() && change.is_none());
+            let sealed = sealed.clone();
+            (!has_expired && !is_change(&header)).then_some(Visible {
+                header,
+                sealed,
+                change,
+            })
+        });
+        visible.collect()
+    }
+
+    async fn describe_entries(&self, entries: &[Visible]) -> Vec<Entry> {
+        let users = entries.iter().flat_map(|Visible { header, .. }| {
+            [&header.sender, &header.subject]
+                .into_iter()
+                .chain(&header.mentions)
+        });
+        let users = users.cloned().collect();
+        let subs = self.subs(users).await;
+        let describe = |one: &Visible| entry(&one.header, &one.sealed, one.change.as_ref(), &subs);
+        entries.iter().map(describe).collect()
+    }
+
+    /// One entry, with the changes that its home has.
+    pub(crate) async fn visible_entry(&self, group: GroupId, seq: u64) -> Result<Visible, Failure> {
+        let head = self.cluster_port.home_head(group).await?;
+        self.entry_as_of(group, seq, head.unwrap_or_default().seq)
+            .await
+    }
+
+    /// Also asks for the entry `newest`, so that a copy that is behind catches up first.
+    async fn entry_as_of(&self, group: GroupId, seq: u64, newest: u64) -> Result<Visible, Failure> {
+        check_number("seq", Some(seq))?;
+        let found = all_messages(&*self.cluster_port, group, vec![seq, newest]).await?;
+        let mut visible = self
+            .visible(&found.entries, by_target(found.changes))
+            .into_iter();
+        visible
+            .find(|one| one.header.seq == seq)
+            .ok_or_else(no_message)
+    }
+
+    /// What an edit must repeat so that the message stays as it is.
+    pub(crate) async fn content_to_keep(
+        &self,
+        group: GroupId,
+        seq: u64,
+    ) -> Result<Content, Failure> {
+        let head = self.cluster_port.confirmed_head(group).await?;
+        let message = self
+            .entry_as_of(group, seq, head.unwrap_or_default().seq)
+            .await?;
+        if message.header.cipher() != Cipher::None {
+            return Err(Failure::invalid(
+                "the message is encrypted, so only a client can change a part of it",
+            ));
+        }
+        Ok(match headers(message.change.as_slice()).next() {
+            Some((header, change)) => content_of(&header, change),
+            // An edit without files keeps those of the message.
+            None => Content {
+                attachments: Vec::new(),
+                ..content_of(&message.header, &message.sealed)
+            },
+        })
+    }
+
     /// Reads until it has `limit` entries for the list, which has no edits and recalls. Also returns
     /// the last seq that it has examined, if more follow.
     async fn listed_entries(
@@ -249,9 +427,10 @@ impl Api {
         limit: u32,
     ) -> Result<(Vec<SealedEntry>, Option<u64>), Fault> {
         let backward = query.after.is_none();
+        let now_ms = self.cluster_port.wall_ms();
         let is_listed = |header: &EntryHeader| match query.replies {
             Some(false) => is_in_timeline(header),
-            _ => !matches!(header.kind(), Kind::Edit | Kind::Recall),
+            _ => !is_change(header),
         };
         let (mut pager, mut listed) = (Pager::for_messages(limit), Vec::new());
         let (mut next, mut bytes) = (query.after.or(query.before), 0);
@@ -278,7 +457,7 @@ impl Api {
                     break;
                 }
                 examined = Some(header.seq);
-                if is_listed(&header) {
+                if is_listed(&header) && !has_timed_out(sealed, now_ms) {
                     bytes += sealed.body.len();
                     listed.push(sealed.clone());
                 }
@@ -324,7 +503,6 @@ impl Api {
         let said = headers(entries).filter(|(header, _)| kinds.contains(&header.kind()));
         let seqs: Vec<u64> = said.map(|(header, _)| header.seq).collect();
         let found = all_messages(&*self.cluster_port, group, seqs).await?;
-        let by_target = |sealed: SealedEntry| Some((sealed.decode_header().ok()?.target, sealed));
-        Ok(found.changes.into_iter().filter_map(by_target).collect())
+        Ok(by_target(found.changes))
     }
 }

@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use folkmoot_crdt::profile::Profile;
-use folkmoot_ports::commands;
+use folkmoot_ports::{commands, team};
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
     Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, ProfileBody, SetOff,
@@ -24,11 +24,15 @@ use utoipa_axum::routes;
 use crate::app_data::{self, AppData};
 use crate::arguments::{Body, DataChange, Place};
 use crate::attempt::Attempt;
-use crate::{Api, Failure};
+use crate::{Api, Failure, Scope};
+
+/// The place of its data among the commands for a new group. The joins have those from 1 on.
+const DATA_PLACE: u64 = u64::MAX;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
         .routes(routes!(create_group))
+        .routes(routes!(open_direct_chat))
         .routes(routes!(get_group, change_group, dissolve_group))
 }
 
@@ -136,6 +140,24 @@ pub(crate) struct NewGroup {
     member_cap: Option<u32>,
     /// The region that orders the messages. Missing: that of the owner, or of the first member.
     region: Option<String>,
+    /// Your own data: at most 1 KiB as JSON. The group has it before `members` join.
+    #[serde(default)]
+    #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
+    data: DataChange,
+}
+
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewDirectChat {
+    /// Two users. The first one opens the chat.
+    #[schema(min_items = 2, max_items = 2)]
+    members: Vec<String>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct DirectChat {
+    /// Use it as the id of a group.
+    id: String,
 }
 
 /// Missing fields stay as they are.
@@ -203,6 +225,7 @@ async fn create_group(
     Body(new): Body<NewGroup>,
 ) -> Result<(StatusCode, Json<Group>), Failure> {
     commands::require_name(&new.name)?;
+    let data = new.data.checked()?.filter(|data| !data.is_empty());
     let owner = match &new.owner {
         Some(owner) => Some(api.user(&attempt.application, owner).await?),
         None => None,
@@ -226,8 +249,47 @@ async fn create_group(
     })?;
     create.subject = owner.map(|owner| owner.to_bytes()).unwrap_or_default();
     api.act(&attempt, group, create).await?;
+    api.set_data(&attempt, DATA_PLACE, group, data).await?;
     api.add(&attempt, group, &members).await?;
     Ok((StatusCode::CREATED, api.describe_group(group).await?))
+}
+
+/// Open the direct chat of two users
+///
+/// Creates it unless it exists, whatever their kinds and contacts allow. The key also needs the
+/// scopes `direct` and `as`.
+#[utoipa::path(
+    post, path = "/v1/direct-chats", request_body = NewDirectChat,
+    responses((status = 200, body = DirectChat, description = "The chat, new or not")),
+)]
+async fn open_direct_chat(
+    State(api): State<Arc<Api>>,
+    attempt: Attempt,
+    Body(new): Body<NewDirectChat>,
+) -> Result<Json<DirectChat>, Failure> {
+    attempt.application.require(Scope::Direct)?;
+    let not_two = || Failure::invalid("members: must be two different users");
+    let [opener, peer] = new.members.as_slice() else {
+        return Err(not_two());
+    };
+    let (opener, person) = api.enabled_user(&attempt.application, opener).await?;
+    let peer = api.user(&attempt.application, peer).await?;
+    if opener == peer {
+        return Err(not_two());
+    }
+    let is_in_team = team::of(api.cluster_port.placement().state()).is_some();
+    let create = Append {
+        sender: opener.to_bytes(),
+        sender_name: person.name,
+        ..commands::create_direct(peer, is_in_team)
+    };
+    let group = GroupId::direct(&opener, &peer);
+    match api.act(&attempt, group, create).await {
+        Err(fault) if fault.code != Code::AlreadyExists => Err(fault.into()),
+        _ => Ok(Json(DirectChat {
+            id: group.to_string(),
+        })),
+    }
 }
 
 /// Show a group
@@ -270,15 +332,7 @@ async fn change_group(
             .await?;
     }
     // Early, so that a cluster that cannot store data yet changes nothing.
-    if data.is_some() {
-        let change = Append {
-            kind: APPEND_GROUP_DATA,
-            body: GroupDataBody { data }.encode_to_vec().into(),
-            ..Append::default()
-        };
-        api.propose(group, api.command(&attempt, 2, change)?)
-            .await?;
-    }
+    api.set_data(&attempt, 2, group, data).await?;
     let settings = settings(change, held.rules.unwrap_or_default());
     if settings != SettingsChange::default() {
         let kind = settings.append_kind();
@@ -375,6 +429,26 @@ fn settings(change: GroupChange, held: GroupRules) -> SettingsChange {
 }
 
 impl Api {
+    /// Replaces the data of a group. `None` changes nothing.
+    async fn set_data(
+        &self,
+        attempt: &Attempt,
+        place: u64,
+        group: GroupId,
+        data: Option<String>,
+    ) -> Result<(), Fault> {
+        if data.is_none() {
+            return Ok(());
+        }
+        let change = Append {
+            kind: APPEND_GROUP_DATA,
+            body: GroupDataBody { data }.encode_to_vec().into(),
+            ..Append::default()
+        };
+        let change = self.command(attempt, place, change)?;
+        self.propose(group, change).await.map(drop)
+    }
+
     /// The region for a new group.
     fn home(&self, name: Option<&str>, user: Option<UserId>) -> Result<RegionId, Failure> {
         let placement = self.cluster_port.placement();

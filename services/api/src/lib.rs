@@ -20,10 +20,13 @@ mod members;
 mod messages;
 mod moderation;
 mod rate_limit;
+mod reactions;
 mod search;
+mod signals;
 mod slack;
 mod subs;
 mod tool_error;
+mod unread;
 mod users;
 
 use std::sync::Arc;
@@ -45,6 +48,7 @@ pub use answer::{Failure, unknown_path};
 pub use commands::Commands;
 pub use export::{PersonExports, zip_response};
 use rate_limit::RateLimits;
+pub use signals::LiveSignals;
 pub use slack::{
     card_markdown, emoji as slack_emoji, enclosed_address, escape_markdown, finish_lines,
     markdown as slack_markdown, with_address, with_emoji,
@@ -70,7 +74,7 @@ pub enum Scope {
     Read,
     /// Post, edit and recall messages.
     Post,
-    /// Post and react in the name of a user.
+    /// Act in the name of a user.
     As,
     /// Read or post in direct chats too.
     Direct,
@@ -147,6 +151,7 @@ pub(crate) struct Api {
     media: Option<Arc<dyn MediaService>>,
     search: Option<Arc<dyn SearchService>>,
     commands: Arc<Commands>,
+    signals: Arc<dyn LiveSignals>,
     limits: RateLimits<String>,
     /// Limits the log lines about a key that reads a group.
     logged_reads: RateLimits<(String, GroupId)>,
@@ -171,6 +176,7 @@ pub fn routes(
     media: Option<Arc<dyn MediaService>>,
     search: Option<Arc<dyn SearchService>>,
     commands: Arc<Commands>,
+    signals: Arc<dyn LiveSignals>,
     watch: impl FnOnce(Router) -> Router,
 ) -> Routes {
     let webhooks = incoming::routes(Arc::clone(&cluster_port));
@@ -179,6 +185,7 @@ pub fn routes(
         media,
         search,
         commands,
+        signals,
         limits: RateLimits::of_applications(),
         logged_reads: RateLimits::new(LOG_READS_EVERY, 1),
         sub_cache: subs::SubCache::default(),
@@ -206,17 +213,18 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(lists::user_routes())
         .merge(export::routes())
         .merge(files::picture_routes());
+    let reads = entries::routes()
+        .merge(reactions::routes())
+        .merge(unread::routes())
+        .merge(files::read_routes());
+    let posts = messages::routes()
+        .merge(signals::routes())
+        .merge(files::post_routes());
     document::new()
         .merge(scoped(Scope::Users, users))
         .merge(scoped(Scope::Groups, groups))
-        .merge(scoped(
-            Scope::Read,
-            entries::routes().merge(files::read_routes()),
-        ))
-        .merge(scoped(
-            Scope::Post,
-            messages::routes().merge(files::post_routes()),
-        ))
+        .merge(scoped(Scope::Read, reads))
+        .merge(scoped(Scope::Post, posts))
         .merge(scoped(Scope::Read, search::routes()))
         .merge(scoped(Scope::Moderation, moderation::routes()))
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, State};
+use bytes::Bytes;
 use folkmoot_ports::GroupsWanted;
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{GroupValue, Row, ScannedGroups, row};
@@ -16,7 +17,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Params, Place, invalid_page, next_page, page_limit, page_start};
+use crate::arguments::{Params, Place, next_page, page_limit, page_start, rows_after};
 use crate::users::User;
 use crate::{Api, Application, Failure, Scope};
 
@@ -161,21 +162,9 @@ async fn list_groups_of_user(
     Params(query): Params<PageQuery>,
 ) -> Result<Json<GroupList>, Failure> {
     let limit = page_limit(query.limit.unwrap_or(PAGE_MAX), PAGE_MAX)?;
-    let after = page_start(query.page.as_deref())?;
-    if !after.is_empty() && !matches!(RowKey::from_slice(&after), Ok(RowKey::Listed(_))) {
-        return Err(invalid_page());
-    }
+    let after = rows_after(query.page.as_deref(), RowKind::Listed)?;
     let user = api.user(&application, &user).await?;
-    let rows = api
-        .cluster_port
-        .rows(user.self_group(), Some(RowKind::Listed), after, limit);
-    let (rows, next) = rows.await?;
-    let is_shown = |group: &GroupId| match group.class() {
-        Class::Direct => application.has(Scope::Direct),
-        class => class == Class::Group,
-    };
-    let groups = rows.into_iter().filter_map(listed_group).filter(is_shown);
-    let groups: Vec<GroupId> = groups.collect();
+    let (groups, next) = api.groups_of(&application, user, after, limit).await?;
     let reads: Vec<_> = groups.iter().map(|group| api.group_value(*group)).collect();
     let values: Vec<_> = stream::iter(reads).buffered(AT_ONCE).try_collect().await?;
     let groups = groups.into_iter().zip(values).collect();
@@ -191,6 +180,26 @@ fn listed_group(row: Row) -> Option<GroupId> {
 }
 
 impl Api {
+    /// A page of the groups of a user that the key may see, and where the next page starts.
+    pub(crate) async fn groups_of(
+        &self,
+        application: &Application,
+        user: UserId,
+        after: Bytes,
+        limit: u32,
+    ) -> Result<(Vec<GroupId>, Bytes), Failure> {
+        let rows = self
+            .cluster_port
+            .rows(user.self_group(), Some(RowKind::Listed), after, limit);
+        let (rows, next) = rows.await?;
+        let is_shown = |group: &GroupId| match group.class() {
+            Class::Direct => application.has(Scope::Direct),
+            class => class == Class::Group,
+        };
+        let groups = rows.into_iter().filter_map(listed_group).filter(is_shown);
+        Ok((groups.collect(), next))
+    }
+
     async fn scan(&self, query: SearchQuery, users: bool) -> Result<ScannedGroups, Failure> {
         let search = query.search.unwrap_or_default();
         text::check_length("search", &search, limits::NAME_MAX)?;

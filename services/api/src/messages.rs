@@ -10,7 +10,9 @@ use folkmoot_ports::access::{Credential, judge, with_mark};
 use folkmoot_ports::media::{files, files_of_message};
 use folkmoot_wire::app_data::check_content;
 use folkmoot_wire::content::{files_in_words, holds};
-use folkmoot_wire::proto::{Append, Content, GroupKind, Kind, React, Reaction, command};
+use folkmoot_wire::proto::{
+    Append, Content, GroupKind, Kind, PersonValue, React, Reaction, command,
+};
 use folkmoot_wire::text::{check_reaction, clean_name, length};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, limits};
 use prost::Message;
@@ -29,6 +31,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
         .routes(routes!(post_message))
         .routes(routes!(edit_message, recall_message))
+        .routes(routes!(edit_text))
         .routes(routes!(add_reaction, remove_reaction))
 }
 
@@ -106,6 +109,13 @@ pub(crate) struct NewText {
     data: Option<AppData>,
 }
 
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct OnlyText {
+    #[schema(min_length = 1)]
+    text: String,
+}
+
 /// Post a message
 ///
 /// As a user, as a bot, or as the application itself.
@@ -164,8 +174,12 @@ async fn post_message(
         thread: new.thread.unwrap_or_default(),
         ..with_content(append, &content)
     };
+    let sender = UserId::from_slice(&append.sender);
     let committed = api.act(&attempt, group, append).await?;
     let committed = committed.ok_or(Code::Internal)?;
+    if let Ok(sender) = sender {
+        api.signals.stop_typing(group, sender);
+    }
     if !content.attachments.is_empty() {
         api.media()?
             .named(committed.seq, files(&content.attachments));
@@ -198,14 +212,54 @@ async fn edit_message(
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&attempt.application, &group).await?;
     let content = checked_content(new.text, new.kind, new.data)?;
-    let edit = Append {
+    let author = api.author(&attempt.application, &author).await?;
+    api.act(&attempt, group, edit(author, seq, &content))
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Change only the text of a message
+///
+/// The message keeps its kind, data and files. Of two edits at the same moment, one replaces the
+/// other as a whole.
+#[utoipa::path(
+    put, path = "/v1/groups/{group}/messages/{seq}/text", request_body = OnlyText,
+    params(
+        ("group" = String, Path, description = "The id of the group"),
+        ("seq" = u64, Path, description = "The number of the message"),
+        Author,
+    ),
+    responses((status = 204, description = "The message has the new text")),
+)]
+async fn edit_text(
+    State(api): State<Arc<Api>>,
+    attempt: Attempt,
+    Place((group, seq)): Place<(String, u64)>,
+    Params(author): Params<Author>,
+    Body(new): Body<OnlyText>,
+) -> Result<StatusCode, Failure> {
+    let group = api.chat(&attempt.application, &group).await?;
+    let text = checked_content(new.text, None, None)?.text;
+    let author = api.author(&attempt.application, &author).await?;
+    let kept = api.content_to_keep(group, seq).await?;
+    let content = Content {
+        preview: kept.preview.filter(|preview| text.contains(&preview.url)),
+        fallback: false,
+        text,
+        ..kept
+    };
+    api.act(&attempt, group, edit(author, seq, &content))
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+fn edit(author: Append, seq: u64, content: &Content) -> Append {
+    Append {
         kind: Kind::Edit as i32,
         target: seq,
         body: content.encode_to_vec().into(),
-        ..api.author(&attempt.application, &author).await?
-    };
-    api.act(&attempt, group, edit).await?;
-    Ok(StatusCode::NO_CONTENT)
+        ..author
+    }
 }
 
 /// Recall a message
@@ -363,12 +417,12 @@ impl Api {
         Ok(group)
     }
 
-    /// The user in whose name the application acts, and the name of the user.
-    async fn enabled_user(
+    /// The user in whose name the application acts.
+    pub(crate) async fn enabled_user(
         &self,
         application: &Application,
         text: &str,
-    ) -> Result<(UserId, String), Failure> {
+    ) -> Result<(UserId, PersonValue), Failure> {
         application.require(Scope::As)?;
         let user = self.user(application, text).await;
         let user = user.map_err(|failure| match text.contains(' ') {
@@ -378,7 +432,7 @@ impl Api {
         let person = self.person(user).await?;
         let person = with_mark(self.cluster_port.placement().state(), user, person);
         judge(Credential::Standing, &person, self.cluster_port.wall_ms()).map_err(Fault::from)?;
-        Ok((user, person.name))
+        Ok((user, person))
     }
 
     /// An append with the sender that the request asks for.
@@ -386,10 +440,10 @@ impl Api {
         let Some(text) = &author.user else {
             return Ok(Append::default());
         };
-        let (user, sender_name) = self.enabled_user(application, text).await?;
+        let (user, person) = self.enabled_user(application, text).await?;
         Ok(Append {
             sender: user.to_bytes(),
-            sender_name,
+            sender_name: person.name,
             ..Append::default()
         })
     }

@@ -2,22 +2,29 @@
 
 use std::sync::Arc;
 
-use axum::extract::State;
+use axum::Json;
+use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use folkmoot_wire::proto::{Kind, MuteBody};
-use serde::Deserialize;
+use folkmoot_wire::proto::{Kind, MemberStatus, MemberValue, MuteBody, Row, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{UserId, bans, limits};
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Place};
+use crate::arguments::{Body, OnlyPage, Params, Place, next_page, rows_after};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
-use crate::{Api, Failure};
+use crate::{Api, Application, Failure};
+
+/// Bans have no index. One request searches this many pages of members for them.
+const SEARCHED_PAGES: usize = 20;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
         .routes(routes!(mute_member, unmute_member))
+        .routes(routes!(list_bans))
         .routes(routes!(ban_user, unban_user))
 }
 
@@ -83,6 +90,82 @@ async fn mute_until(
     };
     api.decide(attempt, group, Kind::Mute, user, &body).await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// A page of banned users.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct BanList {
+    bans: Vec<BannedUser>,
+    /// `page` for the next request. `null`: these were the last bans.
+    next: Option<String>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct BannedUser {
+    /// The id of the user.
+    id: String,
+    /// The id of the user in your application.
+    sub: Option<String>,
+    /// The last name of the user in this group. May be empty.
+    name: String,
+    /// When the ban ends, in milliseconds since 1970. `null`: never.
+    until_ms: Option<u64>,
+}
+
+/// List the banned users of a group
+///
+/// In a large group, a page can be empty although more follow.
+#[utoipa::path(
+    get, path = "/v1/groups/{group}/bans",
+    params(("group" = String, Path, description = "The id of the group"), OnlyPage),
+    responses((status = 200, body = BanList, description = "A page of bans")),
+)]
+async fn list_bans(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(group): Place<String>,
+    Params(query): Params<OnlyPage>,
+) -> Result<Json<BanList>, Failure> {
+    let mut after = rows_after(query.page.as_deref(), RowKind::Member)?;
+    let group = api.chat(&application, &group).await?;
+    api.group_value(group).await?;
+    let (mut found, now_ms) = (Vec::new(), api.cluster_port.wall_ms());
+    for _ in 0..SEARCHED_PAGES {
+        let page = api
+            .cluster_port
+            .rows(group, Some(RowKind::Member), after, limits::PAGE_ROWS);
+        let (rows, next) = page.await?;
+        found.extend(rows.into_iter().filter_map(|row| banned(row, now_ms)));
+        after = next;
+        if after.is_empty() || !found.is_empty() {
+            break;
+        }
+    }
+    let users = found.iter().map(|(user, _)| user.to_bytes()).collect();
+    let subs = api.subs(users).await;
+    let bans = found.into_iter().map(|(user, value)| BannedUser {
+        id: user.to_string(),
+        sub: subs.of(user.as_bytes()),
+        name: value.self_.unwrap_or_default().nick,
+        until_ms: value
+            .authority
+            .map(|ban| ban.banned_until_ms)
+            .filter(|ms| *ms > 0),
+    });
+    Ok(Json(BanList {
+        bans: bans.collect(),
+        next: next_page(&after),
+    }))
+}
+
+fn banned(row: Row, now_ms: u64) -> Option<(UserId, MemberValue)> {
+    let (Ok(RowKey::Member(user)), Some(row::Value::Member(value))) =
+        (RowKey::from_slice(&row.key), row.value)
+    else {
+        return None;
+    };
+    let status = bans::status_at(value.authority.as_ref()?, now_ms);
+    (status == MemberStatus::Banned).then_some((user, value))
 }
 
 /// Ban a user from a group

@@ -41,7 +41,9 @@ fn types_in_the_document_have_different_names() {
         include_str!("members.rs"),
         include_str!("messages.rs"),
         include_str!("moderation.rs"),
+        include_str!("reactions.rs"),
         include_str!("search.rs"),
+        include_str!("unread.rs"),
         include_str!("users.rs"),
     ];
     for line in sources.iter().flat_map(|source| source.lines()) {

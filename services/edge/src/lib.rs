@@ -202,6 +202,42 @@ impl Edge {
         Ok(())
     }
 
+    /// Shows for a few seconds that a member is typing, who need not be connected. `members`: the
+    /// size of the group.
+    ///
+    /// # Errors
+    /// When the group is too large, or the user is muted or no member.
+    pub async fn start_typing(
+        &self,
+        group: GroupId,
+        user: UserId,
+        members: u32,
+    ) -> Result<(), Fault> {
+        let core = &self.core;
+        requests::presence::check_may_type(core, group, user, members).await?;
+        core.presence.add_typist(user, group, core.next_session())
+    }
+
+    /// Ends [`Edge::start_typing`] early.
+    pub fn stop_typing(&self, group: GroupId, user: UserId) {
+        self.core.presence.stop_typist(user, group);
+    }
+
+    /// Moves the read cursor of a member, who need not be connected. The home stores it a moment
+    /// later. `is_hidden`: others get no receipt.
+    ///
+    /// # Errors
+    /// When the user is no member, or the group has no such entry.
+    pub async fn mark_read(
+        &self,
+        group: GroupId,
+        user: UserId,
+        seq: u64,
+        is_hidden: bool,
+    ) -> Result<(), Fault> {
+        requests::cursors::move_cursor(&self.core, group, user, seq, is_hidden).await
+    }
+
     /// Admits TCP connections to their TLS handshake.
     #[must_use]
     pub fn handshakes(&self) -> Arc<Admission> {

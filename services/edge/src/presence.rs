@@ -9,7 +9,7 @@ use bytes::Bytes;
 use folkmoot_ports::presence::{Answer, BOUNDS, PresenceUpdate, States, Table, Told, TooMany};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::{Presences, UserPresence, server_frame};
-use folkmoot_wire::{GroupId, NodeId, ShardId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, limits};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -20,8 +20,18 @@ use crate::outbound::recipient::{Recipient, SessionId};
 /// Changes to send, by session and group.
 pub(crate) type Changes = BTreeMap<(SessionId, GroupId), Vec<UserPresence>>;
 
+/// A user for whom an application types. Only connected users can type, so the table gets a session
+/// for them. It is away, and therefore holds no notification back.
+struct Typist {
+    session: SessionId,
+    group: GroupId,
+    until: Instant,
+}
+
 /// The presence that this edge knows, and what it still has to report to homes.
 pub(crate) struct Presence {
+    /// Locked before `table`.
+    typists: Mutex<BTreeMap<UserId, Typist>>,
     table: Mutex<Table>,
     /// Sessions whose queue had no room for a change in this group.
     missed: Mutex<BTreeSet<(SessionId, GroupId)>>,
@@ -33,6 +43,7 @@ impl Presence {
     pub(crate) fn new() -> Self {
         Self {
             table: Mutex::new(Table::new(BOUNDS, Duration::ZERO)),
+            typists: Mutex::default(),
             missed: Mutex::default(),
             report: Notify::new(),
             started: Instant::now(),
@@ -80,6 +91,52 @@ impl Presence {
     /// Sets the group in which the user is typing.
     pub(crate) fn typing(&self, recipient: &Recipient, group: Option<GroupId>) {
         self.change(|table| table.types(recipient.user, group));
+    }
+
+    /// Lets a user type who need not be connected. `unused`: an id that no session has.
+    pub(crate) fn add_typist(
+        &self,
+        user: UserId,
+        group: GroupId,
+        unused: SessionId,
+    ) -> Result<(), Fault> {
+        let mut typists = self.typists.lock();
+        let known = typists.get(&user).map(|typist| typist.session);
+        if known.is_none() && typists.len() >= limits::API_TYPISTS_MAX {
+            return Err(Code::Busy.into());
+        }
+        let (session, until) = (known.unwrap_or(unused), Instant::now() + limits::TYPING);
+        typists.insert(
+            user,
+            Typist {
+                session,
+                group,
+                until,
+            },
+        );
+        self.change(|table| {
+            if known.is_none() {
+                table.came(session, user);
+                table.set_away(session, user, true);
+            }
+            table.types(user, Some(group));
+        });
+        Ok(())
+    }
+
+    /// Ends the typing of such a user, unless they have gone on to another group.
+    pub(crate) fn stop_typist(&self, user: UserId, group: GroupId) {
+        let typists = self.typists.lock();
+        if typists.get(&user).is_some_and(|one| one.group == group) {
+            self.change(|table| table.types(user, None));
+        }
+    }
+
+    fn expire_typists(&self) {
+        let (mut typists, now) = (self.typists.lock(), Instant::now());
+        for (user, typist) in typists.extract_if(.., |_, typist| typist.until <= now) {
+            self.table.lock().went(typist.session, user);
+        }
     }
 
     /// Replaces the users whom a session watches in a group. The value of each tells whether
@@ -136,6 +193,7 @@ impl Presence {
 
     /// The reports that are due now, by the shard whose leader receives them.
     pub(crate) fn due(&self, placement: &Placement) -> Vec<(ShardId, PresenceUpdate)> {
+        self.expire_typists();
         let now = self.started.elapsed();
         self.table.lock().due(now, |user| home(placement, user))
     }

@@ -1,6 +1,7 @@
 //! The HTTP API for application servers, with real keys and nodes.
 
 mod app_data;
+mod conversation;
 mod examples;
 mod files;
 mod groups;

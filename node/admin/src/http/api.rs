@@ -8,12 +8,14 @@ use axum::http::header;
 use axum::http::request::Parts;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use folkmoot_api::{Application, Failure, PersonExports, Scope};
+use folkmoot_api::{Application, Failure, LiveSignals, PersonExports, Scope};
+use folkmoot_edge::Edge;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::node::Node;
 use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::{ClusterPort, MediaService};
-use folkmoot_wire::{Code, GroupId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use futures_util::future::BoxFuture;
 use serde::Deserialize;
 
 use super::api_audit::{self, Watcher};
@@ -21,6 +23,33 @@ use crate::api_keys;
 
 /// The node, and the issuer of the client tokens.
 type Gate = (Arc<Node>, String);
+
+struct EdgeSignals(Arc<Edge>);
+
+impl LiveSignals for EdgeSignals {
+    fn start_typing(
+        &self,
+        group: GroupId,
+        user: UserId,
+        members: u32,
+    ) -> BoxFuture<'_, Result<(), Fault>> {
+        Box::pin(self.0.start_typing(group, user, members))
+    }
+
+    fn stop_typing(&self, group: GroupId, user: UserId) {
+        self.0.stop_typing(group, user);
+    }
+
+    fn mark_read(
+        &self,
+        group: GroupId,
+        user: UserId,
+        seq: u64,
+        is_hidden: bool,
+    ) -> BoxFuture<'_, Result<(), Fault>> {
+        Box::pin(self.0.mark_read(group, user, seq, is_hidden))
+    }
+}
 
 pub(super) fn routes(running: &Running) -> Router {
     let node = Arc::clone(&running.node);
@@ -35,7 +64,8 @@ pub(super) fn routes(running: &Running) -> Router {
     let watch = |routes: Router| routes.route_layer(from_fn_with_state(watcher, api_audit::watch));
     let search = (node.search.as_ref()).map(|search| Arc::clone(&search.service));
     let commands = Arc::clone(&running.commands);
-    let routes = folkmoot_api::routes(cluster_port, media, search, commands, watch);
+    let signals = Arc::new(EdgeSignals(Arc::clone(&node.edge)));
+    let routes = folkmoot_api::routes(cluster_port, media, search, commands, signals, watch);
     let noted = (Arc::clone(&node), Arc::clone(&running.key_calls));
     let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
     let operations = routes.operations;

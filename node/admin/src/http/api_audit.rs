@@ -1,5 +1,6 @@
 //! Writes what applications change into the audit log, and counts what they read. Messages, edits,
-//! reactions and files get no entry: the log of their group names the key.
+//! reactions and files get no entry: the log of their group names the key. Typing and read marks get
+//! none either.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -31,6 +32,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("PUT users/{user}/picture", "person.set_picture"),
     ("DELETE users/{user}/picture", "person.remove_picture"),
     ("POST groups", "group.create"),
+    ("POST direct-chats", "group.open_direct"),
     ("PATCH groups/{group}", "group.change"),
     ("DELETE groups/{group}", "group.dissolve"),
     ("POST groups/{group}/members", "member.add"),
@@ -55,9 +57,18 @@ const ACTIONS: &[(&str, &str)] = &[
     ("PUT groups/{group}/messages/{seq}/reactions/{emoji}", ""),
     ("DELETE groups/{group}/messages/{seq}/reactions/{emoji}", ""),
     ("POST groups/{group}/files", ""),
+    ("PUT groups/{group}/messages/{seq}/text", ""),
+    ("PUT groups/{group}/members/{user}/read", ""),
+    ("PUT groups/{group}/typing", ""),
 ];
 /// The reads that are counted.
-const READS: [&str; 2] = ["groups/{group}/messages", "groups/{group}/files/{file}"];
+const READS: [&str; 5] = [
+    "groups/{group}/messages",
+    "groups/{group}/messages/{seq}",
+    "groups/{group}/messages/{seq}/replies",
+    "groups/{group}/messages/{seq}/reactions",
+    "groups/{group}/files/{file}",
+];
 /// The fields whose text stays in the log. Other texts may contain the names of people.
 const KEPT: [&str; 4] = ["role", "region", "url", "id"];
 

@@ -11,6 +11,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
 use crate::session::Session;
+use crate::state::Core;
 use folkmoot_ports::{LogRange, Progress};
 
 /// Number of cursors that are read at the same time.
@@ -21,47 +22,58 @@ pub(super) async fn mark_read(
     request: &MarkRead,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    session.member(group).await?;
-    if request.seq == 0 {
+    let is_hidden = !session.recipient.has_receipts();
+    move_cursor(&session.core, group, session.user, request.seq, is_hidden).await?;
+    Ok(server_frame::Body::Ok(Done {}))
+}
+
+/// Moves the cursor of a member, and tells their devices. `is_hidden`: others get no receipt.
+pub(crate) async fn move_cursor(
+    core: &Core,
+    group: GroupId,
+    user: UserId,
+    seq: u64,
+    is_hidden: bool,
+) -> Result<(), Fault> {
+    core.member(group, user).await?;
+    if seq == 0 {
         return Err(invalid("seq: must be at least 1"));
     }
-    let mut head = session.head(group).await?;
-    if request.seq > head.seq {
+    let mut head = core.cluster_port.head(group).await?.ok_or(Code::NotFound)?;
+    if seq > head.seq {
         // The client may have received the entry from another edge, before it arrived here.
-        let latest = session.core.cluster_port.home_head(group).await?;
+        let latest = core.cluster_port.home_head(group).await?;
         head = latest.ok_or(Code::NotFound)?;
     }
-    if request.seq > head.seq {
+    if seq > head.seq {
         // The voter that answered may lag too, and clients do not repeat a refused cursor.
-        let latest = session.core.cluster_port.confirmed_head(group).await?;
+        let latest = core.cluster_port.confirmed_head(group).await?;
         head = latest.ok_or(Code::NotFound)?;
     }
-    if request.seq > head.seq {
-        let detail = format!("seq {}: the last entry is {}", request.seq, head.seq);
+    if seq > head.seq {
+        let detail = format!("seq {seq}: the last entry is {}", head.seq);
         return Err(Fault::new(Code::CursorAhead, detail));
     }
-    let core = &session.core;
     let progress = Progress {
-        read: request.seq,
-        is_hidden: !session.recipient.has_receipts(),
+        read: seq,
+        is_hidden,
         delivered: 0,
     };
-    if !core.cluster_port.move_cursor(group, session.user, progress) {
+    if !core.cluster_port.move_cursor(group, user, progress) {
         return Err(core.retry_within(limits::CURSORS_RETRY, Code::Busy));
     }
-    if core.fanout.is_passive(&session.user, &group) || core.presence.has_other_edges(&session.user)
-    {
-        let count = if request.seq == head.seq {
+    if core.fanout.is_passive(&user, &group) || core.presence.has_other_edges(&user) {
+        let count = if seq == head.seq {
             Some(head.count)
         } else {
-            count_at(session, group, request.seq).await
+            count_at(core, group, seq).await
         };
         // Without the count, the next bump shows too many unread entries, not too few.
         if let Some(count) = count {
-            core.own_state_changed(session.user, group, Some(count));
+            core.own_state_changed(user, group, Some(count));
         }
     }
-    Ok(server_frame::Body::Ok(Done {}))
+    Ok(())
 }
 
 /// Older messages get no mark, in milliseconds. Nobody waits for it any longer, and after an upgrade
@@ -87,7 +99,7 @@ pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, las
 }
 
 /// The running count of unread entries at a seq.
-async fn count_at(session: &Session, group: GroupId, seq: u64) -> Option<u64> {
+async fn count_at(core: &Core, group: GroupId, seq: u64) -> Option<u64> {
     let range = LogRange {
         after: seq - 1,
         before: seq + 1,
@@ -96,12 +108,7 @@ async fn count_at(session: &Session, group: GroupId, seq: u64) -> Option<u64> {
         backward: false,
         reader: None,
     };
-    let page = session
-        .core
-        .cluster_port
-        .stored_log(group, range)
-        .await
-        .ok()?;
+    let page = core.cluster_port.stored_log(group, range).await.ok()?;
     Some(page.entries().next()?.decode_header().ok()?.count)
 }
 

@@ -9,6 +9,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
 use crate::session::{PendingRequest, Session};
+use crate::state::Core;
 
 /// Number of member rows that are read at the same time.
 const AT_ONCE: usize = 16;
@@ -91,18 +92,33 @@ pub(super) async fn typing(
 ) -> Result<server_frame::Body, Fault> {
     let group = active_group(session, &request.group)?;
     let members = session.group_value(group).await?.member_count;
+    check_may_type(&session.core, group, session.user, members).await?;
+    let group = (!request.stopped).then_some(group);
+    session.core.presence.typing(&session.recipient, group);
+    Ok(server_frame::Body::Ok(Done {}))
+}
+
+/// `members`: the size of the group.
+pub(crate) async fn check_may_type(
+    core: &Core,
+    group: GroupId,
+    user: UserId,
+    members: u32,
+) -> Result<(), Fault> {
     if members > limits::SMALL_GROUP {
         let max = limits::SMALL_GROUP;
         let detail = format!("only available in groups of up to {max} members");
         return Err(invalid(detail));
     }
-    let me = session.member(group).await?.authority.unwrap_or_default();
-    if me.muted_until_ms > session.core.cluster_port.wall_ms() {
+    let me = core
+        .member(group, user)
+        .await?
+        .authority
+        .unwrap_or_default();
+    if me.muted_until_ms > core.cluster_port.wall_ms() {
         return Err(Code::Muted.into());
     }
-    let group = (!request.stopped).then_some(group);
-    session.core.presence.typing(&session.recipient, group);
-    Ok(server_frame::Body::Ok(Done {}))
+    Ok(())
 }
 
 pub(super) async fn set_away(session: &Session, pending: PendingRequest, is_away: bool) {

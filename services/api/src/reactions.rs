@@ -1,0 +1,187 @@
+//! Shows the reactions to a message, and the votes in its poll.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, State};
+use bytes::Bytes;
+use folkmoot_wire::proto::{Poll, PollValue, ReactionValue, row};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Fault, GroupId, UserId, limits};
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::arguments::{OnlyPage, Params, Place, invalid_page};
+use crate::entries::content_of;
+use crate::{Api, Application, Failure};
+
+/// Most users in a page.
+const PAGE_MAX: usize = 100;
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(list_reactions))
+}
+
+/// The totals of a message, and a page of the users behind them.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub(crate) struct ReactionList {
+    /// In the order of their first use.
+    reactions: Vec<ReactionTotal>,
+    poll: Option<PollResult>,
+    /// Up to 100 users who have reacted, or have voted in a poll that is not anonymous.
+    users: Vec<ReactingUser>,
+    /// `page` for the next request. `null`: these were the last users.
+    next: Option<String>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ReactionTotal {
+    emoji: String,
+    count: u64,
+}
+
+/// The poll of a message.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PollResult {
+    question: String,
+    options: Vec<String>,
+    /// The number of votes for each option.
+    votes: Vec<u64>,
+    /// The number of users who have voted.
+    voters: u64,
+    /// A user can choose several options.
+    several: bool,
+    /// Nobody learns who has voted, and for what.
+    anonymous: bool,
+    /// Nobody can vote any longer.
+    closed: bool,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ReactingUser {
+    /// The id of the user.
+    id: String,
+    /// The id of the user in your application.
+    sub: Option<String>,
+    emoji: Vec<String>,
+    /// The positions of the chosen options, from 0 on. Empty in an anonymous poll.
+    choices: Vec<u32>,
+}
+
+/// List the reactions and votes of a message
+///
+/// A recalled message has none.
+#[utoipa::path(
+    get, path = "/v1/groups/{group}/messages/{seq}/reactions",
+    params(
+        ("group" = String, Path, description = "The id of the group"),
+        ("seq" = u64, Path, description = "The number of the message"),
+        OnlyPage,
+    ),
+    responses((status = 200, body = ReactionList, description = "The totals, and a page of users")),
+)]
+async fn list_reactions(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place((group, seq)): Place<(String, u64)>,
+    Params(query): Params<OnlyPage>,
+) -> Result<Json<ReactionList>, Failure> {
+    let after = query.page.map(|page| page.parse::<UserId>());
+    let after = after.transpose().map_err(|_| invalid_page())?;
+    let group = api.chat_to_read(&application, &group).await?;
+    let message = api.visible_entry(group, seq).await?;
+    let row = api.cluster_port.row_at_home(group, RowKey::Reactions(seq));
+    let totals = match row.await?.and_then(|row| row.value) {
+        Some(row::Value::Reactions(totals)) if !totals.closed && !message.is_recalled() => totals,
+        // The rows of single users can outlast a recall.
+        _ => return Ok(Json(ReactionList::default())),
+    };
+    let poll = totals.poll.map(|value| {
+        let asked = content_of(&message.header, &message.sealed).poll;
+        poll_result(asked.unwrap_or_default(), value, api.cluster_port.wall_ms())
+    });
+    let with_votes = poll.as_ref().is_some_and(|poll| !poll.anonymous);
+    let mut users = match with_votes || !totals.counts.is_empty() {
+        true => api.reacting_users(group, seq, after, with_votes).await?,
+        false => Vec::new(),
+    };
+    // Always a listed user: the key of any row could name an anonymous voter.
+    let next = (users.len() > PAGE_MAX).then(|| users[PAGE_MAX - 1].0.to_string());
+    users.truncate(PAGE_MAX);
+    let ids = users.iter().map(|(user, _)| user.to_bytes()).collect();
+    let subs = api.subs(ids).await;
+    let users = users.into_iter().map(|(user, own)| ReactingUser {
+        id: user.to_string(),
+        sub: subs.of(user.as_bytes()),
+        emoji: own.reactions.into_iter().map(|one| one.emoji).collect(),
+        choices: own.choices,
+    });
+    let reactions = totals.counts.into_iter().map(|total| ReactionTotal {
+        emoji: total.emoji,
+        count: total.count,
+    });
+    Ok(Json(ReactionList {
+        reactions: reactions.collect(),
+        poll,
+        users: users.collect(),
+        next,
+    }))
+}
+
+fn poll_result(asked: Poll, value: PollValue, now_ms: u64) -> PollResult {
+    let rules = value.rules.unwrap_or_default();
+    PollResult {
+        question: asked.question,
+        options: asked.options,
+        votes: value.votes,
+        voters: value.voters,
+        several: rules.several,
+        anonymous: rules.anonymous,
+        closed: value.closed || (1..=now_ms).contains(&rules.closes_at_ms),
+    }
+}
+
+impl Api {
+    /// Reads until it has more users than fit into a page, or all. Their rows keep only the
+    /// reactions and votes that may be shown.
+    async fn reacting_users(
+        &self,
+        group: GroupId,
+        seq: u64,
+        after: Option<UserId>,
+        with_votes: bool,
+    ) -> Result<Vec<(UserId, ReactionValue)>, Fault> {
+        let mut after = match after {
+            Some(user) => RowKey::Reaction(seq, user).to_bytes(),
+            // The key before the first reaction to this message has no user.
+            None => Bytes::from([&[RowKind::Reaction as u8][..], &seq.to_be_bytes()].concat()),
+        };
+        let mut users = Vec::new();
+        while !after.is_empty() && users.len() <= PAGE_MAX {
+            let page =
+                self.cluster_port
+                    .rows(group, Some(RowKind::Reaction), after, limits::PAGE_ROWS);
+            let (rows, next) = page.await?;
+            after = next;
+            for row in rows {
+                let user = match RowKey::from_slice(&row.key) {
+                    Ok(RowKey::Reaction(message, user)) if message == seq => user,
+                    _ => return Ok(users),
+                };
+                let Some(row::Value::Reaction(mut own)) = row.value else {
+                    continue;
+                };
+                own.reactions.retain(|reaction| !reaction.removed);
+                if !with_votes {
+                    own.choices.clear();
+                }
+                if !own.reactions.is_empty() || !own.choices.is_empty() {
+                    users.push((user, own));
+                }
+            }
+        }
+        Ok(users)
+    }
+}

@@ -1,0 +1,147 @@
+//! Shows that a user is typing, or has read a group.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::{Extension, State};
+use axum::http::StatusCode;
+use folkmoot_wire::proto::row;
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use futures_util::future::BoxFuture;
+use serde::Deserialize;
+use tokio::time::{Instant, sleep};
+use utoipa::IntoParams;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::arguments::{Params, Place};
+use crate::{Api, Application, Failure};
+
+/// How long a request waits until the home has stored a cursor, and how often it looks.
+const CURSOR_WAIT: Duration = Duration::from_secs(8);
+const CURSOR_CHECK: Duration = Duration::from_millis(100);
+
+/// What only the edge of the node can do, because connected devices must learn of it. The futures
+/// fail as the same requests of a client do.
+pub trait LiveSignals: Send + Sync + 'static {
+    /// Shows for a few seconds that a member is typing. `members`: the size of the group.
+    fn start_typing(
+        &self,
+        group: GroupId,
+        user: UserId,
+        members: u32,
+    ) -> BoxFuture<'_, Result<(), Fault>>;
+
+    /// Ends that early, if it began at this node.
+    fn stop_typing(&self, group: GroupId, user: UserId);
+
+    /// Moves a read cursor, which the home stores a moment later. `is_hidden`: others get no receipt.
+    fn mark_read(
+        &self,
+        group: GroupId,
+        user: UserId,
+        seq: u64,
+        is_hidden: bool,
+    ) -> BoxFuture<'_, Result<(), Fault>>;
+}
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new()
+        .routes(routes!(show_typing))
+        .routes(routes!(mark_read))
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct Typist {
+    /// The member who types, such as the user of your bot. Needs the scope `as`. Write `+` as `%2B`.
+    #[serde(rename = "as")]
+    user: String,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct ReadUpTo {
+    /// The number of the last message that the member has read. Missing: the newest one.
+    #[param(minimum = 1)]
+    seq: Option<u64>,
+}
+
+/// Show that a member is typing
+///
+/// For 6 seconds, or until you post as this user through the same node: repeat it every 4 seconds.
+/// A user types in one group at a time, and counts as online meanwhile.
+#[utoipa::path(
+    put, path = "/v1/groups/{group}/typing",
+    params(("group" = String, Path, description = "The id of the group"), Typist),
+    responses((status = 204, description = "The member is typing")),
+)]
+async fn show_typing(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(group): Place<String>,
+    Params(typist): Params<Typist>,
+) -> Result<StatusCode, Failure> {
+    let group = api.chat(&application, &group).await?;
+    let (user, _) = api.enabled_user(&application, &typist.user).await?;
+    let value = api.group_value(group).await?;
+    if value.dissolved {
+        return Err(Code::Dissolved.into());
+    }
+    api.signals
+        .start_typing(group, user, value.member_count)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Mark messages as read by a member
+///
+/// The mark never moves back. Others see a receipt, unless the user has turned receipts off. Threads
+/// that count apart stay unread. The key also needs the scope `as`.
+#[utoipa::path(
+    put, path = "/v1/groups/{group}/members/{user}/read",
+    params(
+        ("group" = String, Path, description = "The id of the group"),
+        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
+        ReadUpTo,
+    ),
+    responses((status = 204, description = "The mark is stored")),
+)]
+async fn mark_read(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place((group, user)): Place<(String, String)>,
+    Params(read): Params<ReadUpTo>,
+) -> Result<StatusCode, Failure> {
+    let group = api.chat(&application, &group).await?;
+    let (user, person) = api.enabled_user(&application, &user).await?;
+    let head = api.cluster_port.confirmed_head(group).await?;
+    let head = head.ok_or(Code::NotFound)?;
+    let seq = read.seq.unwrap_or(head.seq);
+    api.signals
+        .mark_read(group, user, seq, person.hides_receipts)
+        .await?;
+    // Deleted messages count as read without a cursor.
+    if seq > head.floor_seq() {
+        api.wait_for_cursor(group, user, seq).await?;
+    }
+    Ok(StatusCode::NO_CONTENT)
+}
+
+impl Api {
+    async fn wait_for_cursor(&self, group: GroupId, user: UserId, seq: u64) -> Result<(), Fault> {
+        let end = Instant::now() + CURSOR_WAIT;
+        while Instant::now() < end {
+            let row = self.cluster_port.row_at_home(group, RowKey::Cursor(user));
+            match row.await?.and_then(|row| row.value) {
+                Some(row::Value::Cursor(cursor)) if cursor.seq >= seq => return Ok(()),
+                _ => sleep(CURSOR_CHECK).await,
+            }
+        }
+        let detail = "the home of the group has not stored the mark yet";
+        Err(Fault::new(Code::Unavailable, detail))
+    }
+}
