@@ -128,7 +128,7 @@ fn refusal(group: GroupId, asked: Duration) -> Failure {
 fn with_stuck_groups(groups: u8, now: Instant, asked: Duration) -> Backlog {
     let mut backlog = caught_up();
     for n in 1..=groups {
-        backlog.add(&news(11, &[(n, 1), (n, 2)]));
+        backlog.add(&news(10 + u64::from(n), &[(n, 1), (n, 2)]));
         assert_eq!(backlog.next(now), Some((group(n), (1, 2))), "at once");
         backlog.failed(group(n), 1, now, refusal(group(n), asked), 0);
     }
@@ -151,7 +151,7 @@ fn a_dead_consumer_gets_few_repetitions_and_all_events_when_it_is_back() {
     backlog.delivered(back, 3, now);
     let others = std::iter::from_fn(|| backlog.next(now)).count();
     assert_eq!(others, 4, "all others follow at once");
-    assert!(backlog.next_kept() < Some(at(11)), "they are not delivered");
+    assert!(backlog.next_kept() < Some(at(12)), "they are not delivered");
 }
 
 #[test]
@@ -161,7 +161,7 @@ fn repetitions_that_hang_delay_no_healthy_group() {
     let now = start + PAUSE_MAX;
     for (seq, hanging) in [(1, 1), (2, RETRIES_AT_ONCE - 1), (3, 0)] {
         assert_eq!(std::iter::from_fn(|| backlog.next(now)).count(), hanging);
-        backlog.add(&news(11 + seq, &[(99, seq)]));
+        backlog.add(&news(50 + seq, &[(99, seq)]));
         assert_eq!(backlog.next(now), Some((group(99), (seq, seq))));
         backlog.delivered(group(99), seq + 1, now);
     }
@@ -171,7 +171,7 @@ fn repetitions_that_hang_delay_no_healthy_group() {
 fn a_consumer_that_asks_several_groups_to_wait_gets_no_call_meanwhile() {
     let (now, asked) = (Instant::now(), Duration::from_secs(30));
     let mut backlog = with_stuck_groups(3, now, asked);
-    backlog.add(&news(12, &[(4, 1)]));
+    backlog.add(&news(14, &[(4, 1)]));
     assert_eq!(backlog.next(now), None);
     assert_eq!(backlog.wakes_at(), Some(now + asked));
     let mut tried = std::iter::from_fn(|| backlog.next(now + asked));
