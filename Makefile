@@ -107,7 +107,8 @@ test: deps-build deps-node
 
 test-all:
 	@BROWSERS=both KAFKA=tansu $(MAKE) test
-	@$(MAKE) bench phones monitoring upgrade artifacts install-test
+	@$(MAKE) bench phones monitoring upgrade
+	@env -u FOLKMOOT -u FOLKMOOT_FFI $(MAKE) artifacts install-test
 	@AUDIT=strict $(MAKE) audit
 
 deps-build:

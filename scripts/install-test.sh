@@ -113,8 +113,8 @@ part_swift() {
     local system
     system=$("$root/scripts/ensure-swift.sh")
     if [ -z "$system" ]; then
-        echo "The Swift package was not tried: put Swift 6 into PATH, or run this as root on Debian."
-        return
+        echo "The Swift package cannot be tried: put Swift 6 into PATH, run this as root on Debian, or name the other parts." >&2
+        exit 1
     fi
     tar -xf "$downloads/folkmoot-swift-$version-$platform.tar.gz"
     cp -R "$projects/swift/." .
