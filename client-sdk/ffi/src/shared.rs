@@ -16,6 +16,9 @@ use crate::session::Session;
 /// Calls that use the network at once; the others wait. The Rust SDK allows 96, and readers need
 /// some.
 const CALLS_AT_ONCE: usize = 32;
+/// Searches that ask the server at once. Further ones search only the device: they must not wait for
+/// a turn, which calls keep while there is no connection.
+const SEARCHES_AT_ONCE: usize = 8;
 /// How long a call can wait for its turn, or for the first session of a new user.
 const START_WAIT: Duration = Duration::from_secs(30);
 
@@ -26,6 +29,7 @@ pub(crate) struct Shared {
     pub(crate) presence: Arc<Watchers>,
     /// The protocol replaces all preferences, so a change must not read them during another one.
     pub(crate) preferences_order: Mutex<()>,
+    pub(crate) searches: Semaphore,
     turns: Semaphore,
 }
 
@@ -36,6 +40,7 @@ impl Shared {
             incoming: IncomingReaders::new(session.settings.user_folder()),
             presence: Arc::default(),
             preferences_order: Mutex::default(),
+            searches: Semaphore::new(SEARCHES_AT_ONCE),
             turns: Semaphore::new(CALLS_AT_ONCE),
             session,
         }

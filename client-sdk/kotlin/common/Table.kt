@@ -1577,7 +1577,8 @@ data class Message @JvmOverloads constructor(
     /**
      * Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
      * message comes again after a crash, the same answer is not sent again: the result is then null instead of
-     * the seq. Several answers are told apart by `key`, or else by their order.
+     * the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
+     * has accepted the answer while the home of the group is unreachable.
      */
     suspend fun answer(
         text: String = "",
@@ -1658,7 +1659,10 @@ data class Note(
         return result.asText()
     }
 
-    /** Changes the text to this one with the fewest edits. They stay in memory until `sync`. */
+    /**
+     * Changes the text to this one with the fewest edits. They stay in memory until `sync`. An edit during a
+     * `sync` that changes the text fails with `conflict`.
+     */
     suspend fun setText(text: String): Unit {
         val (calls, original) = origin.required()
         calls.call("Note.set_text", original, Datum.Text(text))

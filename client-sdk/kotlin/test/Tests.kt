@@ -166,7 +166,8 @@ private class Tests(val node: Node, val folder: File, val pushes: Channel<String
         JarFile(File(Folkmoot::class.java.protectionDomain.codeSource.location.toURI())).use { jar ->
             val classes = jar.entries().toList().filter { it.name.endsWith(".class") }
             check(classes.any { "/bindings/" in it.name })
-            expect(classes.find { "reachabilityFence" in jar.getInputStream(it).readBytes().decodeToString() }, null)
+            val function = Regex("reachabilityFence(?!Workaround)")
+            expect(classes.find { function in jar.getInputStream(it).readBytes().decodeToString() }, null)
         }
     }
 

@@ -539,7 +539,8 @@ class Message(_data.Kept):
     ) -> int | None:
         """Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
         message comes again after a crash, the same answer is not sent again: the result is then None instead of
-        the seq. Several answers are told apart by `key`, or else by their order."""
+        the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
+        has accepted the answer while the home of the group is unreachable."""
         calls = _data.origin_of(self).calls
         result = await calls.call("Message.answer", [
             _data.origin_of(self).datum,
@@ -612,7 +613,8 @@ class Note(_data.Kept):
         return result.value
 
     async def set_text(self, text: str) -> None:
-        """Changes the text to this one with the fewest edits. They stay in memory until `sync`."""
+        """Changes the text to this one with the fewest edits. They stay in memory until `sync`. An edit during a
+        `sync` that changes the text fails with `conflict`."""
         calls = _data.origin_of(self).calls
         await calls.call("Note.set_text", [_data.origin_of(self).datum, Datum.TEXT(value=text)])
 

@@ -3,6 +3,7 @@
 import asyncio
 import dataclasses
 import pickle
+import signal
 import struct
 import zlib
 from contextlib import asynccontextmanager
@@ -334,7 +335,7 @@ async def test_invitations_and_meetings(tea):
         assert (await ann.enter_meeting(*place)).id == (await bob.enter_meeting(*place)).id
 
 
-async def test_two_members_write_a_note(tea):
+async def test_two_members_write_a_note(tea, node):
     async with tea as (ann, bob):
         anns = await ann.tea.new_note()
         await anns.set_text("Shopping\n🍵 tea")
@@ -346,6 +347,15 @@ async def test_two_members_write_a_note(tea):
         assert await anns.sync() == await anext(watched) == "Shopping\n🍵 green tea"
         await bobs.set_text("Shopping\n🍵 tea\nmilk")
         assert await bobs.sync() == "Shopping\n🍵 green tea\nmilk"
+        node.process.send_signal(signal.SIGSTOP)
+        try:
+            overlap = asyncio.gather(anns.sync(), error_of(anns.set_text("Shopping\n🍵 green tea!")))
+            await asyncio.sleep(0)
+            await ann.connect()  # Calls begin in their order, so both have begun.
+        finally:
+            node.process.send_signal(signal.SIGCONT)
+        merged, refusal = await overlap
+        assert (refusal.code, await anns.text()) == ("conflict", merged)
         await bobs.set_text("")
         await bobs.sync()
         assert any("green tea" in version.text for version in await anns.versions())

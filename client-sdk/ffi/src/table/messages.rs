@@ -34,7 +34,8 @@ lines! { shared;
         /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster.
         /// If the message comes again after a crash, the same answer is not sent again: the result
         /// is then absent instead of the seq. Several answers are told apart by `key`, or else by
-        /// their order.
+        /// their order. The seq is 0 if the cluster has accepted the answer while the home of the
+        /// group is unreachable.
         answer(
             #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
             reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<PathBuf> = [],

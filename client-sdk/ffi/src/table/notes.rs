@@ -1,8 +1,10 @@
 //! Notes, which members write together.
 
-use folkmoot_client::{Group, Note, NoteSummary, NoteVersion, UserId};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use folkmoot_client::{Code, Fault, Group, Note, NoteSummary, NoteVersion, UserId};
 use futures_util::stream::try_unfold;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, MutexGuard};
 
 use crate::datum::{Kept, Time};
 use crate::failure::{Failure, Result};
@@ -28,11 +30,12 @@ lines! { shared;
     on editor: Kept<Editor>, needs Client {
         /// The text, with the edits that are not sent yet. Its first line is the title.
         text() -> String = editor.note.lock().await.text();
-        /// Changes the text to this one with the fewest edits. They stay in memory until `sync`.
-        set_text(text: String) = editor.note.lock().await.set_text(&text)?;
+        /// Changes the text to this one with the fewest edits. They stay in memory until `sync`. An
+        /// edit during a `sync` that changes the text fails with `conflict`.
+        set_text(text: String) = editor.for_edit().await?.set_text(&text)?;
         /// Replaces `deleted` characters at a position. Both count Unicode code points.
         splice(#[swift = "at"] at: u32, deleted: u32, inserted: String) =
-            editor.note.lock().await.splice(at as usize, deleted as usize, &inserted)?;
+            editor.for_edit().await?.splice(at as usize, deleted as usize, &inserted)?;
     }
 
     on editor: Kept<Editor>, needs Turn {
@@ -40,8 +43,12 @@ lines! { shared;
         /// one. After an error the edits stay, so call it again.
         sync() -> String = {
             let mut note = editor.note.lock().await;
-            note.sync().await?;
-            note.text()
+            let before = note.text();
+            let synced = note.sync().await;
+            if note.text() != before {
+                editor.merges.fetch_add(1, Ordering::Relaxed);
+            }
+            synced.map(|()| note.text())?
         };
         /// The earlier texts, the newest first.
         versions() -> Vec<NoteVersion> = {
@@ -54,12 +61,28 @@ lines! { shared;
 struct Editor {
     id: u64,
     note: Mutex<Note>,
+    /// How often `sync` has changed the text.
+    merges: AtomicU64,
 }
 
 impl Editor {
     fn of(note: Note) -> Kept<Self> {
-        let (id, note) = (note.id(), note.into());
-        Kept::new(Self { id, note })
+        Kept::new(Self {
+            id: note.id(),
+            note: note.into(),
+            merges: AtomicU64::new(0),
+        })
+    }
+
+    /// An edit of the text from before a merge would undo what others have written.
+    async fn for_edit(&self) -> Result<MutexGuard<'_, Note>> {
+        let merges = self.merges.load(Ordering::Relaxed);
+        let note = self.note.lock().await;
+        if self.merges.load(Ordering::Relaxed) != merges {
+            let detail = "`sync` has changed the text meanwhile: make the edit again on that one";
+            return Err(Fault::new(Code::Conflict, detail).into());
+        }
+        Ok(note)
     }
 }
 

@@ -29,8 +29,10 @@ lines! { shared;
             shared.incoming.of_group(&group, start).await?;
         /// The newest messages of this group with this text: from this device and, with a
         /// connection, from the server.
-        search(text: String, limit: u32 = 50) -> Vec<Message> =
-            group.search_all(&text, limit as usize).await;
+        search(text: String, limit: u32 = 50) -> Vec<Message> = match shared.searches.try_acquire() {
+            Ok(_turn) => group.search_all(&text, limit as usize).await,
+            Err(_) => group.search(&text, limit as usize).await,
+        };
         /// The lines that only this user sees, the oldest one first. Timelines have them too.
         notices() -> Vec<Notice> = group.notices().await;
         /// How far each member is, by user, and then each later state. Only in groups of up to 200
@@ -75,8 +77,10 @@ lines! { shared;
             shared.incoming.of_all_groups(&client, start).await?;
         /// The newest messages with this text: from this device and, with a connection, from the
         /// server.
-        search(text: String, limit: u32 = 50) -> Vec<Message> =
-            client.search_all(&text, limit as usize).await;
+        search(text: String, limit: u32 = 50) -> Vec<Message> = match shared.searches.try_acquire() {
+            Ok(_turn) => client.search_all(&text, limit as usize).await,
+            Err(_) => client.search(&text, limit as usize).await,
+        };
     }
 
     on client: Client, needs Turn {

@@ -820,7 +820,8 @@ extension Folkmoot {
 
         /// Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
         /// message comes again after a crash, the same answer is not sent again: the result is then nil instead of
-        /// the seq. Several answers are told apart by `key`, or else by their order.
+        /// the seq. Several answers are told apart by `key`, or else by their order. The seq is 0 if the cluster
+        /// has accepted the answer while the home of the group is unreachable.
         @discardableResult
         public func answer(
             _ text: String = "",
@@ -878,7 +879,8 @@ extension Folkmoot {
             return try result.asText()
         }
 
-        /// Changes the text to this one with the fewest edits. They stay in memory until `sync`.
+        /// Changes the text to this one with the fewest edits. They stay in memory until `sync`. An edit during a
+        /// `sync` that changes the text fails with `conflict`.
         public func setText(_ text: String) async throws {
             let calls = try Origin.required(origin).calls
             _ = try await calls.call("Note.set_text", [Datum(origin: origin), Datum.text(value: text)])
