@@ -119,7 +119,10 @@ async fn list(api: &AdminClient) -> anyhow::Result<()> {
         .context("the response has no list")?;
     table::print(HOOKS, hooks)?;
     for hook in hooks {
-        let Some(stuck) = hook["stuck"].as_array().filter(|stuck| !stuck.is_empty()) else {
+        let Some(stuck) = hook["stuck"]
+            .as_array()
+            .filter(|_| hook["stuck_groups"] != 0)
+        else {
             continue;
         };
         let (id, all) = (&hook["hook"], &hook["stuck_groups"]);

@@ -19,6 +19,8 @@ use crate::{Api, Application, Failure};
 
 /// Most users in a page.
 const PAGE_MAX: usize = 100;
+/// Pages of rows that one request searches. Those of anonymous voters can fill any number.
+const SEARCHED_PAGES: usize = 40;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new().routes(routes!(list_reactions))
@@ -32,6 +34,9 @@ pub(crate) struct ReactionList {
     poll: Option<PollResult>,
     /// Up to 100 users who have reacted, or have voted in a poll that is not anonymous.
     users: Vec<ReactingUser>,
+    /// Further users may be missing, because the search ended after 20,000 without filling a page.
+    /// The totals are complete.
+    incomplete: bool,
     /// `page` for the next request. `null`: these were the last users.
     next: Option<String>,
 }
@@ -103,9 +108,9 @@ async fn list_reactions(
         poll_result(asked.unwrap_or_default(), value, api.cluster_port.wall_ms())
     });
     let with_votes = poll.as_ref().is_some_and(|poll| !poll.anonymous);
-    let mut users = match with_votes || !totals.counts.is_empty() {
+    let (mut users, incomplete) = match with_votes || !totals.counts.is_empty() {
         true => api.reacting_users(group, seq, after, with_votes).await?,
-        false => Vec::new(),
+        false => (Vec::new(), false),
     };
     // Always a listed user: the key of any row could name an anonymous voter.
     let next = (users.len() > PAGE_MAX).then(|| users[PAGE_MAX - 1].0.to_string());
@@ -126,6 +131,7 @@ async fn list_reactions(
         reactions: reactions.collect(),
         poll,
         users: users.collect(),
+        incomplete,
         next,
     }))
 }
@@ -145,21 +151,21 @@ fn poll_result(asked: Poll, value: PollValue, now_ms: u64) -> PollResult {
 
 impl Api {
     /// Reads until it has more users than fit into a page, or all. Their rows keep only the
-    /// reactions and votes that may be shown.
+    /// reactions and votes that may be shown. Also returns whether it has given up before that.
     async fn reacting_users(
         &self,
         group: GroupId,
         seq: u64,
         after: Option<UserId>,
         with_votes: bool,
-    ) -> Result<Vec<(UserId, ReactionValue)>, Fault> {
+    ) -> Result<(Vec<(UserId, ReactionValue)>, bool), Fault> {
         let mut after = match after {
             Some(user) => RowKey::Reaction(seq, user).to_bytes(),
             // The key before the first reaction to this message has no user.
             None => Bytes::from([&[RowKind::Reaction as u8][..], &seq.to_be_bytes()].concat()),
         };
         let mut users = Vec::new();
-        while !after.is_empty() && users.len() <= PAGE_MAX {
+        for _ in 0..SEARCHED_PAGES {
             let page =
                 self.cluster_port
                     .rows(group, Some(RowKind::Reaction), after, limits::PAGE_ROWS);
@@ -168,7 +174,7 @@ impl Api {
             for row in rows {
                 let user = match RowKey::from_slice(&row.key) {
                     Ok(RowKey::Reaction(message, user)) if message == seq => user,
-                    _ => return Ok(users),
+                    _ => return Ok((users, false)),
                 };
                 let Some(row::Value::Reaction(mut own)) = row.value else {
                     continue;
@@ -181,7 +187,10 @@ impl Api {
                     users.push((user, own));
                 }
             }
+            if after.is_empty() || users.len() > PAGE_MAX {
+                return Ok((users, false));
+            }
         }
-        Ok(users)
+        Ok((users, true))
     }
 }

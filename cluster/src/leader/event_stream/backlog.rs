@@ -268,6 +268,22 @@ impl Backlog {
         }
     }
 
+    /// The entries before `next` were not for the consumer, so nothing shows whether it works.
+    pub(super) fn passed(&mut self, group: GroupId, next: u64) {
+        self.end_delivery(group);
+        self.forget_failure(group);
+        if self.advance(group, next) {
+            self.ready.push_back(group);
+        }
+    }
+
+    fn forget_failure(&mut self, group: GroupId) {
+        self.failed.remove(&group);
+        if !self.is_down() {
+            (self.next_retry, self.asked_until) = (None, None);
+        }
+    }
+
     /// A delivery failed after the entries before `next`.
     pub(super) fn failed(
         &mut self,
@@ -313,6 +329,7 @@ impl Backlog {
             self.paused.remove(&pause);
             (waiting.failures, waiting.failure) = Default::default();
             self.ready.push_back(group);
+            self.forget_failure(group);
         }
     }
 

@@ -45,7 +45,8 @@ struct Delivered {
     group: GroupId,
     /// The consumer has all entries before this one.
     next: u64,
-    result: Result<(), Failure>,
+    /// `true`: the consumer has taken events.
+    result: Result<bool, Failure>,
 }
 
 fn failure(event: Option<EventPlace>, fault: &Fault) -> Failure {
@@ -139,7 +140,10 @@ impl Stream {
             result,
         } = done;
         let Err(failure) = result else {
-            backlog.delivered(group, next, Instant::now());
+            match result {
+                Ok(true) => backlog.delivered(group, next, Instant::now()),
+                _ => backlog.passed(group, next),
+            }
             return String::new();
         };
         tracing::debug!(shard = self.of.voter.id.0, consumer = self.id, %group, next, fault = failure.error, "a consumer did not take an event: trying again");
@@ -200,7 +204,7 @@ impl Stream {
         group: &GroupId,
         next: &mut u64,
         last: u64,
-    ) -> Result<(), Failure> {
+    ) -> Result<bool, Failure> {
         let of_store = |error| failure(None, &storage(error));
         let keyspace = Keyspace::new(&*self.of.store, self.of.region);
         let page = log::read_entries(&keyspace, group, *next - 1, last + 1, PAGE, PAGE_BYTES);
@@ -214,7 +218,7 @@ impl Stream {
             // Or the group has moved, and its next home delivers these entries. Or the slot of the
             // group belongs to a shard that was split off, which does the same.
             *next = last + 1;
-            return Ok(());
+            return Ok(false);
         };
         if first > *next && has_slot(self.of.voter.extent.slots(), group) {
             self.report_lost(group, first - 1).await?;
@@ -245,7 +249,7 @@ impl Stream {
             return Err(failure(events.get(taken).map(place_of), &why));
         }
         *next = after;
-        Ok(())
+        Ok(!events.is_empty())
     }
 
     async fn report_lost(&self, group: &GroupId, up_to: u64) -> Result<(), Failure> {

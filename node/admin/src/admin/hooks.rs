@@ -143,6 +143,9 @@ pub(super) async fn skip(
         let detail = format!("{group} is not the id of a group: see `folkmoot hook ls`");
         Fault::new(Code::Invalid, detail)
     })?;
+    if group.class() == Class::Direct {
+        caller.require(Right::ManageAccess)?;
+    }
     if group.is_record() {
         caller.require(Right::ReadWholeAudit)?;
     }
@@ -215,7 +218,7 @@ impl Progress {
         let event = events.find(|event| event.seq == seq && event.group == group.to_bytes());
         event.cloned().ok_or_else(|| match self.silent_nodes {
             0 => {
-                let detail = format!("event {seq} of {group} is not among the stuck ones: see `folkmoot hook ls`");
+                let detail = format!("event {seq} of {group} is not among the stuck ones that `folkmoot hook ls` lists, and only those can be skipped");
                 Fault::new(Code::NotFound, detail)
             }
             _ => {
@@ -247,14 +250,19 @@ pub(super) fn view(caller: &Caller, hook: &Hook, shards: Vec<&ConsumerStatus>, n
         "behind_seconds": behind.min().map_or(0, |ms| now.saturating_sub(ms) / 1_000),
         "error": error.map(|one| &one.error).or(stuck.first().map(|one| &one.error)),
         "stuck_groups": shards.iter().map(|one| one.stuck_groups).sum::<u64>(),
-        "stuck": stuck.into_iter().filter_map(stuck_json).collect::<Vec<_>>(),
+        "stuck": stuck.into_iter().filter_map(|one| stuck_json(caller, one)).collect::<Vec<_>>(),
     })
 }
 
-fn stuck_json(stuck: &StuckEvent) -> Option<Value> {
+fn stuck_json(caller: &Caller, stuck: &StuckEvent) -> Option<Value> {
     let event = stuck.event.as_ref()?;
+    let group = GroupId::from_slice(&event.group).ok()?;
+    // The id of a direct chat tells who writes to whom.
+    if group.class() == Class::Direct && !caller.may(Right::ManageAccess) {
+        return None;
+    }
     Some(json!({
-        "group": GroupId::from_slice(&event.group).ok()?.to_string(),
+        "group": group.to_string(),
         "seq": event.seq,
         "attempts": stuck.attempts,
         "waiting": stuck.waiting,

@@ -158,7 +158,7 @@ fn recalled_and_expired_messages_and_anonymous_voters_stay_hidden() {
             let found = read(&shop, &at(seq, "/reactions")).await;
             assert_eq!(column(&found["users"], "choices"), choices);
             anns.recall(seq).await.expect("her own");
-            let nothing = json!({ "reactions": [], "poll": null, "users": [], "next": null });
+            let nothing = json!({ "reactions": [], "poll": null, "users": [], "incomplete": false, "next": null });
             assert_eq!(read(&shop, &at(seq, "/reactions")).await, nothing);
         }
 

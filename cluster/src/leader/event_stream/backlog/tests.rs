@@ -198,6 +198,25 @@ fn a_skipped_event_ends_the_pause_of_its_group_only() {
 }
 
 #[test]
+fn a_skip_ends_the_wait_that_the_consumer_asked_for() {
+    let now = Instant::now();
+    let mut backlog = with_stuck_groups(3, now, Duration::from_hours(1));
+    backlog.skipped(&first_event(group(2)));
+    assert_eq!(backlog.next(now), Some((group(2), (1, 2))));
+}
+
+#[test]
+fn unwanted_entries_do_not_show_that_a_consumer_is_back() {
+    let now = Instant::now();
+    let mut backlog = with_stuck_groups(3, now, Duration::ZERO);
+    backlog.add(&news(14, &[(4, 1)]));
+    assert_eq!(backlog.next(now), Some((group(4), (1, 1))));
+    backlog.passed(group(4), 2);
+    let repeated = std::iter::from_fn(|| backlog.next(now + PAUSE_MAX));
+    assert_eq!(repeated.count(), 1);
+}
+
+#[test]
 fn a_new_consumer_gets_a_position_although_nothing_happens() {
     let mut backlog = Backlog::new(REGION, Start::Since(1));
     assert_eq!(backlog.next_kept(), None, "the scan has not ended");
