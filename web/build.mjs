@@ -22,7 +22,7 @@ const app = join(out, "app");
 const options = {
   jsx: "automatic", define: { "process.env.NODE_ENV": '"production"' },
   bundle: true, format: "esm", target: ["es2022", "chrome111", "firefox113", "safari16.4"],
-  external: ["ws"], // only a Node without WebSocket loads it
+  external: ["ws", "./incoming.ts"], // only a Node without WebSocket loads the first, and only bots the second
   minify: true, legalComments: "none", charset: "utf8", logLevel: "warning", metafile: true,
 };
 

@@ -59,10 +59,12 @@ test("the shop and the support chat fit the package's types", () => {
 
 test("a server renders hooks and components as empty", async () => {
   const contents = `
-    import { FolkmootProvider, useConnection, useConversations, useTimeline } from "@folkmoot/react";
+    import { FolkmootProvider, useConnection, useConversations, useGroup, useTimeline } from "@folkmoot/react";
     import { Conversation, ConversationList } from "@folkmoot/react/web";
     import { renderToStaticMarkup } from "react-dom/server";
     const Hooks = () => [useConnection().state, useConversations().length, useTimeline("g1").messages.length].join();
+    const Named = () => useGroup("g1").id;
+    export const needsGroup = () => renderToStaticMarkup(<FolkmootProvider><Named /></FolkmootProvider>);
     export default renderToStaticMarkup(<FolkmootProvider><Hooks /><ConversationList /><Conversation group="g1" /></FolkmootProvider>);`;
   const outfile = join(folder, "server.cjs");
   await bundle({
@@ -73,6 +75,7 @@ test("a server renders hooks and components as empty", async () => {
     logLevel: "error",
   });
   assert.equal(require(outfile).default, "connecting,0,0<div></div><div></div>");
+  assert.throws(require(outfile).needsGroup, /no client yet/);
 });
 
 test("a page draws an order with its own CSS, and has no red packet anywhere", { timeout: 300_000 }, async (t) => {
@@ -88,6 +91,8 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     browser.value(`signIn("${server.url.replace("http", "ws")}v1/ws", "${await server.node.token(user)}")`);
   const edit = (seq, user, text, price) =>
     api("PATCH", `groups/${group}/messages/${seq}?as=sub:${user}`, { text, kind, data: { price } });
+  /** Gives what must not happen the time to happen. */
+  const settle = () => browser.value("new Promise((resolve) => setTimeout(resolve, 600))");
   /** Returns the commands of the menu that is opening, and closes it. */
   const commands = async () => {
     await chat.reads(".popover :focus");
@@ -212,6 +217,53 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     await shape({});
     await chat.reads(".message", "Still there?");
     await list.lacks(".is-unread");
+  });
+
+  await step("taps on a card are the card's, and a swipe answers it", async () => {
+    const seq = await post("A card", { kind: "shop.card" });
+    await ann.reads("A card", ".card");
+    await settle();
+    const { left, top } = await browser.value(`document.querySelector(".card").getBoundingClientRect().toJSON()`);
+    const points = [150, 120, 80, 40].map((across) => ({ x: left + across, y: top + 60 }));
+    await browser.touch(points.slice(0, 1));
+    await ann.sees("counts.cardTaps === 1", "the tap");
+    await settle();
+    assert.deepEqual(await chat.texts(".popover"), []);
+    await browser.touch(points.slice(0, 1), 2);
+    await ann.sees("counts.cardTaps === 3", "two more taps");
+    await browser.touch(points);
+    await chat.reads(".about", "A card");
+    assert.deepEqual(await browser.value(`client.group("${group}").view.get(${seq}).reactions`), []);
+  });
+
+  await step("inline texts change nothing until their words do", async () => {
+    await settle();
+    await browser.value(`counts.cardRenders = 0, markList("again")`);
+    await ann.sees(`document.querySelector(".again") !== null`, "the list's render");
+    await settle();
+    await chat.reads("textarea[placeholder='Ask Office']");
+    await shape({});
+    await settle();
+    assert.equal(await browser.value("counts.cardRenders"), 0);
+    for (const verb of ["Tell", "Call"]) {
+      await browser.value(`((verb) => shape({ texts: { writeTo: (name) => verb + " " + name } }))("${verb}")`);
+      await chat.reads(`textarea[placeholder='${verb} Office']`);
+    }
+  });
+
+  await step("a folded chat loads no older messages", async () => {
+    const long = await newGroup("Long", ["ann"]);
+    await Promise.all(
+      Array.from({ length: 130 }, (_, at) => api("POST", `groups/${long}/messages`, { text: `Line ${at}` })),
+    );
+    await api("POST", `groups/${long}/messages?as=sub:ann`, { text: "All read" });
+    await shape({ group: long, style: { display: "none" } });
+    await ann.sees(`client.group("${long}").entries.length > 0`, "the first page");
+    await settle();
+    assert.equal(await browser.value(`client.group("${long}").complete`), false);
+    await shape({ group: long });
+    await chat.reads(".message", "All read");
+    await ann.sees(`(${chat.find(".timeline")}.scrollTop = 0, client.group("${long}").complete)`, "the older messages");
   });
 
   await step("the next user sees nothing of it", async () => {

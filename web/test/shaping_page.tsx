@@ -25,26 +25,46 @@ function Order({ data, message }: RendererProps) {
   );
 }
 
+const counts = { cardRenders: 0, cardTaps: 0 };
+
+function Card() {
+  counts.cardRenders++;
+  return (
+    // biome-ignore lint/a11y: applications have such elements
+    <div className="card" style={{ height: 90 }} onClick={() => counts.cardTaps++}>
+      A card that listens for taps
+    </div>
+  );
+}
+
+/** It renders without the conversation, and disagrees with it on a text. */
+function Tickets(props: { selected: string | undefined; onOpen: (group: string) => void }) {
+  const [mark, markList] = useState("");
+  Object.assign(window, { markList });
+  return (
+    <ConversationList
+      {...props}
+      className={`list ${mark}`}
+      filter={({ data }) => data?.open}
+      texts={{ noConversations: "No tickets", writeTo: "Overruled", unreadCount: (count) => `${count} new` }}
+    />
+  );
+}
+
 function Shop() {
   const [client, setClient] = useState<Folkmoot>();
   const [group, setGroup] = useState<string>();
   const [changed, shape] = useState({});
   const signIn = (url: string, token: string) => setClient(Folkmoot.connect({ urls: [url], token }));
-  Object.assign(window, { client, shape, signIn });
+  Object.assign(window, { client, counts, shape, signIn });
   return (
     <FolkmootProvider client={client}>
       <Currency value="EUR">
-        <ConversationList
-          className="list"
-          selected={group}
-          onOpen={setGroup}
-          filter={({ data }) => data?.open}
-          texts={{ noConversations: "No tickets" }}
-        />
+        <Tickets selected={group} onOpen={setGroup} />
         <Conversation
           className="chat"
           group={group}
-          renderers={{ "shop.order": Order, "shop.slow": NeverLoaded }}
+          renderers={{ "shop.order": Order, "shop.card": Card, "shop.slow": NeverLoaded }}
           features={{ packets: false, members: false }}
           texts={{ noneChosen: "Pick a ticket", writeTo: (name) => `Ask ${name}`, "composer.file": "Receipt" }}
           {...changed}

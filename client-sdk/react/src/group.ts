@@ -4,7 +4,7 @@ import { useCallback, useMemo, useReducer, useSyncExternalStore } from "react";
 import { EMPTY_LIST, EMPTY_MAP, useLive, type Watch } from "./live.ts";
 import { useOpenGroups } from "./provider.ts";
 
-/** Has the error if the client refuses to open the group: the id is malformed, or too many groups are open. */
+/** Has the error if the id is malformed. A group that the server refuses is open, and has `lost`. */
 function useOpened(id: string | undefined): { group?: Group | undefined; error?: FolkmootError } {
   const groups = useOpenGroups();
   const { subscribe, read } = useMemo(() => {
@@ -25,18 +25,19 @@ function useOpened(id: string | undefined): { group?: Group | undefined; error?:
   return opened instanceof FolkmootError ? { error: opened } : { group: opened };
 }
 
-/** The open group, for everything that has no hook. Undefined without an id or a client. Throws if it cannot be opened. */
+/** The open group, for everything that has no hook. Undefined without an id. Throws if it cannot be opened, as without a client. */
 export function useGroup(id: string): Group;
 export function useGroup(id: string | undefined): Group | undefined;
 export function useGroup(id: string | undefined): Group | undefined {
   const { group, error } = useOpened(id);
   if (error !== undefined) throw error;
+  if (id && group === undefined) throw new Error("the provider has no client yet: pass undefined to useGroup() until it has one");
   return group;
 }
 
 /** The functions stay the same as long as the group does. */
 export interface Timeline<Opened = Group> {
-  /** Undefined without a client or a well-formed id. `send` and `post` then throw. */
+  /** Undefined without a client or a well-formed id, even if its type is `Group`. `send` and `post` then throw. */
   readonly group: Opened;
   /** Oldest first. Unchanged messages are the same objects as before, so `memo` skips their rows. */
   readonly messages: readonly Message[];

@@ -6448,23 +6448,27 @@ var init_inbox = __esm({
 });
 
 // src/incoming/host.ts
-function connectionChange(host, ms) {
-  return new Promise((resolve) => {
+async function connectionChange(host, signal, ms) {
+  await new Promise((resolve) => {
     const end2 = () => {
       clearTimeout(timer);
       for (const stop of stops) stop();
+      signal?.removeEventListener("abort", end2);
       resolve();
     };
     const timer = ms === void 0 ? void 0 : setTimeout(end2, ms);
     const stops = [host.on("state", end2), host.on("welcome", end2)];
+    signal?.addEventListener("abort", end2);
+    if (signal?.aborted) end2();
   });
+  if (signal?.aborted) throw closedError("the signal of incoming() was aborted");
 }
-async function persist(host, work) {
+async function persist(host, work, signal) {
   for (let attempt2 = 0; ; ) {
     const [stopped, session] = [host.stopped(), host.session()];
     if (stopped !== void 0) throw stopped;
     if (!session?.alive) {
-      await connectionChange(host);
+      await connectionChange(host, signal);
       continue;
     }
     try {
@@ -6473,7 +6477,7 @@ async function persist(host, work) {
       if (!(error instanceof FolkmootError)) throw error;
       if (!session.alive) continue;
       if (!canSucceedLater(error) || error.code === Code.Muted) throw error;
-      await connectionChange(host, retryPause(host, attempt2++, error));
+      await connectionChange(host, signal, retryPause(host, attempt2++, error));
     }
   }
 }
@@ -6561,15 +6565,17 @@ var init_message2 = __esm({
       #host;
       #group;
       #ownIds;
+      #signal;
       #answersWithoutKey = 0;
       /** Answers leave in the order of the calls. */
       #answers = Promise.resolve();
       #isInterrupted = false;
       /** `ownIds`: the client message ids of this user's entries on the same page, in hex. */
-      constructor(host, group, entry, ownIds) {
+      constructor(host, group, entry, ownIds, signal) {
         this.#host = host;
         this.#group = groupIdBytes(group);
         this.#ownIds = ownIds;
+        this.#signal = signal;
         this.message = {
           ...messageOf(entry),
           group,
@@ -6578,16 +6584,16 @@ var init_message2 = __esm({
           readThread: (query = {}) => this.#thread(query)
         };
       }
-      /** Waits for the answers. False if the end of the client has cut a call short: the loop may have caught that error. */
+      /** Waits for the answers. False if the signal or the end of the client has cut a call short, caught or not. */
       async isFinished() {
         await this.#answers;
         return !this.#isInterrupted;
       }
       async #persist(work) {
         try {
-          return await persist(this.#host, work);
+          return await persist(this.#host, work, this.#signal);
         } catch (error) {
-          this.#isInterrupted ||= this.#host.stopped() !== void 0;
+          this.#isInterrupted ||= this.#host.stopped() !== void 0 || asError(error).code === LocalCode.Closed;
           throw error;
         }
       }
@@ -6875,7 +6881,10 @@ var init_reader = __esm({
         this.#needsList = false;
         if (this.#options.only === void 0) {
           const pages = await allPages((page) => this.#listPage({ page }));
-          await this.#follow(pages.flatMap(({ groups }) => groups));
+          const summaries = pages.flatMap(({ groups }) => groups);
+          const listed = new Set(summaries.map(({ group }) => groupIdText(group)));
+          for (const id of this.#groups.keys()) if (!listed.has(id)) this.#drop(id);
+          await this.#follow(summaries);
         } else {
           this.#lookups.set(this.#options.only, 0);
         }
@@ -7067,7 +7076,7 @@ async function* readIncoming(host, { start = "joined", onGap = warn, signal }, o
     if (gap !== void 0) await onGap({ group: group.id, reason: gap });
     for (const entry of turn.messages) {
       if (isOver() || group.isLost) return;
-      const delivery = new Delivery(host, group.id, entry, turn.ownIds);
+      const delivery = new Delivery(host, group.id, entry, turn.ownIds, signal);
       yield delivery.message;
       if (!await delivery.isFinished()) return;
       await saved.save(group.id, advance(from, entry));
@@ -7596,8 +7605,8 @@ var PresenceWatch = class {
   }
   /**
    * Watches these members, and no longer the previous ones. Watch the members on screen: at most 500 in all groups
-   * together. Ids of other users are ignored. A user who was added by a moderator, or who was sent a direct message,
-   * shows as online only after their first message in the group.
+   * together. Ids after the first 500, and those of other users, are ignored. A user who was added by a moderator, or
+   * who was sent a direct message, shows as online only after their first message in the group.
    */
   watch(users) {
     const wanted = [...new Set(users)].slice(0, WATCHED_USERS).sort();
@@ -12386,11 +12395,13 @@ var Session = class _Session {
   }
   /** Tells the server not to send the entries of these groups any more. */
   async deactivate(groups) {
+    const requests = [];
     for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
       const value = create(DeactivateSchema, { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) });
-      await this.request({ case: "deactivate", value }, "ok").catch(() => {
-      });
+      requests.push(this.request({ case: "deactivate", value }, "ok"));
     }
+    await Promise.all(requests).catch(() => {
+    });
   }
   /** Tells the server whether the user has turned away, unless it knows this. */
   setAway(isAway) {

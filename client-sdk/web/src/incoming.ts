@@ -52,7 +52,7 @@ export async function* readIncoming(
     if (gap !== undefined) await onGap({ group: group.id, reason: gap });
     for (const entry of turn.messages) {
       if (isOver() || group.isLost) return;
-      const delivery = new Delivery(host, group.id, entry, turn.ownIds);
+      const delivery = new Delivery(host, group.id, entry, turn.ownIds, signal);
       yield delivery.message;
       if (!(await delivery.isFinished())) return;
       await saved.save(group.id, advance(from, entry));

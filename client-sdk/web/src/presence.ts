@@ -38,8 +38,8 @@ export class PresenceWatch {
 
   /**
    * Watches these members, and no longer the previous ones. Watch the members on screen: at most 500 in all groups
-   * together. Ids of other users are ignored. A user who was added by a moderator, or who was sent a direct message,
-   * shows as online only after their first message in the group.
+   * together. Ids after the first 500, and those of other users, are ignored. A user who was added by a moderator, or
+   * who was sent a direct message, shows as online only after their first message in the group.
    */
   watch(users: Iterable<string>): void {
     const wanted = [...new Set(users)].slice(0, WATCHED_USERS).sort();

@@ -164,11 +164,14 @@ export class Session {
 
   /** Tells the server not to send the entries of these groups any more. */
   async deactivate(groups: Uint8Array[]): Promise<void> {
+    // All at once: a later request could undo the activation of a group that was opened again meanwhile.
+    const requests: Promise<unknown>[] = [];
     for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
       const value = create(DeactivateSchema, { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) });
-      // It fails only if the session ends, and the next session does not activate these groups.
-      await this.request({ case: "deactivate", value }, "ok").catch(() => {});
+      requests.push(this.request({ case: "deactivate", value }, "ok"));
     }
+    // They fail only if the session ends, and the next session does not activate these groups.
+    await Promise.all(requests).catch(() => {});
   }
 
   /** Tells the server whether the user has turned away, unless it knows this. */

@@ -24,6 +24,7 @@ import {
   type Position,
   Role,
 } from "../src/index.ts";
+import { INCOMING_GROUPS_MAX, INCOMING_LIST_MS } from "../src/limits.ts";
 import { eventually, range } from "./support/harness.ts";
 import { idOf, RealNode } from "./support/real_node.ts";
 import { answersIn, HIGH_LIMITS, say } from "./support/tickets.ts";
@@ -215,6 +216,33 @@ describe("incoming", { concurrency: 6 }, () => {
     assert.deepEqual(await answersIn(ann, group.id), ["a", "b", "c"]);
   });
 
+  test("the signal ends an answer that waits, and only then the question comes again", async () => {
+    const { bot, ticket } = await shop();
+    await ticket("one", "two", "three");
+    const [early, late] = [new AbortController(), new AbortController()];
+    for await (const message of bot().incoming({ signal: early.signal })) {
+      early.abort();
+      assert.ok(await message.answer("still sent"));
+    }
+    const WebSocket = intercepting((request) => {
+      if (request.case !== "send") return undefined;
+      setTimeout(() => late.abort(), 50);
+      return { case: "error", value: { code: Code.Unavailable, temporary: true, retryAfterMs: 600_000n } };
+    });
+    for await (const message of bot({ WebSocket }).incoming({ signal: late.signal })) {
+      await assert.rejects(message.answer("never sent"), { name: "closed" });
+    }
+    assert.deepEqual(await texts(bot().incoming(), 1), ["two"]);
+  });
+
+  test("an answer in slow mode is refused, and does not hold the loop up", async () => {
+    const { bot, ticket } = await shop();
+    await (await ticket("question")).moderation.setSlowMode(600_000);
+    const question = await next(bot().incoming());
+    await question.answer("first");
+    await assert.rejects(question.answer("second"), { name: "slow_mode" });
+  });
+
   test("an answer to a very old question takes a new id, and keeps that", async () => {
     const { bot, ticket } = await shop();
     await ticket("question");
@@ -345,4 +373,27 @@ describe("incoming", { concurrency: 6 }, () => {
     writeFileSync(join(folder, botId, `${id}.json`), "");
     await fails({}, /\.json is damaged/);
   });
+});
+
+test("groups that have left the list do not count against the limit", async (t) => {
+  const { bot, ticket } = await shop();
+  await ticket("question");
+  const groups = range(1, INCOMING_GROUPS_MAX).map((at) => ({
+    group: groupIdBytes(`g${`${at}`.padStart(24, "0")}`),
+    listed: true,
+    joined: 0n,
+    head: {},
+  }));
+  let lists = 0;
+  const WebSocket = intercepting((request) => {
+    if (request.case !== "listGroups") return undefined;
+    if (request.value.groups.length > 0) return { case: "groups", value: {} };
+    return lists++ === 0 ? { case: "groups", value: { groups } } : undefined;
+  });
+  const usual = setTimeout;
+  t.mock.method(globalThis, "setTimeout", (run: () => void, ms: number) =>
+    usual(run, ms === INCOMING_LIST_MS ? 100 : ms),
+  );
+  for await (const { text } of bot({ WebSocket }).incoming()) if (text === "question") break;
+  assert.ok(lists > 1);
 });

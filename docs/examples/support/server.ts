@@ -17,8 +17,8 @@ async function act({ pathname, searchParams }: URL): Promise<object | undefined>
   if (user && pathname === "/session") return { ...user, urls, bot, token: signToken(user.sub) };
   if (user?.kind === "customer" && pathname === "/open") {
     const members = [user, ...PEOPLE.filter(({ kind }) => kind === "agent")].map(({ sub }) => `sub:${sub}`);
-    const { id } = await api("POST", "groups", { name: user.name, members });
-    await api("PATCH", `groups/${id}`, { off: OFF, data: { open: true } });
+    const { id } = await api("POST", "groups", { name: user.name, members, data: { open: true } });
+    await api("PATCH", `groups/${id}`, { off: OFF });
     const text = "Hello! Give me the number of an order, or ask anything else and our team will answer.";
     return api("POST", `groups/${id}/messages?as=${bot}`, { text });
   }

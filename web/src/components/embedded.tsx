@@ -12,7 +12,17 @@ import type { Place } from "./frame.tsx";
 import type { ConversationProps } from "./props.ts";
 import { drawWith } from "./renderers.tsx";
 
-export function Embedded({ root, overlays, group, features, renderers, onOpen, linkAddress }: ConversationProps & Place) {
+/** The same object while its values stay the same: an inline one would render all rows again with the page. */
+function useSteady<Table extends object>(table: Table): Table {
+  const kept = useRef(table);
+  const keys = Object.keys({ ...kept.current, ...table }) as (keyof Table)[];
+  if (keys.some((key) => table[key] !== kept.current[key])) kept.current = table;
+  return kept.current;
+}
+
+export function Embedded({ root, overlays, group, onOpen, linkAddress, ...props }: ConversationProps & Place) {
+  const features = useSteady(props.features ?? {});
+  const renderers = useSteady(props.renderers ?? {});
   const { language } = usePreferences();
   const [route, setRoute] = useState<Route>({ group });
   const callbacks = useRef({ onOpen, linkAddress });
@@ -27,7 +37,7 @@ export function Embedded({ root, overlays, group, features, renderers, onOpen, l
   const host = useMemo<Host>(() => ({
     root, overlays, ownsPage: false, go, back: go, linkAddress: (link) => callbacks.current.linkAddress?.(link) ?? link,
     features: isElsewhere ? { ...features, header: true } : features, // the header has the way back
-    drawBody: drawWith(renderers ?? {}, root.host),
+    drawBody: drawWith(renderers, root.host),
   }), [root, overlays, go, features, renderers, isElsewhere, t]);
   return (
     <HostProvider value={host}>

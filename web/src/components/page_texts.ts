@@ -1,33 +1,69 @@
 /** A page has one language and one set of texts, to which all its components contribute. */
 import { useEffect, useState } from "react";
 import { applyPreferences, browserLanguage } from "../app/preferences.ts";
+import type { OwnTexts } from "../app/texts/replace.ts";
 import type { CommonProps } from "./props.ts";
 
 type Wish = Pick<CommonProps, "language" | "texts">;
 
+/** One for each component, in the order of mounting. The last one wins. */
 const wishes = new Set<Wish>();
+let shown: { readonly language?: Wish["language"]; readonly texts: OwnTexts } = { texts: {} };
+/** The values with which each text that is a function was last used. */
+const lastValues = new Map<string, never[]>();
 let applied = Promise.resolve();
+
+/** An inline function is a new one at each render, so its words count. */
+function isShown(key: string, text: OwnTexts[string]): boolean {
+  const [before, values] = [shown.texts[key], lastValues.get(key)];
+  if (typeof text !== "function" || typeof before !== "function") return text === before;
+  return values === undefined || text(...values) === before(...values);
+}
+
+/** Stands for the newest function with this key. */
+const newestText =
+  (key: string) =>
+  (...values: never[]): string => {
+    lastValues.set(key, values);
+    const text = shown.texts[key];
+    return typeof text === "function" ? text(...values) : (text ?? "");
+  };
+
+/** A change renders all rows of all components again. */
+async function applyChanges(): Promise<void> {
+  const language = [...wishes].findLast((wish) => wish.language !== undefined)?.language ?? browserLanguage();
+  const texts: OwnTexts = Object.assign({}, ...[...wishes].map((wish) => wish.texts));
+  const isEqual =
+    language === shown.language && Object.keys({ ...shown.texts, ...texts }).every((key) => isShown(key, texts[key]));
+  shown = { language, texts };
+  if (isEqual) return;
+  const lasting = Object.entries(texts).map(([key, text]) => [
+    key,
+    typeof text === "function" ? newestText(key) : text,
+  ]);
+  await applyPreferences({ language }, Object.fromEntries(lasting));
+}
 
 /** One after the other, so that a language that loads slowly does not replace a later one. */
 function applyWishes(): Promise<void> {
-  applied = applied.then(() => {
-    const language = [...wishes].findLast((wish) => wish.language !== undefined)?.language ?? browserLanguage();
-    return applyPreferences({ language }, Object.assign({}, ...[...wishes].map(({ texts }) => texts)));
-  });
+  applied = applied.then(applyChanges).catch(reportError);
   return applied;
 }
 
 /** Returns whether the texts are ready for a first render. */
 export function usePageTexts({ language, texts }: Wish): boolean {
   const [isReady, setReady] = useState(false);
+  const [wish] = useState<Wish>({});
   useEffect(() => {
-    const wish = { language, texts };
     wishes.add(wish);
-    void applyWishes().then(() => setReady(true));
     return () => {
       wishes.delete(wish);
       void applyWishes();
     };
-  }, [language, texts]);
+  }, [wish]);
+  useEffect(() => {
+    Object.assign(wish, { language, texts });
+    void applyWishes().then(() => setReady(true));
+  }, [wish, language, texts]);
   return isReady;
 }

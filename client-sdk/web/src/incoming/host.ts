@@ -1,8 +1,9 @@
 /** What the stream of new messages needs of its client, and requests that outlast connections. */
 import { fullJitter } from "../backoff.ts";
 import type { ConnectOptions } from "../client_types.ts";
-import { Code, canSucceedLater, FolkmootError } from "../errors.ts";
+import { Code, canSucceedLater, closedError, FolkmootError } from "../errors.ts";
 import type { PushBody, Session } from "../session.ts";
+import type { IncomingOptions } from "./types.ts";
 
 export interface NewsListener {
   /** The group may have new entries: up to `seq`, if that is known. */
@@ -28,26 +29,34 @@ export interface IncomingHost {
 export const retryPause = (host: IncomingHost, attempt: number, error?: FolkmootError): number =>
   Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt, host.options.random));
 
-/** Waits until the connection changes, or `ms` have passed. */
-function connectionChange(host: IncomingHost, ms?: number): Promise<void> {
-  return new Promise((resolve) => {
+/** Waits until the connection changes, or `ms` have passed. Rejects instead once `signal` is aborted. */
+async function connectionChange(host: IncomingHost, signal: IncomingOptions["signal"], ms?: number): Promise<void> {
+  await new Promise<void>((resolve) => {
     const end = (): void => {
       clearTimeout(timer);
       for (const stop of stops) stop();
+      signal?.removeEventListener("abort", end);
       resolve();
     };
     const timer = ms === undefined ? undefined : setTimeout(end, ms);
     const stops = [host.on("state", end), host.on("welcome", end)];
+    signal?.addEventListener("abort", end);
+    if (signal?.aborted) end();
   });
+  if (signal?.aborted) throw closedError("the signal of incoming() was aborted");
 }
 
-/** Repeats `work` until it succeeds, a server refuses it for good, or the client stops. */
-export async function persist<T>(host: IncomingHost, work: (session: Session) => Promise<T>): Promise<T> {
+/** Repeats `work` until it succeeds, a server refuses it for good, or the client stops. After `signal`, it is not repeated. */
+export async function persist<T>(
+  host: IncomingHost,
+  work: (session: Session) => Promise<T>,
+  signal: IncomingOptions["signal"],
+): Promise<T> {
   for (let attempt = 0; ; ) {
     const [stopped, session] = [host.stopped(), host.session()];
     if (stopped !== undefined) throw stopped;
     if (!session?.alive) {
-      await connectionChange(host);
+      await connectionChange(host, signal);
       continue;
     }
     try {
@@ -57,7 +66,7 @@ export async function persist<T>(host: IncomingHost, work: (session: Session) =>
       if (!session.alive) continue;
       // A mute can last for days, and the home remembers the refusal.
       if (!canSucceedLater(error) || error.code === Code.Muted) throw error;
-      await connectionChange(host, retryPause(host, attempt++, error));
+      await connectionChange(host, signal, retryPause(host, attempt++, error));
     }
   }
 }

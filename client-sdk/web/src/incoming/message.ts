@@ -1,7 +1,7 @@
 /** A message that the loop has now: its answers, and the messages around it. */
 import { create } from "@bufbuild/protobuf";
 import { type Entry, readEntry } from "../entry.ts";
-import { asError, Code } from "../errors.ts";
+import { asError, Code, LocalCode } from "../errors.ts";
 import { HistorySchema, type Send } from "../gen/folkmoot/v1/client_pb.ts";
 import type { Post } from "../group_types.ts";
 import { groupIdBytes, hex, newClientMsgId } from "../ids.ts";
@@ -11,7 +11,7 @@ import { checkPost, extrasOf, sendOf } from "../posts.ts";
 import { fillsPage, type Message, messageOf } from "../view.ts";
 import { type IncomingHost, persist } from "./host.ts";
 import { answerId } from "./rules.ts";
-import type { AnswerReceipt, HistoryPage, HistoryQuery, IncomingMessage } from "./types.ts";
+import type { AnswerReceipt, HistoryPage, HistoryQuery, IncomingMessage, IncomingOptions } from "./types.ts";
 
 const isWritten = (entry: Entry): boolean => ["message", "action", "notice"].includes(entry.kind) && !entry.erased;
 
@@ -20,16 +20,24 @@ export class Delivery {
   readonly #host: IncomingHost;
   readonly #group: Uint8Array;
   readonly #ownIds: ReadonlySet<string>;
+  readonly #signal: IncomingOptions["signal"];
   #answersWithoutKey = 0;
   /** Answers leave in the order of the calls. */
   #answers: Promise<unknown> = Promise.resolve();
   #isInterrupted = false;
 
   /** `ownIds`: the client message ids of this user's entries on the same page, in hex. */
-  constructor(host: IncomingHost, group: string, entry: Entry, ownIds: ReadonlySet<string>) {
+  constructor(
+    host: IncomingHost,
+    group: string,
+    entry: Entry,
+    ownIds: ReadonlySet<string>,
+    signal: IncomingOptions["signal"],
+  ) {
     this.#host = host;
     this.#group = groupIdBytes(group);
     this.#ownIds = ownIds;
+    this.#signal = signal;
     this.message = {
       ...messageOf(entry),
       group,
@@ -39,7 +47,7 @@ export class Delivery {
     };
   }
 
-  /** Waits for the answers. False if the end of the client has cut a call short: the loop may have caught that error. */
+  /** Waits for the answers. False if the signal or the end of the client has cut a call short, caught or not. */
   async isFinished(): Promise<boolean> {
     await this.#answers;
     return !this.#isInterrupted;
@@ -47,9 +55,9 @@ export class Delivery {
 
   async #persist<T>(work: Parameters<typeof persist<T>>[1]): Promise<T> {
     try {
-      return await persist(this.#host, work);
+      return await persist(this.#host, work, this.#signal);
     } catch (error) {
-      this.#isInterrupted ||= this.#host.stopped() !== undefined;
+      this.#isInterrupted ||= this.#host.stopped() !== undefined || asError(error).code === LocalCode.Closed;
       throw error;
     }
   }

@@ -196,7 +196,11 @@ export class Reader implements NewsListener {
     this.#needsList = false;
     if (this.#options.only === undefined) {
       const pages = await allPages((page) => this.#listPage({ page }));
-      await this.#follow(pages.flatMap(({ groups }) => groups));
+      const summaries = pages.flatMap(({ groups }) => groups);
+      // The list leaves out what the user has left. Only one list is read at a time, so no known group is newer.
+      const listed = new Set(summaries.map(({ group }) => groupIdText(group)));
+      for (const id of this.#groups.keys()) if (!listed.has(id)) this.#drop(id);
+      await this.#follow(summaries);
     } else {
       this.#lookups.set(this.#options.only, 0);
     }

@@ -35,7 +35,7 @@ export interface IncomingOptions {
   readonly start?: IncomingStart;
   /** The stream continues after this call. Default: a warning on the console. */
   readonly onGap?: (gap: IncomingGap) => unknown;
-  /** Ends the loop after the current message, which counts as finished. */
+  /** Ends the loop after the current message. If a call of that message has to wait, it fails, and the message comes again. */
   readonly signal?: Signal;
 }
 

@@ -105,7 +105,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
     setOpened({ read: readTo, last: group.head.seq });
     setPlaced(false);
   }), [group, readTo]);
-  const isNearTop = (list.virtualizer.range?.startIndex ?? 0) < AHEAD;
+  const isNearTop = list.rowsAbove < AHEAD;
   const oldest = replies[0]?.seq;
   useEffect(() => {
     if (isPlaced && isNearTop && oldest !== undefined) setScrolledTo(oldest - 1);

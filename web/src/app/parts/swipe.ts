@@ -20,8 +20,8 @@ export interface Swipe {
 export function followSwipe(down: ReactEvent, { left, right, element, mostPx = Infinity }: Swipe): void {
   const { pointerId, clientX: x, clientY: y } = down;
   const target = down.target as Element;
-  // React also passes on the events of dialogs and menus.
-  if (down.pointerType !== "touch" || !down.isPrimary || element === null || !down.currentTarget.contains(target)) return;
+  // React also passes on the events of dialogs and menus. Unlike `contains`, the path leads through slots.
+  if (down.pointerType !== "touch" || !down.isPrimary || element === null || !down.nativeEvent.composedPath().includes(down.currentTarget)) return;
   if (x < EDGE_PX || x > innerWidth - EDGE_PX || (visualViewport?.scale ?? 1) > 1.01 || target.closest("input, textarea, [contenteditable], audio, video, pre, .table") !== null) return;
   const ended = new AbortController();
   let direction = 0;

@@ -32,6 +32,8 @@ export interface List {
   /** The first and the last row on the screen. */
   readonly top: Row | undefined;
   readonly bottom: Row | undefined;
+  /** How many rows are above the screen. Infinity while the page hides them: nobody is near the top then. */
+  readonly rowsAbove: number;
   /** The seq of the message to which a jump has just led. */
   readonly marked: number | undefined;
   readonly toEnd: () => void;
@@ -74,7 +76,8 @@ export function useList(rows: readonly Row[]): List {
   virtualizer.getVirtualItems(); // this updates `range`
   const [top, bottom] = [rows[virtualizer.range?.startIndex ?? -1], rows[virtualizer.range?.endIndex ?? -1]];
   const isAtEnd = follows.current || virtualizer.isAtEnd(END_PX);
-  return { rows, box, virtualizer, isAtEnd, top, bottom, marked, toEnd, ...moves };
+  const rowsAbove = rows.length === 0 ? 0 : (virtualizer.range?.startIndex ?? Infinity);
+  return { rows, box, virtualizer, isAtEnd, top, bottom, rowsAbove, marked, toEnd, ...moves };
 }
 
 /** Returns whether the row with a key has just arrived at the end. */

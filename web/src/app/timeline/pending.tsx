@@ -16,7 +16,7 @@ import { type Entry, type Group, type Message, type Outgoing, pollOf, STICKER_KI
 import { MessageBody } from "./body.ts";
 import { Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { Status } from "./receipt.tsx";
-import { isOnContent } from "./touch.ts";
+import { isOnContent, isTapOnContent } from "./touch.ts";
 
 const PendingMenu = lazyPart(() => import("./pending_menu.tsx"), "PendingMenu");
 
@@ -59,7 +59,7 @@ function OwnRow({
         className={`message is-mine is-pending${isContinued ? " is-continued" : ""}${isFailed ? " is-failed" : ""}`}
         tabIndex={-1}
         aria-label={`${nick}, ${isFailed ? t.failed : t.waiting}`}
-        onClick={(event) => !isOnContent(event) && matchMedia(TOUCH).matches && setMenu(pointOf(event))}
+        onClick={(event) => !isTapOnContent(event) && matchMedia(TOUCH).matches && setMenu(pointOf(event))}
         onContextMenu={(event) => {
           if (isOnContent(event)) return;
           event.preventDefault();

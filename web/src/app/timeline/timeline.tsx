@@ -163,8 +163,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
   useSeen(box, seen, isLooking && before !== undefined && seen > (read ?? 0), (seq) => group.markRead(seq));
   const threads = useUnreadThreads(group);
 
-  const topIndex = list.virtualizer.range?.startIndex ?? 0;
-  const older = useOlder(group, topIndex <= AHEAD);
+  const older = useOlder(group, list.rowsAbove <= AHEAD);
 
   const latest = useRef(all);
   latest.current = all;
@@ -246,9 +245,9 @@ export function Timeline({ group, handle, onWrite, isReplay = false }: {
           {isNewGroup && <Welcome group={group} />}
         </RowList>
         <div className="unseen" aria-live="polite">{isNew && `${senderName(newest)}: ${plain(inWords(newest))}`}</div>
-        {older.resume !== undefined && topIndex < 2 ? <button className="timeline-loading" onClick={older.resume}>{t.loadEarlier}</button>
+        {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{t.loadEarlier}</button>
           : all.length === 0 ? !group.complete && <Outlines />
-          : older.isLoading && topIndex < 5 && <div className="timeline-loading">{t.loading}</div>}
+          : older.isLoading && list.rowsAbove < 5 && <div className="timeline-loading">{t.loading}</div>}
       </div>
       <UnreadThreadsLine group={group} threads={threads} />
       {calendar !== undefined && <Suspense><Calendar group={group} time={calendar} onFound={(seq) => void jump(seq, true)} onClose={() => setCalendar(undefined)} /></Suspense>}

@@ -21,6 +21,9 @@ const CONTROLS = "a, button, input, pre, [slot] :is(label, select, textarea, sum
 export const isOnContent = ({ target, currentTarget, nativeEvent }: MouseEvent): boolean =>
   (target as Element).closest(CONTROLS) !== null || String(getSelection()) !== "" || !nativeEvent.composedPath().includes(currentTarget);
 
+/** Any element that a renderer has drawn may listen for taps. A long press on it still opens the menu. */
+export const isTapOnContent = (event: MouseEvent): boolean => isOnContent(event) || (event.target as Element).closest("[slot]") !== null;
+
 /** The styles let the message bounce while it has this attribute. */
 function bounce(element: Element): void {
   element.setAttribute("data-bounce", DOUBLE_TAP_REACTION);
@@ -38,7 +41,7 @@ export function useTouches(message: Message): Handlers {
       if (!message.recalled) followSwipe(event, { element: event.currentTarget, mostPx: REPLY_PX, left: () => actions.reply(message) });
     },
     onClick: (event) => {
-      if (isOnContent(event) || !(tap.isFinger || matchMedia(TOUCH).matches)) return;
+      if (isTapOnContent(event) || !(tap.isFinger || matchMedia(TOUCH).matches)) return;
       const isSecond = tap.timer !== 0;
       const point = pointOf(event);
       clearTimeout(tap.timer);

@@ -1962,7 +1962,7 @@ export type ListedValue = Message<"folkmoot.v1.ListedValue"> & {
   sourceQuiet: bigint;
 
   /**
-   * The `source_seq` of the join, once a later change has moved that; else 0. From apply version 16 on.
+   * The `source_seq` of the join; 0: unknown. From apply version 16 on.
    *
    * @generated from field: uint64 joined_seq = 260;
    */

@@ -2953,7 +2953,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      */
     editMentions: number;
     /**
-     * The last entry before the user was a member, or that of the join. Older nodes leave it out.
+     * The last entry before the user was a member, or that of the join. Missing if the node cannot tell.
      *
      * @generated from field: optional uint64 joined = 260;
      */

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-STHW7CKN.js";import"./part-DMM7CX3R.js";import"./part-UXUPWY7F.js";import"./part-KJDKCDD4.js";import"./part-KRTNZCMD.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

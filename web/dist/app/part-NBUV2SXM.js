@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-TGA5K4LU.js";import"./part-HPBYC7TD.js";import"./part-MISWTIGA.js";import"./part-WRYRBIWQ.js";import"./part-QE67OBIU.js";import"./part-PZK7HBTW.js";import"./part-KJDKCDD4.js";import"./part-KRTNZCMD.js";export{r as Members,o as roleName};
