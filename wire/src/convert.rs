@@ -104,13 +104,15 @@ impl From<&Cursor> for proto::CursorValue {
 }
 
 impl proto::ListedValue {
-    /// The seq after which the user is a member. `None` if the user is none.
+    /// The seq after which the user is a member. `None` if the user is none, or if the row is from
+    /// before apply version 16 and a request to join may have moved it.
     #[must_use]
     pub fn joined(&self) -> Option<u64> {
-        self.listed.then_some(match self.joined_seq {
-            0 => self.source_seq,
-            seq => seq,
-        })
+        match (self.listed, self.joined_seq, self.source_quiet) {
+            (true, 1.., _) => Some(self.joined_seq),
+            (true, 0, 0) => Some(self.source_seq),
+            _ => None,
+        }
     }
 }
 

@@ -102,13 +102,16 @@ fn a_self_group_is_created_once_in_any_order() {
 #[test]
 fn a_group_that_is_listed_again_keeps_the_seq_of_the_join() {
     let mut home = Home::new();
-    home.raise(version::APPLY_JOINED_SEQ);
     home.open_group(group(1), user(1), &[]);
     let delivery = waiting(&home).remove(0).command;
     for (seq, is_member, joined) in [
-        (1, true, Some(1)),
-        (5, true, Some(1)),
-        (6, true, Some(1)),
+        // Before the upgrade, a join without an entry looks like a request to join.
+        (1, true, None),
+        (2, true, None),
+        (3, false, None),
+        (4, true, Some(4)),
+        (5, true, Some(4)),
+        (6, true, Some(4)),
         (7, false, None),
         (9, true, Some(9)),
     ] {
@@ -121,8 +124,9 @@ fn a_group_that_is_listed_again_keeps_the_seq_of_the_join() {
             panic!("{delivery:?}");
         };
         let change = effect.listed.as_mut().expect("a change");
-        (change.source_seq, change.listed) = (seq, is_member);
+        (change.source_seq, change.source_quiet, change.listed) = (seq, 1, is_member);
         home.run(vec![command]);
+        home.raise(version::APPLY_JOINED_SEQ);
         assert_eq!(
             listed(&home, user(1), group(1)).expect("a row").joined(),
             joined

@@ -72,10 +72,14 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
     {
         return Ok(());
     }
-    // A request to join lists the group again for its owner.
-    let stays = held.filter(|_| change.listed && group.supports(version::APPLY_JOINED_SEQ));
+    let joined_seq = match held {
+        _ if !change.listed || !group.supports(version::APPLY_JOINED_SEQ) => 0,
+        // A request to join lists the group again for its owner.
+        Some(held) if held.listed => held.joined().unwrap_or(0),
+        _ => change.source_seq,
+    };
     let listed = ListedValue {
-        joined_seq: stays.and_then(|held| held.joined()).unwrap_or(0),
+        joined_seq,
         source_seq: change.source_seq,
         source_quiet: change.source_quiet,
         listed: change.listed,

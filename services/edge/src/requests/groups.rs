@@ -29,6 +29,8 @@ const NAMED_GROUPS: usize = 50;
 /// Most groups that are read when a session begins. The client requests further groups by
 /// page.
 const GROUPS_MAX: usize = limits::PASSIVE_GROUPS_MAX;
+/// The same with the groups that the user has left lately, whose rows still exist.
+const ROWS_MAX: usize = 5 * GROUPS_MAX;
 /// The first and the longest pause between attempts to follow the user's list.
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(30));
 
@@ -114,11 +116,12 @@ async fn named_groups(
 
 /// Reads the list up to [`GROUPS_MAX`]. Also returns whether there are more groups.
 async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, bool), Fault> {
-    let (mut all, mut after) = (Vec::new(), Bytes::new());
+    let (mut all, mut after, mut listed) = (Vec::new(), Bytes::new(), 0);
     loop {
         let (page, next) = list_page(session, after, limits::PAGE_ROWS).await?;
+        listed += page.iter().filter(|(_, value)| value.listed).count();
         all.extend(page);
-        if next.is_empty() || all.len() >= GROUPS_MAX {
+        if next.is_empty() || listed >= GROUPS_MAX || all.len() >= ROWS_MAX {
             return Ok((all, !next.is_empty()));
         }
         after = next;
