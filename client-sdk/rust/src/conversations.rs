@@ -9,6 +9,7 @@ use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GroupSummary, LastMessage, ListGroups, NotifyAbout};
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, watch};
@@ -229,6 +230,14 @@ impl Conversations {
         match event {
             Event::Bump { group, .. } | Event::AccessLost { group, .. } => {
                 self.stale.insert(group);
+            }
+            // The home stores a cursor a moment after its answer, and an active group gets no bump.
+            Event::RowsChanged { group, rows } => {
+                let own_cursor = RowKey::Cursor(self.client.user());
+                let mut keys = rows.iter().map(|row| RowKey::from_slice(&row.key));
+                if keys.any(|key| key.is_ok_and(|key| key == own_cursor)) {
+                    self.stale.insert(group);
+                }
             }
             Event::HistoryReset { group } => {
                 if let Some(summary) = self.groups.get_mut(&group) {

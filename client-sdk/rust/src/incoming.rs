@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_wire::{ClientMsgId, GroupId};
+use futures_util::FutureExt;
 use tokio::sync::broadcast::{self, error::RecvError};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};
@@ -197,6 +198,9 @@ impl Incoming {
             // The answer to the previous message may have failed for that, so it is not finished.
             return Err(self.source.client.ended());
         }
+        while let Some(Some(event)) = self.events.next().now_or_never() {
+            self.note(event)?;
+        }
         loop {
             if let Some(arrival) = self.continue_turn().await? {
                 return Ok(arrival);
@@ -231,6 +235,10 @@ impl Incoming {
         let Some(turn) = &mut self.current else {
             return Ok(None);
         };
+        if !self.schedule.has(turn.group) {
+            turn.messages.clear();
+            turn.end = turn.given;
+        }
         if let Some(gap) = turn.gap.take() {
             return Ok(Some(Arrival::Gap(turn.group, gap)));
         }
@@ -357,6 +365,9 @@ impl Incoming {
             Ok(_) => self.schedule.failed(group, Instant::now()),
             Err(error) => {
                 self.schedule.failed(group, Instant::now());
+                if error.is_temporary() {
+                    self.schedule.doubt_region_of(group, Instant::now());
+                }
                 // If the user has lost one group of many, the list will say so.
                 let spares_others = error.code().is_some() && self.source.only.is_none();
                 if !may_pass(&error) && !spares_others {

@@ -10,7 +10,7 @@ use folkmoot_client::{
 use tokio::time::timeout;
 
 use super::node::Cluster;
-use super::people::{connect, runtime, until};
+use super::people::{connect, make_group, runtime, until};
 use super::tentative::PATIENCE;
 
 fn options(folder: &Path) -> IncomingOptions {
@@ -146,6 +146,15 @@ fn a_stream_starts_where_it_is_told_and_a_stop_loses_no_new_group() {
         expect(&mut now, "new").await;
         expect(&mut history, "new").await;
 
+        std::fs::write(folder.path().join(format!("{}.position", group.id())), "?")
+            .expect("written");
+        let mut damaged = of_bot
+            .incoming(options(folder.path()))
+            .await
+            .expect("a stream");
+        let error = damaged.next().await.expect_err("no position");
+        assert!(error.to_string().contains("damaged"), "{error}");
+
         group.ban(bot.user()).await.expect("banned");
         let end = timeout(PATIENCE, history.next()).await.expect("an end");
         let code = end.expect_err("no access").code();
@@ -169,5 +178,36 @@ fn a_stream_starts_where_it_is_told_and_a_stop_loses_no_new_group() {
         assert_eq!(texts(&group, Some(seq + 1), 1).await, ["order"]);
         assert_eq!(texts(&group, Some(seq), 50).await, ["before", "old", "new"]);
         assert!(texts(&group, Some(2), 50).await.is_empty());
+    });
+}
+
+#[test]
+fn a_lost_home_holds_up_neither_the_answer_nor_the_other_groups() {
+    let mut cluster = Cluster::start(&["eu", "us", "ap"], &["--shards", "2"]);
+    let [far, near] = ["us", "eu"].map(|region| make_group(&cluster.nodes[0], region, region).0);
+    let folder = tempfile::tempdir().expect("a folder");
+    let runtime = runtime();
+    let (ann, mut incoming, question) = runtime.block_on(async {
+        let ann = connect(&cluster.nodes[0], "ann", Carrier::Quic).await;
+        let bot = connect(&cluster.nodes[0], "bot", Carrier::Quic).await;
+        for id in [far, near] {
+            bot.group(id).join("bot").await.expect("an open group");
+        }
+        // A region accepts messages only for the groups that it has a copy of.
+        ann.group(far).activate().await.expect("a member");
+        ann.group(far).send("far").await.expect("said");
+        let mut incoming = bot
+            .incoming(options(folder.path()))
+            .await
+            .expect("a stream");
+        let question = expect(&mut incoming, "far").await;
+        (ann, incoming, question)
+    });
+    cluster.nodes[1].kill();
+    runtime.block_on(async {
+        let answer = timeout(PATIENCE, question.answer("later")).await;
+        assert_eq!(answer.expect("no wait").expect("kept").expect("new").seq, 0);
+        ann.group(near).send("near").await.expect("said");
+        expect(&mut incoming, "near").await;
     });
 }

@@ -10,6 +10,7 @@ use folkmoot_wire::{ClientMsgId, Code};
 use crate::core::incoming::answer_id;
 use crate::core::messages::Message;
 use crate::error::Result;
+use crate::event::{Event, Events};
 use crate::group::Group;
 use crate::message::SendOptions;
 use crate::receipt::Sent;
@@ -32,6 +33,10 @@ impl IncomingMessage {
     /// Sends a message to the group, in the thread of this one. If the stream gives this message again
     /// after a restart, its first, second and further answers are each sent only once: the result is
     /// `None` for one that was sent before. For that, keep the client's store, which has its device.
+    /// This holds for a week after the message.
+    ///
+    /// While the home of the group is unreachable, this returns once the region of the edge keeps the
+    /// answer, so that other groups need not wait. The seq is 0 then.
     ///
     /// # Errors
     /// As [`Group::send`].
@@ -41,7 +46,7 @@ impl IncomingMessage {
     }
 
     /// Like [`IncomingMessage::answer`], once for each key. Use it if the order of your answers can
-    /// differ from run to run.
+    /// differ from run to run. A refusal stays with its key: try again with another one.
     ///
     /// # Errors
     /// As [`Group::send`].
@@ -63,7 +68,13 @@ impl IncomingMessage {
             client_msg_id: id.to_bytes(),
             ..send.clone()
         };
-        match self.group.queue(with_id).await?.await {
+        let events = self.group.client.events();
+        let result = tokio::select! {
+            biased;
+            result = self.group.queue(with_id).await? => result,
+            Some(sent) = accepted(events, id) => Ok(sent),
+        };
+        match result {
             Ok(sent) => Ok(Some(sent).filter(|sent| !sent.duplicate)),
             // The earlier answer had other words.
             Err(error) if error.code() == Some(Code::Conflict) => Ok(None),
@@ -71,6 +82,25 @@ impl IncomingMessage {
                 self.group.queue(send).await?.await.map(Some)
             }
             Err(error) => Err(error),
+        }
+    }
+}
+
+/// Waits until the region of the edge keeps the message with this id.
+async fn accepted(mut events: Events, id: ClientMsgId) -> Option<Sent> {
+    loop {
+        if let Event::Accepted {
+            client_msg_id, hlc, ..
+        } = events.next().await?
+            && client_msg_id == id
+        {
+            return Some(Sent {
+                seq: 0,
+                hlc,
+                id: None,
+                client_msg_id,
+                duplicate: false,
+            });
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Where a stream keeps its positions. Neither the read cursor nor the position in the local store
 //! serves: sending moves the first, and views move the second.
 
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Write};
 use std::path::PathBuf;
 
 use async_trait::async_trait;
@@ -47,7 +47,7 @@ impl PositionFiles {
         }
     }
 
-    /// Replaces the file at once, so that a killed process leaves the old or the new position.
+    /// Replaces the file at once, so that a crash leaves the old or the new position.
     fn write(&self, group: GroupId, position: Position) -> io::Result<()> {
         let mut folder = std::fs::DirBuilder::new();
         #[cfg(unix)]
@@ -55,7 +55,9 @@ impl PositionFiles {
         folder.recursive(true).create(&self.folder)?;
         let path = self.path(group);
         let new = path.with_extension("new");
-        std::fs::write(&new, position.to_bytes())?;
+        let mut file = std::fs::File::create(&new)?;
+        file.write_all(&position.to_bytes())?;
+        file.sync_data()?;
         std::fs::rename(&new, path)
     }
 }
@@ -65,8 +67,12 @@ impl PositionFiles {
 impl Positions for PositionFiles {
     async fn load(&self, group: GroupId) -> Result<Option<Position>, StoreError> {
         match std::fs::read(self.path(group)) {
-            // A loss of power can leave an empty file.
-            Ok(bytes) => Ok(Position::from_bytes(&bytes)),
+            // Earlier releases could leave an empty file at a loss of power.
+            Ok(bytes) if bytes.is_empty() => Ok(None),
+            Ok(bytes) => Position::from_bytes(&bytes).map(Some).ok_or_else(|| {
+                let damage = io::Error::other("it is damaged; without it, the group begins again");
+                self.error(group, "read", &damage)
+            }),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
             Err(error) => Err(self.error(group, "read", &error)),
         }

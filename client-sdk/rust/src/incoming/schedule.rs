@@ -39,6 +39,7 @@ pub(super) struct Fetch {
     pub(super) position: Option<Position>,
     /// There is no need for a page if the position is at this head.
     pub(super) head: Option<Position>,
+    pub(super) is_doubtful: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -93,7 +94,7 @@ impl Schedule {
         }
         match (listed.head, followed.state) {
             (None, State::Idle) => self.retry_at(listed.group, now),
-            (None, State::DoubtfulFrom(_)) => {}
+            (head, State::DoubtfulFrom(_)) if head.is_none() || head == followed.head => {}
             (head, _) => self.changed(listed.group, head),
         }
     }
@@ -146,6 +147,7 @@ impl Schedule {
             joined: followed.joined,
             position: followed.position,
             head: followed.head.filter(|_| !needs_page),
+            is_doubtful,
         })
     }
 
@@ -183,6 +185,16 @@ impl Schedule {
             followed.failures = followed.failures.saturating_add(1);
             let pause = RETRY.bound(followed.failures);
             self.retry_at(group, now + pause);
+        }
+    }
+
+    /// The groups that were created in one region mostly fail together.
+    pub(super) fn doubt_region_of(&mut self, failed: GroupId, now: Instant) {
+        for group in std::mem::take(&mut self.due) {
+            match group.region() == failed.region() {
+                true => self.retry_at(group, now),
+                false => self.due.push_back(group),
+            }
         }
     }
 

@@ -1,12 +1,14 @@
 //! The requests of a stream.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GroupSummary, ListGroups};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
+use tokio::time::timeout;
 
 use super::positions::Positions;
 use super::schedule::{Fetch, Listed};
@@ -17,6 +19,8 @@ use crate::group::Range;
 
 /// Entries of one turn.
 const TURN: u32 = 50;
+/// A group that takes longer for its page becomes doubtful, and makes room for others.
+const FIRST_ATTEMPT: Duration = Duration::from_secs(3);
 
 #[derive(Clone)]
 pub(super) struct Source {
@@ -117,9 +121,15 @@ impl Source {
             limit: TURN,
             ..Range::default()
         };
-        let page = self
-            .call(self.client.group(fetch.group).history(range))
-            .await?;
+        let group = self.client.group(fetch.group);
+        let page = self.call(async {
+            match fetch.is_doubtful {
+                true => group.history(range).await,
+                false => (timeout(FIRST_ATTEMPT, group.history(range)).await)
+                    .unwrap_or_else(|_| Err(Fault::from(Code::Deadline).into())),
+            }
+        });
+        let page = page.await?;
         let turn = reader
             .turn(position, &page)
             .map_err(ClientError::Protocol)?;
@@ -131,7 +141,7 @@ impl Source {
         if saved.is_some() || reader.joined.is_some() || self.start == IncomingStart::History {
             return Ok(saved.unwrap_or_default());
         }
-        // An older node does not say where the user joined. Both guesses move, so save them now.
+        // The node cannot tell where the user joined. Both guesses move, so save them now.
         let info = self.call(self.client.group(reader.group).info()).await?;
         let membership = info.me.and_then(|member| member.authority);
         let position = Position::default()

@@ -82,3 +82,25 @@ fn a_group_that_returns_during_its_turn_gets_no_second_one_beside_it() {
     schedule.finished(group(1), at(5), 5, now);
     assert_eq!(turns(&mut schedule, now), [group(1)]);
 }
+
+#[test]
+fn a_region_that_fails_with_many_due_groups_makes_room() {
+    let (mut schedule, now) = (Schedule::default(), Instant::now());
+    for number in 0..100 {
+        schedule.add(listed(number, Some(5)), now);
+    }
+    let healthy = GroupId::new(RegionId(2), Slot(2), [0; 11]);
+    schedule.add(
+        Listed {
+            group: healthy,
+            ..listed(0, Some(5))
+        },
+        now,
+    );
+    for group in turns(&mut schedule, now) {
+        schedule.failed(group, now);
+        schedule.doubt_region_of(group, now);
+    }
+    schedule.add(listed(99, Some(5)), now);
+    assert_eq!(turns(&mut schedule, now)[DOUBTFUL_FETCHES..], [healthy]);
+}
