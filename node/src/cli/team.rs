@@ -166,7 +166,7 @@ pub(super) fn kind_commands(listing: Command) -> Command {
             .about("Give this kind to all users who have none")
             .arg(name.clone()),
         Command::new("remove")
-            .about("Remove a kind: its users may do nothing. A built-in one gets its usual rights back")
+            .about("Remove a kind: its users lose its rights, and keep their groups. A built-in one gets its usual rights back")
             .arg(name),
     ])
 }

@@ -114,3 +114,23 @@ fn the_first_owner_of_a_cluster_in_use_turns_no_team_on() {
         assert_refused(refused, (400, "invalid"));
     });
 }
+
+#[test]
+fn removing_a_kind_that_a_rule_names_says_what_to_do() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let (node, _) = start(folder.path(), &[]);
+    for change in [
+        "set agent --reach *",
+        "set customer --reach agent",
+        "default customer",
+    ] {
+        let arguments: Vec<&str> = ["kind"].into_iter().chain(change.split(' ')).collect();
+        super::node::until(change, || {
+            node.ask(&arguments).status.success().then_some(())
+        });
+    }
+    for (kind, advice) in [("agent", "kind set customer"), ("customer", "kind default")] {
+        let refusal = node.ask(&["kind", "remove", kind]).stderr;
+        assert!(String::from_utf8_lossy(&refusal).contains(advice), "{kind}");
+    }
+}

@@ -247,7 +247,29 @@ pub(in crate::admin) async fn remove_kind(
         let detail = "there is no such kind, or it has its built-in rights: see `folkmoot kind ls`";
         return Err(Fault::new(Code::NotFound, detail).into());
     }
+    // A built-in kind remains.
+    if !kinds::names(&MetaState::default()).contains(&name.as_str())
+        && let Some(detail) = state.kinds.as_ref().and_then(|all| use_of(all, &name))
+    {
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
     change_kinds(admin, |all| all.kinds.retain(|held| held.name != name)).await
+}
+
+/// Says which rule still names a kind.
+fn use_of(all: &UserKinds, name: &str) -> Option<String> {
+    if all.default == name {
+        return Some(format!(
+            "{name} is the default kind: choose another with `folkmoot kind default` first"
+        ));
+    }
+    let mut others = all.kinds.iter().filter(|kind| kind.name != name);
+    let other = &others
+        .find(|kind| kind.reach.iter().any(|reached| reached == name))?
+        .name;
+    Some(format!(
+        "the kind {other} reaches {name}: change that with `folkmoot kind set {other}` first"
+    ))
 }
 
 async fn change_kinds(admin: Arc<Admin>, change: impl FnOnce(&mut UserKinds)) -> Answer {
