@@ -1,6 +1,6 @@
 // Another application shapes the components. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
@@ -86,6 +86,7 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
   const ann = await User.start(t, Browser, await serve(t, "shaping_page.tsx", PAGE), 1100, 800);
   const { browser } = ann;
   const [list, chat] = [component(ann, ".list"), component(ann, ".chat")];
+  const readme = component(ann, "#root > div > div");
   const shape = (properties) => browser.value(`shape(${JSON.stringify(properties)})`);
   const signIn = async (user) =>
     browser.value(`signIn("${server.url.replace("http", "ws")}v1/ws", "${await server.node.token(user)}")`);
@@ -271,6 +272,43 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     await list.reads(".empty", "No tickets");
     await chat.reads("[role=alert]");
     await ann.lacks(".order");
+  });
+
+  await step("the README's page fits a phone", async () => {
+    const [, source] = /```tsx(.*?)```/s.exec(readFileSync(place("../../client-sdk/react/README.md"), "utf8"));
+    const filled = source
+      .replace("127.0.0.1:7080", new URL(server.url).host)
+      .replace("…", await server.node.token("ann"));
+    const script = join(folder, "readme.tsx");
+    writeFileSync(script, `${filled} import { createRoot } from "react-dom/client"; createRoot(root).render(<App />);`);
+    const html = PAGE.replace(
+      "<body>",
+      `<meta name="viewport" content="width=device-width"><body><div id="root"></div>`,
+    );
+    await browser.view(390, 780, false);
+    await browser.go(await serve(t, script, html));
+    await readme.click(".entry", "Long");
+    await readme.reads(".message", "All read");
+    await ann.sees(
+      `((box) => box?.width > 350 && box.right <= 390 && box.top < 780)(${readme.find(".composer")}?.getBoundingClientRect())`,
+      "a wide composer",
+    );
+  });
+
+  await step("typing does not reach the page's shortcuts", async () => {
+    await browser.value(
+      `window.heard = []; for (const name of ["keydown", "keypress", "keyup"]) document.addEventListener(name, ({ key }) => heard.push(key))`,
+    );
+    await browser.value(`${readme.find("textarea")}.focus()`);
+    for (const key of "and/or") {
+      await browser.call("Input.dispatchKeyEvent", { type: "keyDown", key, text: key });
+      await browser.call("Input.dispatchKeyEvent", { type: "keyUp", key });
+    }
+    await browser.press("Enter");
+    await readme.reads(".message", "and/or");
+    await browser.press("m", "Control");
+    await browser.press("Escape");
+    assert.deepEqual(await browser.value("heard"), ["m", "m", "Escape", "Escape"]);
   });
   assert.deepEqual(ann.faults, []);
 });

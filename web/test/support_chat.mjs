@@ -51,13 +51,15 @@ test("a customer gets answers from the bot and an agent", { timeout: 300_000 }, 
   const server = run("server.mjs");
   const shop = String(await Promise.race([once(server.stdout, "data"), once(server, "exit")])).trim();
   assert.match(shop, /^http:/, "the server has stopped");
+  const [customer, agent] = await Promise.all(["ann", "sam"].map((sub) => node.connect(sub)));
+  await (await customer.openDirect(idOf(agent))).send("This is no ticket").done;
   const ann = await User.start(t, Browser, `${shop}?user=ann`, 390, 780);
   const sam = await User.start(t, Browser, `${shop}?user=sam`, 1280, 800);
   const [hers, his, tickets] = [component(ann, ".chat"), component(sam, ".chat"), component(sam, ".tickets")];
 
   await step("the bot answers each question once, also those from while it was stopped", async () => {
     await tickets.reads(".empty", "No open tickets");
-    await ann.reads("Start a chat");
+    await ann.reads("Start a chat", ".welcome");
     await ann.shot("support-welcome");
     await ann.press("Start a chat");
     await hers.reads(".message", "Hello!");
@@ -75,7 +77,7 @@ test("a customer gets answers from the bot and an agent", { timeout: 300_000 }, 
 
   await step("another customer reaches only agents, closes no ticket, and cannot forge an order", async () => {
     const ask = (path) => fetch(`${shop}${path}?user=bob`, { method: "POST" });
-    const [bob, customer, agent] = await Promise.all(["bob", "ann", "sam"].map((sub) => node.connect(sub)));
+    const bob = await node.connect("bob");
     await assert.rejects(bob.openDirect(idOf(customer)), { name: "not_found" });
     await ask("open");
     while (bob.conversations.list.length === 0) await new Promise((resolve) => bob.conversations.on("change", resolve));

@@ -4390,6 +4390,11 @@ var init_codes = __esm({
 });
 
 // src/errors.ts
+function ignorable(result2) {
+  result2.catch(() => {
+  });
+  return result2;
+}
 function asError(thrown) {
   if (thrown instanceof FolkmootError) return thrown;
   const text = thrown instanceof Error ? thrown.message : String(thrown);
@@ -7605,14 +7610,14 @@ var PresenceWatch = class {
   }
   /**
    * Shows others that this user is typing, for six seconds. Call it about every four seconds while the user types.
-   * Rejects in groups with more than 200 members.
+   * Rejects in groups with more than 200 members. You need not await or catch it.
    */
-  async typing() {
-    await this.#type(false);
+  typing() {
+    return ignorable(this.#type(false));
   }
   /** Shows others that this user has stopped typing. After a message, this is not necessary. */
-  async stopped() {
-    await this.#type(true);
+  stopped() {
+    return ignorable(this.#type(true));
   }
   /** @internal Uses a session in which the group is active. */
   attach(session) {
@@ -10941,7 +10946,10 @@ var Group = class extends Emitter {
    * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
    * even if the client has to reconnect first.
    */
-  async markRead(seq = this.tip?.seq ?? 0) {
+  markRead(seq = this.tip?.seq ?? 0) {
+    return ignorable(this.#markRead(seq));
+  }
+  async #markRead(seq) {
     if (seq === 0 || (this.#roster.cursors.get(this.me ?? "")?.seq ?? 0) >= seq) return;
     const history = this.#histories;
     await this.#reading.upTo(seq);

@@ -49,6 +49,12 @@ export const deadlineError = (): FolkmootError => FolkmootError.of(Code.Deadline
 /** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */
 export const canSucceedLater = (error: FolkmootError): boolean => error.temporary || error.code === Code.StorageFailed;
 
+/** For calls that programs rarely await: only one that does learns of a failure. Node ends at an unhandled rejection. */
+export function ignorable<T>(result: Promise<T>): Promise<T> {
+  result.catch(() => {});
+  return result;
+}
+
 /** Turns any thrown value into a FolkmootError. */
 export function asError(thrown: unknown): FolkmootError {
   if (thrown instanceof FolkmootError) return thrown;

@@ -6,7 +6,7 @@ import type { Deferred, DeferredReaction } from "./deferred.ts";
 import { editText } from "./edit_text.ts";
 import { Emitter } from "./emitter.ts";
 import { readEntry, type Entry } from "./entry.ts";
-import { Code, FolkmootError, LocalCode, asError, disconnected } from "./errors.ts";
+import { Code, FolkmootError, LocalCode, asError, disconnected, ignorable } from "./errors.ts";
 import {
   GetCursorsSchema, GetGroupSchema,
   type Activated, type Bump, type Deliver, type Gap, type GroupInfo, type GroupProfile, type Presences, type Responses, type Resume, type RowsChanged,
@@ -496,7 +496,11 @@ export class Group extends Emitter<GroupEvents> {
    * Marks the entries up to `seq` as read, by default all of the timeline. Resolves when a server has accepted this,
    * even if the client has to reconnect first.
    */
-  async markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
+  markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
+    return ignorable(this.#markRead(seq));
+  }
+
+  async #markRead(seq: number): Promise<void> {
     if (seq === 0 || (this.#roster.cursors.get(this.me ?? "")?.seq ?? 0) >= seq) return;
     const history = this.#histories;
     await this.#reading.upTo(seq);

@@ -1,7 +1,7 @@
 /** Watches which members of a group are online, and which are typing. */
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
-import { LocalCode, asError, disconnected } from "./errors.ts";
+import { LocalCode, asError, disconnected, ignorable } from "./errors.ts";
 import { TypingSchema, WatchPresenceSchema, type Presences, type UserPresence } from "./gen/folkmoot/v1/client_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
 import { WATCHED_USERS } from "./limits.ts";
@@ -52,15 +52,15 @@ export class PresenceWatch {
 
   /**
    * Shows others that this user is typing, for six seconds. Call it about every four seconds while the user types.
-   * Rejects in groups with more than 200 members.
+   * Rejects in groups with more than 200 members. You need not await or catch it.
    */
-  async typing(): Promise<void> {
-    await this.#type(false);
+  typing(): Promise<void> {
+    return ignorable(this.#type(false));
   }
 
   /** Shows others that this user has stopped typing. After a message, this is not necessary. */
-  async stopped(): Promise<void> {
-    await this.#type(true);
+  stopped(): Promise<void> {
+    return ignorable(this.#type(true));
   }
 
   /** @internal Uses a session in which the group is active. */

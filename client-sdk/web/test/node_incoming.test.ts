@@ -375,6 +375,17 @@ describe("incoming", { concurrency: 6 }, () => {
   });
 });
 
+test("a bot that awaits neither typing nor reading survives the end of its client", async () => {
+  const { bot, ticket } = await shop();
+  const client = bot();
+  const group = client.group((await ticket("question")).id);
+  await eventually(() => group.unread > 0 && group.readTo !== undefined && group.tip !== undefined, "the group");
+  const calls = [group.presence.typing(), group.presence.stopped(), group.markRead()];
+  client.close();
+  await new Promise(setImmediate); // by now, an unhandled rejection has failed this test
+  for (const call of calls) await assert.rejects(call);
+});
+
 test("groups that have left the list do not count against the limit", async (t) => {
   const { bot, ticket } = await shop();
   await ticket("question");

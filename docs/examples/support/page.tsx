@@ -44,7 +44,8 @@ const texts = {
 const chat = { ...look, className: "chat", features, texts, renderers: { "shop.order": Order } };
 
 function Customer() {
-  const [tickets, isLoaded] = [useConversations(), useConversationsLoaded()];
+  const isLoaded = useConversationsLoaded();
+  const tickets = useConversations().filter(({ data }) => data?.open !== undefined);
   const ticket = tickets.find(({ data }) => data?.open) ?? tickets[0];
   const start = <Action path="/open" label="Start a chat" />;
   return (

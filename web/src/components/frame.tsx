@@ -1,6 +1,6 @@
 /** What surrounds each component: a shadow root that keeps its styles apart from the page's, the theme, and the chat. */
 import { useOpenGroups } from "@folkmoot/react";
-import { type ReactNode, useCallback, useState } from "react";
+import { type KeyboardEvent, type ReactNode, useCallback, useState } from "react";
 import { createPortal } from "react-dom";
 import { Chat, ChatProvider } from "../app/chat.ts";
 import { useMedia } from "../app/hooks.ts";
@@ -52,13 +52,33 @@ export function Frame(props: FrameProps) {
   );
 }
 
+const WRITING_KEY = /^(.|Enter|Backspace|Delete|Home|End|Arrow\w+|Dead|Process|Unidentified)$/u;
+
+/** The page's shortcuts skip fields by `event.target`, but for our fields they only see the shadow host. */
+function keepTyping(event: KeyboardEvent): void {
+  const target = event.target as Element;
+  const isInField =
+    event.currentTarget.contains(target) && target.closest("input, textarea, select, [contenteditable]") !== null;
+  // Windows reports AltGr as Control with Alt.
+  const isCommand = event.metaKey || (event.ctrlKey && !event.altKey);
+  if (isInField && !isCommand && WRITING_KEY.test(event.key)) event.stopPropagation();
+}
+
+const KEEP_TYPING = { onKeyDown: keepTyping, onKeyPress: keepTyping, onKeyUp: keepTyping };
+
 function Inside({ root, groups, theme = "system", children }: FrameProps & { root: ShadowRoot; groups: OpenGroups }) {
   const { chat, key } = sharedChat(groups);
   const { language } = usePreferences();
   const systemTheme = useMedia("(prefers-color-scheme: dark)") ? "dark" : "light";
   const [overlays, setOverlays] = useState<HTMLElement | null>(null);
   return (
-    <div className="embedded" part="chat" lang={language} data-theme={theme === "system" ? systemTheme : theme}>
+    <div
+      className="embedded"
+      part="chat"
+      lang={language}
+      data-theme={theme === "system" ? systemTheme : theme}
+      {...KEEP_TYPING}
+    >
       <ChatProvider key={key} value={chat}>
         {overlays && children({ root, overlays })}
       </ChatProvider>

@@ -28,5 +28,7 @@ export declare const protocolError: (what: string) => FolkmootError;
 export declare const deadlineError: () => FolkmootError;
 /** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */
 export declare const canSucceedLater: (error: FolkmootError) => boolean;
+/** For calls that programs rarely await: only one that does learns of a failure. Node ends at an unhandled rejection. */
+export declare function ignorable<T>(result: Promise<T>): Promise<T>;
 /** Turns any thrown value into a FolkmootError. */
 export declare function asError(thrown: unknown): FolkmootError;

@@ -20,7 +20,7 @@ export declare class PresenceWatch {
     watch(users: Iterable<string>): void;
     /**
      * Shows others that this user is typing, for six seconds. Call it about every four seconds while the user types.
-     * Rejects in groups with more than 200 members.
+     * Rejects in groups with more than 200 members. You need not await or catch it.
      */
     typing(): Promise<void>;
     /** Shows others that this user has stopped typing. After a message, this is not necessary. */

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-OHSUH7LV.js";import"./part-ANNMU73E.js";import"./part-KRFUT2MI.js";import"./part-6QZEYDLY.js";import"./part-GRPZZ2IU.js";import"./part-Q3XGYCJU.js";import"./part-OUJQ2UC4.js";import"./part-B3AMS7JK.js";export{r as Members,o as roleName};

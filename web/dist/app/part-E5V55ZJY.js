@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-265LIYPL.js";import"./part-DCOI7YMB.js";import"./part-32Z47PBC.js";import"./part-OUJQ2UC4.js";import"./part-B3AMS7JK.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};
