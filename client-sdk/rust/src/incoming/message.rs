@@ -36,7 +36,8 @@ impl IncomingMessage {
     /// This holds for a week after the message.
     ///
     /// While the home of the group is unreachable, this returns once the region of the edge keeps the
-    /// answer, so that other groups need not wait. The seq is 0 then.
+    /// answer; the seq is 0 then. A region without a copy of the group cannot, and this waits for the
+    /// home. If you drop the future after a timeout, the answer is still sent.
     ///
     /// # Errors
     /// As [`Group::send`].
