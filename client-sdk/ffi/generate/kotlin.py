@@ -7,6 +7,7 @@ from model import HEADER, Call, Field, Form, Forms, Named, Table, camel, doc_lin
 # Numbers are signed, because Java cannot use the others.
 LONG = Form("Long", "Datum.Whole(<value>.toULong())", "<value>.asLong()")
 TEXT = Form("String", "Datum.Text(<value>)", "<value>.asText()")
+PATH = Form("File", "Datum.Text(<value>.absolutePath)")
 FORMS = Forms(
     {
         "nothing": Form("Unit"),
@@ -20,7 +21,8 @@ FORMS = Forms(
         "bytes": Form("ByteArray", "Datum.Binary(<value>)", "(<value> as Datum.Binary).value"),
         "time": Form("Instant", "datumOf(<value>)", "Instant.ofEpochMilli(<value>.asLong())"),
         "duration": Form("Duration", "datumOf(<value>)", "<value>.asLong().milliseconds"),
-        "path": Form("File", "Datum.Text(<value>.absolutePath)"),
+        "path": PATH,
+        "source": PATH,
         "group": Form("Group", read="Group(calls, <value>.asText())"),
         "record": Form("<name>", "<value>.origin.required().datum", "read<name>(<value>.asItems(), calls)"),
         "optional": Form(

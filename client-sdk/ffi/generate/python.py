@@ -19,6 +19,7 @@ RESULTS = Forms(
         "time": Form("datetime", "_data.of_time(<value>)", "_data.to_time(<value>)"),
         "duration": Form("float", "_data.of_seconds(<value>)", "<value>.value / 1000"),
         "path": Form("str | PathLike[str]", "_data.of_path(<value>)"),
+        "source": Form("_data.Source", "_data.of_source(<value>)"),
         "json": Form("dict[str, Any]", "_data.of_json(<value>)", "_data.to_json(<value>)"),
         "group": Form("Group", read="calls.group(<value>.value)"),
         "record": Form("<name>", "_data.origin_of(<value>).datum", "<name>._read(<value>.value, calls)"),

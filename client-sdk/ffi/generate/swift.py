@@ -7,6 +7,7 @@ from model import HEADER, Call, Field, Form, Forms, Named, Table, camel, doc_lin
 # The library refuses what a negative number becomes.
 INT = Form("Int", "Datum.whole(value: UInt64(truncatingIfNeeded: <value>))", "Int(clamping: <value>.asWhole())")
 TEXT = Form("String", "Datum.text(value: <value>)", "<value>.asText()")
+PATH = Form("URL", "Datum.text(value: <value>.path)")
 FORMS = Forms(
     {
         "flag": Form("Bool", "Datum.flag(value: <value>)", "<value>.asFlag()"),
@@ -21,7 +22,8 @@ FORMS = Forms(
             "Date", "Datum(seconds: <value>.timeIntervalSince1970)", "Date(timeIntervalSince1970: <value>.asSeconds())"
         ),
         "duration": Form("TimeInterval", "Datum(seconds: <value>)", "<value>.asSeconds()"),
-        "path": Form("URL", "Datum.text(value: <value>.path)"),
+        "path": PATH,
+        "source": PATH,
         "group": Form("Folkmoot.Group", read="Folkmoot.Group(id: <value>.asText(), calls: calls)"),
         "record": Form("Folkmoot.<name>", "Datum(origin: <value>.origin)", "Folkmoot.<name>(<value>.asItems(), calls)"),
         "optional": Form("<inner>?", "Datum(optional: <value>) { <inner> }", "<value>.asOptional { try <inner> }"),

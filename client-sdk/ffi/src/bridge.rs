@@ -1,7 +1,7 @@
 //! The object that the layers call.
 
 use std::panic::AssertUnwindSafe;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use folkmoot_client::Code;
 use futures_util::FutureExt;
@@ -19,17 +19,27 @@ use crate::shared::Shared;
 /// Runs all clients of the process, on one thread. Calls then begin in their order, which the
 /// scheduler for several threads does not keep. And a reader cannot subscribe to a feed in the
 /// moment in which the feed ends.
-static RUNTIME: LazyLock<std::io::Result<Handle>> = LazyLock::new(|| {
+fn runtime() -> std::io::Result<Handle> {
+    /// With the id of its process: a forked child has no thread of its parent.
+    static RUNNING: Mutex<Option<(u32, Handle)>> = Mutex::new(None);
+    let mut running = RUNNING.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some((process, handle)) = &*running
+        && *process == std::process::id()
+    {
+        return Ok(handle.clone());
+    }
     let runtime = Builder::new_current_thread().enable_all().build()?;
     let handle = runtime.handle().clone();
     let thread = std::thread::Builder::new().name("folkmoot".into());
     thread.spawn(move || runtime.block_on(std::future::pending::<()>()))?;
+    *running = Some((std::process::id(), handle.clone()));
     Ok(handle)
-});
+}
 
 /// The client of one user. Only [`Bridge::next_news`] blocks.
 #[derive(uniffi::Object)]
 pub struct Bridge {
+    process: u32,
     runtime: Handle,
     shared: Arc<Shared>,
     readers: Readers,
@@ -45,7 +55,7 @@ impl Bridge {
     /// When the settings are invalid, or the folder cannot be created.
     #[uniffi::constructor]
     pub fn new(settings: Settings) -> std::result::Result<Self, BridgeError> {
-        let runtime = RUNTIME.as_ref().map_err(|error| {
+        let runtime = runtime().map_err(|error| {
             Failure::new(
                 Code::Internal.name(),
                 format!("cannot start a thread: {error}"),
@@ -54,6 +64,7 @@ impl Bridge {
         settings.prepare()?;
         let session = Arc::new(Session::new(settings));
         let bridge = Self {
+            process: std::process::id(),
             runtime: runtime.clone(),
             shared: Arc::new(Shared::new(session.clone())),
             readers: Readers::default(),
@@ -165,6 +176,8 @@ impl Bridge {
 
 impl Drop for Bridge {
     fn drop(&mut self) {
-        self.shut_down(false);
+        if self.process == std::process::id() {
+            self.shut_down(false);
+        }
     }
 }

@@ -34,6 +34,7 @@ mod rows;
 mod sending;
 mod session;
 mod shared;
+mod source;
 mod table;
 mod timeline;
 mod types;

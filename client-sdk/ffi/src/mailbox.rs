@@ -1,9 +1,10 @@
 //! The news that wait for the thread of the layer.
 
+// `parking_lot` lists waiting threads in one table, where a forked child would find dead ones.
+use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use folkmoot_client::{Code, Fault};
-use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
 
 use crate::failure::{Failure, Result};
@@ -33,9 +34,13 @@ struct State {
 }
 
 impl Mailbox {
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Reserves the room for the answer to a call.
     pub(crate) fn begin_call(&self) -> Result<()> {
-        let mut state = self.state.lock();
+        let mut state = self.lock();
         if state.has_ended {
             return Err(Failure::closed());
         }
@@ -49,7 +54,7 @@ impl Mailbox {
 
     pub(crate) fn answer(&self, call: u64, answer: Answer) {
         let news = News::Answered { call, answer };
-        self.state.lock().answers.push(news);
+        self.lock().answers.push(news);
         self.filled.notify_one();
     }
 
@@ -57,7 +62,7 @@ impl Mailbox {
     pub(crate) async fn token(&self) -> Token {
         let (waiter, token) = oneshot::channel();
         {
-            let mut state = self.state.lock();
+            let mut state = self.lock();
             state.token_waiters.retain(|waiter| !waiter.is_closed());
             state.token_waiters.push(waiter);
             state.is_token_wanted = true;
@@ -70,7 +75,7 @@ impl Mailbox {
     }
 
     pub(crate) fn give_token(&self, token: &Token) {
-        let waiters = std::mem::take(&mut self.state.lock().token_waiters);
+        let waiters = std::mem::take(&mut self.lock().token_waiters);
         for waiter in waiters {
             // The client may have given up this attempt.
             let _ = waiter.send(token.clone());
@@ -79,9 +84,12 @@ impl Mailbox {
 
     /// Blocks until there are news. Empty after the end.
     pub(crate) fn take(&self) -> Vec<News> {
-        let mut state = self.state.lock();
+        let mut state = self.lock();
         while state.answers.is_empty() && !state.is_token_wanted && !state.has_ended {
-            self.filled.wait(&mut state);
+            state = self
+                .filled
+                .wait(state)
+                .unwrap_or_else(PoisonError::into_inner);
         }
         let mut news = std::mem::take(&mut state.answers);
         state.open_calls -= news.len();
@@ -92,7 +100,7 @@ impl Mailbox {
     }
 
     pub(crate) fn end(&self) {
-        self.state.lock().has_ended = true;
+        self.lock().has_ended = true;
         self.filled.notify_all();
     }
 }

@@ -62,6 +62,11 @@ impl Settings {
         Path::new(&self.folder).join(&hash.to_hex().as_str()[..32])
     }
 
+    /// Has the uploads from memory while they run.
+    pub(crate) fn scratch_folder(&self) -> PathBuf {
+        self.user_folder().join("uploads")
+    }
+
     /// A builder with everything but a provider of tokens.
     pub(crate) fn builder(&self) -> ClientBuilder {
         let version = env!("CARGO_PKG_VERSION");

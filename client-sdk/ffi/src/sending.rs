@@ -1,9 +1,7 @@
 //! Makes messages of the arguments of calls, and stores them in their order.
 
-use std::path::{Path, PathBuf};
-
 use folkmoot_client::proto::{Attachment, Content, LinkPreview};
-use folkmoot_client::{Group, GroupId, Post, SendOptions, Upload, UserId};
+use folkmoot_client::{GroupId, Post, SendOptions, UserId};
 use folkmoot_wire::app_data;
 use futures_util::FutureExt;
 
@@ -11,6 +9,7 @@ use crate::datum::{Json, Kept};
 use crate::failure::{Failure, Result};
 use crate::rows::RefusalRow;
 use crate::shared::Shared;
+use crate::source::Source;
 
 #[derive(Default)]
 pub(crate) struct Draft {
@@ -20,7 +19,7 @@ pub(crate) struct Draft {
     pub(crate) reply_to: Option<u64>,
     pub(crate) thread: Option<u64>,
     pub(crate) mentions: Vec<UserId>,
-    pub(crate) files: Vec<PathBuf>,
+    pub(crate) files: Vec<Source>,
     pub(crate) uploaded: Vec<Kept<Attachment>>,
     pub(crate) preview: Option<Kept<LinkPreview>>,
 }
@@ -56,16 +55,12 @@ impl Draft {
         for file in self.uploaded {
             post = post.attach(file.clone());
         }
-        for path in &self.files {
+        for file in self.files {
             let group = shared.client().await?.group(group);
-            post = post.attach(upload_file(&group, path).await?);
+            post = post.attach(file.upload(shared, &group).await?);
         }
         Ok(post)
     }
-}
-
-pub(crate) async fn upload_file(group: &Group, path: &Path) -> Result<Attachment> {
-    Ok(group.upload(&mut Upload::open(path).await?).await?)
 }
 
 /// Stores a message and lets the client send it. With `waits_for_commit`, returns its seq.

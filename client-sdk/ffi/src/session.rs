@@ -210,6 +210,8 @@ impl Session {
         mut events: Events,
         wishes: &mut watch::Receiver<Wishes>,
     ) -> folkmoot_client::Result<()> {
+        // Only a killed process leaves something there.
+        let _ = std::fs::remove_dir_all(self.settings.scratch_folder());
         self.client.send_replace(Some(Ok(client.clone())));
         self.status
             .send_modify(|status| status.user = Some(client.user().to_string()));

@@ -999,7 +999,7 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
         calls.call("Group.leave", Datum.Text(this.id))
     }
 
-    /** Adds a user. */
+    /** Adds a user. Without a `nick`, the member has the name of that user. */
     suspend fun add(user: String, nick: String = ""): Unit {
         calls.call("Group.add", Datum.Text(this.id), Datum.Text(user), Datum.Text(nick))
     }

@@ -4,11 +4,13 @@ import json
 import os
 from collections.abc import Iterable, Iterator
 from datetime import UTC, datetime
-from typing import Any, NamedTuple, TypeVar
+from typing import IO, Any, NamedTuple, TypeVar
 
 from ._bindings import Datum
 from ._error import FolkmootError
 
+Content = bytes | bytearray | memoryview | IO[Any]
+Source = str | os.PathLike[str] | Content | tuple[str, Content]
 Item = TypeVar("Item")
 Record = TypeVar("Record", bound="Kept")
 
@@ -41,8 +43,8 @@ def origin_of(record: Kept) -> Origin:
 
 
 def items(values: Iterable[Item], name: str) -> Iterable[Item]:
-    if isinstance(values, str):
-        raise TypeError(f"`{name}` must be a list, not a string")
+    if isinstance(values, str | bytes | os.PathLike) or hasattr(values, "read"):
+        raise TypeError(f"`{name}` must be a list, not a single {type(values).__name__}")
     return values
 
 
@@ -70,6 +72,29 @@ def to_time(datum: Any) -> datetime:
 
 def of_path(path: str | os.PathLike[str]) -> Any:
     return Datum.TEXT(value=os.path.abspath(path))
+
+
+def of_source(source: Source) -> Any:
+    if isinstance(source, str | os.PathLike):
+        return of_path(source)
+    if isinstance(source, tuple) and len(source) == 2:
+        name, content = source
+    else:
+        path, content = getattr(source, "name", None), source
+        name = os.path.basename(path) if isinstance(path, str) else "file"
+    return Datum.ITEMS(value=[Datum.TEXT(value=name), Datum.BINARY(value=_read(content))])
+
+
+def _read(content: Any) -> bytes:
+    if hasattr(content, "read"):
+        file, content = content, content.read()
+        if not content and file.seekable() and file.tell() > 0:
+            raise ValueError("the file is at its end: call `seek(0)` first")
+        if isinstance(content, str):
+            return content.encode()
+    if not isinstance(content, bytes | bytearray | memoryview):
+        raise TypeError(f"a file must be a path, bytes, an open file or (name, bytes), not {type(content).__name__}")
+    return bytes(content)
 
 
 def of_json(data: dict[str, Any]) -> Any:

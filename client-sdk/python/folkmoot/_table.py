@@ -534,7 +534,7 @@ class Message(_data.Kept):
         data: dict[str, Any] | None = None,
         reply_to: int | None = None,
         mentions: Iterable[str] = (),
-        files: Iterable[str | PathLike[str]] = (),
+        files: Iterable[_data.Source] = (),
         key: str | None = None
     ) -> int | None:
         """Answers a message from `incoming`, in its thread if it has one, and waits for the cluster. If the
@@ -549,7 +549,7 @@ class Message(_data.Kept):
             Datum.ABSENT() if data is None else _data.of_json(data),
             Datum.ABSENT() if reply_to is None else Datum.WHOLE(value=reply_to),
             Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
-            Datum.ITEMS(value=[_data.of_path(item) for item in _data.items(files, "files")]),
+            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")]),
             Datum.ABSENT() if key is None else Datum.TEXT(value=key)
         ])
         return None if isinstance(result, Datum.ABSENT) else result.value
@@ -1182,10 +1182,10 @@ class FolkmootCalls:
             _data.of_path(to)
         ])
 
-    async def set_picture(self, path: str | PathLike[str]) -> None:
+    async def set_picture(self, path: _data.Source) -> None:
         """Sets the picture of this user."""
         calls = self._calls
-        await calls.call("Folkmoot.set_picture", [_data.of_path(path)])
+        await calls.call("Folkmoot.set_picture", [_data.of_source(path)])
 
     async def remove_picture(self) -> None:
         """Removes the picture of this user."""
@@ -1437,7 +1437,7 @@ class GroupCalls:
         reply_to: int | None = None,
         thread: int | None = None,
         mentions: Iterable[str] = (),
-        files: Iterable[str | PathLike[str]] = (),
+        files: Iterable[_data.Source] = (),
         wait: bool = False,
         mention_all: bool = False,
         uploaded: Iterable[Attachment] = (),
@@ -1456,7 +1456,7 @@ class GroupCalls:
             Datum.ABSENT() if reply_to is None else Datum.WHOLE(value=reply_to),
             Datum.ABSENT() if thread is None else Datum.WHOLE(value=thread),
             Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
-            Datum.ITEMS(value=[_data.of_path(item) for item in _data.items(files, "files")]),
+            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")]),
             Datum.FLAG(value=wait),
             Datum.FLAG(value=mention_all),
             Datum.ITEMS(value=[_data.origin_of(item).datum for item in _data.items(uploaded, "uploaded")]),
@@ -1473,7 +1473,7 @@ class GroupCalls:
         reply_to: int | None = None,
         thread: int | None = None,
         mentions: Iterable[str] = (),
-        files: Iterable[str | PathLike[str]] = ()
+        files: Iterable[_data.Source] = ()
     ) -> int:
         """Sends a message that disappears everywhere `after` this time. Returns its seq."""
         calls = self._calls
@@ -1486,7 +1486,7 @@ class GroupCalls:
             Datum.ABSENT() if reply_to is None else Datum.WHOLE(value=reply_to),
             Datum.ABSENT() if thread is None else Datum.WHOLE(value=thread),
             Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
-            Datum.ITEMS(value=[_data.of_path(item) for item in _data.items(files, "files")])
+            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")])
         ])
         return result.value
 
@@ -1497,7 +1497,7 @@ class GroupCalls:
         kind: str | None = None,
         data: dict[str, Any] | None = None,
         mentions: Iterable[str] = (),
-        files: Iterable[str | PathLike[str]] = ()
+        files: Iterable[_data.Source] = ()
     ) -> int:
         """Sends a reply in a thread that is also unread for all members. Returns its seq."""
         calls = self._calls
@@ -1508,7 +1508,7 @@ class GroupCalls:
             Datum.ABSENT() if kind is None else Datum.TEXT(value=kind),
             Datum.ABSENT() if data is None else _data.of_json(data),
             Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
-            Datum.ITEMS(value=[_data.of_path(item) for item in _data.items(files, "files")])
+            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")])
         ])
         return result.value
 
@@ -1518,7 +1518,7 @@ class GroupCalls:
         text: str,
         kind: str | None = None,
         data: dict[str, Any] | None = None,
-        files: Iterable[str | PathLike[str]] = (),
+        files: Iterable[_data.Source] = (),
         add_mentions: Iterable[str] = (),
         remove_mentions: Iterable[str] = (),
         remove_mention_of_all: bool = False,
@@ -1533,7 +1533,7 @@ class GroupCalls:
             Datum.TEXT(value=text),
             Datum.ABSENT() if kind is None else Datum.TEXT(value=kind),
             Datum.ABSENT() if data is None else _data.of_json(data),
-            Datum.ITEMS(value=[_data.of_path(item) for item in _data.items(files, "files")]),
+            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")]),
             Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(add_mentions, "add_mentions")]),
             Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(remove_mentions, "remove_mentions")]),
             Datum.FLAG(value=remove_mention_of_all),
@@ -1592,7 +1592,7 @@ class GroupCalls:
         reply_to: int | None = None,
         thread: int | None = None,
         mentions: Iterable[str] = (),
-        files: Iterable[str | PathLike[str]] = ()
+        files: Iterable[_data.Source] = ()
     ) -> int:
         """Lets the cluster post a message at a time within a year. Returns an id for `reschedule`."""
         calls = self._calls
@@ -1605,7 +1605,7 @@ class GroupCalls:
             Datum.ABSENT() if reply_to is None else Datum.WHOLE(value=reply_to),
             Datum.ABSENT() if thread is None else Datum.WHOLE(value=thread),
             Datum.ITEMS(value=[Datum.TEXT(value=item) for item in _data.items(mentions, "mentions")]),
-            Datum.ITEMS(value=[_data.of_path(item) for item in _data.items(files, "files")])
+            Datum.ITEMS(value=[_data.of_source(item) for item in _data.items(files, "files")])
         ])
         return result.value
 
@@ -1781,12 +1781,12 @@ class GroupCalls:
         ])
         return [Reactor._read(item.value, calls) for item in result.value]
 
-    def upload(self, path: str | PathLike[str], media_type: str | None = None) -> AsyncIterator[UploadProgress]:
+    def upload(self, path: _data.Source, media_type: str | None = None) -> AsyncIterator[UploadProgress]:
         """Uploads a file while you read the progress. The last value has the `file`, for `send`."""
         calls = self._calls
         return calls.stream("Group.upload", [
             Datum.TEXT(value=self.id),
-            _data.of_path(path),
+            _data.of_source(path),
             Datum.ABSENT() if media_type is None else Datum.TEXT(value=media_type)
         ], lambda result: UploadProgress._read(result.value, calls))
 
@@ -1795,10 +1795,10 @@ class GroupCalls:
         calls = self._calls
         await calls.call("Group.save_file", [Datum.TEXT(value=self.id), Datum.TEXT(value=file), _data.of_path(path)])
 
-    async def set_picture(self, path: str | PathLike[str]) -> None:
+    async def set_picture(self, path: _data.Source) -> None:
         """Sets the picture of the group."""
         calls = self._calls
-        await calls.call("Group.set_picture", [Datum.TEXT(value=self.id), _data.of_path(path)])
+        await calls.call("Group.set_picture", [Datum.TEXT(value=self.id), _data.of_source(path)])
 
     async def remove_picture(self) -> None:
         """Removes the picture of the group."""
@@ -1884,19 +1884,23 @@ class GroupCalls:
         ])
         return result.value
 
-    async def add_sticker(self, name: str, picture: str | PathLike[str]) -> None:
+    async def add_sticker(self, name: str, picture: _data.Source) -> None:
         """Makes a sticker of a picture with at most 1 MiB, and 1,024 pixels on a side."""
         calls = self._calls
         await calls.call("Group.add_sticker", [
             Datum.TEXT(value=self.id),
             Datum.TEXT(value=name),
-            _data.of_path(picture)
+            _data.of_source(picture)
         ])
 
-    async def add_emoji(self, name: str, picture: str | PathLike[str]) -> None:
+    async def add_emoji(self, name: str, picture: _data.Source) -> None:
         """Makes an emoji of a picture. `:name:` then stands for it in texts and reactions."""
         calls = self._calls
-        await calls.call("Group.add_emoji", [Datum.TEXT(value=self.id), Datum.TEXT(value=name), _data.of_path(picture)])
+        await calls.call("Group.add_emoji", [
+            Datum.TEXT(value=self.id),
+            Datum.TEXT(value=name),
+            _data.of_source(picture)
+        ])
 
     async def remove_sticker(self, name: str) -> None:
         """Removes a sticker or an emoji. Messages keep it."""
@@ -2105,7 +2109,7 @@ class GroupCalls:
         await calls.call("Group.leave", [Datum.TEXT(value=self.id)])
 
     async def add(self, user: str, nick: str = "") -> None:
-        """Adds a user."""
+        """Adds a user. Without a `nick`, the member has the name of that user."""
         calls = self._calls
         await calls.call("Group.add", [Datum.TEXT(value=self.id), Datum.TEXT(value=user), Datum.TEXT(value=nick)])
 

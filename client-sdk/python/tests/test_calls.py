@@ -254,6 +254,9 @@ async def test_moderation(tea):
         assert (users(await ann.tea.bans()), (await bob.tea.own_ban()).until) == ([bob.id], None)
         await ann.tea.unban(bob.id)
         assert (await ann.tea.bans(), await bob.tea.own_ban()) == ([], None)
+        await bob.set_name("Bob Brown")
+        await ann.tea.add(bob.id)
+        assert (await bob.tea.own_membership()).nick == "Bob Brown"
 
 
 async def test_files_pictures_and_stickers(tea, picture, tmp_path):

@@ -1,6 +1,5 @@
 //! Polls, red packets and stickers.
 
-use std::path::PathBuf;
 use std::time::Duration;
 
 use folkmoot_client::proto::Sticker;
@@ -9,7 +8,7 @@ use folkmoot_client::{Client, Group, NewPoll, Packet, Post};
 use super::Optionally;
 use crate::datum::{Kept, Time};
 use crate::lines::lines;
-use crate::sending::upload_file;
+use crate::source::Source;
 
 lines! { shared;
     on group: Group, needs Turn {
@@ -45,11 +44,11 @@ lines! { shared;
         send_sticker(sticker: Kept<Sticker>, thread: Option<u64> = None) -> u64 =
             group.post(Post::sticker(&sticker).with(thread, Post::thread)).await?.seq;
         /// Makes a sticker of a picture with at most 1 MiB, and 1,024 pixels on a side.
-        add_sticker(name: String, picture: PathBuf) =
-            group.add_sticker(&name, &upload_file(&group, &picture).await?).await?;
+        add_sticker(name: String, picture: Source) =
+            group.add_sticker(&name, &picture.upload(&shared, &group).await?).await?;
         /// Makes an emoji of a picture. `:name:` then stands for it in texts and reactions.
-        add_emoji(name: String, picture: PathBuf) =
-            group.add_emoji(&name, &upload_file(&group, &picture).await?).await?;
+        add_emoji(name: String, picture: Source) =
+            group.add_emoji(&name, &picture.upload(&shared, &group).await?).await?;
         /// Removes a sticker or an emoji. Messages keep it.
         remove_sticker(name: String) = group.remove_sticker(&name).await?;
     }

@@ -15,19 +15,21 @@ use crate::failure::{Failure, Result};
 use crate::feed::Stream;
 use crate::lines::lines;
 use crate::records::records;
-use crate::sending::upload_file;
+use crate::source::{Scratch, Source};
 
 lines! { shared;
     on group: Group, needs Turn {
         /// Uploads a file while you read the progress. The last value has the `file`, for `send`.
-        upload(path: PathBuf, media_type: Option<String> = None) -> Stream<UploadProgress> =
-            with_progress(group, Upload::open(path).await?.with(media_type, Upload::kind));
+        upload(path: Source, media_type: Option<String> = None) -> Stream<UploadProgress> = {
+            let (upload, scratch) = path.open(&shared).await?;
+            with_progress(group, upload.with(media_type, Upload::kind), scratch)
+        };
         /// Internal: for `download`.
         save_file(file: ObjectId, path: PathBuf) =
             save(group.download(&file.to_bytes()).await?, &path).await?;
         /// Sets the picture of the group.
-        set_picture(path: PathBuf) =
-            group.set(Settings::new().picture(Some(upload_file(&group, &path).await?))).await?;
+        set_picture(path: Source) =
+            group.set(Settings::new().picture(Some(path.upload(&shared, &group).await?))).await?;
         /// Removes the picture of the group.
         remove_picture() = group.set(Settings::new().picture(None)).await?;
     }
@@ -40,8 +42,10 @@ lines! { shared;
         download_group_picture(link: Link, picture: ObjectId, to: PathBuf) =
             save(client.picture_by(&link, &picture.to_bytes()).await?, &to).await?;
         /// Sets the picture of this user.
-        set_picture(path: PathBuf) =
-            client.people().set_picture(Some(&mut Upload::open(path).await?)).await?;
+        set_picture(path: Source) = {
+            let (mut upload, _scratch) = path.open(&shared).await?;
+            client.people().set_picture(Some(&mut upload)).await?
+        };
         /// Removes the picture of this user.
         remove_picture() = client.people().set_picture(None).await?;
     }
@@ -58,12 +62,15 @@ records! {
     UploadProgress(it: UploadProgress) { sent: u64, size: u64, file: Option<Kept<Attachment>> }
 }
 
-fn with_progress(group: Group, upload: Upload) -> Stream<UploadProgress> {
+fn with_progress(group: Group, upload: Upload, scratch: Option<Scratch>) -> Stream<UploadProgress> {
     let (report, reports) = watch::channel((0, 0));
     let mut upload = upload.progress(move |sent, size| {
         report.send_replace((sent, size));
     });
-    let uploading = Box::pin(async move { group.upload(&mut upload).await });
+    let uploading = Box::pin(async move {
+        let _scratch = scratch;
+        group.upload(&mut upload).await
+    });
     Stream::of_states(try_unfold(Some((uploading, reports)), |state| async {
         let Some((mut uploading, mut reports)) = state else {
             return Ok(None);

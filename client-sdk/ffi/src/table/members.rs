@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_client::proto::{Ban, Member, Members, Role};
-use folkmoot_client::{Group, Presence, UserId};
+use folkmoot_client::{Client, Group, Presence, UserId};
 
 use super::first_items;
 use crate::datum::Time;
@@ -36,8 +36,11 @@ lines! { shared;
         };
         /// Leaves the group.
         leave() = group.leave().await?;
-        /// Adds a user.
-        add(user: UserId, nick: String = "") = group.add(user, nick).await?;
+        /// Adds a user. Without a `nick`, the member has the name of that user.
+        add(user: UserId, nick: String = "") = {
+            let nick = if nick.is_empty() { name_of(&shared.client().await?, user).await } else { nick };
+            group.add(user, nick).await?
+        };
         /// Removes a member, who can join again if the group is open.
         remove(user: UserId) = group.remove(user).await?;
         /// Gives a member a role below that of this user. An owner can also hand the group over.
@@ -66,6 +69,12 @@ lines! { shared;
 records! {
     /// Internal: `next` is empty after the last page.
     MemberPage(it: Members) { members: Vec<Member>, next: Bytes }
+}
+
+/// Empty if it cannot be read: a join needs no nick, and decides itself whether it is allowed.
+async fn name_of(client: &Client, user: UserId) -> String {
+    let mut names = client.people().get(&[user]).await.unwrap_or_default();
+    names.remove(&user).unwrap_or_default()
 }
 
 fn split(page: Members) -> (Vec<Member>, Bytes) {

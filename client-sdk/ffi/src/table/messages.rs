@@ -1,6 +1,5 @@
 //! Writing and changing messages.
 
-use std::path::PathBuf;
 use std::time::Duration;
 
 use folkmoot_client::proto::{Attachment, LinkPreview};
@@ -11,6 +10,7 @@ use crate::datum::{Json, Kept, Time};
 use crate::failure::Failure;
 use crate::lines::lines;
 use crate::sending::{self, Draft};
+use crate::source::Source;
 
 lines! { shared;
     // It waits for the client itself, so that messages keep the order of their calls.
@@ -22,7 +22,7 @@ lines! { shared;
         send(
             #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
             reply_to: Option<u64> = None, thread: Option<u64> = None, mentions: Vec<UserId> = [],
-            files: Vec<PathBuf> = [], wait: bool = false, mention_all: bool = false,
+            files: Vec<Source> = [], wait: bool = false, mention_all: bool = false,
             uploaded: Vec<Kept<Attachment>> = [], preview: Option<Kept<LinkPreview>> = None,
         ) -> Option<u64> = {
             let draft = Draft { text, kind, data, reply_to, thread, mentions, files, uploaded, preview };
@@ -38,7 +38,7 @@ lines! { shared;
         /// group is unreachable.
         answer(
             #[swift = "_"] text: String = "", kind: Option<String> = None, data: Option<Json> = None,
-            reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<PathBuf> = [],
+            reply_to: Option<u64> = None, mentions: Vec<UserId> = [], files: Vec<Source> = [],
             key: Option<String> = None,
         ) -> Option<u64> = {
             let draft = Draft { text, kind, data, reply_to, mentions, files, ..Draft::default() };
@@ -56,7 +56,7 @@ lines! { shared;
         send_disappearing(
             text: String, after: Duration, kind: Option<String> = None, data: Option<Json> = None,
             reply_to: Option<u64> = None, thread: Option<u64> = None, mentions: Vec<UserId> = [],
-            files: Vec<PathBuf> = [],
+            files: Vec<Source> = [],
         ) -> u64 = {
             let draft = Draft { text, kind, data, reply_to, thread, mentions, files, ..Draft::default() };
             group.post_disappearing(draft.into_post(&shared, group.id()).await?, after).await?.seq
@@ -64,7 +64,7 @@ lines! { shared;
         /// Sends a reply in a thread that is also unread for all members. Returns its seq.
         send_in_thread_and_group(
             text: String, thread: u64, kind: Option<String> = None, data: Option<Json> = None,
-            mentions: Vec<UserId> = [], files: Vec<PathBuf> = [],
+            mentions: Vec<UserId> = [], files: Vec<Source> = [],
         ) -> u64 = {
             let draft = Draft { text, kind, data, mentions, files, ..Draft::default() };
             let post = draft.into_post(&shared, group.id()).await?;
@@ -74,7 +74,7 @@ lines! { shared;
         /// ones. `edit_text` changes only the text.
         edit(
             seq: u64, text: String, kind: Option<String> = None, data: Option<Json> = None,
-            files: Vec<PathBuf> = [], add_mentions: Vec<UserId> = [], remove_mentions: Vec<UserId> = [],
+            files: Vec<Source> = [], add_mentions: Vec<UserId> = [], remove_mentions: Vec<UserId> = [],
             remove_mention_of_all: bool = false, preview: Option<Kept<LinkPreview>> = None,
         ) = {
             let mentions = add_mentions;
@@ -101,7 +101,7 @@ lines! { shared;
         schedule(
             text: String, at: Time, kind: Option<String> = None, data: Option<Json> = None,
             reply_to: Option<u64> = None, thread: Option<u64> = None, mentions: Vec<UserId> = [],
-            files: Vec<PathBuf> = [],
+            files: Vec<Source> = [],
         ) -> u64 = {
             let draft = Draft { text, kind, data, reply_to, thread, mentions, files, ..Draft::default() };
             group.schedule(draft.into_post(&shared, group.id()).await?, at.0).await?

@@ -2088,7 +2088,7 @@ extension Folkmoot.Group {
         _ = try await calls.call("Group.leave", [Datum.text(value: self.id)])
     }
 
-    /// Adds a user.
+    /// Adds a user. Without a `nick`, the member has the name of that user.
     public func add(_ user: String, nick: String = "") async throws {
         _ = try await calls.call("Group.add", [
             Datum.text(value: self.id),
