@@ -139,7 +139,8 @@ pub enum Event {
         /// Results of earlier messages.
         settled: Vec<Settled>,
     },
-    /// A message from before a restart was committed or refused.
+    /// A message from before a restart was committed or refused, or one whose receipt was dropped was
+    /// refused.
     Settled {
         /// The group.
         group: GroupId,

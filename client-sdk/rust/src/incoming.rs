@@ -366,7 +366,7 @@ impl Incoming {
             Err(error) => {
                 self.schedule.failed(group, Instant::now());
                 if error.is_temporary() {
-                    self.schedule.doubt_region_of(group, Instant::now());
+                    self.schedule.postpone_region_of(group);
                 }
                 // If the user has lost one group of many, the list will say so.
                 let spares_others = error.code().is_some() && self.source.only.is_none();

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use folkmoot_client::proto::Role;
 use folkmoot_client::{
-    Arrival, Carrier, Client, Code, Group, Incoming, IncomingMessage, IncomingOptions,
+    Arrival, Carrier, Client, Code, Event, Group, Incoming, IncomingMessage, IncomingOptions,
     IncomingStart, NewGroup, PositionFiles, Post,
 };
 use tokio::time::timeout;
@@ -162,6 +162,15 @@ fn a_stream_starts_where_it_is_told_and_a_stop_loses_no_new_group() {
             matches!(code, Some(Code::Banned | Code::NotFound)),
             "{code:?}"
         );
+        let mut events = bot.events();
+        drop(of_bot.submit("nobody waits for this").await);
+        let refusal = async {
+            while !matches!(
+                events.next().await.expect("an event"),
+                Event::Settled { result: Err(_), .. }
+            ) {}
+        };
+        timeout(PATIENCE, refusal).await.expect("a report");
         let bans = group.bans(Vec::new().into()).await.expect("a page");
         let banned: Vec<_> = bans.members.into_iter().map(|one| one.user).collect();
         assert_eq!(banned, [bot.user().to_bytes()]);

@@ -172,7 +172,9 @@ impl Engine {
             Err(_) => Record::Refused { local },
         };
         self.output.records.push(record);
-        match self.receipts.remove(&local) {
+        // A refusal must not vanish with a dropped receipt.
+        let reply = self.receipts.remove(&local);
+        match reply.filter(|reply| result.is_ok() || !reply.is_closed()) {
             Some(reply) => {
                 let result = result.map_err(ClientError::Fault);
                 self.output.receipts.push((reply, result));

@@ -37,7 +37,8 @@ impl IncomingMessage {
     ///
     /// While the home of the group is unreachable, this returns once the region of the edge keeps the
     /// answer; the seq is 0 then. A region without a copy of the group cannot, and this waits for the
-    /// home. If you drop the future after a timeout, the answer is still sent.
+    /// home. If you drop the future after a timeout, the answer is still sent. In both cases,
+    /// [`Event::Settled`] reports a later refusal.
     ///
     /// # Errors
     /// As [`Group::send`].

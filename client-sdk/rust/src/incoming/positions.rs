@@ -80,6 +80,8 @@ impl Positions for PositionFiles {
 
     async fn save(&self, group: GroupId, position: Position) -> Result<(), StoreError> {
         let written = self.write(group, position);
+        // Thousands of syncs in a row must not starve the other tasks of this thread.
+        tokio::task::yield_now().await;
         written.map_err(|error| self.error(group, "write", &error))
     }
 }

@@ -94,7 +94,7 @@ impl Schedule {
         }
         match (listed.head, followed.state) {
             (None, State::Idle) => self.retry_at(listed.group, now),
-            (head, State::DoubtfulFrom(_)) if head.is_none() || head == followed.head => {}
+            (None, State::DoubtfulFrom(_)) => {}
             (head, _) => self.changed(listed.group, head),
         }
     }
@@ -188,14 +188,10 @@ impl Schedule {
         }
     }
 
-    /// The groups that were created in one region mostly fail together.
-    pub(super) fn doubt_region_of(&mut self, failed: GroupId, now: Instant) {
-        for group in std::mem::take(&mut self.due) {
-            match group.region() == failed.region() {
-                true => self.retry_at(group, now),
-                false => self.due.push_back(group),
-            }
-        }
+    /// The groups that were created in one region mostly fail together, so the others go first.
+    pub(super) fn postpone_region_of(&mut self, failed: GroupId) {
+        let due = self.due.make_contiguous();
+        due.sort_by_key(|group| group.region() == failed.region());
     }
 
     fn retry_at(&mut self, group: GroupId, at: Instant) {

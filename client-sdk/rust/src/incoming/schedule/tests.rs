@@ -99,8 +99,8 @@ fn a_region_that_fails_with_many_due_groups_makes_room() {
     );
     for group in turns(&mut schedule, now) {
         schedule.failed(group, now);
-        schedule.doubt_region_of(group, now);
+        schedule.postpone_region_of(group);
     }
-    schedule.add(listed(99, Some(5)), now);
-    assert_eq!(turns(&mut schedule, now)[DOUBTFUL_FETCHES..], [healthy]);
+    let next = turns(&mut schedule, now);
+    assert_eq!((next[0], next.len()), (healthy, FETCHES));
 }
