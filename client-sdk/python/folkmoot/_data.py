@@ -3,7 +3,7 @@
 import json
 import os
 from collections.abc import Iterable, Iterator
-from datetime import UTC, datetime
+from datetime import datetime, timezone
 from typing import IO, Any, NamedTuple, TypeVar
 
 from ._bindings import Datum
@@ -67,7 +67,7 @@ def of_time(time: datetime) -> Any:
 
 
 def to_time(datum: Any) -> datetime:
-    return datetime.fromtimestamp(datum.value / 1000, UTC)
+    return datetime.fromtimestamp(datum.value / 1000, timezone.utc)
 
 
 def of_path(path: str | os.PathLike[str]) -> Any:

@@ -7,12 +7,12 @@ import signal
 import struct
 import zlib
 from contextlib import asynccontextmanager
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta, timezone
 
 import pytest
 from conftest import error_of, eventually, texts, until
 
-TOMORROW = datetime.now(UTC).replace(microsecond=0) + timedelta(days=1)
+TOMORROW = datetime.now(timezone.utc).replace(microsecond=0) + timedelta(days=1)
 
 
 @pytest.fixture

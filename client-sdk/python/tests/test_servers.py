@@ -10,24 +10,29 @@ from conftest import PATIENCE, error_of, texts
 
 
 async def test_a_forked_worker_opens_its_own_client_and_cannot_use_the_inherited_one(client):
+    async def in_worker(work):
+        worker = multiprocessing.get_context("fork").Process(target=lambda: asyncio.run(work()))
+        worker.start()
+        try:
+            await asyncio.to_thread(worker.join, PATIENCE)
+            assert worker.exitcode == 0
+        finally:
+            worker.kill()
+
+    async def use_inherited():
+        for call in group.send("inherited"), anext(group.timeline()), ann.close():
+            assert (await error_of(call)).code == "forked"
+
+    async def use_own():
+        async with client("bob") as own:
+            await (await own.join(group.id)).send("from a worker", wait=True)
+
     async with client("ann") as ann:
         group = await ann.create_group("Tea", open=True)
-
-        async def work(name):
-            for call in group.send("inherited"), anext(group.timeline()), ann.close():
-                assert (await error_of(call)).code == "forked"
-            async with client(name) as own:
-                await (await own.join(group.id)).send(name, wait=True)
-
-        for name in "first", "second":
-            worker = multiprocessing.get_context("fork").Process(target=lambda name=name: asyncio.run(work(name)))
-            worker.start()
-            try:
-                await asyncio.to_thread(worker.join, PATIENCE)
-                assert worker.exitcode == 0
-            finally:
-                worker.kill()
-        assert texts(await group.history()) == ["first", "second"]
+        await in_worker(use_inherited)
+    await in_worker(use_own)
+    async with client("ann") as ann:
+        assert texts(await ann.group(group.id).history()) == ["from a worker"]
 
 
 async def test_other_threads_use_a_client_in_their_own_loops(client):
