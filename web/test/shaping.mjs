@@ -310,5 +310,55 @@ test("a page draws an order with its own CSS, and has no red packet anywhere", {
     await browser.press("Escape");
     assert.deepEqual(await browser.value("heard"), ["m", "m", "Escape", "Escape"]);
   });
+
+  await step("the composer's height follows its width", async () => {
+    const field = readme.find("textarea");
+    await browser.view(1100, 780, false);
+    await browser.insert("These words need more lines on a narrow screen than on a wide one.");
+    await settle();
+    const height = await browser.value(`${field}.clientHeight`);
+    await browser.view(390, 780, false);
+    await ann.sees(`${field}.clientHeight > ${height} && ${field}.clientHeight >= ${field}.scrollHeight`, "all lines");
+    await browser.view(1100, 780, false);
+    await ann.sees(`${field}.clientHeight === ${height}`, "fewer lines");
+    await browser.press("Enter");
+    await readme.reads("[data-seq]", "These words");
+  });
+
+  await step("Escape closes one layer of the chat, and the page's dialog only after the last", async () => {
+    await browser.value(`
+      window.modal = document.body.appendChild(document.createElement("dialog"));
+      modal.style.width = "1000px";
+      modal.append(document.getElementById("root"));
+      modal.showModal();
+      document.addEventListener("keydown", ({ key }) => (window.pageKey = key))`);
+    const closes = async (layer, ready = layer) => {
+      await readme.reads(ready);
+      await browser.press("Escape");
+      await readme.lacks(layer);
+      assert.deepEqual(await browser.value(`[modal.open, window.pageKey === "Escape"]`), [true, false], layer);
+    };
+    const choose = async (command) => {
+      await readme.menu("[data-seq]");
+      await browser.press("x"); // dialogs that open without an input of the user close together
+      await readme.click(command === "Reply" ? ".menu-item:first-child" : ".menu-item", command); // not "in thread"
+    };
+    await readme.click(".composer [aria-label*=emoji i]");
+    await closes(".popover", ".popover:focus-within");
+    await readme.menu("[data-seq]");
+    await closes(".popover", ".popover:focus-within");
+    for (const command of ["Reply", "Edit"]) {
+      await choose(command);
+      await closes(".composer .about", ".composer:has(.about) textarea:focus");
+    }
+    await choose("Select");
+    await closes(".selection-bar");
+    await choose("Forward");
+    await closes("dialog[open]");
+    await browser.value(`${readme.find("[data-seq]")}.focus()`);
+    await closes("[data-seq]:focus");
+    await browser.press("Escape");
+    await ann.sees("!modal.open", "the end of the page's dialog");
+  });
   assert.deepEqual(ann.faults, []);
 });

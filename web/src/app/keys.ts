@@ -7,6 +7,19 @@ import type { KeyboardEvent } from "react";
  */
 export const isComposing = ({ nativeEvent }: KeyboardEvent): boolean => nativeEvent.isComposing || nativeEvent.keyCode === 229;
 
+/** For a key that has done its work here. An Escape would otherwise also close a dialog around the chat. */
+export function consume(event: Pick<Event, "preventDefault" | "stopPropagation">): void {
+  event.preventDefault();
+  event.stopPropagation();
+}
+
+/** A handler of keys that calls `close` for Escape, and closes nothing else. */
+export const onEscape = (close: () => void) => (event: KeyboardEvent): void => {
+  if (event.key !== "Escape" || isComposing(event)) return;
+  consume(event);
+  close();
+};
+
 /** Also works in a shadow root, and while another window is in front. */
 export const hasFocus = (element: Element): boolean => (element.getRootNode() as Document | ShadowRoot).activeElement === element;
 

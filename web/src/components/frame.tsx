@@ -1,6 +1,6 @@
 /** What surrounds each component: a shadow root that keeps its styles apart from the page's, the theme, and the chat. */
 import { useOpenGroups } from "@folkmoot/react";
-import { type KeyboardEvent, type ReactNode, useCallback, useState } from "react";
+import { type KeyboardEvent, type ReactNode, type SyntheticEvent, useCallback, useState } from "react";
 import { createPortal } from "react-dom";
 import { Chat, ChatProvider } from "../app/chat.ts";
 import { useMedia } from "../app/hooks.ts";
@@ -55,16 +55,28 @@ export function Frame(props: FrameProps) {
 const WRITING_KEY = /^(.|Enter|Backspace|Delete|Home|End|Arrow\w+|Dead|Process|Unidentified)$/u;
 
 /** The page's shortcuts skip fields by `event.target`, but for our fields they only see the shadow host. */
-function keepTyping(event: KeyboardEvent): void {
+function keepKeys(event: KeyboardEvent): void {
   const target = event.target as Element;
   const isInField =
     event.currentTarget.contains(target) && target.closest("input, textarea, select, [contenteditable]") !== null;
   // Windows reports AltGr as Control with Alt.
   const isCommand = event.metaKey || (event.ctrlKey && !event.altKey);
   if (isInField && !isCommand && WRITING_KEY.test(event.key)) event.stopPropagation();
+  if (event.key === "Escape") keepInDialog(event);
 }
 
-const KEEP_TYPING = { onKeyDown: keepTyping, onKeyPress: keepTyping, onKeyUp: keepTyping };
+/** What closes a dialog of ours must not close the page's. In React, even `cancel` and `close` bubble. */
+function keepInDialog(event: SyntheticEvent): void {
+  if (event.currentTarget.contains((event.target as Element).closest("dialog"))) event.stopPropagation();
+}
+
+const KEEP_EVENTS = {
+  onKeyDown: keepKeys,
+  onKeyPress: keepKeys,
+  onKeyUp: keepKeys,
+  onCancel: keepInDialog,
+  onClose: keepInDialog,
+};
 
 function Inside({ root, groups, theme = "system", children }: FrameProps & { root: ShadowRoot; groups: OpenGroups }) {
   const { chat, key } = sharedChat(groups);
@@ -77,7 +89,7 @@ function Inside({ root, groups, theme = "system", children }: FrameProps & { roo
       part="chat"
       lang={language}
       data-theme={theme === "system" ? systemTheme : theme}
-      {...KEEP_TYPING}
+      {...KEEP_EVENTS}
     >
       <ChatProvider key={key} value={chat}>
         {overlays && children({ root, overlays })}

@@ -7,7 +7,7 @@ import { isDirect, useMute } from "../group/muted.ts";
 import { lengthInWords, useSlowMode } from "../group/slow.ts";
 import { hasScreenKeyboard, TOUCH, useEvents, useMedia } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { isComposing } from "../keys.ts";
+import { consume, isComposing } from "../keys.ts";
 import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
 import { ChosenFiles } from "../media/progress.tsx";
@@ -281,8 +281,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       else if ((event.key === "Enter" || event.key === "Tab") && suggestion !== undefined) pick(suggestion);
       else if (event.key === "Escape") setDismissed(text);
       if (step !== undefined || ["Enter", "Tab", "Escape"].includes(event.key)) {
-        event.preventDefault();
-        event.stopPropagation();
+        consume(event);
         return;
       }
     }
@@ -295,7 +294,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       event.preventDefault();
       submit();
     } else if (event.key === "Escape" && (about ?? scheduled) !== undefined) {
-      event.stopPropagation();
+      consume(event);
       endAbout();
     } else if (event.key === "ArrowUp" && text === "" && (about ?? scheduled) === undefined) {
       const message = lastOwn();

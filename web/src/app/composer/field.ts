@@ -68,16 +68,22 @@ export function useField(group: Group, thread: number | undefined, original: Ori
     const length = area.current?.value.length ?? 0;
     if (length > 0) area.current?.setSelectionRange(length, length);
   }, []);
+  const [width, setWidth] = useState<number>();
+  useEffect(() => {
+    const sizes = new ResizeObserver(([entry]) => setWidth(entry?.borderBoxSize[0]?.inlineSize));
+    if (area.current !== null) sizes.observe(area.current);
+    return () => sizes.disconnect();
+  }, []);
   useLayoutEffect(() => {
     const element = area.current;
     const row = element?.parentElement;
-    if (!element || !row) return;
+    if (!element || !row || width === 0) return; // a hidden field cannot be measured
     // If the row shrank while the field is measured, the timeline would grow, and the browser would scroll it up.
     row.style.minHeight = `${row.offsetHeight}px`;
     element.style.height = "0";
     element.style.height = text === "" ? "" : `${element.scrollHeight}px`;
     row.style.minHeight = "";
-  }, [text]);
+  }, [text, width]);
 
   const picked = (): readonly Picked[] =>
     original === undefined

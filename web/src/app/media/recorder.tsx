@@ -1,5 +1,6 @@
 /** Records a voice message. */
 import { useEffect, useRef, useState } from "react";
+import { onEscape } from "../keys.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { tell } from "../parts/popover.tsx";
@@ -80,7 +81,7 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
     };
   }, []);
   return (
-    <div className="recorder" onKeyDown={(event) => event.key === "Escape" && onCancel()}>
+    <div className="recorder" onKeyDown={onEscape(onCancel)}>
       <IconButton icon="trash" label={t.discard} onClick={onCancel} />
       <span className="recording" role="status">{t.recording}</span>
       <span className="grow" role="timer">{length(passed)}</span>

@@ -4,7 +4,7 @@ import {
 } from "react";
 import { createPortal } from "react-dom";
 import { useHost } from "../host.ts";
-import { isComposing, moveFocus } from "../keys.ts";
+import { consume, isComposing, moveFocus } from "../keys.ts";
 import { reason, t } from "../preferences.ts";
 import { showExit } from "./exit.ts";
 import { Icon, type IconName } from "./icon.tsx";
@@ -96,7 +96,7 @@ export function Popover({ anchor, onClose, children, className = "", label }: {
     if (isComposing(event) || !event.currentTarget.contains(event.target as Node)) return;
     moveFocus(event, [...event.currentTarget.querySelectorAll<HTMLElement>(".menu-item")]);
     if (event.key !== "Escape") return;
-    event.stopPropagation();
+    consume(event);
     onClose();
   };
   return createPortal(

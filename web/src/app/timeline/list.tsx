@@ -10,6 +10,7 @@ import {
   useRef,
   useState,
 } from "react";
+import { consume, hasFocus } from "../keys.ts";
 import { useMe } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { day, isSameDay, t } from "../preferences.ts";
@@ -121,7 +122,10 @@ export function RowList(props: RowListProps) {
   const keys = (event: KeyboardEvent): void => {
     const row = (event.target as HTMLElement).closest<HTMLElement>("[data-index]");
     if (event.target !== row?.lastElementChild && event.target !== box.current) return;
-    if (event.key === "Escape") onWrite();
+    if (event.key === "Escape") {
+      onWrite();
+      if (!hasFocus(event.target as Element)) consume(event); // there may be no composer
+    }
     const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
     if (step === undefined) return;
     event.preventDefault();

@@ -5,6 +5,8 @@ import { inWords } from "../media/files.ts";
 import { Forward } from "../media/forward.tsx";
 import { useMe, useSenderNames } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
+import { useHost } from "../host.ts";
+import { consume } from "../keys.ts";
 import { IconButton } from "../parts/button.tsx";
 import { copy, Dialog, useBackCloses } from "../parts/popover.tsx";
 import { dayAndTime, t, translated } from "../preferences.ts";
@@ -30,13 +32,22 @@ export function SelectionBar({ group, selected, onEnd }: { group: Group; selecte
   const role = useRole(group);
   const within = useSettings(group)?.rules.recallWithin;
   const senderName = useSenderNames(group);
+  const { root } = useHost();
   useBackCloses(onEnd);
   useEffect(() => {
     if (asks !== undefined) return;
-    const keys = ({ key }: KeyboardEvent): void => void (key === "Escape" && onEnd());
-    addEventListener("keydown", keys);
-    return () => removeEventListener("keydown", keys);
-  }, [asks, onEnd]);
+    const keys = (event: KeyboardEvent): void => {
+      const [target] = event.composedPath();
+      if (event.key !== "Escape" || event.isComposing || !(target instanceof Element)) return;
+      const layer = target.closest("dialog, [role=dialog], .popover");
+      const isCovered = layer !== null && !(root instanceof ShadowRoot && layer.contains(root.host));
+      if (isCovered) return;
+      consume(event);
+      onEnd();
+    };
+    addEventListener("keydown", keys, true);
+    return () => removeEventListener("keydown", keys, true);
+  }, [asks, onEnd, root]);
   // Others may have edited or deleted them since.
   const all = [...selected.values()].map((message) => group.view.get(message.seq) ?? message).sort((a, b) => a.seq - b.seq);
   const present = all.filter(({ recalled }) => !recalled);

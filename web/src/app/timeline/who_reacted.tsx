@@ -3,6 +3,7 @@ import { useEffect } from "react";
 import { createPortal } from "react-dom";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
+import { consume } from "../keys.ts";
 import { isolated, useMe, useNamesIn } from "../names.ts";
 import type { Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
@@ -33,7 +34,13 @@ export function WhoReacted({ id, group, seq, reaction, anchor, onClose }: {
   const { count, own } = reaction;
   const { value: users, error } = useLoaded(() => reactors(group, seq, reaction), `${count} ${own}`);
   useEffect(() => {
-    const close = (event: Event): void => void ((!(event instanceof KeyboardEvent) || event.key === "Escape") && onClose());
+    const close = (event: Event): void => {
+      if (event instanceof KeyboardEvent) {
+        if (event.key !== "Escape") return;
+        consume(event);
+      }
+      onClose();
+    };
     const ends = new AbortController();
     for (const name of ["pointerdown", "scroll", "keydown"]) addEventListener(name, close, { capture: true, signal: ends.signal });
     return () => ends.abort();

@@ -1,1 +1,0 @@
-import{b as o,c as r,d as m,e as p,f as t,g as e,h as f}from"./part-HZ6LX5UW.js";import"./part-JWVKJSUG.js";import"./part-YSDESAOO.js";import"./part-FZJDM3OE.js";import"./part-IKWB4ZXT.js";export{f as findOwnEmoji,e as keepSticker,r as makeOwnStickers,o as ownStickers,m as shareEmoji,t as shareEmojiIn,p as shareOwnEmoji};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-GMONCWT6.js";import"./part-O36HFZH4.js";import"./part-BWIPIDHK.js";import"./part-UZUDWGXM.js";import"./part-VCQZDGWA.js";import"./part-CGINVPDR.js";import"./part-FZJDM3OE.js";import"./part-IKWB4ZXT.js";export{r as Members,o as roleName};
