@@ -243,6 +243,25 @@ describe("incoming", { concurrency: 6 }, () => {
     await assert.rejects(question.answer("second"), { name: "slow_mode" });
   });
 
+  test("an answer to a user who blocks the bot is refused, and the next user gets one", async () => {
+    const { ann, bot, botId } = await shop();
+    await (await ann.openDirect(botId)).send("ping").done;
+    const stream = bot().incoming();
+    const question = await next(stream);
+    await ann.people.block(botId, true);
+    const isRefused = () =>
+      question.answer("pong").then(
+        () => false,
+        ({ name }) => name === "muted",
+      );
+    await eventually(isRefused, "the block");
+    const other = await node.connect("emil");
+    await (await other.openDirect(botId)).send("next").done;
+    const following = await next(stream);
+    assert.equal(following.text, "next");
+    assert.ok(await following.answer("pong"));
+  });
+
   test("an answer to a very old question takes a new id, and keeps that", async () => {
     const { bot, ticket } = await shop();
     await ticket("question");
