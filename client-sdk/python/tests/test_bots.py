@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import sys
+from pathlib import Path
 
 from conftest import error_of, eventually, texts, until
 
@@ -67,6 +68,32 @@ async def test_a_bot_that_is_killed_ten_times_answers_each_question_once(client,
         pages = await for_each(tickets, lambda ticket: ticket[0].history())
         answered = [[message.reply_to for message in page.messages if not message.is_own] for page in pages]
         assert answered == [questions for _, questions in tickets]
+
+
+async def test_the_bot_of_the_readme_outlasts_a_user_who_has_blocked_it(client, node, tmp_path):
+    readme = (Path(__file__).parent.parent / "README.md").read_text()
+    program = readme.split("```python\n")[1].split("```")[0]
+    program = program.replace('"127.0.0.1"', f"{node.cluster!r}, folder={str(tmp_path / 'readme')!r}")
+    async with client("ann") as ann, client("bot") as bot:
+        direct, lounge = await ann.open_direct(await bot.connect()), await ann.create_group("Lounge", open=True)
+        await direct.send("ping", wait=True)
+        await ann.block(await bot.connect())
+        await eventually(
+            lambda: asyncio.gather(bot.group(direct.id).send("still there?", wait=True), return_exceptions=True),
+            lambda results: isinstance(results[0], Exception),
+        )
+        variables = {"TOKEN": node.token(f"bot-{tmp_path.name}"), "FINGERPRINT": node.fingerprint, "GROUP": lounge.id}
+        process = await asyncio.create_subprocess_exec(
+            sys.executable, "-u", "-c", program, env=os.environ | variables, stdout=asyncio.subprocess.PIPE
+        )
+        try:
+            assert await process.stdout.readline(), "the bot has ended"
+            await lounge.send("ping")
+            await eventually(lounge.history, lambda page: "pong" in texts(page))
+        finally:
+            if process.returncode is None:
+                process.kill()
+            await process.wait()
 
 
 async def test_a_bot_types_in_all_its_groups_at_once(client):
