@@ -206,6 +206,13 @@ fn new_file(name: String, request: Request) -> Result<NewFile, Failure> {
     let text = |name: HeaderName| parts.headers.get(name)?.to_str().ok();
     let size = text(header::CONTENT_LENGTH).and_then(|size| size.parse().ok());
     let size = size.ok_or_else(|| Failure::invalid("Content-Length: an upload needs it"))?;
+    let is_form =
+        |value: &str| value.starts_with("multipart/form-data") && value.contains("boundary=");
+    if text(header::CONTENT_TYPE).is_some_and(is_form) {
+        return Err(Failure::invalid(
+            "the body is a form: send only the bytes of the file, as `curl --data-binary @FILE` does",
+        ));
+    }
     let media_type = text(header::CONTENT_TYPE).and_then(|value| value.split(';').next());
     // curl sends this type unless its user names another one.
     let media_type = media_type.filter(|value| *value != "application/x-www-form-urlencoded");

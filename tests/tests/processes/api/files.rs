@@ -44,6 +44,11 @@ fn an_application_sends_and_receives_files() {
         // Larger than a request with JSON, and than one part of a file.
         let invoice: Vec<u8> = (0..1_500_000_u32).map(|at| (at % 251) as u8).collect();
         let upload = format!("{path}/files?name=../invoice.bin");
+        let form = shop
+            .request(Method::POST, &upload)
+            .body("--x\r\n\r\ntea\r\n--x--");
+        let form = form.header("content-type", "multipart/form-data; boundary=x");
+        assert_eq!(answer(form).await.0, 400);
         let file = id(send(&shop, Method::POST, &upload, &invoice).await);
         let post = json!({ "files": [file] });
         let seq = shop.post(&messages, post.clone()).await.1["seq"]
