@@ -118,11 +118,13 @@ fn a_group_that_is_listed_again_keeps_the_seq_of_the_join() {
         let mut command = delivery.clone();
         let Some(command::Op::Delivery(OutboxDelivery {
             effect: Some(Effect::Listed(effect)),
+            number,
             ..
         })) = &mut command.op
         else {
             panic!("{delivery:?}");
         };
+        *number = seq;
         let change = effect.listed.as_mut().expect("a change");
         (change.source_seq, change.source_quiet, change.listed) = (seq, 1, is_member);
         home.run(vec![command]);
