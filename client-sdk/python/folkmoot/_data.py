@@ -45,6 +45,9 @@ def origin_of(record: Kept) -> Origin:
 def items(values: Iterable[Item], name: str) -> Iterable[Item]:
     if isinstance(values, str | bytes | os.PathLike) or hasattr(values, "read"):
         raise TypeError(f"`{name}` must be a list, not a single {type(values).__name__}")
+    if isinstance(values, tuple) and len(values) == 2 and isinstance(values[0], str):
+        if isinstance(values[1], bytes | bytearray | memoryview) or hasattr(values[1], "read"):
+            raise TypeError(f"`{name}` must be a list, not a single pair of name and content")
     return values
 
 

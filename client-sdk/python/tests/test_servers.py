@@ -65,7 +65,7 @@ async def test_files_come_from_memory_too(client, tmp_path):
         assert list(tmp_path.glob("device/*/uploads/*")) == []
 
         assert "no name of a file" in (await error_of(group.send(files=[("../a", b"tea")]))).reason
-        for files in b"tea", io.BytesIO(b"one\ntwo"), tmp_path, [5], [("a.txt", 5)]:
+        for files in b"tea", io.BytesIO(b"one\ntwo"), tmp_path, [5], [("a.txt", 5)], ("a.txt", b"tea"):
             with pytest.raises(TypeError, match="must be a"):
                 await group.send(files=files)
         written = io.BytesIO()
