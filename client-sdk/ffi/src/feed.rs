@@ -100,12 +100,12 @@ impl<T: PartialEq + Send + Sync + 'static> Subscription<T> {
         }
     }
 
-    /// What `show` makes of each snapshot.
+    /// Maps each snapshot with `show`.
     pub(crate) fn states<State: 'static>(self, show: fn(&T) -> State) -> Stream<State> {
         Stream::of_states(self.changes(move |_, now| show(now)).values)
     }
 
-    /// What `compare` makes of each snapshot and the one that this reader had before.
+    /// Calls `compare` with each snapshot and this reader's previous one.
     pub(crate) fn changes<Change>(
         self,
         compare: impl Fn(Option<&T>, &T) -> Change + Copy + Send + 'static,

@@ -1,4 +1,4 @@
-//! Who is online or typing. The Rust SDK watches one set of users in a group: that of all readers.
+//! Presence and typing. The Rust SDK watches one set of users in a group: that of all readers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -76,7 +76,7 @@ impl fmt::Debug for IncomingOptions {
 pub enum Arrival {
     /// A message of another sender.
     Message(Box<IncomingMessage>),
-    /// The stream could not continue at its position in this group. It goes on.
+    /// The log of this group no longer has the saved position. The stream continues.
     Gap(GroupId, Gap),
 }
 

@@ -78,7 +78,7 @@ fn a_bot_answers_what_users_write() {
             "/v1/groups/{}/messages",
             group["id"].as_str().expect("an id")
         );
-        // The answer to this one is too long for good, and must not hold up the next one.
+        // The node refuses this answer as too long, which must not delay the next one.
         let long = json!({ "text": "x".repeat(limits::BODY_MAX - 8) });
         assert_eq!(shop.post(&format!("{path}?as=sub:ann"), long).await.0, 201);
         let hello = json!({ "text": "hello" });
