@@ -96,6 +96,12 @@ pub const APPLY_THREADS: u32 = 16;
 pub const APPLY_TEAMS: u32 = 16;
 /// The list of a user keeps the seq of each join.
 pub const APPLY_JOINED_SEQ: u32 = 16;
+/// An edit of only the text is refused if the rest of the message has changed meanwhile.
+pub const APPLY_TEXT_EDITS: u32 = 16;
+/// The id of a refused message gets that refusal again, also with other content.
+pub const APPLY_REPEATS_REFUSALS: u32 = 16;
+/// Reports, refusals by word lists and the check, frozen groups, sweeps, erasure and holds of people.
+pub const APPLY_MODERATION: u32 = 16;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";
 /// ALPN of browsers, which use WebTransport over HTTP/3.

@@ -66,7 +66,7 @@ pub(crate) fn notice(group: &mut Group, request: &Request) -> Answer {
 pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     let actor = group.require_poster(request)?;
     let message = group.target(request.sender, request.append.target)?;
-    let responses = reactions::of_message(group, request.append.target)?;
+    let mut responses = reactions::of_message(group, request.append.target)?;
     if responses.closed {
         return refuse(Code::TargetNotFound, "the message was recalled");
     }
@@ -82,7 +82,16 @@ pub(crate) fn edit(group: &mut Group, request: &Request) -> Answer {
     }
     posting::check_deadline(request, &actor, &message)?;
     features::check_entry(&actor.group, request)?;
-    threads::commit_edit(group, request, &message, actor.nick())
+    if (1..responses.replaced_by).contains(&request.append.based_on) {
+        let detail = "the message was edited meanwhile: read it again";
+        return refuse(Code::Conflict, detail);
+    }
+    let header = threads::commit_edit(group, request, &message, actor.nick())?;
+    if request.append.based_on == 0 && group.supports(version::APPLY_TEXT_EDITS) {
+        responses.replaced_by = header.seq;
+        reactions::put_of_message(group, message.seq, responses)?;
+    }
+    committed(&header)
 }
 
 /// Recalls a message. Members recall their own messages, and admins all

@@ -94,6 +94,7 @@ pub(super) fn close(group: &mut Group, seq: u64, before: ReactionsValue) -> Resu
         poll: None,
         // The ledger may not be done with it yet.
         packet: before.packet,
+        replaced_by: 0,
     };
     put_of_message(group, seq, closed)
 }

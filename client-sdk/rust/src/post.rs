@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::content::files_in_words;
+use folkmoot_wire::limits::TEXT_EDIT_PAUSES_MS;
 use folkmoot_wire::proto::{Attachment, Content, Kind, LinkPreview};
 use folkmoot_wire::{Code, Fault, UserId};
 use prost::Message as _;
@@ -164,6 +165,10 @@ impl Group {
     /// # Errors
     /// As [`Group::edit`].
     pub async fn edit_with(&self, seq: u64, post: Post) -> Result<Sent> {
+        self.send_edit(seq, post, 0).await
+    }
+
+    async fn send_edit(&self, seq: u64, post: Post, based_on: u64) -> Result<Sent> {
         let removed = post.removed_mentions.iter().map(UserId::to_bytes).collect();
         let removes_all = post.removes_mention_of_all;
         let SendOptions { body, mentions, .. } = post.request();
@@ -176,6 +181,7 @@ impl Group {
         };
         let mut send = edit.request(self.id());
         (send.removed_mentions, send.removes_mention_of_all) = (removed, removes_all);
+        send.based_on = based_on;
         self.queue(send).await?.await
     }
 
@@ -185,6 +191,18 @@ impl Group {
     /// # Errors
     /// As [`Group::edit`], and when this user cannot see the message.
     pub async fn edit_text(&self, seq: u64, text: impl Into<String>) -> Result<Sent> {
+        let text = text.into();
+        for pause_ms in TEXT_EDIT_PAUSES_MS {
+            match self.edit_text_once(seq, &text).await {
+                Err(error) if error.code() == Some(Code::Conflict) => {}
+                result => return result,
+            }
+            tokio::time::sleep(Duration::from_millis(pause_ms)).await;
+        }
+        self.edit_text_once(seq, &text).await
+    }
+
+    async fn edit_text_once(&self, seq: u64, text: &str) -> Result<Sent> {
         let mut post = Post::text(text);
         let found = self.look_up(only(seq)).await?;
         let newest = found.changes.last().or(found.entries.last());
@@ -199,7 +217,8 @@ impl Group {
             content.text = files_in_words(&first.unwrap_or_default().attachments);
             content.fallback = !content.text.is_empty();
         }
-        self.edit_with(seq, post).await
+        let based_on = newest.map_or(seq, |entry| entry.header.seq);
+        self.send_edit(seq, post, based_on).await
     }
 
     /// Forwards a message with its files to another group. The copy names

@@ -15,6 +15,8 @@ export interface Act {
   mentions?: readonly string[] | undefined;
   removedMentions?: readonly string[] | undefined;
   removesMentionOfAll?: boolean | undefined;
+  /** For an edit of only the text: the seq from which it repeats the rest. */
+  basedOn?: number;
 }
 
 /** Returns the seq of the new entry; 0 if the command makes no entry. */
@@ -29,6 +31,7 @@ export async function act(session: Session, group: Uint8Array, kind: Kind, what:
     mentions: what.mentions?.map(userIdBytes) ?? [],
     removedMentions: what.removedMentions?.map(userIdBytes) ?? [],
     removesMentionOfAll: what.removesMentionOfAll ?? false,
+    basedOn: BigInt(what.basedOn ?? 0),
   });
   const sent = await session.request({ case: "send", value }, "sent");
   return Number(sent.seq);

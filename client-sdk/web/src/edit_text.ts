@@ -2,15 +2,31 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { act } from "./act.ts";
 import { inWords } from "./attachments.ts";
-import { Code, FolkmootError } from "./errors.ts";
+import { readEntry } from "./entry.ts";
+import { asError, Code, FolkmootError } from "./errors.ts";
 import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { TextEdit } from "./group_types.ts";
 import { messagesOf } from "./messages.ts";
 import type { Session } from "./session.ts";
 
+/** The time before the message is read again, after each `conflict`: the node's copy may be behind the home. */
+const PAUSES_MS = [0, 100, 400, 1_500];
+
 /** Returns the seq of the edit. */
-export async function editText(
+export async function editText(...edit: Parameters<typeof editOnce>): Promise<number> {
+  for (const pauseMs of PAUSES_MS) {
+    try {
+      return await editOnce(...edit);
+    } catch (error) {
+      if (asError(error).code !== Code.Conflict) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+  }
+  return editOnce(...edit);
+}
+
+async function editOnce(
   session: Session,
   group: Uint8Array,
   seq: number,
@@ -30,5 +46,6 @@ export async function editText(
   const fallback = text === "" && message.attachments.length > 0;
   const words = fallback ? inWords(message.attachments) : text;
   const content = create(ContentSchema, { text: words, fallback, kind, data, ...(preview && { preview }) });
-  return act(session, group, Kind.EDIT, { ...mentions, target: seq, body: toBinary(ContentSchema, content) });
+  const body = toBinary(ContentSchema, content);
+  return act(session, group, Kind.EDIT, { ...mentions, target: seq, basedOn: readEntry(latest).seq, body });
 }

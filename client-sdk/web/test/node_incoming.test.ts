@@ -148,6 +148,20 @@ describe("incoming", { concurrency: 6 }, () => {
     assert.deepEqual(await answersIn(ann, group.id), ["late"]);
   });
 
+  test("a refused answer does not count as sent when it comes again in other words", async () => {
+    const { bot, ticket, ann } = await shop();
+    const group = await ticket("one");
+    await group.moderation.setSlowMode(3_600_000);
+    const question = await next(bot().incoming());
+    await question.answer("a moment", { key: "wait" });
+    assert.equal(await question.answer("one moment", { key: "wait" }), undefined);
+    await assert.rejects(question.answer("it ships", { key: "news" }), { name: "slow_mode" });
+    await group.moderation.setSlowMode(0);
+    await assert.rejects(question.answer("it is on its way", { key: "news" }), { name: "slow_mode" });
+    await question.answer("it has left", { key: "news again" });
+    assert.deepEqual(await answersIn(ann, group.id), ["a moment", "it has left"]);
+  });
+
   test("without a new token it throws, and a question whose answer has failed so comes again", async () => {
     const { bot, ticket, name } = await shop();
     await ticket("one", "two");

@@ -393,12 +393,12 @@ impl Api {
             .ok_or_else(no_message)
     }
 
-    /// What an edit must repeat so that the message stays as it is.
+    /// What an edit must repeat so that the message stays as it is, and the seq that has it.
     pub(crate) async fn content_to_keep(
         &self,
         group: GroupId,
         seq: u64,
-    ) -> Result<Content, Failure> {
+    ) -> Result<(Content, u64), Failure> {
         let head = self.cluster_port.confirmed_head(group).await?;
         let message = self
             .entry_as_of(group, seq, head.unwrap_or_default().seq)
@@ -409,12 +409,13 @@ impl Api {
             ));
         }
         Ok(match headers(message.change.as_slice()).next() {
-            Some((header, change)) => content_of(&header, change),
-            // An edit without files keeps those of the message.
-            None => Content {
-                attachments: Vec::new(),
-                ..content_of(&message.header, &message.sealed)
-            },
+            Some((header, change)) => (content_of(&header, change), header.seq),
+            None => {
+                let mut content = content_of(&message.header, &message.sealed);
+                // An edit without files keeps those of the message.
+                content.attachments.clear();
+                (content, seq)
+            }
         })
     }
 

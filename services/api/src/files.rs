@@ -208,7 +208,7 @@ fn new_file(name: String, request: Request) -> Result<NewFile, Failure> {
     let size = size.ok_or_else(|| Failure::invalid("Content-Length: an upload needs it"))?;
     let is_form =
         |value: &str| value.starts_with("multipart/form-data") && value.contains("boundary=");
-    if text(header::CONTENT_TYPE).is_some_and(is_form) {
+    if text(header::CONTENT_TYPE).is_some_and(|value| is_form(&value.to_ascii_lowercase())) {
         return Err(Failure::invalid(
             "the body is a form: send only the bytes of the file, as `curl --data-binary @FILE` does",
         ));

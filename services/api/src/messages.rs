@@ -1,6 +1,7 @@
 //! Posts, edits and recalls messages, and reacts to them.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Json;
 use axum::extract::State;
@@ -220,8 +221,7 @@ async fn edit_message(
 
 /// Change only the text of a message
 ///
-/// The message keeps its kind, data and files. Of two edits at the same moment, one replaces the
-/// other as a whole.
+/// The message keeps its kind, data and files, also if another edit changes them at the same moment.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/messages/{seq}/text", request_body = OnlyText,
     params(
@@ -241,16 +241,27 @@ async fn edit_text(
     let group = api.chat(&attempt.application, &group).await?;
     let text = checked_content(new.text, None, None)?.text;
     let author = api.author(&attempt.application, &author).await?;
-    let kept = api.content_to_keep(group, seq).await?;
-    let content = Content {
-        preview: kept.preview.filter(|preview| text.contains(&preview.url)),
-        fallback: false,
-        text,
-        ..kept
-    };
-    api.act(&attempt, group, edit(author, seq, &content))
-        .await?;
-    Ok(StatusCode::NO_CONTENT)
+    let mut pauses_ms = limits::TEXT_EDIT_PAUSES_MS.into_iter();
+    loop {
+        let (kept, based_on) = api.content_to_keep(group, seq).await?;
+        let content = Content {
+            preview: kept.preview.filter(|preview| text.contains(&preview.url)),
+            fallback: false,
+            text: text.clone(),
+            ..kept
+        };
+        let append = Append {
+            based_on,
+            ..edit(author.clone(), seq, &content)
+        };
+        match (api.act(&attempt, group, append).await, pauses_ms.next()) {
+            (Ok(_), _) => return Ok(StatusCode::NO_CONTENT),
+            (Err(fault), Some(ms)) if fault.code == Code::Conflict => {
+                tokio::time::sleep(Duration::from_millis(ms)).await;
+            }
+            (Err(fault), _) => return Err(fault.into()),
+        }
+    }
 }
 
 fn edit(author: Append, seq: u64, content: &Content) -> Append {

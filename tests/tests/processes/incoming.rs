@@ -187,6 +187,11 @@ fn a_stream_starts_where_it_is_told_and_a_stop_loses_no_new_group() {
         assert_eq!(texts(&group, Some(seq + 1), 1).await, ["order"]);
         assert_eq!(texts(&group, Some(seq), 50).await, ["before", "old", "new"]);
         assert!(texts(&group, Some(2), 50).await.is_empty());
+
+        let paid = Post::text("order").kind("shop.paid");
+        tokio::try_join!(group.edit_text(seq, "paid"), group.edit_with(seq, paid)).expect("edited");
+        let edited = group.message(seq).await.expect("read").expect("there");
+        assert_eq!(edited.content_kind.as_deref(), Some("shop.paid"));
     });
 }
 

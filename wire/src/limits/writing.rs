@@ -50,3 +50,6 @@ pub const SCHEDULED_BYTES: usize = 12 * 1024;
 pub const SCHEDULED_AHEAD_MS: u64 = 366 * 24 * 3600 * 1000;
 /// Number of sent or cancelled messages of a member that a repeated request cannot schedule again.
 pub const SCHEDULED_FINISHED: usize = 64;
+/// How long an edit of only the text waits before it reads the message again, after each `conflict`.
+/// The copy that it reads may be behind the home.
+pub const TEXT_EDIT_PAUSES_MS: [u64; 4] = [0, 100, 400, 1_500];

@@ -190,6 +190,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         count: other,
                     }],
                     closed: flags[0],
+                    replaced_by: other,
                     poll: flags[1].then_some(PollValue {
                         voters: other,
                         ..PollValue::default()

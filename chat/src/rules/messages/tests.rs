@@ -56,6 +56,28 @@ fn only_messages_of_admins_mention_all_members() {
 }
 
 #[test]
+fn an_edit_of_the_text_does_not_undo_a_later_edit_of_the_whole() {
+    let mut home = chatting();
+    home.raise(version::APPLY_TEXT_EDITS);
+    assert_eq!(home.say(group(1), user(2)), Got::Seq(4));
+    let [first, second, overtaken] = [4, 4, 6].map(|based_on| Append {
+        target: 4,
+        based_on,
+        ..home.fresh(user(2), Kind::Edit)
+    });
+    assert_eq!(home.one(group(1), first), Got::Seq(5));
+    assert_eq!(home.one(group(1), second), Got::Seq(6));
+    assert_eq!(home.on(group(1), Kind::Edit, user(2), 4), Got::Seq(7));
+    let read_again = Append {
+        based_on: 7,
+        ..overtaken.clone()
+    };
+    assert_eq!(home.one(group(1), overtaken), Got::No(Code::Conflict));
+    assert_eq!(home.one(group(1), read_again), Got::Seq(8));
+    check_laws(&*home.store);
+}
+
+#[test]
 fn members_only_edit_their_own_messages() {
     let mut home = chatting();
     assert_eq!(home.say(group(1), user(2)), Got::Seq(4));

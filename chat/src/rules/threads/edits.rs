@@ -6,10 +6,10 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{UserId, limits, version};
 
 use super::{Part, take_part, update};
-use crate::answer::{Answer, ApplyError, invalid};
+use crate::answer::{ApplyError, Checked, invalid};
 use crate::state::group::Group;
 use crate::state::request::Request;
-use crate::state::sequence::{Addressed, committed};
+use crate::state::sequence::Addressed;
 
 /// Appends an edit. The members whom it mentions first have that mention unread.
 pub(crate) fn commit_edit(
@@ -17,9 +17,9 @@ pub(crate) fn commit_edit(
     request: &Request,
     message: &EntryHeader,
     nick: &str,
-) -> Answer {
+) -> Checked<EntryHeader> {
     if !group.supports(version::APPLY_THREADS) {
-        return committed(&group.commit(request, nick)?);
+        return Ok(group.commit(request, nick)?);
     }
     let append = &request.append;
     let (mut added, mut removed) = (Vec::new(), Vec::new());
@@ -53,7 +53,7 @@ pub(crate) fn commit_edit(
             update(group, user, |row| remove(row, message.seq))?;
         }
     }
-    committed(&header)
+    Ok(header)
 }
 
 /// Whether a message names a user after its edits so far. `None`: it cannot be news for the user.

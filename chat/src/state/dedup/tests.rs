@@ -232,7 +232,9 @@ fn a_refusal_is_final() {
         body: Bytes::from_static(b"other"),
         ..refused
     };
-    assert_eq!(home.one(group(1), other), Got::No(Code::Conflict));
+    assert_eq!(home.one(group(1), other.clone()), Got::No(Code::Conflict));
+    home.raise(folkmoot_wire::version::APPLY_REPEATS_REFUSALS);
+    assert_eq!(home.one(group(1), other), Got::No(Code::NotFound));
     // The same applies to a command that changed nothing.
     let join = Append {
         body: JoinBody::default().encode_to_vec().into(),

@@ -9,7 +9,7 @@ use folkmoot_wire::{ClientMsgId, Code};
 
 use crate::core::incoming::answer_id;
 use crate::core::messages::Message;
-use crate::error::Result;
+use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::group::Group;
 use crate::message::SendOptions;
@@ -78,8 +78,12 @@ impl IncomingMessage {
         };
         match result {
             Ok(sent) => Ok(Some(sent).filter(|sent| !sent.duplicate)),
-            // The earlier answer had other words.
-            Err(error) if error.code() == Some(Code::Conflict) => Ok(None),
+            // The earlier answer had other words. If it was refused, older nodes name no entry.
+            Err(ClientError::Fault(fault))
+                if fault.code == Code::Conflict && fault.detail.contains("entry ") =>
+            {
+                Ok(None)
+            }
             Err(error) if error.code() == Some(Code::Expired) => {
                 self.group.queue(send).await?.await.map(Some)
             }

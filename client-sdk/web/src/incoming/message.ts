@@ -78,8 +78,9 @@ export class Delivery {
       const sent = await this.#persist((session) => session.request({ case: "send", value }, "sent"));
       return sent.duplicate && !hasNewId ? undefined : { seq: Number(sent.seq) || undefined };
     } catch (error) {
-      const { code } = asError(error);
-      if (code === Code.Conflict) return undefined;
+      const { code, message } = asError(error);
+      // The earlier answer had other words. If it was refused, older nodes name no entry.
+      if (code === Code.Conflict && message.includes("entry ")) return undefined;
       if (code !== Code.Expired || hasNewId) throw error;
       const clientMsgId = await this.#persist(async ({ stamp }) => newClientMsgId(stamp));
       return this.#send({ ...value, clientMsgId }, true);

@@ -104,6 +104,7 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
         mentions: send.mentions,
         removed_mentions: send.removed_mentions,
         removes_mention_of_all: send.removes_mention_of_all,
+        based_on: send.based_on,
         thread: send.thread,
         also_in_group: send.also_in_group,
         target: send.target,
