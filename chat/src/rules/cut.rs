@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{CutLog, GroupValue, Head, PacketState, ReactionsValue
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, safeguard, version};
 
-use super::{group_list, late_imports, reactions, settings, threads, timers};
+use super::{group_list, late_imports, reactions, record_cuts, settings, threads, timers};
 use crate::answer::{Answer, done, refuse};
 use crate::state::group::Group;
 
@@ -22,6 +22,9 @@ pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
     }
     if group.is_leaving()? {
         return refuse(Code::Busy, "the group is moving to another region");
+    }
+    if group.id().is_reports() && group.supports(version::APPLY_MODERATION) {
+        return record_cuts::cut(group, cut.step);
     }
     let (Some(head), Some(value)) = (group.head()?, group.value()?) else {
         return Err(Code::NotFound.into());

@@ -8,7 +8,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, GroupId, UserId, hiding, limits, version, without};
 
-use super::contacts;
+use super::{case_notices, contacts};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
@@ -104,9 +104,13 @@ pub(crate) fn send_notice(group: &mut Group, tell: Tell) -> Answer {
             return refuse(Code::Forbidden, "only admins can send private notices");
         }
         member.require_unmuted(now)?;
+        super::freeze::require_unfrozen(group)?;
     }
     if !group.member(user)?.is_member() {
         return refuse(Code::TargetNotFound, "this user is no member of the group");
+    }
+    if let Some(sender) = sender {
+        group.send_trace(sender, user);
     }
     let effect = ToldEffect {
         group: group.id().to_bytes(),
@@ -118,6 +122,7 @@ pub(crate) fn send_notice(group: &mut Group, tell: Tell) -> Answer {
             behind: group.last_seq()?,
             at_ms: now.millis(),
             until_ms: now.millis() + limits::NOTICE_MS,
+            about: None,
         }),
     };
     group.send_effect(user.self_group(), Effect::Told(effect));
@@ -129,6 +134,10 @@ pub(crate) fn receive_notice(group: &mut Group, effect: &ToldEffect) -> Result<(
     let (Ok(about), Some(notice)) = (GroupId::from_slice(&effect.group), &effect.notice) else {
         return Ok(());
     };
+    // Only a shard with a version that all nodes know sends these.
+    if notice.about.is_some() {
+        return case_notices::receive(group, notice);
+    }
     if let Ok(sender) = UserId::from_slice(&notice.sender)
         && contacts::get(group, sender)?.blocked
     {

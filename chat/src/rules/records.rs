@@ -1,12 +1,14 @@
 //! Records: logs without members, such as the audit log of a region. Only nodes write into them.
 //!
-//! A record has no rows, so the other rules and all readers treat it as a group that does not
+//! A record has no group row, so the other rules and all readers treat it as a group that does not
 //! exist. It begins with its first entry.
 
+use bytes::Bytes;
 use folkmoot_wire::Code;
-use folkmoot_wire::proto::{Append, Kind};
+use folkmoot_wire::limits::reports::EVIDENCE_MAX;
+use folkmoot_wire::proto::{Append, EntryHeader, KeepEvidence, Kind};
 
-use crate::answer::{Answer, refuse};
+use crate::answer::{Answer, Checked, refuse};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source, Writer};
 use crate::state::sequence::committed;
@@ -28,6 +30,26 @@ pub(crate) fn append(group: &mut Group, append: Append) -> Answer {
         return Ok(outcome);
     }
     committed(&group.commit(&request, "")?)
+}
+
+pub(crate) fn keep(record: &mut Group, keep: KeepEvidence) -> Answer {
+    committed(&append_evidence(record, keep.evidence)?)
+}
+
+/// Appends a notice that may be larger than a message, because it contains some.
+pub(super) fn append_evidence(record: &mut Group, body: Bytes) -> Checked<EntryHeader> {
+    if !record.id().keeps_evidence() {
+        return refuse(Code::Invalid, "this is no record for evidence");
+    }
+    if body.len() > EVIDENCE_MAX {
+        let detail = format!("evidence can have at most {EVIDENCE_MAX} bytes");
+        return refuse(Code::TooLarge, detail);
+    }
+    let header = EntryHeader {
+        kind: Kind::Notice as i32,
+        ..EntryHeader::default()
+    };
+    Ok(record.commit_system(header, body)?)
 }
 
 #[cfg(test)]

@@ -74,6 +74,18 @@ pub trait MediaService: Debug + Send + Sync + 'static {
         file: ObjectId,
     ) -> Result<(Attachment, FileBytes), Fault>;
 
+    /// Copies a file of this group into a record. Returns the id of the copy, which an entry of the
+    /// record must name within a day.
+    ///
+    /// # Errors
+    /// As [`MediaService::describe`]; `not_found` also for a file that has left with its node.
+    async fn copy_into(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: GroupId,
+    ) -> Result<ObjectId, Fault>;
+
     /// The entry `seq` names these files from now on. Does not wait.
     fn named(&self, seq: u64, files: Vec<ObjectId>);
 

@@ -6,7 +6,7 @@ use axum::body::Body;
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use folkmoot_ports::media::FileBytes;
+use folkmoot_ports::media::{FileBytes, MediaService};
 use folkmoot_wire::proto::{Attachment, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, id_text, limits};
@@ -172,6 +172,19 @@ pub(crate) async fn download(
 }
 
 impl Media {
+    /// A whole file of this group, with the headers that make it harmless in a browser. The caller
+    /// checks who may read it.
+    ///
+    /// # Errors
+    /// `not_found` if the group has no such file. A temporary code when its owner cannot be reached.
+    pub async fn response(&self, group: GroupId, file: ObjectId) -> Result<Response, Fault> {
+        let (about, bytes) = self.download(group, file).await?;
+        let mut headers = headers_of(file, &about);
+        headers.remove(header::ACCEPT_RANGES);
+        headers.insert(header::CONTENT_LENGTH, HeaderValue::from(about.size));
+        Ok((headers, Body::from_stream(bytes)).into_response())
+    }
+
     /// The picture of the user whose self group this is.
     pub(crate) async fn picture_of_user(&self, group: GroupId) -> Result<Option<ObjectId>, Fault> {
         let row = self.cluster_port.row_at_home(group, RowKey::Person).await?;

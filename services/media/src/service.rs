@@ -62,6 +62,21 @@ impl MediaService for Media {
         Ok((about, bytes))
     }
 
+    async fn copy_into(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: GroupId,
+    ) -> Result<ObjectId, Fault> {
+        let has_left = self.cluster_port.placement().has_left(self.owner(&file));
+        if has_left && !self.records.objects.is_shared() {
+            return Err(missing());
+        }
+        let original = self.record_in(group, &file).await?;
+        let uploader = UserId::from_slice(&original.user).map_err(|e| invalid(e.to_string()))?;
+        self.copy(file, record, uploader).await
+    }
+
     fn named(&self, seq: u64, files: Vec<ObjectId>) {
         self.tell(files, move || {
             media_request::What::Name(NameObject { seqs: vec![seq] })

@@ -222,7 +222,7 @@ impl Wanted {
 
     fn has_group(&self, group: &GroupId) -> bool {
         if !self.groups.is_empty() {
-            return self.groups.contains(group);
+            return self.groups.contains(group) && *group != GroupId::held_copies(group.region());
         }
         // A hook gets the entries of a record only if it names the record.
         let is_left_out = self.without_direct_chats && group.class() == Class::Direct;
@@ -232,7 +232,7 @@ impl Wanted {
     fn has(&self, group: &GroupId, header: &EntryHeader) -> bool {
         let kind = event_name(header.kind());
         let has_kind = self.kinds.is_empty() || self.kinds.iter().any(|wanted| wanted == kind);
-        has_kind && self.has_group(group)
+        has_kind && !header.only_forgets && self.has_group(group)
     }
 }
 

@@ -1,0 +1,367 @@
+//! Carries out a decision, and only then notes it in the case. After a failure the case stays open,
+//! and each step can be repeated.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, Path, State};
+use bytes::Bytes;
+use folkmoot_ports::access::{self, Change};
+use folkmoot_ports::evidence::one_message;
+use folkmoot_ports::media::files_of_message;
+use folkmoot_ports::{ClusterPort, MediaService, commands, erasure};
+use folkmoot_wire::id::Class;
+use folkmoot_wire::limits::reports::{DAY_MS, REPORT_TEXT_MAX};
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{
+    Append, BanBody, CaseDecision as Decision, CaseId, CaseVerdict, DecideCase, Freeze, Kind,
+    MuteBody, RecallAll, SealedEntry, SetDetails, outcome,
+};
+use folkmoot_wire::text::check_length;
+use folkmoot_wire::{Code, Fault, UserId, expiry};
+use prost::Message;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::found::{Case, Subject};
+use super::shown::decision_name;
+use crate::access::{Caller, Right};
+use crate::admin::console::groups::act;
+use crate::admin::console::lookup::Lookup;
+use crate::admin::state::{Admin, Refusal};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::admin) struct Wanted {
+    decision: String,
+    /// For the author.
+    reason: Option<String>,
+    /// How long a mute or a ban lasts, or how far `remove_all` goes back.
+    seconds: Option<u64>,
+    /// With `remove_all`: also disables the author.
+    #[serde(default)]
+    disable: bool,
+    /// Of the case that the moderator has seen.
+    version: Option<u64>,
+}
+
+/// The decisions of this case that `lift` would end.
+fn in_force(case: &Case) -> Vec<&CaseVerdict> {
+    let latest = case.verdicts().into_iter().rev();
+    let since_lift = latest.take_while(|verdict| verdict.decision() != Decision::Lift);
+    let lasts = |verdict: &&CaseVerdict| {
+        verdict.disables
+            || matches!(
+                verdict.decision(),
+                Decision::Mute | Decision::Ban | Decision::Freeze
+            )
+    };
+    since_lift.filter(lasts).collect()
+}
+
+/// What this caller can decide about this case.
+pub(super) fn allowed(admin: &Admin, caller: &Caller, case: &Case) -> Vec<Decision> {
+    let Subject { group, seq } = case.subject;
+    let (is_message, in_group) = (seq > 0, group.class() == Class::Group);
+    let acts_on_author = case.author().is_some_and(|author| {
+        caller.user != Some(author)
+            && caller.may(Right::ManagePeople)
+            && caller.check_acts_on(&admin.running, author).is_ok()
+    });
+    let (on_member, lasting) = (is_message && in_group && acts_on_author, in_force(case));
+    let lifts_all = acts_on_author || lasting.iter().all(|one| one.decision() == Decision::Freeze);
+    let all = [
+        (Decision::Dismiss, true),
+        (
+            Decision::Remove,
+            is_message || (group.self_user().is_some() && acts_on_author),
+        ),
+        (Decision::Mute, on_member),
+        (Decision::Ban, on_member),
+        (Decision::Disable, acts_on_author),
+        (Decision::RemoveAll, acts_on_author),
+        (Decision::Freeze, in_group && !is_message),
+        (Decision::Dissolve, in_group && !is_message),
+        (Decision::Lift, !lasting.is_empty() && lifts_all),
+    ];
+    all.into_iter()
+        .filter_map(|(decision, is_allowed)| is_allowed.then_some(decision))
+        .collect()
+}
+
+impl Wanted {
+    /// The decision, and `seconds` in milliseconds.
+    fn check(&self, allowed: &[Decision]) -> Result<(Decision, Option<u64>), Fault> {
+        let invalid = |detail: &str| Err(Fault::new(Code::Invalid, detail));
+        let names: Vec<String> = allowed.iter().copied().map(decision_name).collect();
+        let Some(position) = names.iter().position(|name| *name == self.decision) else {
+            return invalid(&format!(
+                "decision: in this case you can choose {}",
+                names.join(", ")
+            ));
+        };
+        let decision = allowed[position];
+        check_length(
+            "reason",
+            self.reason.as_deref().unwrap_or_default(),
+            REPORT_TEXT_MAX,
+        )?;
+        let ms = self.seconds.map(|seconds| seconds.saturating_mul(1_000));
+        if let Some(ms) = ms {
+            if !matches!(
+                decision,
+                Decision::Mute | Decision::Ban | Decision::RemoveAll
+            ) {
+                return invalid("seconds: is for mute, ban and remove_all");
+            }
+            expiry::check_length("seconds: the time", ms.max(1))?;
+        }
+        if self.disable && decision != Decision::RemoveAll {
+            return invalid("disable: is for remove_all");
+        }
+        Ok((decision, ms))
+    }
+}
+
+pub(in crate::admin) async fn decide(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path((group, seq)): Path<(String, String)>,
+    Json(wanted): Json<Wanted>,
+) -> Result<Json<Value>, Refusal> {
+    let lookup = Lookup::new(&admin);
+    let case = Case::find(&lookup, &caller, &group, &seq).await?;
+    if wanted.version.is_some_and(|seen| seen < case.version()) {
+        let detail = "the case has a newer decision, answer or copy: look at it again";
+        return Err(Fault::new(Code::Conflict, detail).into());
+    }
+    let (decision, ms) = wanted.check(&allowed(&admin, &caller, &case))?;
+    let now_ms = lookup.cluster.wall_ms();
+    let person = caller.user.map(|user| user.to_string());
+    let verdict = CaseVerdict {
+        id: lookup.cluster.cluster_port.stamp()?.as_u64(),
+        decision: decision as i32,
+        text: wanted.reason.unwrap_or_default().trim().to_owned(),
+        by: person.or_else(|| caller.key.clone()).unwrap_or_default(),
+        until_ms: match decision {
+            Decision::Mute => now_ms + ms.unwrap_or(DAY_MS),
+            Decision::Ban => ms.map_or(0, |ms| now_ms + ms),
+            _ => 0,
+        },
+        disables: decision == Decision::Disable || wanted.disable,
+    };
+    let measures = Measures {
+        admin: &admin,
+        lookup: &lookup,
+        caller: &caller,
+        case: &case,
+    };
+    let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
+    Box::pin(measures.take(&verdict, since_ms)).await?;
+    let open = note(&lookup, &case, &verdict).await?;
+    let id = case.subject.to_string();
+    Ok(lookup.answer(json!({ "id": id, "decision": wanted.decision, "open": open })))
+}
+
+/// Notes the decision in each region. Returns whether news keeps the case open.
+async fn note(lookup: &Lookup<'_>, case: &Case, verdict: &CaseVerdict) -> Result<bool, Fault> {
+    // Always the same region deals with the author, who thus has one answer.
+    let teller = case
+        .values()
+        .position(|value| value.may_answer || !value.answer.is_empty());
+    let mut is_open = false;
+    for (position, (record, value)) in case.parts.iter().enumerate() {
+        let op = Op::DecideCase(DecideCase {
+            id: Some(CaseId {
+                group: case.subject.group.to_bytes(),
+                seq: case.subject.seq,
+            }),
+            verdict: Some(verdict.clone()),
+            news_ms: value.news_ms,
+            tells_author: position == teller.unwrap_or(0),
+        });
+        if let Err(fault) = lookup.change(*record, op).await {
+            let region = lookup.region_name(record.region());
+            let detail = format!(
+                "the decision is carried out, but region {region} has not closed the case: decide it again"
+            );
+            return Err(Fault::new(fault.code, detail));
+        }
+        let after = case.subject.read(lookup, *record).await.ok().flatten();
+        is_open |= after.is_some_and(|after| after.open && after.news_ms > value.news_ms);
+    }
+    Ok(is_open)
+}
+
+struct Measures<'a> {
+    admin: &'a Admin,
+    lookup: &'a Lookup<'a>,
+    caller: &'a Caller,
+    case: &'a Case,
+}
+
+impl Measures<'_> {
+    fn port(&self) -> &dyn ClusterPort {
+        &*self.lookup.cluster.cluster_port
+    }
+
+    fn author(&self) -> Result<UserId, Fault> {
+        self.case
+            .author()
+            .ok_or_else(|| Fault::new(Code::Invalid, "no person has written this"))
+    }
+
+    /// `since_ms`: how far `remove_all` goes back.
+    async fn take(&self, verdict: &CaseVerdict, since_ms: u64) -> Result<(), Fault> {
+        let Subject { group, seq } = self.case.subject;
+        if verdict.disables {
+            self.set_disabled(true).await?;
+        }
+        // All members could read a reason in these entries, and the moderator wrote it for the author.
+        let (until_ms, reason) = (verdict.until_ms, String::new());
+        match verdict.decision() {
+            Decision::Mute => {
+                self.on_member(Kind::Mute, MuteBody { until_ms, reason })
+                    .await?
+            }
+            Decision::Ban => {
+                self.on_member(Kind::Ban, BanBody { until_ms, reason })
+                    .await?
+            }
+            Decision::RemoveAll => {
+                erasure::begin_sweep(self.port(), self.author()?, since_ms).await?
+            }
+            Decision::Remove if seq == 0 => self.clear_profile().await?,
+            Decision::Remove | Decision::Disable => {}
+            Decision::Freeze => self.set_frozen(true).await?,
+            Decision::Dissolve => {
+                unless(
+                    &[Code::Dissolved],
+                    act(self.lookup, group, commands::dissolve()).await,
+                )?;
+            }
+            Decision::Lift => return self.lift().await,
+            Decision::Dismiss | Decision::Acted | Decision::Unspecified => return Ok(()),
+        }
+        match seq {
+            0 => Ok(()),
+            _ => self
+                .remove_message()
+                .await
+                .map_err(|fault| match verdict.decision() {
+                    Decision::Remove => fault,
+                    _ => {
+                        let detail = format!(
+                            "the measure is in force, but the message is still there ({fault})"
+                        );
+                        Fault::new(fault.code, detail)
+                    }
+                }),
+        }
+    }
+
+    async fn lift(&self) -> Result<(), Fault> {
+        for verdict in in_force(self.case) {
+            let lifted = match verdict.decision() {
+                Decision::Mute => self.on_member(Kind::Mute, MuteBody::default()).await,
+                Decision::Ban => self.on_member(Kind::Unban, ()).await,
+                Decision::Freeze => self.set_frozen(false).await,
+                _ => self.set_disabled(false).await,
+            };
+            // Only members have a mute that can be changed.
+            match verdict.decision() {
+                Decision::Mute => unless(&[Code::Dissolved, Code::Invalid], lifted)?,
+                _ => unless(&[Code::Dissolved], lifted)?,
+            }
+        }
+        Ok(())
+    }
+
+    async fn on_member(&self, kind: Kind, body: impl Message) -> Result<(), Fault> {
+        let append = Append {
+            kind: kind as i32,
+            subject: self.author()?.to_bytes(),
+            body: body.encode_to_vec().into(),
+            ..Append::default()
+        };
+        match act(self.lookup, self.case.subject.group, append).await {
+            Err(fault) if fault.code == Code::Forbidden => {
+                let detail = "the author owns this group: give it another owner first, or disable the author";
+                Err(Fault::new(Code::Invalid, detail))
+            }
+            done => done,
+        }
+    }
+
+    async fn set_disabled(&self, disabled: bool) -> Result<(), Fault> {
+        let wanted = Change::to_disabled(disabled);
+        access::change(self.port(), self.author()?, wanted, self.caller.by()).await?;
+        Ok(())
+    }
+
+    async fn set_frozen(&self, frozen: bool) -> Result<(), Fault> {
+        let hlc = self.port().stamp()?.as_u64();
+        let op = Op::Freeze(Freeze { frozen, hlc });
+        self.lookup.change(self.case.subject.group, op).await
+    }
+
+    async fn clear_profile(&self) -> Result<(), Fault> {
+        let op = Op::SetDetails(SetDetails {
+            hlc: self.port().stamp()?.as_u64(),
+            picture: Some(Bytes::new()),
+            status: Some(String::new()),
+            ..SetDetails::default()
+        });
+        self.lookup.change(self.case.subject.group, op).await
+    }
+
+    async fn remove_message(&self) -> Result<(), Fault> {
+        let Subject { group, seq } = self.case.subject;
+        let read = self.port().stored_messages(group, one_message(group, seq));
+        let stored = self.lookup.in_group(group, read).await?.entries;
+        if stored.iter().any(SealedEntry::is_erased) {
+            return Ok(());
+        }
+        let files = files_of_message(self.port(), group, seq).await;
+        let recall = Append {
+            kind: Kind::Recall as i32,
+            target: seq,
+            ..Append::default()
+        };
+        match (act(self.lookup, group, recall).await, self.case.author()) {
+            // It has expired.
+            (recalled, _) if stored.is_empty() => {
+                unless(&[Code::Dissolved, Code::TargetNotFound], recalled)?
+            }
+            // An ordinary recall reaches neither a dissolved group nor a notice.
+            (Err(fault), Some(author))
+                if matches!(fault.code, Code::Dissolved | Code::TargetNotFound) =>
+            {
+                let op = Op::RecallAll(RecallAll {
+                    user: author.to_bytes(),
+                    seqs: vec![seq],
+                    ..RecallAll::default()
+                });
+                let outcome = self.port().propose(group, op).await?;
+                if matches!(outcome.result, Some(outcome::Result::Swept(swept)) if !swept.waiting.is_empty())
+                {
+                    let detail = "nobody can recall a red packet that still contains money";
+                    return Err(Fault::new(Code::Forbidden, detail));
+                }
+            }
+            (recalled, _) => recalled?,
+        }
+        if let (Some((media, _)), Some((seqs, files))) = (&self.admin.running.node.media, files) {
+            media.recalled(seqs, files);
+        }
+        Ok(())
+    }
+}
+
+/// Takes refusals with these codes as success, because nothing is left to do.
+fn unless(codes: &[Code], result: Result<(), Fault>) -> Result<(), Fault> {
+    match result {
+        Err(fault) if codes.contains(&fault.code) => Ok(()),
+        result => result,
+    }
+}

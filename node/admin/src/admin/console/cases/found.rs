@@ -1,0 +1,247 @@
+//! Reads a case from all regions that have it.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use folkmoot_ports::evidence::evidence_of;
+use folkmoot_ports::{all_messages, cases};
+use folkmoot_wire::limits::reports::CASE_HISTORY;
+use folkmoot_wire::proto::{CaseId, CaseValue, CaseVerdict, Evidence, row};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use futures_util::future::join_all;
+
+use crate::access::{Caller, Right};
+use crate::admin::console::lookup::Lookup;
+
+/// What a case is about: a message, or with `seq` 0 a group, or the person of a self group.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Subject {
+    pub group: GroupId,
+    pub seq: u64,
+}
+
+impl Subject {
+    pub(super) fn of(id: &CaseId) -> Option<Self> {
+        let group = GroupId::from_slice(&id.group).ok()?;
+        Some(Self { group, seq: id.seq })
+    }
+
+    pub(super) async fn read(
+        self,
+        lookup: &Lookup<'_>,
+        record: GroupId,
+    ) -> Result<Option<CaseValue>, Fault> {
+        let read = cases::read(&*lookup.cluster.cluster_port, record, self.group, self.seq);
+        lookup.in_group(record, read).await
+    }
+}
+
+impl fmt::Display for Subject {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.group, self.seq)
+    }
+}
+
+pub(super) struct Case {
+    pub subject: Subject,
+    /// Each record that has the case, with its row. Never empty.
+    pub parts: Vec<(GroupId, CaseValue)>,
+}
+
+/// `None` for a region that does not answer. The lookup names it in `unreached`.
+pub(super) fn unless_silent<T>(read: Result<T, Fault>) -> Result<Option<T>, Fault> {
+    match read {
+        Err(fault) if fault.code.temporary() => Ok(None),
+        read => read.map(Some),
+    }
+}
+
+/// Adds the row of one record to its case in a list.
+pub(super) fn join(cases: &mut Vec<Case>, subject: Subject, record: GroupId, value: CaseValue) {
+    match cases.iter_mut().find(|case| case.subject == subject) {
+        Some(case) => case.parts.push((record, value)),
+        None => cases.push(Case {
+            subject,
+            parts: vec![(record, value)],
+        }),
+    }
+}
+
+impl Case {
+    /// The case with this path, if the caller may see it.
+    pub(super) async fn find(
+        lookup: &Lookup<'_>,
+        caller: &Caller,
+        group: &str,
+        seq: &str,
+    ) -> Result<Self, Fault> {
+        let mut missing = Fault::new(Code::NotFound, "there is no such case");
+        let (Ok(group), Ok(seq)) = (group.parse(), seq.parse()) else {
+            return Err(missing);
+        };
+        let (subject, mut reads, mut parts) = (Subject { group, seq }, Vec::new(), Vec::new());
+        for record in cases::records(&*lookup.cluster.cluster_port) {
+            reads.push(async move { (record, subject.read(lookup, record).await) });
+        }
+        for (record, read) in join_all(reads).await {
+            match read {
+                Ok(value) => parts.extend(value.map(|value| (record, value))),
+                Err(fault) if fault.code.temporary() => missing = fault,
+                Err(fault) => return Err(fault),
+            }
+        }
+        let case = Self { subject, parts };
+        match !case.parts.is_empty() && case.is_for(caller) {
+            true => Ok(case),
+            false => Err(missing),
+        }
+    }
+
+    /// Moderators do not see who has reported them, and do not judge themselves. An owner may be the
+    /// only one who can decide.
+    pub(super) fn is_for(&self, caller: &Caller) -> bool {
+        let person = caller.user.or(caller.key_maker);
+        person.is_none() || person != self.author() || caller.may(Right::ManageAccess)
+    }
+
+    pub(super) fn values(&self) -> impl Iterator<Item = &CaseValue> {
+        self.parts.iter().map(|(_, value)| value)
+    }
+
+    /// The row with the newest evidence.
+    pub(super) fn newest(&self) -> &CaseValue {
+        let newest = self.values().max_by_key(|value| value.copied_ms);
+        newest.unwrap_or(&self.parts[0].1)
+    }
+
+    pub(super) fn author(&self) -> Option<UserId> {
+        UserId::from_slice(&self.newest().author).ok()
+    }
+
+    /// Rises with each copy, answer and decision, but not with further reports.
+    pub(super) fn version(&self) -> u64 {
+        self.values().map(|value| value.news_ms).max().unwrap_or(0)
+    }
+
+    /// The decisions, the oldest first.
+    pub(super) fn verdicts(&self) -> Vec<&CaseVerdict> {
+        let all = self.values().flat_map(|value| &value.verdicts);
+        let by_id: BTreeMap<u64, &CaseVerdict> = all.map(|verdict| (verdict.id, verdict)).collect();
+        by_id.into_values().collect()
+    }
+
+    /// The people whose reports the case shows.
+    pub(super) fn reporters(&self) -> impl Iterator<Item = UserId> {
+        let reports = self.values().flat_map(|value| &value.reports);
+        reports.filter_map(|report| UserId::from_slice(&report.reporter).ok())
+    }
+
+    /// The copies with their records, the oldest first.
+    pub(super) async fn evidence(
+        &self,
+        lookup: &Lookup<'_>,
+    ) -> Result<Vec<(GroupId, Evidence)>, Fault> {
+        let mut all = Vec::new();
+        for (record, value) in &self.parts {
+            let read = all_messages(&*lookup.cluster.cluster_port, *record, value.copies.clone());
+            for entry in lookup.in_group(*record, read).await?.entries {
+                let hlc = entry.decode_header().unwrap_or_default().hlc;
+                all.extend(evidence_of(&entry).map(|evidence| (hlc, (*record, evidence))));
+            }
+        }
+        all.sort_by_key(|(hlc, _)| *hlc);
+        Ok(all.into_iter().map(|(_, copy)| copy).collect())
+    }
+}
+
+/// The latest cases of an author that have a decision, the newest first.
+pub(super) async fn of_author(lookup: &Lookup<'_>, author: UserId) -> Vec<Case> {
+    let (mut lists, mut reads, mut found) = (Vec::new(), Vec::new(), Vec::new());
+    for record in cases::records(&*lookup.cluster.cluster_port) {
+        lists.push(async move {
+            (
+                record,
+                lookup.row(record, RowKey::AuthorCases(author)).await,
+            )
+        });
+    }
+    for (record, list) in join_all(lists).await {
+        if let Ok(Some(row::Value::AuthorCases(list))) = list {
+            for subject in list.cases.iter().filter_map(Subject::of) {
+                reads.push(async move { (subject, record, subject.read(lookup, record).await) });
+            }
+        }
+    }
+    for (subject, record, read) in join_all(reads).await {
+        if let Ok(Some(value)) = read {
+            join(&mut found, subject, record, value);
+        }
+    }
+    found.sort_by_key(|case| Reverse(case.version()));
+    found.truncate(CASE_HISTORY);
+    found
+}
+
+/// The names that these people have now, as far as their homes answer.
+pub(super) async fn names(
+    lookup: &Lookup<'_>,
+    people: BTreeSet<UserId>,
+) -> BTreeMap<UserId, String> {
+    let mut reads = Vec::new();
+    for user in people {
+        reads.push(async move {
+            match lookup.row(user.self_group(), RowKey::Person).await {
+                Ok(Some(row::Value::Person(person))) if !person.name.is_empty() => {
+                    Some((user, person.name))
+                }
+                _ => None,
+            }
+        });
+    }
+    join_all(reads).await.into_iter().flatten().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_node_core::audit::Way;
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+    use crate::access::Role;
+
+    #[test]
+    fn only_an_owner_sees_a_case_about_themselves() {
+        let [author, other] = [1, 2].map(|unique| UserId::new(RegionId(1), Slot(1), [unique; 11]));
+        let value = CaseValue {
+            author: author.to_bytes(),
+            ..CaseValue::default()
+        };
+        let case = Case {
+            subject: Subject {
+                group: author.self_group(),
+                seq: 0,
+            },
+            parts: vec![(GroupId::reports(RegionId(1)), value)],
+        };
+        let sees = |role, user, key_maker| {
+            case.is_for(&Caller {
+                role,
+                user,
+                key_maker,
+                has_claimed_role: false,
+                key: None,
+                way: Way::Key,
+                address: None,
+                expires_ms: 0,
+                session: None,
+                is_checked: true,
+            })
+        };
+        assert!(!sees(Role::Moderator, Some(author), None));
+        assert!(!sees(Role::Moderator, None, Some(author)));
+        assert!(sees(Role::Moderator, Some(other), None));
+        assert!(sees(Role::Owner, Some(author), None));
+    }
+}

@@ -1,0 +1,209 @@
+//! Cases and their evidence as JSON.
+
+use std::collections::BTreeMap;
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::evidence::copy_of;
+use folkmoot_wire::id::Class;
+use folkmoot_wire::proto::{
+    Attachment, CaseDecision, CaseVerdict, Content, Evidence, ReportReason, SealedEntry,
+};
+use folkmoot_wire::{GroupId, ObjectId, UserId};
+use prost::Message;
+use serde_json::{Value, json};
+
+use super::found::{Case, Subject};
+use crate::admin::console::lookup::{Lookup, joined};
+
+type Names = BTreeMap<UserId, String>;
+
+pub(super) fn decision_name(decision: CaseDecision) -> String {
+    decision
+        .as_str_name()
+        .trim_start_matches("CASE_DECISION_")
+        .to_lowercase()
+}
+
+fn reason_name(reason: i32) -> String {
+    let reason = ReportReason::try_from(reason).unwrap_or(ReportReason::Other);
+    reason
+        .as_str_name()
+        .trim_start_matches("REPORT_REASON_")
+        .to_lowercase()
+}
+
+/// A line of the queue. It has no texts, because the audit log does not note who lists the queue.
+pub(super) fn summary(lookup: &Lookup<'_>, case: &Case) -> Value {
+    let (Subject { group, seq }, newest) = (case.subject, case.newest());
+    let mut reasons: BTreeMap<String, u64> = BTreeMap::new();
+    for (reason, count) in case.values().flat_map(|value| (0..).zip(&value.by_reason)) {
+        if *count > 0 {
+            *reasons.entry(reason_name(reason)).or_default() += u64::from(*count);
+        }
+    }
+    let is_person = group.self_user().is_some();
+    let kind = match (seq, is_person) {
+        (0, true) => "person",
+        (0, false) => "group",
+        _ => "message",
+    };
+    let direct = group.class() == Class::Direct;
+    let place = json!({ "id": group.to_string(), "name": newest.name, "direct": direct });
+    let regions = case
+        .parts
+        .iter()
+        .map(|(record, _)| lookup.region_name(record.region()));
+    json!({
+        "id": case.subject.to_string(),
+        "kind": kind,
+        "group": (!is_person).then_some(place),
+        "seq": seq,
+        "author": { "id": case.author().map(|user| user.to_string()), "name": newest.author_name },
+        "open": case.values().any(|value| value.open),
+        "opened_ms": case.values().map(|value| value.copied_ms).min(),
+        "reports": reasons.values().sum::<u64>(),
+        "reasons": reasons,
+        "answered": case.values().any(|value| !value.answer.is_empty()),
+        "decision": case.verdicts().last().map(|verdict| decision_name(verdict.decision())),
+        "regions": regions.collect::<Vec<_>>(),
+        "version": case.version(),
+    })
+}
+
+/// What reporters, moderators and the author have said. `of_author` may contain the case itself.
+pub(super) fn history(case: &Case, of_author: &[Case], names: &Names) -> Value {
+    let comments = case.values().flat_map(|value| &value.reports).map(|report| {
+        let reporter = UserId::from_slice(&report.reporter).ok();
+        json!({
+            "reporter": reporter.map(|user| json!({ "id": user.to_string(), "name": names.get(&user) })),
+            "reason": reason_name(report.reason),
+            "text": report.text,
+            "at_ms": report.at_ms,
+        })
+    });
+    let answered = case.values().find(|value| !value.answer.is_empty());
+    let decisions = case.verdicts().into_iter().map(|one| verdict(one, names));
+    let others = of_author
+        .iter()
+        .filter(|other| other.subject != case.subject);
+    let earlier = others.filter_map(|other| {
+        // A dismissed answer leaves the measure before it in force.
+        let verdicts = other.verdicts();
+        let measure = verdicts
+            .iter()
+            .rfind(|one| one.decision() != CaseDecision::Dismiss);
+        let about = json!({ "id": other.subject.to_string(), "name": other.newest().name });
+        Some(joined(about, verdict(measure.or(verdicts.last())?, names)))
+    });
+    json!({
+        "comments": comments.collect::<Vec<_>>(),
+        "answer": answered.map(|value| json!({ "text": value.answer, "at_ms": value.answered_ms })),
+        "decisions": decisions.collect::<Vec<_>>(),
+        "earlier": earlier.collect::<Vec<_>>(),
+    })
+}
+
+fn verdict(verdict: &CaseVerdict, names: &Names) -> Value {
+    json!({
+        "decision": decision_name(verdict.decision()),
+        "reason": verdict.text,
+        "by": verdict.by,
+        "by_name": verdict.by.parse::<UserId>().ok().and_then(|user| names.get(&user)),
+        "at_ms": Hlc::from_u64(verdict.id).millis(),
+        "until_ms": (verdict.until_ms > 0).then_some(verdict.until_ms),
+    })
+}
+
+/// All copies of a case as one. `copies`: the oldest first.
+pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Value {
+    let all = || copies.iter().map(|(_, evidence)| evidence);
+    let file = |one: &Attachment| {
+        let id = ObjectId::from_slice(&one.object).ok();
+        json!({
+            "name": one.name,
+            "type": one.r#type,
+            "size": one.size,
+            "path": id.map(|id| format!("/cases/{subject}/files/{id}")),
+            "copied": all().any(|evidence| copy_of(evidence, &one.object).is_some()),
+        })
+    };
+    let profile = all().rev().find_map(|evidence| evidence.profile.as_ref());
+    let profile = profile.map(|profile| {
+        let picture = Attachment {
+            object: profile.picture.clone(),
+            name: "picture".into(),
+            r#type: "image/*".into(),
+            ..Attachment::default()
+        };
+        let picture = (!picture.object.is_empty()).then(|| file(&picture));
+        json!({ "name": profile.name, "text": profile.text, "picture": picture })
+    });
+    json!({
+        "versions": lines(all().flat_map(|evidence| &evidence.versions), &file),
+        "context": lines(all().flat_map(|evidence| &evidence.context), &file),
+        "quote": all().map(|evidence| &evidence.quote).rfind(|quote| !quote.is_empty()),
+        "profile": profile,
+    })
+}
+
+/// Each entry once and in order, from its first copy: a later one may be erased.
+fn lines<'a>(
+    entries: impl Iterator<Item = &'a SealedEntry>,
+    file: &dyn Fn(&Attachment) -> Value,
+) -> Vec<Value> {
+    let mut by_seq = BTreeMap::new();
+    for entry in entries {
+        let header = entry.decode_header().unwrap_or_default();
+        // The sender sets `cipher`, so a readable body is shown in any case.
+        let content = Content::decode(entry.body.clone()).unwrap_or_default();
+        let mut files = Vec::new();
+        for one in &content.attachments {
+            files.push(joined(
+                file(one),
+                json!({ "preview": preview_path(one, file) }),
+            ));
+        }
+        let line = json!({
+            "seq": header.seq,
+            "at_ms": header.time_ms(),
+            "sender": UserId::from_slice(&header.sender).ok().map(|user| user.to_string()),
+            "name": header.nick,
+            "text": content.text,
+            "deleted": entry.is_erased(),
+            "encrypted": header.cipher != 0,
+            "files": files,
+            "extras": extras(content),
+        });
+        by_seq.entry(header.seq).or_insert(line);
+    }
+    by_seq.into_values().collect()
+}
+
+/// The sender chooses the preview, so it can show something else than its file.
+fn preview_path(one: &Attachment, file: &dyn Fn(&Attachment) -> Value) -> Value {
+    let preview = Attachment {
+        object: one.thumbnail.clone(),
+        ..Attachment::default()
+    };
+    file(&preview)["path"].take()
+}
+
+/// The texts of a message beside its `text`.
+fn extras(content: Content) -> Vec<String> {
+    let (poll, link) = (
+        content.poll.unwrap_or_default(),
+        content.preview.unwrap_or_default(),
+    );
+    let mut texts = vec![poll.question];
+    texts.extend(poll.options);
+    texts.extend(content.packet.map(|packet| packet.greeting));
+    texts.extend([
+        link.url,
+        link.title,
+        link.description,
+        content.forwarded_from,
+        content.data,
+    ]);
+    texts.retain(|text| !text.is_empty());
+    texts
+}

@@ -1,0 +1,38 @@
+//! The number of open cases.
+
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::questions::WAIT;
+use folkmoot_ports::{ClusterPort, cases};
+use metrics::{describe_gauge, gauge};
+use tokio::time::timeout;
+
+const OPEN_CASES: &str = "folkmoot_open_cases";
+
+/// Counts those in the records whose shards this node leads, so that the sum has each once. `None`:
+/// a record cannot be read.
+pub(super) async fn count(running: &Running) -> Option<u32> {
+    let cluster = &running.node.cluster;
+    let (port, mut open) = (&*cluster.cluster_port, 0);
+    for record in cases::records(port) {
+        if port
+            .home_of(&record)
+            .is_some_and(|home| cluster.leads(home.id))
+        {
+            open += timeout(WAIT, cases::count_open(port, record))
+                .await
+                .ok()?
+                .ok()?;
+        }
+    }
+    Some(open)
+}
+
+pub(super) fn observe(open: Option<u32>) {
+    if let Some(open) = open {
+        describe_gauge!(
+            OPEN_CASES,
+            "cases that wait for a moderator, in the shards that this node leads"
+        );
+        gauge!(OPEN_CASES).set(open);
+    }
+}

@@ -1,0 +1,44 @@
+//! Limits the reports of each user, and lets a crowd of reporters copy a message only once.
+
+use std::time::Duration;
+
+use folkmoot_wire::limits::reports::{COUNTED_REPORTERS, DAY_MS, REPORTS_PER_DAY};
+use folkmoot_wire::rate_limit::{Keys, RateLimiter};
+use folkmoot_wire::{GroupId, UserId};
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+pub(crate) struct ReportQuota {
+    daily: Mutex<RateLimiter<UserId, Instant>>,
+    copying: [tokio::sync::Mutex<()>; 32],
+}
+
+impl Default for ReportQuota {
+    fn default() -> Self {
+        let (day, keys) = (
+            Duration::from_millis(DAY_MS),
+            Keys::ForgetBeyond(COUNTED_REPORTERS),
+        );
+        Self {
+            daily: Mutex::new(RateLimiter::new(REPORTS_PER_DAY, day, keys)),
+            copying: Default::default(),
+        }
+    }
+}
+
+impl ReportQuota {
+    /// Counts a report, or returns how long the user has to wait.
+    pub(crate) fn take(&self, user: UserId) -> Result<(), Duration> {
+        self.daily.lock().take(user, 1, Instant::now())
+    }
+
+    /// For a report that has failed through no fault of the user.
+    pub(crate) fn give_back(&self, user: UserId) {
+        self.daily.lock().give_back(&user, 1);
+    }
+
+    /// The lock that all reports of this message share.
+    pub(crate) fn copying(&self, group: GroupId, seq: u64) -> &tokio::sync::Mutex<()> {
+        &self.copying[(usize::from(group.slot().0) ^ seq as usize) % self.copying.len()]
+    }
+}

@@ -1,0 +1,180 @@
+//! Reports to the moderators, and answers to their decisions.
+
+use bytes::Bytes;
+use folkmoot_ports::cases::{self, NewReport};
+use folkmoot_ports::entrance;
+use folkmoot_wire::id::Class;
+use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX, REPORTS_PER_DAY};
+use folkmoot_wire::proto::{
+    AnswerCase, AnswerNotice, CaseId, CaseNotice, CaseReport, MarkNotice, Ok as Done, ReportReason,
+    SendReport, command, row, server_frame,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::check_length;
+use folkmoot_wire::{Code, Fault, GroupId};
+use futures_util::stream::{FuturesUnordered, StreamExt};
+
+use super::arguments::{group_id, invalid, too_many, user_id};
+use super::ok_or_refusal;
+use crate::session::Session;
+
+pub(super) async fn report(
+    session: &Session,
+    request: SendReport,
+) -> Result<server_frame::Body, Fault> {
+    let group = check_form(&request)?;
+    let quota = &session.core.report_quota;
+    if let Err(wait) = quota.take(session.user) {
+        return Err(too_many(&format!("{REPORTS_PER_DAY} reports a day"), wait));
+    }
+    let filed = Box::pin(file(session, group, request)).await;
+    if filed.as_ref().is_err_and(|fault| fault.code.temporary()) {
+        quota.give_back(session.user);
+    }
+    filed.map(|()| server_frame::Body::Ok(Done {}))
+}
+
+/// Returns the group of the case.
+fn check_form(request: &SendReport) -> Result<GroupId, Fault> {
+    if matches!(
+        request.reason(),
+        ReportReason::Unspecified | ReportReason::Rule
+    ) {
+        return Err(invalid("reason: choose one from the list"));
+    }
+    check_length("text", &request.text, REPORT_TEXT_MAX)?;
+    check_length("quote", &request.quote, QUOTE_MAX)?;
+    match (
+        request.user.is_empty(),
+        request.group.is_empty(),
+        request.seq,
+    ) {
+        (false, true, 0) => Ok(user_id(&request.user)?.self_group()),
+        (true, false, seq) => {
+            let group = group_id(&request.group)?;
+            match (group.class(), seq) {
+                (Class::Group, _) | (Class::Direct, 1..) => Ok(group),
+                _ => Err(invalid(
+                    "group: report a message of this chat, or the person",
+                )),
+            }
+        }
+        _ => Err(invalid(
+            "a report names either a message, a group or a user",
+        )),
+    }
+}
+
+async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<(), Fault> {
+    let (core, seq) = (&session.core, request.seq);
+    let visible_from = visible_from(session, group, seq).await?;
+    let wants_context = request.with_context || group.class() != Class::Direct;
+    let new = NewReport {
+        group,
+        seq,
+        report: CaseReport {
+            reporter: session.user.to_bytes(),
+            reason: request.reason,
+            text: request.text.trim().to_owned(),
+            at_ms: 0,
+        },
+        visible_from: visible_from.unwrap_or(u64::MAX),
+        with_context: wants_context && visible_from.is_some(),
+        quote: request.quote,
+    };
+    let (media, copying) = (
+        core.options.media.as_deref(),
+        core.report_quota.copying(group, seq),
+    );
+    cases::file(&*core.cluster_port, media, new, copying).await
+}
+
+/// The first entry that the user sees. `None`: the user sees only a name and a picture.
+async fn visible_from(session: &Session, group: GroupId, seq: u64) -> Result<Option<u64>, Fault> {
+    // A guest can report a member of their group, whom they could not write to.
+    if group.self_user().is_some() {
+        return Ok(None);
+    }
+    match session.visible_from(group).await {
+        // An invitation can be the abuse.
+        Err(fault) if seq == 0 && fault.code == Code::NotFound => {
+            let found = entrance(&*session.core.cluster_port, group, session.user, &[]).await?;
+            session.check_entrance(group, &[], &found).await?;
+            Ok(None)
+        }
+        first => first.map(Some),
+    }
+}
+
+pub(super) async fn answer(
+    session: &Session,
+    request: AnswerNotice,
+) -> Result<server_frame::Body, Fault> {
+    let (cluster_port, text) = (&session.core.cluster_port, request.text.trim());
+    check_length("text", text, REPORT_TEXT_MAX)?;
+    let answered = !text.is_empty();
+    let Some(notice) = find_notice(session, &request.id).await? else {
+        return match answered {
+            true => Err(Fault::new(Code::TargetNotFound, "there is no such notice")),
+            // A later decision may have replaced it.
+            false => Ok(server_frame::Body::Ok(Done {})),
+        };
+    };
+    if answered {
+        let record = record_for_answer(session, &notice, text).await?;
+        let (group, seq) = (notice.group, notice.seq);
+        let op = command::Op::AnswerCase(AnswerCase {
+            id: Some(CaseId { group, seq }),
+            user: session.user.to_bytes(),
+            text: text.to_owned(),
+        });
+        cluster_port.propose(record, op).await?;
+    }
+    let id = request.id;
+    let op = command::Op::MarkNotice(MarkNotice { id, answered });
+    ok_or_refusal(cluster_port.propose(session.user.self_group(), op).await?)
+}
+
+async fn find_notice(session: &Session, id: &Bytes) -> Result<Option<CaseNotice>, Fault> {
+    let own = session.user.self_group();
+    let row = session
+        .core
+        .cluster_port
+        .row_at_home(own, RowKey::Own(own))
+        .await?;
+    let Some(row::Value::Own(value)) = row.and_then(|row| row.value) else {
+        return Ok(None);
+    };
+    let notice = value.notices.into_iter().find(|notice| notice.id == *id);
+    Ok(notice.and_then(|notice| notice.about))
+}
+
+/// Asks all regions. The notice does not name the record, which would tell where the reporter is.
+async fn record_for_answer(
+    session: &Session,
+    notice: &CaseNotice,
+    text: &str,
+) -> Result<GroupId, Fault> {
+    let (port, group) = (&*session.core.cluster_port, group_id(&notice.group)?);
+    let mut reads = FuturesUnordered::new();
+    for record in cases::records(port) {
+        reads.push(async move { (record, cases::read(port, record, group, notice.seq).await) });
+    }
+    let mut refusal = Fault::new(
+        Code::Forbidden,
+        "only the author can answer a decision, and only once",
+    );
+    while let Some((record, case)) = reads.next().await {
+        match case {
+            Ok(Some(case))
+                if case.author == session.user.to_bytes()
+                    && (case.may_answer || case.answer == text) =>
+            {
+                return Ok(record);
+            }
+            Ok(_) => {}
+            Err(fault) => refusal = fault,
+        }
+    }
+    Err(refusal)
+}

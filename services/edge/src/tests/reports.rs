@@ -1,0 +1,290 @@
+//! Reports, their evidence, and the notices of the moderators.
+
+use bytes::Bytes;
+use folkmoot_ports::{ClusterPort, all_messages, cases, evidence};
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{
+    AnswerNotice, CaseDecision, CaseId, CaseVerdict, DecideCase, Evidence, GetOwn, Kind,
+    OpenDirect, PrivateNotice, ReportReason, SealedEntry, SendReport, command,
+};
+use folkmoot_wire::{Code, GroupId, RegionId, Slot, UserId, limits};
+
+use super::client::{Client, error, said, text};
+use super::responses::chatting;
+use super::world::World;
+
+fn record() -> GroupId {
+    GroupId::reports(RegionId(1))
+}
+
+fn spam(group: GroupId, seq: u64) -> SendReport {
+    SendReport {
+        group: group.to_bytes(),
+        seq,
+        reason: ReportReason::Spam as i32,
+        quote: "as I saw it".into(),
+        ..SendReport::default()
+    }
+}
+
+async fn call(client: &mut Client, request: Request) -> Result<(), Code> {
+    match client.call(request).await {
+        Body::Ok(_) => Ok(()),
+        other => Err(error(other).0),
+    }
+}
+
+async fn report(client: &mut Client, report: SendReport) -> Result<(), Code> {
+    call(client, Request::SendReport(report)).await
+}
+
+async fn change(client: &mut Client, group: GroupId, seq: u64, new: Option<&str>) -> u64 {
+    let mut change = match new {
+        Some(new) => client.entry(group, Kind::Edit, text(new)),
+        None => client.entry(group, Kind::Recall, Bytes::new()),
+    };
+    change.target = seq;
+    client.send(change).await.seq
+}
+
+async fn copies(world: &World, record: GroupId) -> Vec<Evidence> {
+    let found = all_messages(world, record, (1..100).collect())
+        .await
+        .unwrap();
+    found
+        .entries
+        .iter()
+        .filter_map(evidence::evidence_of)
+        .collect()
+}
+
+fn texts(entries: &[SealedEntry]) -> Vec<String> {
+    entries.iter().map(said).collect()
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_copy_has_all_edits_and_only_what_the_reporter_sees() {
+    let (world, mut ann, mut bob, _, _) = chatting().await;
+    let group = ann.create("new", |new| new.history_from_join = true).await;
+    let secret = ann.say(group, "secret").await;
+    assert_eq!(
+        report(&mut bob, spam(group, secret)).await,
+        Err(Code::NotFound)
+    );
+    let join = bob.join(group, "bob").await;
+    let seq = ann.say(group, "hi").await;
+    let secret_edit = change(&mut ann, group, secret, Some("still secret")).await;
+    let edit = change(&mut ann, group, seq, Some("an insult")).await;
+    bob.say(group, "what?").await;
+    change(&mut ann, group, seq, Some("hi!")).await;
+    for unseen in [secret, secret_edit, join, 99, u64::MAX] {
+        assert_eq!(
+            report(&mut bob, spam(group, unseen)).await,
+            Err(Code::TargetNotFound)
+        );
+    }
+    assert_eq!(copies(&world, record()).await, []);
+
+    report(&mut bob, spam(group, edit)).await.unwrap();
+    change(&mut ann, group, seq, None).await;
+    report(&mut bob, spam(group, seq)).await.unwrap();
+    let copies = copies(&world, record()).await;
+    assert_eq!(texts(&copies[0].versions), ["hi", "an insult", "hi!"]);
+    assert_eq!(texts(&copies[0].context), ["what?"]);
+    assert_eq!((copies.len(), copies[0].quote.as_str()), (1, ""));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_reporter_chooses_what_moderators_see_of_a_direct_chat() {
+    let (world, mut ann, mut bob, _, _) = chatting().await;
+    let open = OpenDirect {
+        peer: bob.user(),
+        client_msg_id: ann.new_id(),
+        ..OpenDirect::default()
+    };
+    ann.call(Request::OpenDirect(open)).await;
+    let chat = GroupId::direct(&ann.user.unwrap(), &bob.user.unwrap());
+    let (first, second) = (ann.say(chat, "one").await, ann.say(chat, "two").await);
+    report(&mut bob, spam(chat, first)).await.unwrap();
+    // She is faster than his dialog.
+    change(&mut ann, chat, second, None).await;
+    let with_context = SendReport {
+        with_context: true,
+        ..spam(chat, second)
+    };
+    report(&mut bob, with_context).await.unwrap();
+    let copies = copies(&world, record()).await;
+    assert_eq!(copies[0].context, []);
+    assert_eq!(texts(&copies[1].context), ["one"]);
+    assert_eq!(copies[1].quote, "as I saw it");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_largest_messages_can_be_reported_and_kept() {
+    let (world, mut ann, mut bob, group, _) = chatting().await;
+    let (large, mut last) = ("😀".repeat(limits::BODY_MAX / 4 - 1), 0);
+    for _ in 0..11 {
+        last = ann.say(group, &large).await;
+    }
+    let seq = last - 5;
+    for _ in 0..2 {
+        change(&mut ann, group, seq, Some(&large)).await;
+    }
+    report(&mut bob, spam(group, seq)).await.unwrap();
+    let copy = copies(&world, record()).await.remove(0);
+    assert!(texts(&copy.versions) == [large.as_str(); 2] && copy.context.len() == 10);
+
+    let held = GroupId::held_copies(RegionId(1));
+    evidence::keep(&*world, None, held, group, seq)
+        .await
+        .unwrap();
+    let kept = copies(&world, held).await;
+    assert!(
+        kept.len() == 3
+            && kept
+                .iter()
+                .all(|copy| texts(&copy.versions) == [large.as_str()])
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn bad_reports_are_refused_and_outsiders_copy_no_messages() {
+    let (world, mut ann, mut bob, group, seq) = chatting().await;
+    let closed = ann.create("closed", |new| new.open = false).await;
+    let own = bob.say(group, "mine").await;
+    let good = || spam(group, seq);
+    let person = |user| SendReport {
+        user,
+        group: Bytes::new(),
+        ..spam(group, 0)
+    };
+    let nobody = UserId::new(RegionId(1), Slot(1), [9; 11]);
+    let bad = [
+        (
+            SendReport {
+                reason: 99,
+                ..good()
+            },
+            Code::Invalid,
+        ),
+        (
+            SendReport {
+                reason: ReportReason::Rule as i32,
+                ..good()
+            },
+            Code::Invalid,
+        ),
+        (
+            SendReport {
+                text: "ä".repeat(301),
+                ..good()
+            },
+            Code::TooLarge,
+        ),
+        (
+            SendReport {
+                quote: "ä".repeat(4_001),
+                ..good()
+            },
+            Code::TooLarge,
+        ),
+        (
+            SendReport {
+                user: ann.user(),
+                ..good()
+            },
+            Code::Invalid,
+        ),
+        (spam(group, own), Code::Invalid),
+        (spam(ann.user.unwrap().self_group(), 1), Code::Invalid),
+        (spam(closed, 0), Code::NotFound),
+        (spam(record(), 1), Code::NotFound),
+        (person(bob.user()), Code::Invalid),
+        (person(nobody.to_bytes()), Code::NotFound),
+    ];
+    for (position, (bad, code)) in bad.into_iter().enumerate() {
+        assert_eq!(report(&mut bob, bad).await, Err(code), "{position}");
+    }
+    let mut eve = Client::connect(&world, "eve").await;
+    report(&mut eve, spam(group, 0)).await.unwrap();
+    report(&mut eve, person(ann.user())).await.unwrap();
+    let copies = copies(&world, record()).await;
+    assert_eq!(copies[0].profile.as_ref().unwrap().name, "tea");
+    assert!(copies.len() == 2 && copies.iter().all(|copy| copy.context.is_empty()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn ten_thousand_reports_of_one_person_open_twenty_cases() {
+    let (world, mut ann, mut bob, group, first) = chatting().await;
+    for _ in 0..30 {
+        ann.say(group, "harmless").await;
+    }
+    *world.fail.lock() = Some(Code::Unavailable.into());
+    assert_eq!(
+        report(&mut bob, spam(group, first)).await,
+        Err(Code::Unavailable)
+    );
+    for number in 0..10_000 {
+        if number % 1_000 == 999 {
+            bob = Client::connect(&world, "bob").await;
+        }
+        let refusal = report(&mut bob, spam(group, first + number % 30))
+            .await
+            .err();
+        assert_eq!(
+            refusal,
+            (number >= 20).then_some(Code::TooManyRequests),
+            "{number}"
+        );
+    }
+    assert_eq!(cases::count_open(&*world, record()).await.unwrap(), 20);
+}
+
+async fn notice(client: &mut Client) -> PrivateNotice {
+    match client.call(Request::GetOwn(GetOwn::default())).await {
+        Body::Own(mut own) => own.groups.remove(0).value.unwrap().notices.remove(0),
+        other => panic!("no notices: {other:?}"),
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_banned_author_who_was_offline_reads_the_reason_and_answers_once() {
+    let (world, mut ann, mut bob, group, _) = chatting().await;
+    let seq = bob.say(group, "buy this").await;
+    report(&mut ann, spam(group, seq)).await.unwrap();
+    ann.ban(group, bob.user()).await;
+    drop(bob);
+    let decide = command::Op::DecideCase(DecideCase {
+        id: Some(CaseId {
+            group: group.to_bytes(),
+            seq,
+        }),
+        verdict: Some(CaseVerdict {
+            decision: CaseDecision::Ban as i32,
+            text: "no ads".into(),
+            ..CaseVerdict::default()
+        }),
+        news_ms: u64::MAX,
+        tells_author: true,
+    });
+    world.propose(record(), decide).await.unwrap();
+
+    let mut bob = Client::connect(&world, "bob").await;
+    let (his, hers) = (notice(&mut bob).await, notice(&mut ann).await);
+    assert_eq!((his.text.as_str(), hers.text.as_str()), ("no ads", ""));
+    let answer = |text: &str| {
+        Request::AnswerNotice(AnswerNotice {
+            id: his.id.clone(),
+            text: text.into(),
+        })
+    };
+    assert_eq!(call(&mut ann, answer("harder")).await, Err(Code::Forbidden));
+    for (text, may_answer) in [("", true), ("it was a tip", false), ("it was a tip", false)] {
+        call(&mut bob, answer(text)).await.unwrap();
+        let about = notice(&mut bob).await.about.unwrap();
+        assert_eq!((about.seen, about.may_answer), (true, may_answer));
+    }
+    assert_eq!(call(&mut bob, answer("really")).await, Err(Code::Forbidden));
+    assert_eq!(cases::count_open(&*world, record()).await.unwrap(), 1);
+}

@@ -1,0 +1,249 @@
+//! The moderators' queue.
+
+use std::sync::mpsc;
+
+use folkmoot_client::{Carrier, Client, Code, GroupId, Post, Report, Upload};
+use folkmoot_wire::proto::ReportReason::Spam;
+use serde_json::json;
+use tokio::runtime::Runtime;
+
+use super::super::http_server::serve;
+use super::super::node::Cluster;
+use super::super::people::{builder, connect, make_group, runtime};
+use super::*;
+
+fn member(runtime: &Runtime, node: &Node, group: GroupId, name: &str) -> Client {
+    let client = runtime.block_on(connect(node, name, Carrier::Quic));
+    runtime
+        .block_on(client.group(group).join(name))
+        .expect("joined");
+    client
+}
+
+/// The shards of a new cluster take a moment to reach the newest apply version.
+fn report(runtime: &Runtime, client: &Client, report: &Report) {
+    until("a report", || {
+        match runtime.block_on(client.report(report.clone())) {
+            Err(error) if error.code() == Some(Code::UnknownRequest) => None,
+            answer => Some(answer),
+        }
+    })
+    .expect("reported");
+}
+
+/// The type and the bytes of a file of a case.
+fn download(runtime: &Runtime, node: &Node, file: &Value) -> (String, Vec<u8>) {
+    let url = format!(
+        "http://{}/v1{}",
+        node.at.admin,
+        file["path"].as_str().expect("a path")
+    );
+    let key = std::fs::read_to_string(&node.at.key_file).unwrap_or_default();
+    runtime.block_on(async {
+        let http = reqwest::Client::builder().no_proxy().tls_certs_only([]);
+        let request = http
+            .build()
+            .expect("a client")
+            .get(url)
+            .bearer_auth(key.trim());
+        let answer = request.send().await.expect("an answer");
+        let kind = answer.headers()["content-type"]
+            .to_str()
+            .expect("a text")
+            .to_owned();
+        (kind, answer.bytes().await.expect("all").to_vec())
+    })
+}
+
+#[test]
+fn a_reported_photo_outlasts_its_message_and_a_lone_region_takes_reports() {
+    let mut cluster = Cluster::start(&["eu", "us"], &["--shards=1", "--purge-every=1"]);
+    let (runtime, folder) = (runtime(), tempfile::tempdir().expect("a folder"));
+    let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
+    let (id, _) = make_group(eu, "Lounge", "eu");
+    let [eve, cat, bob] = [(eu, "eve"), (eu, "cat"), (us, "bob")]
+        .map(|(node, name)| member(&runtime, node, id, name));
+    let (photo, script) = (folder.path().join("a.png"), folder.path().join("a.html"));
+    image::RgbImage::new(40, 30)
+        .save(&photo)
+        .expect("a picture");
+    std::fs::write(&script, "<html><script></script>").expect("written");
+    let files = [photo, script].map(|path| {
+        let mut upload = runtime.block_on(Upload::open(&path)).expect("a file");
+        runtime
+            .block_on(eve.group(id).upload(&mut upload))
+            .expect("uploaded")
+    });
+    let message = Post::text("look")
+        .attach(files[0].clone())
+        .attach(files[1].clone());
+    let seq = runtime
+        .block_on(eve.group(id).post(message))
+        .expect("sent")
+        .seq;
+    let later = runtime
+        .block_on(eve.group(id).send("and more"))
+        .expect("sent")
+        .seq;
+    let _open = runtime.block_on(bob.group(id).view()).expect("a view");
+    for reporter in [&bob, &cat] {
+        report(&runtime, reporter, &Report::message(id, seq, Spam));
+    }
+    // Without waiting: the report is in the queue when its sender has the answer.
+    let queue = page(eu, "/v1/cases", |_| true);
+    assert_eq!(texts(&queue["cases"], "id"), [format!("{id}/{seq}")]);
+    assert_eq!(
+        (&queue["open"], &queue["cases"][0]["reports"]),
+        (&json!(1), &json!(2))
+    );
+
+    runtime
+        .block_on(eve.group(id).recall(seq))
+        .expect("recalled");
+    until("the end of the original", || {
+        runtime
+            .block_on(cat.group(id).download(&files[0].object))
+            .err()
+    });
+    let path = format!("/v1/cases/{id}/{seq}");
+    let case = page(us, &path, |_| true);
+    assert_eq!(texts(&case["versions"], "text"), ["look"]);
+    let copies = items(&case["versions"][0]["files"]);
+    let (kind, bytes) = download(&runtime, us, &copies[0]);
+    assert_eq!(kind, "image/png");
+    assert_eq!(
+        image::load_from_memory(&bytes).expect("a picture").width(),
+        40
+    );
+    assert_eq!(
+        download(&runtime, us, &copies[1]).0,
+        "application/octet-stream"
+    );
+    post(
+        us,
+        &format!("{path}/decide"),
+        &json!({ "decision": "remove" }),
+    );
+    assert_eq!(page(eu, "/v1/cases", |_| true)["open"], 0);
+
+    cluster.nodes[0].kill();
+    let us = &cluster.nodes[1];
+    report(&runtime, &bob, &Report::message(id, later, Spam));
+    let queue = page(us, "/v1/cases", |queue| queue["open"] == 1);
+    assert_eq!(queue["unreached"]["regions"], json!(["eu"]));
+    let path = format!("/v1/cases/{id}/{later}");
+    let refused = ask(
+        us,
+        &format!("POST {path}/decide"),
+        &json!({ "decision": "remove" }),
+    );
+    assert_eq!(refused.0, 503, "{}", refused.1);
+    let case = page(us, &path, |case| case["open"] == true);
+    assert_eq!(texts(&case["versions"], "text"), ["and more"]);
+    assert_eq!(texts(&case["earlier"], "decision"), ["remove"]);
+}
+
+#[test]
+fn each_decision_takes_effect() {
+    let (runtime, folder) = (runtime(), tempfile::tempdir().expect("a folder"));
+    let node = development_node(&folder, &["--outgoing-networks=127.0.0.0/8"]);
+    let (id, _) = make_group(&node, "Lounge", "");
+    let (heard, events) = mpsc::channel();
+    let hook = serve(move |_, body| {
+        (
+            heard.send(body.to_owned()).map_or(500, |()| 200),
+            String::new(),
+        )
+    });
+    let queue = |query: &str| page(&node, &format!("/v1/cases{query}"), |_| true);
+    let hook =
+        json!({ "url": format!("http://{hook}"), "groups": [queue("")["records"][0]["id"]] });
+    post(&node, "/v1/hooks", &hook);
+    let people = ["eve", "bob", "cat", "dan"].map(|name| member(&runtime, &node, id, name));
+    let [eve, bob, ..] = &people;
+    let say = |client: &Client| {
+        let sent = runtime.block_on(client.group(id).send("buy pills"));
+        sent.map(|sent| sent.seq).map_err(|error| error.code())
+    };
+    let seqs: Vec<u64> = (0..51).map(|_| say(eve).expect("sent")).collect();
+    for (seq, reporter) in seqs.iter().zip(people[1..].iter().cycle()) {
+        report(&runtime, reporter, &Report::message(id, *seq, Spam));
+    }
+    let event = until("an event", || events.try_recv().ok());
+    assert!(
+        event.contains(&format!("{id}/{}", seqs[0])) && !event.contains("pills"),
+        "{event}"
+    );
+    assert_eq!(node.at.metric("folkmoot_open_cases", &[]), Some(51.0));
+    let first = queue("");
+    let second = queue(&format!(
+        "?page={}",
+        first["next"].as_str().expect("a page")
+    ));
+    assert_eq!(
+        texts(&second["cases"], "id"),
+        [format!("{id}/{}", seqs[50])]
+    );
+
+    let path = |seq: u64| format!("/v1/cases/{id}/{seq}/decide");
+    let status = |seq, body| ask(&node, &format!("POST {}", path(seq)), &body).0;
+    let decide = |seq, decision: &str| post(&node, &path(seq), &json!({ "decision": decision }));
+    let log = format!("/v1/groups/{id}/log?limit=500");
+    let remain = |count| {
+        page(&node, &log, |log| {
+            log.to_string().matches("buy pills").count() == count
+        })
+    };
+    assert_eq!(status(999, json!({ "decision": "ban" })), 404);
+    assert_eq!(status(seqs[0], json!({ "decision": "dissolve" })), 400);
+    assert_eq!(
+        status(seqs[0], json!({ "decision": "remove_all", "seconds": 0 })),
+        400
+    );
+    decide(seqs[0], "dismiss");
+    let outdated = json!({ "decision": "ban", "version": first["cases"][0]["version"] });
+    assert_eq!(status(seqs[0], outdated), 409);
+    remain(51);
+    for (seq, decision, code) in [
+        (seqs[1], "mute", Code::Muted),
+        (seqs[2], "ban", Code::Banned),
+    ] {
+        decide(seq, decision);
+        assert_eq!(say(eve), Err(Some(code)));
+        decide(seq, "lift");
+    }
+    runtime.block_on(eve.group(id).join("eve")).expect("no ban");
+    say(eve).expect("no mute");
+    for (decision, connects) in [("disable", false), ("lift", true)] {
+        decide(seqs[3], decision);
+        assert_eq!(
+            runtime
+                .block_on(builder(&node, "eve", Carrier::Quic).connect())
+                .is_ok(),
+            connects
+        );
+    }
+    remain(49);
+
+    report(&runtime, bob, &Report::group(id, Spam));
+    for (decision, code) in [("freeze", Code::Forbidden), ("dissolve", Code::Dissolved)] {
+        decide(0, decision);
+        assert_eq!(say(bob), Err(Some(code)));
+    }
+    decide(seqs[4], "remove");
+    remain(48);
+    decide(seqs[5], "remove_all");
+    remain(0);
+    assert_eq!(
+        items(&queue(&format!("?author={}", eve.user()))["cases"]).len(),
+        6
+    );
+    page(&node, &format!("/v1/cases/{id}/0"), |case| {
+        case["profile"]["name"] == "Lounge"
+    });
+    let audit = node.json(&["audit"]).to_string();
+    assert!(
+        audit.contains("case.decide") && audit.contains("case.read"),
+        "{audit}"
+    );
+}
