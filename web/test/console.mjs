@@ -143,7 +143,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     assert.deepEqual(await navigation(bob), ["Now", "Map", "Groups", "Connections", "Storage", "Log"]);
     await giveBob("moderator");
     await bob.reads("Not for your role", "h1");
-    assert.deepEqual(await navigation(bob), ["People", "Groups", "Log"]);
+    assert.deepEqual(await navigation(bob), ["Reports", "People", "Groups", "Filters", "Log"]);
     await giveBob("none");
     await bob.reads("You no longer have a role here", ".entrance");
     await bob.press("中文");

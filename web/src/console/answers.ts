@@ -63,7 +63,7 @@ export interface Named { id: string; name: string | null }
 /** Who a person is at a provider. Texts that it has not sent are empty. */
 export interface Identity { provider: string; removed?: boolean; sub: string; name: string; user_name: string; email: string }
 export interface Person extends Named {
-  sign_in_name: string | null; has_account: boolean; email: string | null; identities: Identity[]; role: Role | null; disabled: boolean; region: string;
+  sign_in_name: string | null; has_account: boolean; email: string | null; identities: Identity[]; role: Role | null; disabled: boolean; erased: boolean; region: string;
   /** Null in a cluster without kinds of users. */
   kind: string | null; until_ms: number | null;
 }
@@ -79,7 +79,7 @@ export interface PersonDetails extends Person, Gathered {
 }
 
 export type GroupRole = "owner" | "admin" | "member";
-export interface Group extends Named { members: number | null; open: boolean | null; dissolved: boolean | null; home: string; direct?: boolean }
+export interface Group extends Named { members: number | null; open: boolean | null; dissolved: boolean | null; home: string; direct?: boolean; frozen?: boolean }
 export interface Membership extends Group { role: GroupRole | null; notify: "all" | "mentions" | "nothing" | null }
 export interface Member extends Named { role: GroupRole; disabled: boolean | null }
 export interface GroupDetails extends Group, Gathered {
@@ -91,7 +91,9 @@ export interface GroupDetails extends Group, Gathered {
   };
 }
 
+export interface Check { url: string; deadline_ms: number; on_failure: "deliver" | "refuse" }
 export interface Connections extends Gathered {
+  check: (Calls & Check & { unanswered: number }) | null;
   hooks: (Calls & { hook: number; url: string; made_by: string | null; kinds: string[]; direct_chats: boolean; state: string; waiting: number; behind_seconds: number })[];
   providers: (Calls & { name: string; issuer: string; last_groups: { at_ms: number; groups: string[] | null; allowed: boolean } | null })[];
   push: (Calls & { service: PushService; set_up: boolean })[];

@@ -1,6 +1,9 @@
 /** The navigation, and the page that the address names. */
 import { Component, useEffect, useRef, type ReactNode } from "react";
 import type { Session } from "./answers.ts";
+import { CasePage } from "./moderation/case.tsx";
+import { FiltersPage } from "./moderation/filters.tsx";
+import { ReportsPage } from "./moderation/queue.tsx";
 import { ConnectionsPage } from "./pages/connections.tsx";
 import { GroupPage } from "./pages/group.tsx";
 import { GroupsPage } from "./pages/groups.tsx";
@@ -35,6 +38,8 @@ function pageAt({ page, id, query }: Route): [Section["name"] | undefined, React
     case "shards": return ["map", <ShardPage id={id} />];
     case "people": return ["people", id === "" ? <PeoplePage search={query.get("search") ?? ""} /> : <PersonPage id={id} />];
     case "groups": return ["groups", id === "" ? <GroupsPage search={query.get("search") ?? ""} /> : <GroupPage id={id} />];
+    case "reports": return ["reports", id === "" ? <ReportsPage /> : <CasePage id={id} />];
+    case "filters": return ["filters", <FiltersPage />];
     case "connections": return ["connections", <ConnectionsPage />];
     case "storage": return ["storage", <StoragePage />];
     case "log": return ["log", <LogPage query={query} />];

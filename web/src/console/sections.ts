@@ -10,13 +10,15 @@ export interface Section {
 }
 
 /** A phone has tabs for this many sections. The others are behind "More". */
-export const TABS = 3;
+export const TABS = 4;
 
 export const SECTIONS: readonly Section[] = [
   { name: "now", icon: "pulse", right: "see_cluster" },
   { name: "map", icon: "globe", right: "see_cluster" },
+  { name: "reports", icon: "inbox", right: "moderate" },
   { name: "people", icon: "person", right: "manage_people" },
   { name: "groups", icon: "people", right: "see_groups" },
+  { name: "filters", icon: "block", right: "moderate" },
   { name: "connections", icon: "plug", right: "see_cluster" },
   { name: "storage", icon: "disk", right: "see_cluster" },
   { name: "log", icon: "list", right: "signed_in" },

@@ -2,6 +2,7 @@
 import type { Calls, TestResult } from "../answers.ts";
 import { change, path } from "../api.ts";
 import { UNKNOWN } from "../format.ts";
+import { ActionButton } from "../parts/controls.tsx";
 import { When } from "../parts/page.tsx";
 import type { Column } from "../parts/table.tsx";
 import { t } from "../texts/common.ts";
@@ -11,7 +12,9 @@ export const CALL_COLUMNS: readonly Column<Calls>[] = [
   { title: t.lastError, cell: (calls) => (calls.last_error === null ? UNKNOWN : <><When time={calls.last_error_ms} /><small lang="en">{calls.last_error}</small></>) },
 ];
 
-export const describeTest = ({ ok, error }: TestResult): string => (ok ? t.testArrived : t.testFailed(error ?? ""));
+const describeTest = ({ ok, error }: TestResult): string => (ok ? t.testArrived : t.testFailed(error ?? ""));
+
+export const TestButton = ({ route }: { route: string }) => <ActionButton act={() => change<TestResult>(route).then(describeTest)}>{t.sendTest}</ActionButton>;
 
 /** Sends a notification to each device of a person. Returns what happened, in words. */
 export async function testPush(user: string): Promise<string> {

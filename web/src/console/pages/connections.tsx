@@ -1,5 +1,5 @@
-/** The other systems that the cluster works with: providers, push services, hooks, bots and keys. */
-import type { Calls, Connections, TestResult } from "../answers.ts";
+/** The other systems that the cluster works with: providers, push services, the check, hooks, bots and keys. */
+import type { Calls, Connections } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { duration, itemsOf, number, UNKNOWN } from "../format.ts";
 import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
@@ -11,14 +11,13 @@ import { addressOf } from "../route.ts";
 import { useMay, useSession } from "../session.ts";
 import { connections as words } from "../texts/cluster.ts";
 import { t } from "../texts/common.ts";
-import { CALL_COLUMNS, describeTest, testPush } from "./calls.tsx";
+import { filters } from "../texts/filters.ts";
+import { CALL_COLUMNS, TestButton, testPush } from "./calls.tsx";
 
 function stateOf(calls: Calls) {
   if (calls.failing === true) return <Tag tone="critical">{words.failing}</Tag>;
   return calls.last_success_ms === null ? <Tag>{words.unused}</Tag> : <Tag tone="good">{words.working}</Tag>;
 }
-
-const TestButton = ({ route }: { route: string }) => <ActionButton act={() => change<TestResult>(route).then(describeTest)}>{t.sendTest}</ActionButton>;
 
 async function addHook(form: FormData) {
   const { secret } = await change<{ secret: string | null }>("/hooks", { url: textOf(form, "url"), kinds: itemsOf(textOf(form, "kinds")) });
@@ -71,6 +70,19 @@ function Providers({ providers }: Pick<Connections, "providers">) {
   );
 }
 
+function CheckCalls({ check }: { check: NonNullable<Connections["check"]> }) {
+  return (
+    <Card title={filters.check} help={`${filters.onFailure}: ${filters.failures[check.on_failure]}`} actions={useMay()("operate_cluster") && <TestButton route="/check/test" />}>
+      <Table rows={[check]} keyOf={({ url }) => url} empty="" columns={[
+        { title: t.address, cell: ({ url }) => url },
+        { title: t.state, cell: stateOf },
+        ...CALL_COLUMNS,
+        { title: filters.unanswered, kind: "number", cell: ({ unanswered }) => number(unanswered) },
+      ]} />
+    </Card>
+  );
+}
+
 export function ConnectionsPage() {
   const [may, user] = [useMay(), useSession()?.user];
   const answer = useAnswer<Connections>("/connections");
@@ -89,6 +101,7 @@ export function ConnectionsPage() {
               ]} />
               {connections.push_waiting > 0 && <p className="quiet">{words.pushWaiting(connections.push_waiting)}</p>}
             </Card>
+            {connections.check && <CheckCalls check={connections.check} />}
             <Hooks hooks={connections.hooks} />
             <Card title={words.bots}>
               <Table rows={connections.bots} keyOf={(bot) => bot.name} empty={words.noBots} columns={[

@@ -7,8 +7,10 @@ import { PersonLink } from "../parts/names.tsx";
 import { Facts, Missing, Tag } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf, withQuery } from "../route.ts";
+import { useMay } from "../session.ts";
 import { log as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
+import { reports } from "../texts/reports.ts";
 
 const GROUP_ID = /^g[0-9a-z]{24}$/;
 const TONES = { ok: "good", refused: "warning", failed: "critical", unknown: "plain" } as const;
@@ -41,6 +43,7 @@ function Details({ entry, onClose }: { entry: AuditEntry; onClose: () => void })
 }
 
 export function Entries({ page: { entries, names, unreachable }, hasTarget = true }: { page: AuditPage; hasTarget?: boolean }) {
+  const mayModerate = useMay()("moderate");
   const actor = (entry: AuditEntry): ReactNode => {
     const { person, key } = entry;
     if (person === null && key === null) return wayOf(entry);
@@ -52,7 +55,12 @@ export function Entries({ page: { entries, names, unreachable }, hasTarget = tru
     return GROUP_ID.test(id) ? <a href={addressOf("groups", id)}>{t.group} …{id.slice(-6)}</a> : id;
   };
   // A target can have several parts, such as a group and a member.
-  const targetOf = ({ target }: AuditEntry): ReactNode => (target || UNKNOWN).split(" ").map((id, at) => <span key={at}>{linked(id)} </span>);
+  const targetOf = ({ action, target }: AuditEntry): ReactNode => {
+    const parts = (target || UNKNOWN).split(" ");
+    const [group = "", seq] = parts;
+    if (mayModerate && action.startsWith("case.") && seq !== undefined) return <a href={addressOf("reports", `${group}/${seq}`)}>{reports.case} …{group.slice(-6)}/{seq}</a>;
+    return parts.map((id, at) => <span key={at}>{linked(id)} </span>);
+  };
   return (
     <>
       <Missing names={unreachable} />

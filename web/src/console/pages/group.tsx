@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { GroupDetails, Member, Paged } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { bytes, duration, list, number } from "../format.ts";
-import { Field, Select, textOf } from "../parts/controls.tsx";
+import { ActionButton, Field, Select, textOf } from "../parts/controls.tsx";
 import { DialogButton, FormButton } from "../parts/dialog.tsx";
 import { Avatar, nameOf, PersonLink } from "../parts/names.tsx";
 import { Card, Facts, Loaded, NotReached, Page, Pending, Tag, When, type Crumb } from "../parts/page.tsx";
@@ -28,6 +28,17 @@ function MoveDialog({ group, regions, onClose }: { group: GroupDetails; regions:
   );
 }
 
+function Freeze({ group }: { group: GroupDetails }) {
+  const route = path`/groups/${group.id}/freeze`;
+  if (group.frozen === true) return <ActionButton act={() => change(route, { frozen: false }).then(() => words.isUnfrozen)}>{words.unfreeze}</ActionButton>;
+  const freeze = (form: FormData) => change(route, { frozen: true, reason: textOf(form, "reason") || undefined }).then(() => words.isFrozen);
+  return (
+    <FormButton label={words.freeze} title={words.freezeTitle(nameOf(group))} help={words.freezeHelp} submit={freeze}>
+      <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+    </FormButton>
+  );
+}
+
 function Actions({ group }: { group: GroupDetails }) {
   const may = useMay();
   const regions = useAnswer<{ regions: { region: string }[] }>(may("operate_cluster") ? "/regions" : undefined, false).value?.regions ?? [];
@@ -36,6 +47,7 @@ function Actions({ group }: { group: GroupDetails }) {
   return (
     <>
       {elsewhere.length > 0 && <DialogButton label={words.move}>{(close) => <MoveDialog group={group} regions={elsewhere} onClose={close} />}</DialogButton>}
+      {may("moderate") && <Freeze group={group} />}
       {may("moderate") && (
         <FormButton label={words.dissolve} look="risky" title={words.dissolveTitle(nameOf(group))} help={words.dissolveHelp} submit={dissolve}>
           <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />

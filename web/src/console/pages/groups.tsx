@@ -9,7 +9,8 @@ import { t } from "../texts/common.ts";
 import { groups as words, people } from "../texts/people.ts";
 
 export function GroupTag({ group }: { group: Group }) {
-  return group.dissolved === true ? <Tag tone="critical">{words.dissolved}</Tag> : <Tag>{group.open === true ? words.open : words.closed}</Tag>;
+  if (group.dissolved === true) return <Tag tone="critical">{words.dissolved}</Tag>;
+  return group.frozen === true ? <Tag tone="warning">{words.frozen}</Tag> : <Tag>{group.open === true ? words.open : words.closed}</Tag>;
 }
 
 export function GroupsPage({ search }: { search: string }) {

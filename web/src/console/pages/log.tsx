@@ -1,6 +1,7 @@
 /** The audit log, with its filters and its export. */
 import type { AuditPage } from "../answers.ts";
 import { ask, useAnswer } from "../api.ts";
+import { download } from "../download.ts";
 import { ActionButton, Button, Field, Select, textOf } from "../parts/controls.tsx";
 import { Page } from "../parts/page.tsx";
 import { Pages } from "../parts/search.tsx";
@@ -30,9 +31,7 @@ async function exportLog(): Promise<string> {
       after = page.lines.at(-1)?.seq;
     }
   }
-  const href = URL.createObjectURL(new Blob(lines, { type: "application/jsonl" }));
-  Object.assign(document.createElement("a"), { href, download: `audit-${new Date().toISOString().slice(0, 10)}.jsonl` }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  download(`audit-${new Date().toISOString().slice(0, 10)}.jsonl`, new Blob(lines, { type: "application/jsonl" }));
   return words.exported(lines.length);
 }
 

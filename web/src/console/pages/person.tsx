@@ -2,6 +2,9 @@
 import type { AuditPage, Membership, Paged, PersonDetails, Reason } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { moment, number, UNKNOWN } from "../format.ts";
+import { Holds } from "../moderation/holds.tsx";
+import { DecidedCases } from "../moderation/queue.tsx";
+import { EraseButton, SweepButton, SweepStatus } from "../moderation/sweep.tsx";
 import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Avatar, GroupLink, nameOf } from "../parts/names.tsx";
@@ -11,6 +14,7 @@ import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
 import { useMay, useSession } from "../session.ts";
 import { t } from "../texts/common.ts";
+import { erasure } from "../texts/erasure.ts";
 import { inOwnWords } from "../texts/findings.ts";
 import { groups as groupWords, people as words } from "../texts/people.ts";
 import { CALL_COLUMNS, testPush } from "./calls.tsx";
@@ -81,6 +85,8 @@ function Actions({ person }: { person: PersonDetails }) {
             {reason}
           </FormButton>
         )}
+      {!isSelf && may("moderate") && <SweepButton person={person} />}
+      {!isSelf && may("manage_access") && <EraseButton person={person} />}
     </>
   );
 }
@@ -110,6 +116,13 @@ export function PersonPage({ id }: { id: string }) {
   const answer = useAnswer<PersonDetails>(path`/people/${id}`);
   const person = answer.value;
   if (person === undefined) return <Pending answer={answer} title={words.person} above={[PEOPLE]} />;
+  const removal = <><SweepStatus user={person.id} /><Holds user={person.id} /></>;
+  const history = (
+    <Card title={may("read_whole_audit") ? words.history : words.ownHistory}>
+      <Pages<AuditPage> route="/audit" query={{ target: person.id, limit: 10 }} cursor="from">{(page) => <Entries page={page} hasTarget={false} />}</Pages>
+    </Card>
+  );
+  if (person.erased) return <Page title={erasure.deletedAccount} above={[PEOPLE]} help={<code>{person.id}</code>}>{removal}{history}</Page>;
   const { role } = person;
   // Only owners act on people who have a role.
   const mayAct = role === null || may("manage_access");
@@ -120,6 +133,7 @@ export function PersonPage({ id }: { id: string }) {
       help={<>{[person.sign_in_name, person.email, person.region].filter(Boolean).join(" · ")} · <code>{person.id}</code></>}
       actions={<>{may("manage_access") && <><ChangeRole person={person} role={role} /><ChangeKind person={person} /></>}{mayAct && <Actions person={person} />}</>}
     >
+      {removal}
       <Loaded answer={answer}>{() => <><NotReached answer={person} /><Notifications person={person} /></>}</Loaded>
       {person.identities.length > 0 && (
         <Card title={words.identities} help={words.identitiesHelp}>
@@ -139,10 +153,9 @@ export function PersonPage({ id }: { id: string }) {
           { title: words.lastUsed, cell: (device) => <When time={device.used_ms} /> },
         ]} />
       </Card>
+      {may("moderate") && <DecidedCases author={person.id} />}
       <Memberships id={person.id} />
-      <Card title={may("read_whole_audit") ? words.history : words.ownHistory}>
-        <Pages<AuditPage> route="/audit" query={{ target: person.id, limit: 10 }} cursor="from">{(page) => <Entries page={page} hasTarget={false} />}</Pages>
-      </Card>
+      {history}
     </Page>
   );
 }

@@ -1,7 +1,8 @@
-/** Free space and growth of each disk, the age of the backup, and the largest groups. */
+/** Free space and growth of each disk, the age of the backup, the holds, and the largest groups. */
 import type { Disk, Disks, Steps } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { bytes, date, number, UNKNOWN } from "../format.ts";
+import { Holds } from "../moderation/holds.tsx";
 import { Chart } from "../parts/chart.tsx";
 import { GroupLink } from "../parts/names.tsx";
 import { Card, Facts, Loaded, NotReached, Page, Tag, When } from "../parts/page.tsx";
@@ -51,6 +52,7 @@ export function StoragePage() {
             <NotReached answer={disks} />
             <div className="tiles is-wide">{disks.nodes.map((disk) => <DiskCard key={disk.node} disk={disk} steps={disks} />)}</div>
             <BackupCard />
+            <Holds />
             <Card title={words.largest}>
               <Table rows={disks.largest_groups} keyOf={(group) => group.id} empty={words.noGroups} columns={[
                 { title: t.group, cell: (group) => <GroupLink group={group} /> },

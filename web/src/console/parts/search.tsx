@@ -31,12 +31,13 @@ interface PagesProps<T> {
   query?: Readonly<Record<string, string | number | undefined>>;
   /** The parameter that names a page. */
   cursor?: string;
+  isLive?: boolean;
   children: (page: T) => ReactNode;
 }
 
-function Turning<T extends Paged>({ route, query, cursor = "page", children }: PagesProps<T>) {
+function Turning<T extends Paged>({ route, query, cursor = "page", isLive = false, children }: PagesProps<T>) {
   const [earlier, setEarlier] = useState<readonly string[]>([]);
-  const answer = useAnswer<T>(withQuery(route, { ...query, [cursor]: earlier.at(-1) }), false);
+  const answer = useAnswer<T>(withQuery(route, { ...query, [cursor]: earlier.at(-1) }), isLive);
   const next = answer.value?.next;
   return (
     <>

@@ -31,7 +31,7 @@ export const roles = {
   may: {
     owner: text("Everything, also roles, sign-in and keys.", "全部权限，包括角色、登录方式和密钥。"),
     operator: text("Runs nodes, regions and hooks, and helps people with their accounts.", "管理节点、区域和钩子，并协助用户处理账号问题。"),
-    moderator: text("Disables people, and dissolves groups or gives them a new owner.", "停用用户，解散群组或更换群主。"),
+    moderator: text("Decides reports, keeps the word lists, disables people, and freezes or dissolves groups.", "处理举报，维护词表，停用用户，冻结或解散群组。"),
     auditor: text("Sees the cluster and the whole log, and changes nothing.", "查看集群和全部日志，不能做任何更改。"),
   },
 };

@@ -10,6 +10,8 @@ export const t = {
   pages: {
     now: text("Now", "概况"),
     map: text("Map", "地图"),
+    reports: text("Reports", "举报"),
+    filters: text("Filters", "过滤"),
     people: text("People", "用户"),
     groups: text("Groups", "群组"),
     connections: text("Connections", "对接"),

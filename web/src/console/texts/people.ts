@@ -61,7 +61,7 @@ export const people = {
 };
 
 export const groups = {
-  help: text("Members, home and settings of each group. The console shows no messages.", "各群组的成员、归属区域和设置。控制台不显示消息。"),
+  help: text("Members, home and settings of each group. The console shows messages only in reports.", "各群组的成员、归属区域和设置。控制台只在举报中显示消息。"),
   search: text("Name or id", "名称或 ID"),
   noneFound: text("No group found.", "没有找到群组。"),
   open: text("Open to all", "公开"),
@@ -93,6 +93,13 @@ export const groups = {
   moveTitle: text((group: string) => `Move ${group}`, (group) => `迁移 ${group}`),
   newHome: text("New home", "新的归属区域"),
   moveBegun: text("The move has begun.", "迁移已开始。"),
+  frozen: text("Frozen", "已冻结"),
+  freeze: text("Freeze", "冻结"),
+  freezeTitle: text((group: string) => `Freeze ${group}?`, (group) => `冻结 ${group}？`),
+  freezeHelp: text("Nobody can write, react or join until you unfreeze it. Members can still read and leave.", "解冻之前，任何人都不能发言、回应或加入。成员仍可阅读和退出。"),
+  isFrozen: text("The group is frozen.", "群组已冻结。"),
+  unfreeze: text("Unfreeze", "解冻"),
+  isUnfrozen: text("Members can write again.", "成员可以重新发言了。"),
   dissolve: text("Dissolve", "解散"),
   dissolveTitle: text((group: string) => `Dissolve ${group}?`, (group) => `解散 ${group}？`),
   dissolveHelp: text("The group ends for all members. You cannot undo this.", "该群组将对所有成员关闭。此操作无法撤销。"),

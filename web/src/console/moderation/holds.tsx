@@ -1,0 +1,50 @@
+/** The legal holds, with the people and groups that they cover. */
+import { useAnswer } from "../api.ts";
+import { date, UNKNOWN } from "../format.ts";
+import { Card, Failure } from "../parts/page.tsx";
+import { Table } from "../parts/table.tsx";
+import { addressOf } from "../route.ts";
+import { useMay } from "../session.ts";
+import { t } from "../texts/common.ts";
+import { erasure as words } from "../texts/erasure.ts";
+import type { Hold } from "./answers.ts";
+
+function links(page: "people" | "groups", ids: readonly string[]) {
+  return ids.length === 0 ? (
+    UNKNOWN
+  ) : (
+    <span className="row">
+      {ids.map((id) => (
+        <a key={id} href={addressOf(page, id)}>
+          <code>{id}</code>
+        </a>
+      ))}
+    </span>
+  );
+}
+
+/** Shows nothing without a hold. With `user`, only the holds that name this person. */
+export function Holds({ user }: { user?: string }) {
+  const { value, error } = useAnswer<{ holds: Hold[] }>(useMay()("operate_cluster") ? "/holds" : undefined, false);
+  const holds = value?.holds.filter(({ users }) => user === undefined || users.includes(user)) ?? [];
+  if (holds.length === 0) return <Failure error={error} />;
+  return (
+    <Card title={words.holds} help={words.holdsHelp}>
+      <Table
+        rows={holds}
+        keyOf={({ hold }) => hold}
+        empty=""
+        columns={[
+          { title: t.name, cell: ({ hold }) => hold },
+          user === undefined && { title: t.pages.people, kind: "address", cell: ({ users }) => links("people", users) },
+          user === undefined && {
+            title: t.pages.groups,
+            kind: "address",
+            cell: (hold) => (hold.all_groups ? words.allGroups : links("groups", hold.groups)),
+          },
+          { title: words.begun, cell: (hold) => date(hold.since_ms) },
+        ]}
+      />
+    </Card>
+  );
+}

@@ -1,0 +1,99 @@
+/** Removes all that a person wrote, or erases the person, and shows how far that is. */
+import type { Named } from "../answers.ts";
+import { change, path, useAnswer } from "../api.ts";
+import { moment } from "../format.ts";
+import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
+import { FormButton } from "../parts/dialog.tsx";
+import { nameOf } from "../parts/names.tsx";
+import { Card, Facts, Failure, Loaded, Notice, Tag } from "../parts/page.tsx";
+import { t } from "../texts/common.ts";
+import { erasure as words } from "../texts/erasure.ts";
+import type { Sweep } from "./answers.ts";
+import { Certificate } from "./certificate.tsx";
+import { SWEEP_SPANS } from "./terms.tsx";
+
+const TONES = { running: "plain", waiting: "warning", done: "good" } as const;
+const REASON = <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />;
+
+export function SweepButton({ person }: { person: Named }) {
+  const begin = async (form: FormData) => {
+    const span = textOf(form, "seconds");
+    await change(path`/people/${person.id}/sweep`, {
+      seconds: span === "0" ? null : Number(span),
+      reason: textOf(form, "reason") || undefined,
+    });
+    return words.sweepBegun;
+  };
+  return (
+    <FormButton
+      label={words.sweep}
+      look="risky"
+      title={words.sweepTitle(nameOf(person))}
+      help={words.sweepHelp}
+      submit={begin}
+    >
+      <Select label={words.sweepSpan} name="seconds" options={SWEEP_SPANS} />
+      {REASON}
+    </FormButton>
+  );
+}
+
+export function EraseButton({ person }: { person: Named }) {
+  const begin = async (form: FormData) => {
+    await change(path`/people/${person.id}/erase`, {
+      all_groups: form.has("all_groups"),
+      reason: textOf(form, "reason") || undefined,
+    });
+    return words.erasureBegun;
+  };
+  return (
+    <FormButton
+      label={words.erase}
+      look="risky"
+      title={words.eraseTitle(nameOf(person))}
+      help={words.eraseHelp}
+      submit={begin}
+    >
+      {REASON}
+      <Choice type="checkbox" name="all_groups" label={words.searchAll} help={words.searchAllHelp} />
+      <Choice type="checkbox" name="understood" label={words.understood} required />
+    </FormButton>
+  );
+}
+
+function Progress({ sweep }: { sweep: Sweep }) {
+  return (
+    <>
+      {sweep.waits_for !== null && (
+        <Notice tone="warning" title={words.waitsFor[sweep.waits_for]}>
+          <p lang="en">{sweep.detail}</p>
+        </Notice>
+      )}
+      {sweep.state !== "done" && (
+        <progress aria-label={words.removal} value={sweep.groups_done} max={sweep.groups || 1} />
+      )}
+      <p role="status">{words.progress(sweep.recalled, sweep.groups_done, sweep.groups)}</p>
+      <Facts
+        facts={[
+          [words.begun, moment(sweep.begun_ms)],
+          [words.sweepSpan, sweep.since_ms === 0 ? words.allTime : moment(sweep.since_ms)],
+        ]}
+      />
+    </>
+  );
+}
+
+/** Shows nothing for a person who has had no sweep. */
+export function SweepStatus({ user }: { user: string }) {
+  const answer = useAnswer<{ sweep: Sweep | null }>(path`/people/${user}/sweep`);
+  const sweep = answer.value?.sweep;
+  if (!sweep) return <Failure error={answer.error} />;
+  return (
+    <>
+      <Card title={words.removal} actions={<Tag tone={TONES[sweep.state]}>{words.states[sweep.state]}</Tag>}>
+        <Loaded answer={answer}>{() => <Progress sweep={sweep} />}</Loaded>
+      </Card>
+      {sweep.erases && <Certificate user={user} />}
+    </>
+  );
+}

@@ -1,0 +1,99 @@
+/** What goes with a decision: the words for the author, and how long it lasts. */
+import { duration } from "../format.ts";
+import { Choice, Field, Select } from "../parts/controls.tsx";
+import { Card } from "../parts/page.tsx";
+import { erasure } from "../texts/erasure.ts";
+import { reports as words } from "../texts/reports.ts";
+import type { Decision } from "./answers.ts";
+
+const [HOUR, DAY, WEEK] = [3_600, 86_400, 604_800];
+
+export interface Terms {
+  reason: string;
+  /** 0: without a limit. */
+  seconds: Partial<Record<Decision, number>>;
+  /** "Remove everything" also disables the author. */
+  disable: boolean;
+}
+export const USUAL_TERMS: Terms = { reason: "", seconds: { mute: DAY, ban: 0, remove_all: DAY }, disable: false };
+
+type Spans = readonly (readonly [string, string])[];
+const LASTING: Spans = [HOUR, DAY, WEEK, 30 * DAY].map((seconds) => [String(seconds), duration(seconds * 1_000)]);
+export const SWEEP_SPANS: Spans = [
+  [String(HOUR), erasure.lastHour],
+  [String(DAY), erasure.lastDay],
+  [String(WEEK), erasure.lastWeek],
+  ["0", erasure.allTime],
+];
+const SPANS: Partial<Record<Decision, Spans>> = {
+  mute: LASTING,
+  ban: [...LASTING, ["0", words.forEver]],
+  remove_all: SWEEP_SPANS,
+};
+
+/** The chosen time in words, if the decision has one. */
+export const spanOf = (decision: Decision, terms: Terms): string | undefined =>
+  SPANS[decision]?.find(([seconds]) => Number(seconds) === terms.seconds[decision])?.[1];
+
+export const requestOf = (decision: Decision, { reason, seconds, disable }: Terms) => ({
+  decision,
+  reason: reason.trim() || undefined,
+  seconds: seconds[decision] || undefined,
+  disable: decision === "remove_all" && disable ? true : undefined,
+});
+
+export interface TermsProps {
+  terms: Terms;
+  onTerms: (terms: Terms) => void;
+}
+
+function Span({ label, decision, terms, onTerms }: TermsProps & { label: string; decision: Decision }) {
+  const choose = (seconds: string) => onTerms({ ...terms, seconds: { ...terms.seconds, [decision]: Number(seconds) } });
+  return (
+    <Select
+      label={label}
+      name={decision}
+      options={SPANS[decision] ?? []}
+      value={terms.seconds[decision]}
+      onChange={(event) => choose(event.target.value)}
+    />
+  );
+}
+
+export function SweepTerms({ terms, onTerms }: TermsProps) {
+  return (
+    <>
+      <Span label={erasure.sweepSpan} decision="remove_all" terms={terms} onTerms={onTerms} />
+      <Choice
+        type="checkbox"
+        label={words.alsoDisable}
+        checked={terms.disable}
+        onChange={(event) => onTerms({ ...terms, disable: event.target.checked })}
+      />
+    </>
+  );
+}
+
+export function TermsCard({ allowed, ...props }: TermsProps & { allowed: readonly Decision[] }) {
+  const { terms, onTerms } = props;
+  return (
+    <Card title={words.terms}>
+      <Field
+        label={words.toAuthor}
+        help={words.toAuthorHelp}
+        name="reason"
+        maxLength={300}
+        autoCapitalize="sentences"
+        spellCheck
+        value={terms.reason}
+        onChange={(event) => onTerms({ ...terms, reason: event.target.value })}
+        onKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && event.currentTarget.blur()}
+      />
+      <div className="filters">
+        {allowed.includes("mute") && <Span label={words.muteFor} decision="mute" {...props} />}
+        {allowed.includes("ban") && <Span label={words.banFor} decision="ban" {...props} />}
+      </div>
+      {allowed.includes("remove_all") && <SweepTerms {...props} />}
+    </Card>
+  );
+}

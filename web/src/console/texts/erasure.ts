@@ -1,0 +1,84 @@
+/** The texts about removing all that a person wrote, erasing a person, and holds. */
+import { text } from "../preferences.ts";
+import { counted } from "./common.ts";
+
+export const erasure = {
+  sweep: text("Remove everything", "移除全部消息"),
+  sweepTitle: text(
+    (name: string) => `Remove what ${name} wrote?`,
+    (name) => `移除 ${name} 发送的消息？`,
+  ),
+  sweepHelp: text(
+    "The person's messages and files disappear from all groups and direct chats. You cannot undo this.",
+    "该用户的消息和文件将从所有群组和私聊中消失。此操作无法撤销。",
+  ),
+  sweepSpan: text("Remove everything from", "移除全部消息的范围"),
+  lastHour: text("the last hour", "最近一小时"),
+  lastDay: text("the last day", "最近一天"),
+  lastWeek: text("the last week", "最近一周"),
+  allTime: text("all time", "全部时间"),
+  sweepBegun: text("The removal has begun.", "已开始移除。"),
+  removal: text("Removal of messages", "消息移除"),
+  states: { running: text("Running", "进行中"), waiting: text("Waiting", "等待中"), done: text("Done", "已完成") },
+  waitsFor: {
+    hold: text(
+      "A hold names this person. The erasure continues when it ends",
+      "该用户处于法律保全中，保全结束后会继续抹除",
+    ),
+    red_packets: text("It continues when the person's red packets have ended", "该用户的红包结束后会继续"),
+    region: text("It continues when all regions answer", "所有区域恢复响应后会继续"),
+  },
+  progress: text(
+    (messages: number, done: number, groups: number) =>
+      `${counted(messages, "message")} removed; ${done.toLocaleString("en")} of ${counted(groups, "conversation")} done.`,
+    (messages, done, groups) => `已移除 ${messages} 条消息；${groups} 个会话中已完成 ${done} 个。`,
+  ),
+  begun: text("Begun", "开始时间"),
+
+  erase: text("Erase", "抹除"),
+  eraseTitle: text(
+    (name: string) => `Erase ${name}?`,
+    (name) => `抹除 ${name}？`,
+  ),
+  eraseHelp: text(
+    "The account, the name and all messages are deleted for good. The person's groups go to other members. They can sign up again as somebody new: to keep them out, disable them instead.",
+    "账号、名称和所有消息将被永久删除。其群组会转给其他成员。此人可以作为新用户重新注册；如要禁止其使用，请改为停用。",
+  ),
+  allGroups: text("All groups", "全部群组"),
+  searchAll: text("Search all groups of the cluster", "搜索集群中的全部群组"),
+  searchAllHelp: text(
+    "Slow. Also finds groups that the person left under an older version.",
+    "较慢。也能找到该用户在旧版本时退出的群组。",
+  ),
+  understood: text("I know that this cannot be undone", "我知道此操作无法撤销"),
+  erasureBegun: text("The erasure has begun.", "已开始抹除。"),
+  deletedAccount: text("Deleted account", "已删除的账号"),
+  certificate: text("Certificate of erasure", "抹除证明"),
+  keepAddress: text(
+    "Keep the address of this page: a search no longer finds the name.",
+    "请保存本页地址：此后无法再按名称搜索到。",
+  ),
+  purging: text("The nodes still have to clear their files", "各节点还需清理其文件"),
+  afterRemoval: text(
+    "It follows when the messages are removed and all nodes have cleared their files.",
+    "消息移除完毕且所有节点清理完文件后，即会出具证明。",
+  ),
+  backupLacks: text("The backup does not know of the erasure yet", "备份尚未记录此次抹除"),
+  certified: text("The erasure is complete", "抹除已完成"),
+  inLog: text(
+    (seq: number, region: string) => `Entry ${seq} in the audit log of ${region}:`,
+    (seq, region) => `区域 ${region} 审计日志的第 ${seq} 条：`,
+  ),
+  download: text("Save the certificate", "保存证明"),
+  node: text(
+    (node: string) => `Files of node ${node} cleared`,
+    (node) => `节点 ${node} 清理文件`,
+  ),
+  stays: text("What stays", "仍保留的内容"),
+
+  holds: text("Legal holds", "法律保全"),
+  holdsHelp: text(
+    "Their messages are kept, and the erasure of their people waits. The command “folkmoot hold” changes them.",
+    "相关消息会被保留，相关用户的抹除会暂缓。可用“folkmoot hold”命令更改。",
+  ),
+};
