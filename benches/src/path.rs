@@ -72,6 +72,10 @@ pub(crate) struct Options {
     /// node's]
     #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u16).range(..=1_000))]
     window_ms: Option<u16>,
+    /// Give the measured build a word list of this length. With the same program as --baseline,
+    /// which gets none, this shows what the list costs
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=20_000))]
+    words: Option<u16>,
     /// Measure only these
     #[arg(long, value_delimiter = ',', value_name = "PEERS")]
     only: Vec<Which>,
@@ -128,7 +132,10 @@ impl Options {
         let wanted = |which| self.only.is_empty() || self.only.contains(&which);
         if wanted(Which::Folkmoot) {
             let build = self.build(self.common.folkmoot.clone())?;
-            systems.push(System::of_build(OURS.to_owned(), build));
+            systems.push(System::of_build(
+                OURS.to_owned(),
+                build.with_words(self.words),
+            ));
         }
         for program in &self.baseline {
             let name = format!("{BASELINE}{}", program.display());
@@ -159,6 +166,7 @@ impl Options {
     fn settings(&self) -> Vec<&'static str> {
         let flags = [
             self.search.then_some("--search"),
+            self.words.map(|_| "--words"),
             self.shards.map(|_| "--shards"),
             self.window_ms.map(|_| "--window-ms"),
         ];

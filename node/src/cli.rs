@@ -5,9 +5,12 @@ mod backup;
 mod backup_check;
 mod backup_round;
 mod chat;
+mod check;
 mod disk;
 mod doctor;
 mod dry_run;
+mod erase;
+mod erasure_status;
 mod export;
 mod groups;
 mod hooks;
@@ -34,6 +37,7 @@ mod table;
 mod team;
 mod users;
 mod views;
+mod words;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::process::ExitCode;
@@ -179,9 +183,10 @@ fn command() -> Command {
         .subcommand(users::command())
         .subcommand(team::command())
         .subcommand(team::kind_commands(listing("kind", "The kinds of users, and what each may do")))
+        .subcommands([words::command(), check::command(), words::new_people_command()])
         .subcommand(search::command())
         .subcommand(retention::command())
-        .subcommand(retention::hold_commands(listing("hold", "Holds that stop the deletion of expired messages")))
+        .subcommand(retention::hold_commands(listing("hold", "Legal holds, which keep expired and recalled messages")))
         .subcommand(hooks::commands(listing(
             "hook",
             "Other systems that receive the events of groups",
@@ -342,6 +347,9 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         },
         Some(("import", args)) => import::run(&api, args).await,
         Some(("user", args)) => users::run(&api, args).await,
+        Some(("words", args)) => words::run(&api, args).await,
+        Some(("check", args)) => check::run(&api, args).await,
+        Some(("new-people", args)) => words::new_people(&api, args).await,
         Some(("team", args)) => team::run(&api, args).await,
         Some(("kind", args)) => team::run_kind(&api, args).await,
         Some(("hook", args)) => hooks::run(&api, args).await,

@@ -32,6 +32,8 @@ pub(crate) struct Folkmoot {
     has_search: bool,
     /// The setting `window_ms`; `None`: its default.
     window_ms: Option<u16>,
+    /// The length of a word list that no message matches.
+    words: Option<u16>,
 }
 
 impl Folkmoot {
@@ -47,6 +49,7 @@ impl Folkmoot {
             voters: None,
             has_search: true,
             window_ms: None,
+            words: None,
         })
     }
 
@@ -71,6 +74,12 @@ impl Folkmoot {
     /// The same with this longest time for which an edge gathers entries.
     pub(crate) fn with_window_ms(mut self, window_ms: Option<u16>) -> Self {
         self.window_ms = window_ms;
+        self
+    }
+
+    /// The same with a word list of this length.
+    pub(crate) fn with_words(mut self, words: Option<u16>) -> Self {
+        self.words = words;
         self
     }
 
@@ -107,8 +116,10 @@ impl Peer for Folkmoot {
         let search = if self.has_search { "with" } else { "no" };
         let window = self.window_ms.map(|ms| format!("; window_ms = {ms}"));
         let window = window.unwrap_or_default();
+        let words = self.words.map(|count| format!("; a list of {count} words"));
+        let words = words.unwrap_or_default();
         format!(
-            "acknowledged after fsync on {of} and apply; dedup by client_msg_id; QUIC with TLS; {shards}; {search} search index{window}"
+            "acknowledged after fsync on {of} and apply; dedup by client_msg_id; QUIC with TLS; {shards}; {search} search index{window}{words}"
         )
     }
 

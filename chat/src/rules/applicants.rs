@@ -24,6 +24,7 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
         return refuse(Code::TooLarge, "the name or the reason is too long");
     }
     let mut value = group.value()?.ok_or(Code::NotFound)?;
+    group.refuse_forgotten(user)?;
     let before: ApplicantValue = group.row_or_default(RowKey::Applicant(user))?;
     let is_new = !before.waits;
     let now = group.now()?.millis();
@@ -41,6 +42,7 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
     if value.dissolved {
         return Err(Code::Dissolved.into());
     }
+    super::freeze::check(&value)?;
     if is_new {
         if value.member_count >= value.member_cap {
             return refuse(Code::GroupFull, format!("{} members", value.member_cap));
@@ -55,6 +57,7 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
         all.change += 1;
         group.put(RowKey::Invites, all)?;
         value.applicants += 1;
+        group.send_trace(user, user);
     } else if (&before.name, &before.reason) == (&ask.name, &ask.reason) {
         return done();
     }

@@ -38,6 +38,7 @@ pub(crate) fn join(group: &mut Group, request: &Request) -> Answer {
         MemberStatus::Banned => return Err(Code::Banned.into()),
         MemberStatus::None | MemberStatus::Left => {}
     }
+    super::freeze::check_entry(&value, request)?;
     if value.member_count >= value.member_cap {
         return refuse(Code::GroupFull, format!("{} members", value.member_cap));
     }

@@ -6,6 +6,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, MessageId, UserId, limits, version};
 
+use super::freeze;
 use crate::answer::{Checked, refuse};
 use crate::state::authority::{Actor, MemberState};
 use crate::state::group::Group;
@@ -15,7 +16,7 @@ use crate::state::request::Request;
 /// can see, and for which [`begins_thread`] holds.
 #[must_use]
 pub fn may_post(group: &GroupValue, role: i32, answers: bool) -> bool {
-    role >= Role::Admin as i32 || answers || !rules(group).admins_post
+    !group.frozen && (role >= Role::Admin as i32 || answers || !rules(group).admins_post)
 }
 
 /// Whether members can answer to this entry in a thread.
@@ -86,6 +87,7 @@ pub(super) fn may_add(group: &GroupValue, role: i32) -> bool {
 pub(super) fn require_writer(group: &mut Group, user: UserId) -> Checked<MemberState> {
     let member = group.active_member(user)?;
     let value = group.value()?.unwrap_or_default();
+    freeze::check(&value)?;
     if member.rank() < Role::Member as i32 || !may_post(&value, member.rank(), false) {
         return refuse(Code::Forbidden, "you cannot write in this group");
     }
@@ -93,12 +95,15 @@ pub(super) fn require_writer(group: &mut Group, user: UserId) -> Checked<MemberS
     Ok(member)
 }
 
-/// Refuses a message of a member in a group where only admins post, unless it answers in a
-/// thread.
+/// Refuses a message of a member in a frozen group, and in one where only admins post unless it
+/// answers in a thread.
 pub(super) fn check_post(group: &mut Group, request: &Request, actor: &Actor) -> Checked<()> {
     let role = actor.sender.rank();
     if may_post(&actor.group, role, false) {
         return Ok(());
+    }
+    if actor.group.frozen {
+        return Ok(freeze::check_entry(&actor.group, request)?);
     }
     // The thread must exist. Otherwise a member could post by answering to nothing.
     let root = match request.append.thread {

@@ -78,7 +78,7 @@ pub(super) fn check_allowed(group: &mut Group, user: UserId, seq: u64) -> Checke
     let member = group.active_member(user)?;
     member.require_unmuted(group.now()?)?;
     group.target(user, seq)?;
-    Ok(())
+    super::freeze::require_unfrozen(group)
 }
 
 /// Removes the reactions to a message that is recalled, and its poll, and refuses further

@@ -14,6 +14,8 @@ use crate::ClusterPort;
 #[derive(Debug, Clone)]
 pub struct CommandCall {
     pub bot: BotRecord,
+    /// Judges the answer of the bot.
+    pub moderation: Option<Arc<dyn crate::moderation::ModerationService>>,
     /// The name of the command.
     pub command: String,
     /// What the member wrote after the name.

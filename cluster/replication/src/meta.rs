@@ -64,6 +64,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::Register(register)) => self::register(state, now, register),
         Some(meta_command::Op::AddToken(AddToken { token })) => add_token(state, now, token),
         Some(meta_command::Op::SetSetting(set)) => set_setting(state, set.setting),
+        Some(meta_command::Op::ReplaceSetting(replace)) => replace_setting(state, replace),
         Some(meta_command::Op::AddRegion(add)) => add_region(state, add.region),
         Some(meta_command::Op::UpdateNode(update)) => update_node(state, update.node),
         Some(meta_command::Op::SetGoal(set)) => set_goal(state, &set),
@@ -401,6 +402,21 @@ fn add_token(state: &mut MetaState, now: u64, token: Option<JoinToken>) -> Resul
     }
     state.tokens.push(token);
     Ok(0)
+}
+
+fn replace_setting(
+    state: &mut MetaState,
+    replace: folkmoot_wire::proto::ReplaceSetting,
+) -> Result<u32, Fault> {
+    if !supports(state, folkmoot_wire::version::APPLY_MODERATION) {
+        return Err(Code::UnknownRequest.into());
+    }
+    let is_repeated = (replace.setting.as_ref()).is_some_and(|new| state.settings.contains(new));
+    if state.version != replace.read_version && !is_repeated {
+        let detail = "the cluster has changed meanwhile: try again";
+        return Err(Fault::new(Code::Conflict, detail));
+    }
+    set_setting(state, replace.setting)
 }
 
 fn set_setting(

@@ -173,12 +173,16 @@ async fn ask_one(
         let connection = dial.dial_join(addr, ca).await?;
         let mut stream = connection.open().await?;
         stream.tx.send(request.encode_to_vec().into()).await?;
-        let frame = stream
-            .rx
-            .recv()
-            .await?
-            .context("the node closed without an answer")?;
-        Ok::<_, anyhow::Error>(JoinReply::decode(frame)?)
+        let mut reply = Vec::new();
+        // A full frame means that the reply may go on.
+        while let Some(part) = stream.rx.recv().await? {
+            reply.extend_from_slice(&part);
+            if part.len() < limits::CLIENT_FRAME_MAX || reply.len() >= limits::NODE_FRAME_MAX {
+                break;
+            }
+        }
+        anyhow::ensure!(!reply.is_empty(), "the node closed without an answer");
+        Ok::<_, anyhow::Error>(JoinReply::decode(&reply[..])?)
     };
     timeout(limits::PROPOSE_DEADLINE * 2, work)
         .await

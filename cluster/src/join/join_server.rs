@@ -43,7 +43,11 @@ pub async fn serve(joins: Arc<dyn Joins>, connection: Arc<dyn Connection>) {
             error: Some(fault.into()),
             ..JoinReply::default()
         });
-        stream.tx.send(reply.encode_to_vec().into()).await.ok()?;
+        // With long word lists, the state does not fit into one frame for an unknown peer.
+        let reply = Bytes::from(reply.encode_to_vec());
+        for part in reply.chunks(limits::CLIENT_FRAME_MAX) {
+            stream.tx.send(reply.slice_ref(part)).await.ok()?;
+        }
         stream.tx.finish().await.ok()
     };
     if timeout(limits::PROPOSE_DEADLINE * 2, work).await.is_err() {

@@ -50,7 +50,8 @@ impl StoreAndForward {
                     && !self.must_wait(message, before, &authority)?
             }
         };
-        match may {
+        let is_frozen = self.group(message)?.is_some_and(|group| group.frozen);
+        match may && (!is_frozen || matches!(kind, Kind::Leave | Kind::Recall)) {
             true => Ok(()),
             false => Err(Code::Unavailable.into()),
         }

@@ -228,11 +228,16 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
         Some(problem) => (Some(problem.why), problem.missing_names),
         None => (None, Vec::new()),
     };
+    let moderation = running.node.moderation.figures();
+    let check_calls = moderation.last_calls.map(|calls| ("", calls));
     let mut report = NodeReport {
         unready: Health::of(running).unready,
         warnings: Vec::from_iter(cluster.clock_warning()),
         hook_calls: by_name(running.hooks.last_calls()),
         bot_calls: by_name(running.commands.last_calls()),
+        check_calls: by_name(Vec::from_iter(check_calls)),
+        check_unanswered: moderation.unanswered,
+        word_matches: moderation.matches,
         provider_calls: by_name(running.oidc.log.last_calls()),
         backup: BackupPart {
             failure: running.backups.failure().map(|(why, _)| why),

@@ -15,6 +15,7 @@ mod new_cluster;
 mod older_nodes;
 mod packs;
 mod push;
+mod repeated_erasures;
 pub mod restored_folder;
 mod running_file;
 mod search;
@@ -63,6 +64,7 @@ use crate::config::Config;
 use crate::disk_reserve::DiskReserve;
 use crate::disk_usage::DiskUsage;
 use crate::edge_directory::DirectoryKeeper;
+use crate::erasures::Erasures;
 use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
 use crate::providers::Providers;
@@ -137,6 +139,7 @@ pub struct Running {
     pub key_calls: Arc<CallLog<String>>,
     pub disk: DiskUsage,
     pub backups: Arc<Backups>,
+    pub erasures: Arc<Erasures>,
     /// The folder with pages that replace those in the program.
     pub web_files: Option<PathBuf>,
     /// Keeps the hooks up to date.
@@ -313,6 +316,7 @@ async fn open(
     let networks = networks.without(at.http_sockets());
     let commands = Arc::new(Commands::new(networks.clone())?);
     let previews = previews(config, &at)?;
+    let repeated = repeated_erasures::RepeatedErasures::read(folder, quic.clone())?;
     let node = Node::start(NodeParts {
         cluster: Parts {
             me: NodeId(identity.node),
@@ -351,7 +355,7 @@ async fn open(
         media: Some(media),
         search: Some(search),
         push: Some(push::options(config, &at)?),
-        listeners: vec![quic],
+        listeners: vec![repeated.clone()],
         auth,
         edge: EdgeOptions {
             user_limits: config.user_limits()?,
@@ -365,6 +369,7 @@ async fn open(
         },
     })
     .await?;
+    node.moderation.allow_calls(networks.clone())?;
     if identity.founder {
         folder.founded()?;
     }
@@ -403,6 +408,10 @@ async fn open(
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path()));
+    let erasures = Erasures::new(&node, &audit, &backups);
+    let purges = Arc::clone(&erasures).run();
+    finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
+    repeated.run(&node).await?;
     let sign_in = Arc::new(SignIn::new(node.cluster.cluster_port.clone(), accounts));
     let oidc = Arc::new(sign_in::oidc(config, &at)?);
     let providers = Arc::new(Providers {
@@ -445,6 +454,7 @@ async fn open(
         key_calls: Arc::default(),
         disk,
         backups,
+        erasures,
         web_files: config.optional("web_files").map(PathBuf::from),
         _client_keys: client_keys,
         _finding: finding,

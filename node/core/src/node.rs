@@ -9,6 +9,8 @@ use folkmoot_cluster::join::Joining;
 use folkmoot_cluster::server::RpcServer;
 use folkmoot_edge::{Auth, Edge, EdgeOptions};
 use folkmoot_media::{Media, MediaOptions};
+use folkmoot_moderation::Moderation;
+use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_push::{Push, PushOptions};
@@ -58,6 +60,8 @@ pub struct Node {
     pub search: Option<NodeSearch>,
     /// Sends push notifications.
     pub push: Option<Arc<Push>>,
+    /// Applies word lists and the check.
+    pub moderation: Arc<Moderation>,
     _clean_media: Option<AbortOnDropHandle<()>>,
     _push: Option<AbortOnDropHandle<()>>,
     listeners: Vec<Arc<dyn Listener>>,
@@ -96,7 +100,9 @@ impl Node {
             cluster.absent.serve(Arc::downgrade(&service));
         }
         let service = |(media, _): &(Arc<Media>, _)| Arc::clone(media) as Arc<dyn MediaService>;
+        let moderation = Moderation::open(Arc::clone(&cluster_port), media.as_ref().map(service));
         let options = EdgeOptions {
+            moderation: Some(Arc::clone(&moderation) as Arc<dyn ModerationService>),
             media: media.as_ref().map(service),
             search: search.as_ref().map(|search| Arc::clone(&search.service)),
             ledger: Some(Arc::clone(&cluster.ledger)),
@@ -116,6 +122,7 @@ impl Node {
                 .map(|(media, _)| media.keep_clean(purge_every)),
             media,
             search,
+            moderation,
             listeners: parts.listeners,
             removed: CancellationToken::new(),
             stop: CancellationToken::new(),
@@ -128,6 +135,7 @@ impl Node {
         }
         let (cluster, edge) = (Arc::clone(&node.cluster), Arc::clone(&node.edge));
         node.spawn(drain_when_removed(me, cluster, edge, node.removed.clone()));
+        node.spawn(Arc::clone(&node.moderation).follow());
         Ok(node)
     }
 

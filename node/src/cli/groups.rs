@@ -112,6 +112,12 @@ pub(super) fn command() -> Command {
                 ),
         )
         .subcommand(
+            Command::new("freeze")
+                .about("Let nobody post, react or join. Members can still read and leave")
+                .arg(name())
+                .arg(Arg::new("undo").long("undo").action(ArgAction::SetTrue).help("End the freeze")),
+        )
+        .subcommand(
             Command::new("rehome")
                 .about("Move a group to another home region")
                 .long_about(
@@ -129,6 +135,16 @@ pub(super) fn command() -> Command {
 pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
     match args.subcommand() {
         Some(("ls", _)) => list(api).await,
+        Some(("freeze", args)) => {
+            let group = find_group(api, text(args, "group")).await?;
+            let (path, frozen) = (format!("/v1/groups/{group}/freeze"), !args.get_flag("undo"));
+            let answer = api.post(&path, &json!({ "frozen": frozen })).await?;
+            match (api.json, frozen) {
+                (true, _) => json_lines(&answer),
+                (false, true) => out!("The group is frozen. End this with --undo."),
+                (false, false) => out!("The group is not frozen."),
+            }
+        }
         Some(("show", args)) => {
             let group = find_group(api, text(args, "group")).await?;
             let at = text(args, "at");

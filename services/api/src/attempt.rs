@@ -1,6 +1,7 @@
 //! Turns requests into commands. A repeated request with the same `Idempotency-Key` repeats no
 //! command: its commands have the same ids, and the group remembers these.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::FromRequestParts;
@@ -8,6 +9,7 @@ use axum::http::request::Parts;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::ClusterPort;
+use folkmoot_ports::moderation::{self, ModerationService};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{Append, Committed, ForApplication, command, outcome};
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
@@ -151,6 +153,7 @@ impl Api {
 /// `webhook_name` is empty.
 pub(crate) async fn post(
     cluster_port: &dyn ClusterPort,
+    service: Option<&Arc<dyn ModerationService>>,
     group: GroupId,
     message: Append,
     webhook_name: String,
@@ -165,5 +168,7 @@ pub(crate) async fn post(
         webhook_name,
         ..ForApplication::default()
     });
-    cluster_port.propose(group, post).await.map(drop)
+    moderation::propose(cluster_port, service, group, "", post)
+        .await
+        .map(drop)
 }

@@ -231,7 +231,14 @@ async fn show(
                 ..Append::default()
             };
             let message = message(append, &answer.text);
-            attempt::post(cluster_port, call.group, message, String::new()).await
+            attempt::post(
+                cluster_port,
+                call.moderation.as_ref(),
+                call.group,
+                message,
+                String::new(),
+            )
+            .await
         }
     };
     match shown {

@@ -13,6 +13,7 @@ use axum::extract::{ConnectInfo, Path, State};
 use axum::routing::post;
 use folkmoot_ports::access::{Credential, judge, person_of, with_mark};
 use folkmoot_ports::bots::{bots_of, parse_webhook_path};
+use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::{ClusterPort, member_of};
 use folkmoot_wire::proto::{Append, IncomingWebhook, Role};
 use folkmoot_wire::row::RowKey;
@@ -32,12 +33,17 @@ const CREATOR_WAIT: Duration = Duration::from_secs(1);
 /// What the handler needs.
 struct Incoming {
     cluster_port: Arc<dyn ClusterPort>,
+    moderation: Arc<dyn ModerationService>,
     admission: Admission,
 }
 
-pub(crate) fn routes(cluster_port: Arc<dyn ClusterPort>) -> Router {
+pub(crate) fn routes(
+    cluster_port: Arc<dyn ClusterPort>,
+    moderation: Arc<dyn ModerationService>,
+) -> Router {
     let incoming = Incoming {
         cluster_port,
+        moderation,
         admission: Admission::new(),
     };
     Router::new()
@@ -73,6 +79,7 @@ async fn receive(
     };
     attempt::post(
         cluster_port,
+        Some(&incoming.moderation),
         group,
         message(append, &posted.text),
         webhook.name,

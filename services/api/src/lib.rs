@@ -11,6 +11,7 @@ mod bots;
 mod commands;
 mod document;
 mod entries;
+mod erasure;
 mod export;
 mod files;
 mod groups;
@@ -37,6 +38,7 @@ use axum::extract::{DefaultBodyLimit, Extension, Request, State};
 use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use folkmoot_ports::access::{self, By, Change};
+use folkmoot_ports::moderation::{ModerationService, propose};
 use folkmoot_ports::search::SearchService;
 use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_wire::proto::{Outcome, command};
@@ -151,6 +153,7 @@ pub(crate) struct Api {
     media: Option<Arc<dyn MediaService>>,
     search: Option<Arc<dyn SearchService>>,
     commands: Arc<Commands>,
+    moderation: Arc<dyn ModerationService>,
     signals: Arc<dyn LiveSignals>,
     limits: RateLimits<String>,
     /// Limits the log lines about a key that reads a group.
@@ -176,15 +179,17 @@ pub fn routes(
     media: Option<Arc<dyn MediaService>>,
     search: Option<Arc<dyn SearchService>>,
     commands: Arc<Commands>,
+    moderation: Arc<dyn ModerationService>,
     signals: Arc<dyn LiveSignals>,
     watch: impl FnOnce(Router) -> Router,
 ) -> Routes {
-    let webhooks = incoming::routes(Arc::clone(&cluster_port));
+    let webhooks = incoming::routes(Arc::clone(&cluster_port), Arc::clone(&moderation));
     let api = Arc::new(Api {
         cluster_port,
         media,
         search,
         commands,
+        moderation,
         signals,
         limits: RateLimits::of_applications(),
         logged_reads: RateLimits::new(LOG_READS_EVERY, 1),
@@ -211,6 +216,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(bots::routes());
     let users = users::routes()
         .merge(lists::user_routes())
+        .merge(erasure::routes())
         .merge(export::routes())
         .merge(files::picture_routes());
     let reads = entries::routes()
@@ -262,7 +268,8 @@ async fn limit_rate(
 impl Api {
     /// Proposes a command.
     async fn propose(&self, group: GroupId, op: command::Op) -> Result<Outcome, Fault> {
-        in_new_cluster(|| self.cluster_port.propose(group, op.clone())).await
+        let (cluster_port, moderation) = (&*self.cluster_port, Some(&self.moderation));
+        in_new_cluster(|| propose(cluster_port, moderation, group, "", op.clone())).await
     }
 
     /// Disables, enables or signs out a user.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use folkmoot_ports::MediaService;
 use folkmoot_ports::bots::CommandService;
 use folkmoot_ports::ledger::Ledger;
+use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::previews::PreviewService;
 use folkmoot_ports::push::PushService;
 use folkmoot_ports::search::SearchService;
@@ -49,6 +50,8 @@ pub struct EdgeOptions {
     pub media: Option<Arc<dyn MediaService>>,
     /// Makes previews of links. Without it, the edge refuses to.
     pub previews: Option<Arc<dyn PreviewService>>,
+    /// Applies word lists and the check. Without it, all texts pass, and nobody counts as new.
+    pub moderation: Option<Arc<dyn ModerationService>>,
     /// Finds messages. Without it, clients search only what they have.
     pub search: Option<Arc<dyn SearchService>>,
     /// Has the money for red packets. By default, the built-in one.
@@ -76,6 +79,7 @@ impl Default for EdgeOptions {
             steering: Arc::default(),
             media: None,
             previews: None,
+            moderation: None,
             search: None,
             ledger: None,
             push: None,

@@ -4,6 +4,7 @@ pub(crate) mod activation_queue;
 pub(crate) mod additions;
 pub(crate) mod files;
 mod group_reads;
+mod moderation;
 pub(crate) mod pending_request;
 pub(crate) mod rights;
 pub(crate) mod send_queue;
@@ -97,6 +98,8 @@ pub(crate) struct Session {
     pub(crate) meeting: parking_lot::Mutex<Option<(String, Place)>>,
     /// Whether the client accepts compressed answers.
     can_inflate: bool,
+    /// Whether it can verify the entries of erased people.
+    pub(crate) reads_blanks: bool,
     pub(crate) open: OpenRequests,
     pub(crate) concurrent: Semaphore,
     pub(crate) concurrent_large: Semaphore,
@@ -149,6 +152,7 @@ impl Session {
             token_nick: greeting.nick.clone(),
             meeting: parking_lot::Mutex::default(),
             can_inflate: has(version::DEFLATE),
+            reads_blanks: has(version::BLANKS),
             open: OpenRequests::new(limits::SESSION_REQUESTS, OPEN_BYTES),
             concurrent: Semaphore::new(CONCURRENT),
             concurrent_large: Semaphore::new(CONCURRENT_LARGE),

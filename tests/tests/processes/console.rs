@@ -3,6 +3,8 @@
 mod cluster;
 mod connections;
 mod people;
+mod reports;
+mod words;
 
 use serde_json::Value;
 

@@ -92,7 +92,36 @@ impl Cluster {
             cluster.nodes.push(node);
         }
         cluster.wait_whole().await?;
+        if let Some(count) = product.words {
+            cluster.set_words(count).await?;
+        }
         Ok(cluster)
+    }
+
+    /// Adds a list that refuses words of 7 to 10 letters. Every tenth entry is a phrase, which
+    /// makes a node read each message twice.
+    async fn set_words(&mut self, count: u16) -> anyhow::Result<()> {
+        let entry = |number: u16| {
+            let bits = (u64::from(number) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+            let letter = |place: u16| char::from(b'a' + ((bits >> (5 * place)) % 26) as u8);
+            let word: String = (0..7 + number % 4).map(letter).collect();
+            if number.is_multiple_of(10) {
+                word + " now"
+            } else {
+                word
+            }
+        };
+        let words: Vec<String> = (0..count).map(entry).collect();
+        let (api, list) = (
+            &self.nodes[0].api,
+            &json!({ "name": "bench", "words": words }),
+        );
+        // A new cluster takes lists a moment after its start.
+        process::until(&mut self.servers, || async move {
+            let refusal = api.post("/v1/word-lists", list).await.err();
+            Ok(refusal.map(|error| format!("the word list: {error:#}")))
+        })
+        .await
     }
 
     fn run(&self, node: &Node, once: &[String]) -> anyhow::Result<Server> {

@@ -22,9 +22,6 @@ use super::state::{Admin, Refusal, RefusalText};
 use crate::access::{Caller, Right};
 use crate::app::accounts::client_address;
 
-/// Size of the largest body, in bytes.
-const BODY_MAX: usize = 64 * 1024;
-
 /// The gate of one route on one port.
 #[derive(Clone)]
 pub(super) struct Gate {
@@ -51,14 +48,14 @@ impl Gate {
         callers::check_page(&self.admin, self.port, &parts)?;
         let is_open = self.rule.is_open_on_machine && self.port == Port::Admin;
         if self.rule.right == Right::Public || is_open {
-            let body = read_body(body).await?;
+            let body = read_body(body, self.rule.body_max).await?;
             parts.extensions.insert(callers::Address(address));
             return Ok(next.run(Request::from_parts(parts, body.into())).await);
         }
         let caller = callers::identify(&self.admin, self.port, &parts, address).await?;
         let (body, file) = match self.rule.takes_file {
             true => (Bytes::new(), Some(body)),
-            false => (read_body(body).await?, None),
+            false => (read_body(body, self.rule.body_max).await?, None),
         };
         let entry = match self.rule.action {
             Some(action) => Some(self.entry(&caller, action, &mut parts, &body).await),
@@ -156,11 +153,11 @@ fn check_is_object(body: &[u8]) -> Result<(), Fault> {
     }
 }
 
-async fn read_body(body: Body) -> Result<Bytes, Fault> {
-    let read = tokio::time::timeout(limits::HTTP_IDLE, to_bytes(body, BODY_MAX)).await;
+async fn read_body(body: Body, most: usize) -> Result<Bytes, Fault> {
+    let read = tokio::time::timeout(limits::HTTP_IDLE, to_bytes(body, most)).await;
     let read = read.map_err(|_| Fault::new(Code::Invalid, "the body did not arrive in time"))?;
     read.map_err(|_| {
-        let detail = format!("the body must be complete, and have at most {BODY_MAX} bytes");
+        let detail = format!("the body must be complete, and have at most {most} bytes");
         Fault::new(Code::TooLarge, detail)
     })
 }

@@ -10,6 +10,9 @@ use axum::routing::{MethodRouter, get, post};
 use super::state::Admin;
 use crate::access::Right;
 
+/// Size of the largest body of most routes, in bytes.
+const BODY_MAX: usize = 64 * 1024;
+
 /// What the gate and the OpenAPI document know about a route.
 #[derive(Debug, Clone)]
 pub(super) struct Rule {
@@ -28,6 +31,8 @@ pub(super) struct Rule {
     pub(super) is_open_on_machine: bool,
     /// The body is a file of any size, which the handler reads itself.
     pub(super) takes_file: bool,
+    /// Size of the largest other body, in bytes.
+    pub(super) body_max: usize,
 }
 
 /// A rule with its handler.
@@ -55,6 +60,7 @@ impl Route {
             hidden: &[],
             is_open_on_machine: false,
             takes_file: false,
+            body_max: BODY_MAX,
         };
         let handler = get(handler);
         Self { rule, handler }
@@ -114,6 +120,12 @@ impl Route {
     /// Keeps these fields out of the audit log, which names people only by their id.
     pub(super) fn hiding(mut self, names: &'static [&'static str]) -> Self {
         self.rule.hidden = names;
+        self
+    }
+
+    /// Lets the JSON of the body have this many bytes.
+    pub(super) fn body_up_to(mut self, bytes: usize) -> Self {
+        self.rule.body_max = bytes;
         self
     }
 

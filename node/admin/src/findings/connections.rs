@@ -68,5 +68,9 @@ pub(super) fn of(survey: &Survey) -> Vec<Finding> {
         let meaning = "Its commands get no answer. Repair its server, and send a test.";
         add("bot_failing", &bot.name, &text, meaning, calls.failure());
     }
+    let calls = survey.calls(|report| &report.check_calls, "");
+    let text = "The check of messages fails";
+    let meaning = "Messages arrive unchecked, or wait in the apps, as the check is set. Repair its server, and send a test.";
+    add("check_failing", "", text, meaning, calls.failure());
     findings
 }

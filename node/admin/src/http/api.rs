@@ -65,7 +65,15 @@ pub(super) fn routes(running: &Running) -> Router {
     let search = (node.search.as_ref()).map(|search| Arc::clone(&search.service));
     let commands = Arc::clone(&running.commands);
     let signals = Arc::new(EdgeSignals(Arc::clone(&node.edge)));
-    let routes = folkmoot_api::routes(cluster_port, media, search, commands, signals, watch);
+    let routes = folkmoot_api::routes(
+        cluster_port,
+        media,
+        search,
+        commands,
+        node.moderation.clone(),
+        signals,
+        watch,
+    );
     let noted = (Arc::clone(&node), Arc::clone(&running.key_calls));
     let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
     let operations = routes.operations;

@@ -49,6 +49,12 @@ pub(crate) struct NodeReport {
     pub hook_calls: CallsByName,
     pub push_calls: CallsByName,
     pub bot_calls: CallsByName,
+    /// Under the empty name.
+    pub check_calls: CallsByName,
+    /// Messages for which the check had no valid answer.
+    pub check_unanswered: u64,
+    /// Texts in which each word list has found something.
+    pub word_matches: BTreeMap<String, u64>,
     pub key_calls: CallsByName,
     pub provider_calls: CallsByName,
     pub provider_groups: BTreeMap<String, ArrivedGroups>,
@@ -63,6 +69,7 @@ impl NodeReport {
             &self.hook_calls,
             &self.push_calls,
             &self.bot_calls,
+            &self.check_calls,
             &self.provider_calls,
         ];
         let mut calls = kinds.into_iter().flat_map(BTreeMap::values);
@@ -75,6 +82,7 @@ impl NodeReport {
             hook_calls: self.hook_calls,
             push_calls: self.push_calls,
             bot_calls: self.bot_calls,
+            check_calls: self.check_calls,
             provider_calls: self.provider_calls,
             provider_groups: self.provider_groups,
             ..Self::default()

@@ -150,7 +150,7 @@ impl Entry {
 
     /// Hides the path in the URL of a hook or a bot. Entries of earlier releases still have it.
     pub fn hide_called_path(&mut self) {
-        if matches!(self.action.as_str(), "hook.add" | "bot.set")
+        if matches!(self.action.as_str(), "hook.add" | "bot.set" | "check.set")
             && let Some(Value::String(url)) = self.new.get_mut("url")
         {
             *url = without_path(url);

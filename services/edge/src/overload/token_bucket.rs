@@ -47,6 +47,14 @@ impl TokenBucket {
         }
     }
 
+    /// A full bucket that holds the amount of a minute, and fills again within one.
+    pub(super) fn per_minute(amount: u32, now: Instant) -> Self {
+        Self {
+            per_second: f64::from(amount.max(1)) / 60.0,
+            ..Self::new((1, amount), now)
+        }
+    }
+
     /// Returns a token that was taken for something that did not happen.
     pub(super) fn give_back(&mut self) {
         self.tokens = (self.tokens + 1.0).min(self.burst);

@@ -18,6 +18,7 @@ use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::newcomer::Newcomer;
 use super::token_bucket::TokenBucket;
 use super::work_time::WorkTime;
 use crate::options::UserLimits;
@@ -55,6 +56,8 @@ pub(crate) struct UserQuota {
     meetings: Mutex<WorkTime>,
     /// Private notices to members. Each takes a second.
     tells: Mutex<WorkTime>,
+    /// Only while the cluster limits new users.
+    newcomer: Mutex<Option<Box<Newcomer>>>,
     /// Lets one request at a time wait for the end of a debt.
     next_request: Semaphore,
     /// Lets the sessions of a user in debt read one frame at a time.
@@ -91,6 +94,7 @@ impl UserQuota {
                 f64::from(limits::TELLS_SAVED - 1),
                 now,
             )),
+            newcomer: Mutex::default(),
             next_request: Semaphore::new(1),
             next_frame: Semaphore::new(1),
         }
@@ -112,6 +116,13 @@ impl UserQuota {
     /// so the CPU time on this one does not limit it.
     pub(crate) fn may_search(&self, now: Instant) -> Result<(), Duration> {
         self.searches.lock().take(1, now)
+    }
+
+    /// Uses the limits that hold if the user is new.
+    pub(crate) fn newcomer<T>(&self, work: impl FnOnce(&mut Newcomer, Instant) -> T) -> T {
+        let (mut held, now) = (self.newcomer.lock(), Instant::now());
+        let newcomer = held.get_or_insert_with(|| Box::new(Newcomer::new(now)));
+        work(newcomer, now)
     }
 
     /// Charges a new group, or returns how long to wait.
@@ -225,6 +236,7 @@ impl UserQuota {
             &self.daily_previews,
         ];
         buckets.iter().all(|bucket| bucket.lock().is_full(now))
+            && self.newcomer.lock().iter().all(|it| it.is_full(now))
             && self.work.lock().is_full(now)
             && self.lookups.lock().is_full(now)
             && self.previews.lock().is_full(now)

@@ -74,6 +74,7 @@ async fn start(
     let nick = may_write(session, command.group, thread).await?;
     let call = CommandCall {
         bot: command.bot,
+        moderation: session.core.options.moderation.clone(),
         command: command.name,
         text: command.text,
         group: command.group,
@@ -111,7 +112,7 @@ async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<Str
     }
     let may = may_post(&value, role, false)
         || has_thread(session, group, thread, authority.visible_from).await?;
-    if role < Role::Member as i32 || !may {
+    if role < Role::Member as i32 || !may || value.frozen {
         let detail = "you cannot write here, so you cannot use commands";
         return Err(Fault::new(Code::Forbidden, detail));
     }

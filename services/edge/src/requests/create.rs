@@ -9,11 +9,12 @@ use folkmoot_ports::commands::{self, NewGroup};
 use folkmoot_wire::proto::{
     Append, CreateGroup, GroupCreated, OpenDirect, Outcome, command, outcome, server_frame,
 };
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits};
 use tokio::time::{Instant, sleep};
 
 use super::arguments::{invalid, too_many, user_id};
 use super::send::{check_id, new_append};
+use crate::overload::newcomer::Newcomer;
 use crate::reauthorization::Consent;
 use crate::session::Session;
 use crate::session::additions::unwanted;
@@ -65,20 +66,37 @@ pub(super) async fn create(
 /// Proposes the first entry of a group, within the daily limit of the user. A group that the user
 /// already has does not count.
 async fn propose(session: &Session, group: GroupId, append: Append) -> Result<Outcome, Fault> {
-    let charged = session.quota.may_create(Instant::now());
-    if let Err(wait) = charged
+    let is_newcomer = session.is_new().await;
+    let charged = charge(session, is_newcomer);
+    if let Err(fault) = &charged
         && session.member(group).await.is_err()
     {
-        return Err(too_many("the daily number of new groups", wait));
+        return Err(fault.clone());
     }
     let op = command::Op::Append(append);
-    let outcome = session.core.cluster_port.propose(group, op).await;
+    let outcome = session.propose_reviewed(group, op).await;
     let result = outcome.as_ref().ok().and_then(|it| it.result.as_ref());
     let is_new = matches!(result, Some(outcome::Result::Committed(new)) if !new.duplicate);
     if charged.is_ok() && !is_new {
         session.quota.refund_group();
+        if is_newcomer {
+            session.quota.newcomer(|it, _| it.refund_group());
+        }
     }
     outcome
+}
+
+/// Charges a new group to all limits of the user, or to none.
+fn charge(session: &Session, is_newcomer: bool) -> Result<(), Fault> {
+    let charged = session.quota.may_create(Instant::now());
+    charged.map_err(|wait| too_many("the daily number of new groups", wait))?;
+    if is_newcomer && let Err(wait) = session.quota.newcomer(Newcomer::may_create) {
+        session.quota.refund_group();
+        let most = limits::words::NEW_USER_GROUPS;
+        let detail = format!("new accounts can begin {most} groups or direct chats a day");
+        return Err(too_many(&detail, wait));
+    }
+    Ok(())
 }
 
 /// The region with this name, or this node's region without one.

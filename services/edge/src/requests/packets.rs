@@ -31,10 +31,10 @@ pub(super) async fn send(
     session.visible_from(group).await?;
     let payment = payment(session, &request);
     let append = append(session, &request, &payment)?;
-    let (cluster_port, ledger) = (&session.core.cluster_port, &session.core.ledger);
+    let ledger = &session.core.ledger;
     ledger.pay(&payment).await?;
-    let outcome = cluster_port
-        .propose(group, command::Op::Append(append))
+    let outcome = session
+        .propose_reviewed(group, command::Op::Append(append))
         .await;
     if let Ok(outcome) = &outcome
         && let Some(outcome::Result::Committed(committed)) = &outcome.result

@@ -3,8 +3,9 @@
 use bytes::Bytes;
 use folkmoot_wire::content::holds;
 use folkmoot_wire::proto::{
-    AddScheduled, EditScheduled, GetScheduled, Kind, MoveScheduled, ReplaceScheduled, Reschedule,
-    Schedule, ScheduledMessage, ScheduledValue, Send, command, row, server_frame,
+    AddScheduled, Append, EditScheduled, GetScheduled, Kind, MoveScheduled, Ok as Done,
+    ReplaceScheduled, Reschedule, Schedule, ScheduledMessage, ScheduledValue, Send, command, row,
+    server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Fault, GroupId};
@@ -21,18 +22,32 @@ pub(super) async fn get(
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     session.member(group).await?;
-    let (cluster_port, key) = (&session.core.cluster_port, RowKey::Scheduled(session.user));
-    let row = cluster_port.row_at_home(group, key).await?;
-    let mut value = match row.and_then(|row| row.value) {
-        Some(row::Value::Scheduled(value)) => value,
-        _ => ScheduledValue::default(),
-    };
+    let mut value = stored(session, group).await?;
     value.finished.clear();
     Ok(server_frame::Body::Scheduled(value))
 }
 
+async fn stored(session: &Session, group: GroupId) -> Result<ScheduledValue, Fault> {
+    let (cluster_port, key) = (&session.core.cluster_port, RowKey::Scheduled(session.user));
+    let row = cluster_port.row_at_home(group, key).await?;
+    Ok(match row.and_then(|row| row.value) {
+        Some(row::Value::Scheduled(value)) => value,
+        _ => ScheduledValue::default(),
+    })
+}
+
 pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_frame::Body, Fault> {
     let (group, message) = prepare(session, request.group, request.message).await?;
+    if let Err(fault) = review(session, group, &message).await {
+        // An earlier attempt may have passed older rules.
+        session.member(group).await?;
+        let held = stored(session, group).await?;
+        let waiting = held.messages.iter().map(|held| held.id);
+        if !waiting.chain(held.finished).any(|id| id == message.id) {
+            return Err(fault);
+        }
+        return Ok(server_frame::Body::Ok(Done {}));
+    }
     let op = command::Op::AddScheduled(AddScheduled {
         user: session.user.to_bytes(),
         message: Some(message),
@@ -45,11 +60,34 @@ pub(super) async fn edit(
     request: EditScheduled,
 ) -> Result<server_frame::Body, Fault> {
     let (group, message) = prepare(session, request.group, request.message).await?;
+    review(session, group, &message).await?;
     let op = command::Op::ReplaceScheduled(ReplaceScheduled {
         user: session.user.to_bytes(),
         message: Some(message),
     });
     ok_or_refusal(session.core.cluster_port.propose(group, op).await?)
+}
+
+/// Applies the word lists and the check now, because the home posts the message without an edge.
+async fn review(
+    session: &Session,
+    group: GroupId,
+    message: &ScheduledMessage,
+) -> Result<(), Fault> {
+    let Some(moderation) = session.moderation() else {
+        return Ok(());
+    };
+    session.member(group).await?;
+    let append = Append {
+        kind: Kind::Message as i32,
+        client_msg_id: Bytes::copy_from_slice(&message.id.to_be_bytes()),
+        body: message.body.clone(),
+        thread: message.thread,
+        ..new_append(session)?
+    };
+    moderation
+        .admit_scheduled(group, &session.subject, &append)
+        .await
 }
 
 /// Checks a message and its files, and sets the fields of the edge.

@@ -5,12 +5,14 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
+use folkmoot_moderation::settings::{Check, Settings};
 use folkmoot_ports::bots::bot_named;
 use folkmoot_wire::proto::{BotRecord, Hook, Provider};
 use folkmoot_wire::{Code, Fault};
 use serde_json::{Value, json};
 
 use super::lookup::{Lookup, joined};
+use super::words;
 use crate::access::Caller;
 use crate::admin::hooks;
 use crate::admin::state::{Admin, Refusal};
@@ -40,7 +42,9 @@ pub(in crate::admin) async fn show(
     let providers = state.providers.iter();
     let providers = providers.map(|provider| provider_json(&survey, provider));
     let reports = survey.reports.values();
+    let check = Settings::of(state).ok().and_then(|settings| settings.check);
     lookup.answer(json!({
+        "check": check.map(|check| check_json(&caller, &survey, &check)),
         "providers": providers.collect::<Vec<_>>(),
         "hooks": hooks.collect::<Vec<_>>(),
         "push": folkmoot_push::SERVICES.map(|service| push_json(&survey, service)),
@@ -76,6 +80,16 @@ fn hook_json(caller: &Caller, survey: &Survey, hook: &Hook, now_ms: u64) -> Valu
         hooks::view(caller, hook, consumers.collect(), now_ms),
         &calls,
     )
+}
+
+fn check_json(caller: &Caller, survey: &Survey, check: &Check) -> Value {
+    let unanswered = survey
+        .reports
+        .values()
+        .map(|report| report.check_unanswered);
+    let mut fields = words::check_view(caller, check);
+    fields["unanswered"] = unanswered.sum::<u64>().into();
+    with_calls(fields, &survey.calls(|report| &report.check_calls, ""))
 }
 
 fn push_json(survey: &Survey, service: &str) -> Value {
@@ -121,6 +135,17 @@ pub(in crate::admin) async fn test_bot(
     let bot = bot.ok_or_else(|| Fault::new(Code::NotFound, format!("there is no bot {name}")))?;
     let called = admin.running.commands.test(bot, cluster.wall_ms());
     Ok(tested(called.await.err().as_deref()))
+}
+
+pub(in crate::admin) async fn test_check(
+    State(admin): State<Arc<Admin>>,
+) -> Result<Json<Value>, Refusal> {
+    let detail = "there is no check: set one with `folkmoot check set --url URL`";
+    let check = words::settings_of(&admin)?
+        .check
+        .ok_or_else(|| Fault::new(Code::NotFound, detail))?;
+    let called = admin.running.node.moderation.test(&check).await;
+    Ok(tested(called.err().as_deref()))
 }
 
 fn tested(error: Option<&str>) -> Json<Value> {

@@ -1,4 +1,4 @@
-//! Finds and shows groups without their messages, gives them a new owner, and dissolves them.
+//! Finds and shows groups without their messages, gives them a new owner, freezes and dissolves them.
 
 use std::sync::Arc;
 
@@ -9,7 +9,8 @@ use folkmoot_node_core::audit::Notes;
 use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, commands, member_of, team};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{
-    Append, BotsValue, GroupValue, HomePhase, Kind, MemberValue, Role, RoleBody, Row, row,
+    Append, BotsValue, Freeze, GroupValue, HomePhase, Kind, MemberValue, Role, RoleBody, Row,
+    command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -220,6 +221,24 @@ pub(in crate::admin) async fn dissolve(
     Ok(Json(
         json!({ "group": group.to_string(), "dissolved": true }),
     ))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::admin) struct FreezeChange {
+    frozen: bool,
+}
+
+pub(in crate::admin) async fn freeze(
+    State(admin): State<Arc<Admin>>,
+    Path(group): Path<String>,
+    Json(FreezeChange { frozen }): Json<FreezeChange>,
+) -> Result<Json<Value>, Refusal> {
+    let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
+    let hlc = lookup.cluster.cluster_port.stamp()?.as_u64();
+    let op = command::Op::Freeze(Freeze { frozen, hlc });
+    lookup.change(group, op).await?;
+    Ok(Json(json!({ "frozen": frozen })))
 }
 
 /// Appends an entry with the rights of an application, which are those of an owner.

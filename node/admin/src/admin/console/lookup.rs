@@ -174,6 +174,7 @@ impl<'a> Lookup<'a> {
         let is_direct = group.class() == Class::Direct;
         json!({
             "id": group.to_string(),
+            "frozen": value.is_some_and(|value| value.frozen),
             "name": value.filter(|_| !is_direct).map(|value| &value.name),
             "direct": is_direct,
             "members": value.map(|value| value.member_count),

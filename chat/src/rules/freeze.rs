@@ -1,0 +1,68 @@
+//! Groups that a moderator has frozen. Nobody adds anything to them, not even the owner. Members
+//! still leave and recall, admins still mute and ban, and the application acts as before.
+
+use folkmoot_wire::proto::{Freeze, GroupKind, GroupValue, Kind};
+use folkmoot_wire::{Code, Fault};
+
+use crate::answer::{Answer, Checked, done};
+use crate::state::group::Group;
+use crate::state::request::Request;
+
+/// Freezes a group, or ends that. The latest decision holds.
+pub(crate) fn set(group: &mut Group, freeze: Freeze) -> Answer {
+    group.check_timestamp(freeze.hlc, "decision")?;
+    let value = group
+        .value()?
+        .filter(|value| value.kind() == GroupKind::Group);
+    let mut value = value.ok_or(Code::NotFound)?;
+    if value.dissolved {
+        return Err(Code::Dissolved.into());
+    }
+    if freeze.hlc > value.frozen_hlc {
+        (value.frozen, value.frozen_hlc) = (freeze.frozen, freeze.hlc);
+        let age = group.next_age(&value)?;
+        group.put_value(age, value)?;
+    }
+    done()
+}
+
+/// Refuses a user who may know the group, if it is frozen.
+pub(super) fn check(value: &GroupValue) -> Result<(), Fault> {
+    match value.frozen {
+        true => Err(Fault::new(
+            Code::Forbidden,
+            "a moderator has frozen this group",
+        )),
+        false => Ok(()),
+    }
+}
+
+/// As [`check`], for a rule that has not read the row of the group.
+pub(super) fn require_unfrozen(group: &mut Group) -> Checked<()> {
+    Ok(group
+        .shared_value()?
+        .map_or(Ok(()), |value| check(&value))?)
+}
+
+/// As [`check`], for an entry. Webhooks and bots have no key: the admins of the group control them.
+pub(super) fn check_entry(value: &GroupValue, request: &Request) -> Result<(), Fault> {
+    match request.by_application && !request.writer.key_name.is_empty() {
+        true => Ok(()),
+        false => check(value),
+    }
+}
+
+/// Refuses the other entries with a text. Messages and joins are checked by their rules.
+pub(crate) fn check_change(group: &mut Group, request: &Request) -> Checked<()> {
+    if matches!(
+        request.kind,
+        Kind::Notice | Kind::Edit | Kind::Rename | Kind::Profile
+    ) && group.shared_value()?.is_some_and(|value| value.frozen)
+    {
+        check_entry(&group.require_member(request)?.group, request)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

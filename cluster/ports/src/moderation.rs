@@ -1,0 +1,78 @@
+//! Word lists and the application's check, as the edge and the HTTP API see them.
+
+use std::fmt::Debug;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{Append, Outcome};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+
+use crate::ClusterPort;
+
+/// Judges what people write. `sub` is the id of the sender in the application; empty: unknown.
+#[async_trait]
+pub trait ModerationService: Debug + Send + Sync + 'static {
+    /// Whether there is any list, check or limit. Takes no lock.
+    fn is_on(&self) -> bool;
+
+    /// For how long people count as new, in milliseconds; 0: not at all.
+    fn new_user_ms(&self) -> u64;
+
+    /// Whether these commands must go through [`ModerationService::propose_many`].
+    fn must_review(&self, group: GroupId, ops: &[Op]) -> bool;
+
+    /// As [`ClusterPort::propose_many`], for commands of one sender. Refused ones get `forbidden`,
+    /// unless an earlier attempt has another answer. One that must wait gets `busy`, and so do all
+    /// behind it.
+    async fn propose_many(
+        &self,
+        group: GroupId,
+        sub: &str,
+        ops: Vec<Op>,
+        tentative: bool,
+    ) -> Vec<Result<Outcome, Fault>>;
+
+    /// Judges a message that the home will post later.
+    ///
+    /// # Errors
+    /// `forbidden` or `busy`.
+    async fn admit_scheduled(
+        &self,
+        group: GroupId,
+        sub: &str,
+        message: &Append,
+    ) -> Result<(), Fault>;
+
+    /// Judges texts that make no entry, by the word lists alone. Without a group, only the lists
+    /// for all groups count.
+    ///
+    /// # Errors
+    /// `forbidden`.
+    fn admit_texts(
+        &self,
+        author: Option<UserId>,
+        group: Option<GroupId>,
+        texts: &[&str],
+    ) -> Result<(), Fault>;
+}
+
+/// Proposes one command, through the service if it has to see it.
+///
+/// # Errors
+/// As [`ClusterPort::propose`] and [`ModerationService::propose_many`].
+pub async fn propose(
+    cluster_port: &dyn ClusterPort,
+    moderation: Option<&Arc<dyn ModerationService>>,
+    group: GroupId,
+    sub: &str,
+    op: Op,
+) -> Result<Outcome, Fault> {
+    match moderation.filter(|service| service.must_review(group, std::slice::from_ref(&op))) {
+        Some(service) => {
+            let mut results = service.propose_many(group, sub, vec![op], false).await;
+            results.pop().unwrap_or_else(|| Err(Code::Internal.into()))
+        }
+        None => cluster_port.propose(group, op).await,
+    }
+}

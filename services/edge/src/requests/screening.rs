@@ -1,0 +1,137 @@
+//! What the operator's rules say about a request before its handler runs.
+
+use folkmoot_ports::moderation::ModerationService;
+use folkmoot_wire::proto::Kind;
+use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::{Fault, GroupId, limits};
+
+use super::arguments::too_many;
+use crate::overload::newcomer::Newcomer;
+use crate::session::Session;
+
+/// Applies the limit for new people, and the word lists to texts that make no entry.
+pub(super) async fn admit(
+    session: &Session,
+    moderation: &dyn ModerationService,
+    request: &Request,
+) -> Result<(), Fault> {
+    // Few people send this much, so few wait for the home that knows their age.
+    if is_post(request)
+        && moderation.new_user_ms() > 0
+        && let Err(wait) = session.quota.newcomer(Newcomer::may_post)
+        && Box::pin(session.is_new()).await
+    {
+        let most = limits::words::NEW_USER_MESSAGES;
+        return Err(too_many(
+            &format!("new accounts can send {most} messages a minute"),
+            wait,
+        ));
+    }
+    let Some((group, mut texts)) = texts(request) else {
+        return Ok(());
+    };
+    // Clients repeat the user's name when they join, or change another setting.
+    texts.retain(|text| *text != session.recipient.name.lock().as_str());
+    moderation.admit_texts(Some(session.user), GroupId::from_slice(group).ok(), &texts)
+}
+
+fn is_post(request: &Request) -> bool {
+    match request {
+        Request::Send(send) => matches!(send.kind(), Kind::Message | Kind::Action | Kind::Notice),
+        other => matches!(
+            other,
+            Request::Schedule(_) | Request::SendPacket(_) | Request::TellMember(_)
+        ),
+    }
+}
+
+/// The texts of a request that other people see, and their group, which may be empty. There is no
+/// default arm, so the compiler asks about each new request.
+#[allow(clippy::match_same_arms, reason = "each arm has its own reason")]
+fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
+    match request {
+        Request::SetCard(card) => Some((&[], vec![&card.name])),
+        Request::UpdateDetails(details) => Some((&[], vec![details.status()])),
+        Request::UpdateContact(contact) => Some((&[], vec![&contact.text])),
+        Request::JoinBy(join) => Some((&join.group, vec![&join.nick, &join.reason])),
+        Request::AddSticker(add) => Some((&add.group, vec![&add.sticker.as_ref()?.name])),
+        Request::ReactTo(react) if react.remove => None,
+        Request::ReactTo(react) => Some((&react.group, vec![&react.emoji])),
+        Request::TellMember(tell) => Some((&tell.group, vec![&tell.text])),
+        Request::CreateWebhook(webhook) => Some((&webhook.group, vec![&webhook.name])),
+        // These are judged with their commands, so that a repetition keeps its answer.
+        Request::Send(_)
+        | Request::CreateGroup(_)
+        | Request::SendPacket(_)
+        | Request::Schedule(_)
+        | Request::EditScheduled(_)
+        | Request::ChangeSettings(_)
+        | Request::SetGroupData(_) => None,
+        // Changes of documents have no whole words, and what goes to moderators may quote any.
+        Request::UpdateProfile(_)
+        | Request::WriteNote(_)
+        | Request::SendReport(_)
+        | Request::AnswerNotice(_) => None,
+        // Nobody else reads a text of these.
+        Request::OpenDirect(_)
+        | Request::GetGroup(_)
+        | Request::ListGroups(_)
+        | Request::GetUnread(_)
+        | Request::GetProfile(_)
+        | Request::GetSettings(_)
+        | Request::DigestRows(_)
+        | Request::GetMembers(_)
+        | Request::GetBan(_)
+        | Request::UpdateSelf(_)
+        | Request::WatchPresence(_)
+        | Request::Typing(_)
+        | Request::MarkRead(_)
+        | Request::GetCursors(_)
+        | Request::GetReceipts(_)
+        | Request::GetReaders(_)
+        | Request::MarkThread(_)
+        | Request::GetInbox(_)
+        | Request::GetMessages(_)
+        | Request::PreviewLink(_)
+        | Request::Search(_)
+        | Request::GetResponses(_)
+        | Request::GetReactors(_)
+        | Request::VoteIn(_)
+        | Request::EndPoll(_)
+        | Request::GetNotes(_)
+        | Request::GetNote(_)
+        | Request::DeleteNote(_)
+        | Request::GetStickers(_)
+        | Request::RemoveSticker(_)
+        | Request::GetScheduled(_)
+        | Request::Reschedule(_)
+        | Request::TakeShare(_)
+        | Request::GetBalance(_)
+        | Request::GetPeople(_)
+        | Request::GetDetails(_)
+        | Request::FindUser(_)
+        | Request::GetDirectory(_)
+        | Request::GetContacts(_)
+        | Request::PreviewGroup(_)
+        | Request::ChangeInvite(_)
+        | Request::GetInvites(_)
+        | Request::AnswerApplicant(_)
+        | Request::Meet(_)
+        | Request::EnterMeeting(_)
+        | Request::LeaveMeeting(_)
+        | Request::UpdateOwn(_)
+        | Request::GetOwn(_)
+        | Request::GetPush(_)
+        | Request::SetPush(_)
+        | Request::GetBots(_)
+        | Request::RevokeWebhook(_)
+        | Request::FindEdges(_)
+        | Request::Activate(_)
+        | Request::Deactivate(_)
+        | Request::History(_)
+        | Request::Ping(_)
+        | Request::SetAway(_)
+        | Request::Hello(_)
+        | Request::Goodbye(_) => None,
+    }
+}

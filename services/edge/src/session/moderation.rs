@@ -1,0 +1,85 @@
+//! The operator's rules for a session: word lists, the check, and whether its user is new.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::LogRange;
+use folkmoot_ports::moderation::{self, ModerationService};
+use folkmoot_wire::proto::{LogSlice, Outcome, command};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+use tokio::time::timeout;
+
+use super::Session;
+
+/// How long a request waits for the age of its user.
+const AGE_WAIT: Duration = Duration::from_secs(1);
+/// After no answer, the user counts as new for this time.
+const AGE_RETRY: Duration = Duration::from_secs(10);
+
+impl Session {
+    /// `None` while the cluster has no rules.
+    pub(crate) fn moderation(&self) -> Option<&Arc<dyn ModerationService>> {
+        self.core
+            .options
+            .moderation
+            .as_ref()
+            .filter(|service| service.is_on())
+    }
+
+    /// Proposes an append that does not go through the queues of the session.
+    pub(crate) async fn propose_reviewed(
+        &self,
+        group: GroupId,
+        op: command::Op,
+    ) -> Result<Outcome, Fault> {
+        let cluster_port = &*self.core.cluster_port;
+        moderation::propose(cluster_port, self.moderation(), group, &self.subject, op).await
+    }
+
+    /// Whether the limits for new people hold. They do while the age of the user is unknown.
+    pub(crate) async fn is_new(&self) -> bool {
+        let new_ms = self.moderation().map_or(0, |service| service.new_user_ms());
+        if new_ms == 0 {
+            return false;
+        }
+        let (mut created_ms, unanswered_at) = self
+            .quota
+            .newcomer(|it, _| (it.created_ms, it.unanswered_at));
+        if created_ms.is_none() && unanswered_at.is_none_or(|at| at.elapsed() >= AGE_RETRY) {
+            created_ms = timeout(AGE_WAIT, self.created_ms())
+                .await
+                .ok()
+                .and_then(Result::ok);
+            self.quota.newcomer(|it, now| match created_ms {
+                Some(_) => it.created_ms = created_ms,
+                None => it.unanswered_at = Some(now),
+            });
+        }
+        created_ms.is_none_or(|ms| self.core.cluster_port.wall_ms() < ms + new_ms)
+    }
+
+    /// The time of the first entry of the self group, which never expires.
+    async fn created_ms(&self) -> Result<u64, Fault> {
+        let range = LogRange {
+            after: 0,
+            before: 2,
+            limit: 1,
+            max_bytes: limits::BODY_MAX,
+            backward: false,
+            reader: None,
+        };
+        let page = self
+            .core
+            .cluster_port
+            .stored_log(self.user.self_group(), range)
+            .await?;
+        // The self group is created a moment after its user.
+        let first = LogSlice::from(page)
+            .entries
+            .pop()
+            .ok_or(Code::Unavailable)?;
+        let header = first.decode_header().map_err(|_| Code::Internal)?;
+        Ok(Hlc::from_u64(header.hlc).millis())
+    }
+}

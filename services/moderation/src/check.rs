@@ -1,0 +1,278 @@
+//! Asks the application's server about messages.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use folkmoot_outgoing::{ANSWER_MAX, Caller, Networks, Reach, SigningKey, reqwest};
+use folkmoot_ports::call_log::CallLog;
+use folkmoot_wire::limits::{self, words};
+use folkmoot_wire::proto::{Append, Content, Kind};
+use folkmoot_wire::{GroupId, UserId, text};
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout};
+
+use crate::settings::{Check, OnFailure};
+use crate::texts;
+use crate::verdict::Verdict;
+
+/// Messages of one sender in one group.
+#[derive(Clone, Copy)]
+pub(crate) struct Question<'a> {
+    /// Unique for each question.
+    pub(crate) id: &'a str,
+    pub(crate) now_ms: u64,
+    /// `None` in a test.
+    pub(crate) group: Option<GroupId>,
+    pub(crate) sub: &'a str,
+    pub(crate) messages: &'a [&'a Append],
+}
+
+#[derive(Deserialize)]
+struct Answer {
+    results: Vec<Decision>,
+}
+
+#[derive(Deserialize)]
+struct Decision {
+    action: CheckAction,
+    text: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum CheckAction {
+    Allow,
+    Report,
+    Refuse,
+}
+
+enum Failure {
+    Silent(String),
+    /// The server answers, but not as it should. A message can cause this, so it starts no pause:
+    /// one sender could then turn the check off for all.
+    Unusable(String),
+}
+
+/// The calls in a row that had no answer.
+#[derive(Default)]
+struct Silence {
+    calls: u32,
+    paused_until: Option<Instant>,
+}
+
+/// The calls of one node.
+pub(crate) struct Checker {
+    pub(crate) caller: Caller,
+    pub(crate) calls: CallLog<()>,
+    /// Messages for which the check had no valid answer.
+    pub(crate) unanswered: AtomicU64,
+    places: Semaphore,
+    silence: Mutex<Silence>,
+}
+
+impl Checker {
+    pub(crate) fn new(networks: Networks) -> Result<Self, reqwest::Error> {
+        // `call` decides earlier, and then knows that the time is over.
+        let wait = Duration::from_millis(words::CHECK_DEADLINES_MS.end() * 2);
+        Ok(Self {
+            caller: Caller::new(Reach::Public(networks), wait)?,
+            calls: CallLog::default(),
+            unanswered: AtomicU64::new(0),
+            places: Semaphore::new(words::CHECKS_AT_ONCE),
+            silence: Mutex::default(),
+        })
+    }
+
+    pub(crate) fn end_pause(&self) {
+        *self.silence.lock() = Silence::default();
+    }
+
+    /// A verdict for each message, within one deadline.
+    pub(crate) async fn judge(&self, check: &Check, question: Question<'_>) -> Vec<Verdict> {
+        let (mut calls, mut rest) = (Vec::new(), question.messages);
+        while !rest.is_empty() {
+            let (messages, later) = rest.split_at(fitting(rest));
+            let id = format!("{}-{}", question.id, calls.len());
+            calls.push(async move {
+                self.judge_some(
+                    check,
+                    Question {
+                        id: &id,
+                        messages,
+                        ..question
+                    },
+                )
+                .await
+            });
+            rest = later;
+        }
+        join_all(calls).await.concat()
+    }
+
+    async fn judge_some(&self, check: &Check, question: Question<'_>) -> Vec<Verdict> {
+        let count = question.messages.len();
+        let paused_until = self.silence.lock().paused_until;
+        if paused_until.is_some_and(|end| Instant::now() < end) {
+            return self.without_answer(check, count);
+        }
+        // A flood must not be a way around the check.
+        let Ok(_place) = self.places.try_acquire() else {
+            return vec![Verdict::Wait; count];
+        };
+        let verdicts = self.call(check, question).await;
+        verdicts.unwrap_or_else(|_| self.without_answer(check, count))
+    }
+
+    pub(crate) fn without_answer(&self, check: &Check, count: usize) -> Vec<Verdict> {
+        self.unanswered.fetch_add(count as u64, Ordering::Relaxed);
+        match check.on_failure {
+            OnFailure::Deliver => vec![Verdict::Allow; count],
+            OnFailure::Refuse => vec![Verdict::Wait; count],
+        }
+    }
+
+    /// Makes one call, also during a pause. The error is for the operator.
+    pub(crate) async fn call(
+        &self,
+        check: &Check,
+        question: Question<'_>,
+    ) -> Result<Vec<Verdict>, String> {
+        let deadline = Duration::from_millis(check.deadline_ms);
+        let late = |_| {
+            Err(Failure::Silent(format!(
+                "no answer within {} ms",
+                check.deadline_ms
+            )))
+        };
+        let answer = timeout(deadline, self.post(check, question))
+            .await
+            .unwrap_or_else(late);
+        if matches!(answer, Err(Failure::Silent(_))) {
+            let mut silence = self.silence.lock();
+            silence.calls = silence.calls.saturating_add(1);
+            if silence.calls >= words::CHECK_FAILURES {
+                silence.paused_until = Some(Instant::now() + words::CHECK_PAUSE);
+            }
+        } else {
+            self.end_pause();
+        }
+        let answer = answer.map_err(|(Failure::Silent(why) | Failure::Unusable(why))| why);
+        self.calls.note(
+            (),
+            question.now_ms,
+            answer.as_ref().err().map(String::as_str),
+        );
+        answer
+    }
+
+    async fn post(&self, check: &Check, question: Question<'_>) -> Result<Vec<Verdict>, Failure> {
+        let silent = |why: &dyn ToString| Failure::Silent(why.to_string());
+        let url = self.caller.check(&check.url).map_err(|why| silent(&why))?;
+        let key = SigningKey::parse(&check.secret).map_err(|why| silent(&why))?;
+        let answer = self
+            .caller
+            .signed(&url, &key, question.id, event(question))
+            .await;
+        let answer = answer.map_err(|why| silent(&why))?;
+        if !answer.status().is_success() {
+            return Err(Failure::Unusable(format!(
+                "the answer has the status {}",
+                answer.status()
+            )));
+        }
+        let body = answer
+            .whole_body(ANSWER_MAX)
+            .await
+            .map_err(|why| why.to_string());
+        body.and_then(|body| verdicts(&body, question.messages.len()))
+            .map_err(Failure::Unusable)
+    }
+}
+
+/// How many of these messages go into the next call: at least one.
+fn fitting(messages: &[&Append]) -> usize {
+    let mut bytes = 0;
+    let first = messages
+        .iter()
+        .take(words::CHECK_MESSAGES)
+        .take_while(|message| {
+            bytes += message.body.len();
+            bytes <= words::CHECK_BYTES
+        });
+    first.count().max(1)
+}
+
+fn event(question: Question<'_>) -> String {
+    let first = question.messages.first();
+    let user = first.and_then(|message| UserId::from_slice(&message.sender).ok());
+    let messages: Vec<Value> = question
+        .messages
+        .iter()
+        .copied()
+        .map(message_json)
+        .collect();
+    let event = json!({
+        "specversion": "1.0",
+        "id": question.id,
+        "source": "folkmoot",
+        "type": if question.group.is_some() { "folkmoot.check" } else { "folkmoot.test" },
+        "datacontenttype": "application/json",
+        "data": {
+            "group": question.group.map(|group| group.to_string()),
+            "user": user.map(|user| user.to_string()),
+            "sub": (!question.sub.is_empty()).then_some(question.sub),
+            "user_name": first.map(|message| &message.sender_name),
+            "messages": messages,
+        },
+    });
+    event.to_string()
+}
+
+fn message_json(message: &Append) -> Value {
+    let content: Content = texts::body(message);
+    let files = content.attachments.iter();
+    let files =
+        files.map(|file| json!({ "name": file.name, "type": file.r#type, "size": file.size }));
+    json!({
+        "id": hex::encode(&message.client_msg_id),
+        "text": content.text,
+        "texts": texts::of(message),
+        "edits": (texts::kind_of(message) == Kind::Edit).then_some(message.target),
+        "thread": (message.thread > 0).then_some(message.thread),
+        "files": files.collect::<Vec<_>>(),
+        "content_kind": (!content.kind.is_empty()).then_some(&content.kind),
+        "data": serde_json::from_str::<Value>(&content.data).ok(),
+    })
+}
+
+fn verdicts(body: &[u8], messages: usize) -> Result<Vec<Verdict>, String> {
+    // The error of the parser could quote a message.
+    let wrong = r#"the answer is not like {"results": [{"action": "allow"}]}"#;
+    let Answer { results } = serde_json::from_slice(body).map_err(|_| wrong)?;
+    if results.len() != messages {
+        return Err(format!(
+            "the answer has {} results instead of {messages}",
+            results.len()
+        ));
+    }
+    let verdict = |decision: Decision| {
+        let given = text::clean_name(&decision.text.unwrap_or_default());
+        match (decision.action, text::cut(&given, limits::REASON_MAX)) {
+            (CheckAction::Allow, _) => Verdict::Allow,
+            (CheckAction::Report, "") => Verdict::Report("the check".to_owned()),
+            (CheckAction::Report, why) => Verdict::Report(format!("the check: {why}")),
+            (CheckAction::Refuse, "") => {
+                Verdict::Refuse("this message is not allowed here".to_owned())
+            }
+            (CheckAction::Refuse, why) => Verdict::Refuse(why.to_owned()),
+        }
+    };
+    Ok(results.into_iter().map(verdict).collect())
+}
+
+#[cfg(test)]
+mod tests;

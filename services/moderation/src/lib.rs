@@ -1,0 +1,15 @@
+//! Stops texts before anybody sees them: by the operator's word lists, and by asking the
+//! application's server. Each node judges what its own clients send.
+
+mod check;
+mod matcher;
+mod reports;
+mod service;
+pub mod settings;
+pub mod spreadsheet;
+mod texts;
+mod verdict;
+mod words;
+
+pub use service::{Figures, Moderation};
+pub use words::{Match, Words};

@@ -1,0 +1,447 @@
+//! Follows the rules of the cluster, and applies them to commands.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+
+use arc_swap::ArcSwapOption;
+use async_trait::async_trait;
+use folkmoot_outgoing::{Networks, reqwest};
+use folkmoot_ports::call_log::LastCalls;
+use folkmoot_ports::moderation::ModerationService;
+use folkmoot_ports::{ClusterPort, MediaService, restored};
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use parking_lot::Mutex;
+use prost::Message;
+
+use crate::check::{Checker, Question};
+use crate::reports::Reports;
+use crate::settings::{self, Action, Check, Settings};
+use crate::texts::{self, has_content, judged_append};
+use crate::verdict::Verdict;
+use crate::words::{Match, Words};
+
+/// How long a client keeps a message that cannot be judged now, in milliseconds.
+const RETRY_MS: u64 = 2_000;
+
+struct Rules {
+    words: Words,
+    check: Option<Check>,
+    new_user_ms: u64,
+}
+
+/// What one node has counted since its start.
+#[derive(Debug, Default)]
+pub struct Figures {
+    /// Messages and other texts, for each list.
+    pub matches: BTreeMap<String, u64>,
+    /// Messages for which the check had no valid answer.
+    pub unanswered: u64,
+    /// Of the check.
+    pub last_calls: Option<LastCalls>,
+}
+
+/// The word lists and the check of one node.
+pub struct Moderation {
+    cluster_port: Arc<dyn ClusterPort>,
+    is_on: AtomicBool,
+    rules: ArcSwapOption<Rules>,
+    /// The setting from which the rules were made.
+    source: Mutex<String>,
+    matches: Mutex<BTreeMap<String, u64>>,
+    checker: OnceLock<Checker>,
+    reports: Reports,
+}
+
+impl fmt::Debug for Moderation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Moderation")
+    }
+}
+
+impl Moderation {
+    /// Begins with the rules that the node knows now.
+    #[must_use]
+    pub fn open(
+        cluster_port: Arc<dyn ClusterPort>,
+        media: Option<Arc<dyn MediaService>>,
+    ) -> Arc<Self> {
+        let moderation = Self {
+            reports: Reports::new(Arc::clone(&cluster_port), media),
+            cluster_port,
+            is_on: AtomicBool::new(false),
+            rules: ArcSwapOption::empty(),
+            source: Mutex::default(),
+            matches: Mutex::default(),
+            checker: OnceLock::new(),
+        };
+        moderation.refresh();
+        Arc::new(moderation)
+    }
+
+    /// Lets the check have a public address, or one in `networks`. Until then, its messages wait.
+    ///
+    /// # Errors
+    /// When TLS cannot be set up.
+    pub fn allow_calls(&self, networks: Networks) -> Result<(), reqwest::Error> {
+        let checker = Checker::new(networks)?;
+        self.checker.get_or_init(|| checker);
+        Ok(())
+    }
+
+    /// Keeps the rules up to date, for ever.
+    pub async fn follow(self: Arc<Self>) {
+        loop {
+            self.cluster_port.placement_newer_than(self.refresh()).await;
+        }
+    }
+
+    /// Takes the rules from this node's state of the cluster. Returns the version of that state.
+    pub fn refresh(&self) -> u64 {
+        let mut source = self.source.lock();
+        let placement = self.cluster_port.placement();
+        let state = placement.state();
+        let setting = restored::setting(state, settings::KEY);
+        if *source != setting {
+            setting.clone_into(&mut source);
+            if let Err(fault) = Settings::of(state).and_then(|settings| self.take(settings)) {
+                tracing::error!(%fault, "this node keeps its former word lists and check: upgrade it");
+            }
+        }
+        state.version
+    }
+
+    fn take(&self, settings: Settings) -> Result<(), Fault> {
+        let Settings {
+            lists,
+            check,
+            new_user_hours,
+        } = settings;
+        let is_on = !lists.is_empty() || check.is_some() || new_user_hours > 0;
+        self.matches
+            .lock()
+            .retain(|name, _| lists.iter().any(|list| list.name == *name));
+        let rules = Rules {
+            words: Words::new(lists)?,
+            check,
+            new_user_ms: u64::from(new_user_hours) * 3_600_000,
+        };
+        self.rules.store(is_on.then(|| Arc::new(rules)));
+        self.is_on.store(is_on, Ordering::Release);
+        if let Some(checker) = self.checker.get() {
+            checker.end_pause();
+        }
+        Ok(())
+    }
+
+    #[must_use]
+    pub fn figures(&self) -> Figures {
+        let mut figures = Figures {
+            matches: self.matches.lock().clone(),
+            ..Figures::default()
+        };
+        let has_check = (self.rules.load().as_ref()).is_some_and(|rules| rules.check.is_some());
+        if let Some(checker) = self.checker.get() {
+            figures.unanswered = checker.unanswered.load(Ordering::Relaxed);
+            figures.last_calls = checker
+                .calls
+                .range(..)
+                .pop()
+                .filter(|_| has_check)
+                .map(|((), calls)| calls);
+        }
+        figures
+    }
+
+    /// Checks the address of a check.
+    ///
+    /// # Errors
+    /// `invalid` if this node would not call it.
+    pub fn check_url(&self, url: &str) -> Result<(), Fault> {
+        let checked = self.checker.get().ok_or_else(busy)?.caller.check(url);
+        checked
+            .map(drop)
+            .map_err(|why| Fault::new(Code::Invalid, format!("url: {why}")))
+    }
+
+    /// Asks the check about one message, in an event of the type `folkmoot.test`.
+    ///
+    /// # Errors
+    /// Why there is no valid answer.
+    pub async fn test(&self, check: &Check) -> Result<(), String> {
+        restored::check_live(self.cluster_port.placement().state())
+            .map_err(|fault| fault.detail)?;
+        let checker = self.checker.get().ok_or("the node is still starting")?;
+        let content = Content {
+            text: "This is a test.".to_owned(),
+            ..Content::default()
+        };
+        let message = Append {
+            kind: Kind::Message as i32,
+            body: content.encode_to_vec().into(),
+            ..Append::default()
+        };
+        let (id, now_ms) = (&self.question_id(), self.cluster_port.wall_ms());
+        let question = Question {
+            id,
+            now_ms,
+            group: None,
+            sub: "",
+            messages: &[&message],
+        };
+        checker.call(check, question).await.map(drop)
+    }
+
+    fn question_id(&self) -> String {
+        let mut id = [0; 16];
+        self.cluster_port.random(&mut id);
+        hex::encode(id)
+    }
+
+    /// Counts the lists that find something, and follows the strictest.
+    fn by_words(
+        &self,
+        rules: &Rules,
+        group: Option<GroupId>,
+        texts: &[impl AsRef<str>],
+    ) -> Verdict {
+        let found = texts
+            .iter()
+            .flat_map(|text| rules.words.find(group, text.as_ref()));
+        let found: BTreeMap<&str, Match> = found.map(|one| (one.list.name.as_str(), one)).collect();
+        let mut verdict = Verdict::Allow;
+        for (name, Match { list, word }) in found {
+            *self.matches.lock().entry(name.to_owned()).or_default() += 1;
+            verdict = verdict.max(match (list.action, list.message.trim()) {
+                (Action::Count, _) => Verdict::Allow,
+                (Action::Report, _) => Verdict::Report(format!("word list {name}: {word}")),
+                (Action::Refuse, "") => {
+                    Verdict::Refuse("this contains a word that is not allowed here".to_owned())
+                }
+                (Action::Refuse, message) => Verdict::Refuse(message.to_owned()),
+            });
+        }
+        verdict
+    }
+
+    /// A verdict for each command. `None`: a command that no rule concerns.
+    async fn review(&self, group: GroupId, sub: &str, appends: &[Option<&Append>]) -> Vec<Verdict> {
+        let mut verdicts = vec![Verdict::Allow; appends.len()];
+        let Some(rules) = self.rules.load_full().filter(|rules| rules.cover(group)) else {
+            return verdicts;
+        };
+        let (mut messages, mut undecided) = (Vec::new(), Vec::new());
+        for (append, verdict) in appends.iter().zip(&mut verdicts) {
+            let Some(append) = *append else { continue };
+            *verdict = match is_encrypted(append) {
+                true => Verdict::Refuse(
+                    "this server checks messages, so they cannot be encrypted".to_owned(),
+                ),
+                false => self.by_words(&rules, Some(group), &texts::of(append)),
+            };
+            if has_content(append) && !matches!(verdict, Verdict::Refuse(_)) {
+                messages.push(append);
+                undecided.push(verdict);
+            }
+        }
+        if let Some(check) = &rules.check {
+            let answers = self.by_check(check, group, sub, &messages).await;
+            for (verdict, answer) in undecided.into_iter().zip(answers) {
+                *verdict = answer.max(verdict.clone());
+            }
+        }
+        verdicts
+    }
+
+    async fn by_check(
+        &self,
+        check: &Check,
+        group: GroupId,
+        sub: &str,
+        messages: &[&Append],
+    ) -> Vec<Verdict> {
+        let Some(checker) = self.checker.get() else {
+            return vec![Verdict::Wait; messages.len()];
+        };
+        let (id, now_ms) = (&self.question_id(), self.cluster_port.wall_ms());
+        if let Err(fault) = restored::check_live(self.cluster_port.placement().state()) {
+            checker.calls.note((), now_ms, Some(&fault.detail));
+            return checker.without_answer(check, messages.len());
+        }
+        checker
+            .judge(
+                check,
+                Question {
+                    id,
+                    now_ms,
+                    group: Some(group),
+                    sub,
+                    messages,
+                },
+            )
+            .await
+    }
+
+    /// Acts on the verdict about texts that make no entry now.
+    fn admit(
+        &self,
+        verdict: Verdict,
+        author: Option<UserId>,
+        texts: impl FnOnce() -> String,
+    ) -> Result<(), Fault> {
+        match (verdict, author) {
+            (Verdict::Refuse(why), _) => Err(Fault::new(Code::Forbidden, why)),
+            (Verdict::Wait, _) => Err(busy()),
+            (Verdict::Report(why), Some(author)) => {
+                self.reports
+                    .reserve(why)
+                    .ok_or_else(busy)?
+                    .about_person(author, &texts());
+                Ok(())
+            }
+            (Verdict::Allow | Verdict::Report(_), _) => Ok(()),
+        }
+    }
+}
+
+impl Rules {
+    /// Nobody else reads the self group of a user.
+    fn cover(&self, group: GroupId) -> bool {
+        group.self_user().is_none() && (self.check.is_some() || self.words.cover(group))
+    }
+
+    fn concern(&self, group: GroupId, append: &Append) -> bool {
+        let has_match = |text: &String| !self.words.find(Some(group), text).is_empty();
+        is_encrypted(append)
+            || (self.check.is_some() && has_content(append))
+            || texts::of(append).iter().any(has_match)
+    }
+}
+
+#[async_trait]
+impl ModerationService for Moderation {
+    fn is_on(&self) -> bool {
+        self.is_on.load(Ordering::Acquire)
+    }
+
+    fn new_user_ms(&self) -> u64 {
+        self.rules
+            .load()
+            .as_ref()
+            .map_or(0, |rules| rules.new_user_ms)
+    }
+
+    fn must_review(&self, group: GroupId, ops: &[Op]) -> bool {
+        self.is_on()
+            && self.rules.load().as_ref().is_some_and(|rules| {
+                let mut appends = ops.iter().filter_map(judged_append);
+                rules.cover(group) && appends.any(|append| rules.concern(group, append))
+            })
+    }
+
+    async fn propose_many(
+        &self,
+        group: GroupId,
+        sub: &str,
+        ops: Vec<Op>,
+        tentative: bool,
+    ) -> Vec<Result<Outcome, Fault>> {
+        let appends: Vec<_> = ops.iter().map(judged_append).collect();
+        let verdicts = self.review(group, sub, &appends).await;
+        let count = ops.len();
+        // Only the home refuses for good, and a report needs a seq.
+        let tentative = tentative && verdicts.iter().all(|verdict| *verdict == Verdict::Allow);
+        let (mut proposed, mut reports) = (Vec::with_capacity(count), Vec::new());
+        for (op, verdict) in ops.into_iter().zip(verdicts) {
+            match (verdict, judged_append(&op)) {
+                (Verdict::Wait, _) => break,
+                (Verdict::Refuse(detail), Some(append)) => {
+                    proposed.push(refusal(&op, append, detail))
+                }
+                (Verdict::Report(why), Some(append)) => {
+                    let Some(report) = self.reports.reserve(why) else {
+                        break;
+                    };
+                    reports.push((proposed.len(), append.clone(), report));
+                    proposed.push(op);
+                }
+                (Verdict::Allow, _) | (_, None) => proposed.push(op),
+            }
+        }
+        let mut results = if proposed.is_empty() {
+            Vec::new()
+        } else if reports.is_empty() {
+            self.cluster_port
+                .propose_many(group, proposed, tentative)
+                .await
+        } else {
+            // In a task of its own, so that a sender who hangs up does not escape the report.
+            let cluster_port = Arc::clone(&self.cluster_port);
+            let task = tokio::spawn(async move {
+                let results = cluster_port.propose_many(group, proposed, false).await;
+                for (place, append, report) in reports {
+                    if let Some(Ok(outcome)) = results.get(place) {
+                        report.about_entry(group, &append, outcome);
+                    }
+                }
+                results
+            });
+            task.await.unwrap_or_default()
+        };
+        results.resize_with(count, || Err(busy()));
+        results
+    }
+
+    async fn admit_scheduled(
+        &self,
+        group: GroupId,
+        sub: &str,
+        message: &Append,
+    ) -> Result<(), Fault> {
+        let verdict = self.review(group, sub, &[Some(message)]).await.pop();
+        let author = UserId::from_slice(&message.sender).ok();
+        self.admit(verdict.unwrap_or(Verdict::Wait), author, || {
+            texts::of(message).join(" ")
+        })
+    }
+
+    fn admit_texts(
+        &self,
+        author: Option<UserId>,
+        group: Option<GroupId>,
+        texts: &[&str],
+    ) -> Result<(), Fault> {
+        match self.rules.load().as_ref() {
+            Some(rules) => self.admit(self.by_words(rules, group, texts), author, || {
+                texts.join(" ")
+            }),
+            None => Ok(()),
+        }
+    }
+}
+
+fn is_encrypted(append: &Append) -> bool {
+    append.cipher != Cipher::None as i32
+}
+
+fn busy() -> Fault {
+    Fault::new(Code::Busy, "the message cannot be checked now").retry_after(RETRY_MS)
+}
+
+/// The command that takes the place of a refused one. It has none of its texts.
+fn refusal(op: &Op, append: &Append, detail: String) -> Op {
+    let mut refuse = Refuse {
+        sender: append.sender.clone(),
+        device: append.device,
+        client_msg_id: append.client_msg_id.clone(),
+        detail,
+        ..Refuse::default()
+    };
+    if let Op::ForApplication(post) = op {
+        refuse.earlier_id = post.earlier_id.clone();
+    }
+    Op::Refuse(refuse)
+}

@@ -1,0 +1,220 @@
+//! Reads words from a file that an editor or a spreadsheet has saved. A wrong guess would refuse
+//! harmless messages, so a file that has two meanings is an error.
+
+use std::collections::BTreeSet;
+
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use folkmoot_wire::{Code, Fault, limits};
+use serde::Serialize;
+
+/// The titles by which the column with the words is recognised.
+const TITLES: &[&str] = &[
+    "word",
+    "words",
+    "term",
+    "terms",
+    "keyword",
+    "keywords",
+    "phrase",
+    "phrases",
+    "敏感词",
+    "关键词",
+];
+/// The row with the titles is among this many.
+const TITLE_ROWS: usize = 10;
+
+/// The content of a file.
+#[derive(Debug, Serialize)]
+pub struct WordFile {
+    pub words: Vec<String>,
+    /// Comments, the row with the titles, and those above it.
+    pub skipped: Vec<String>,
+}
+
+type Row = Vec<String>;
+
+fn invalid(detail: impl Into<String>) -> Fault {
+    Fault::new(Code::Invalid, detail.into())
+}
+
+/// Reads a file. `column`: a number from 1 on, a title, or `all`. `encoding`: a name such as
+/// `windows-1252`. Both may be empty.
+///
+/// # Errors
+/// If the file has no words, or needs one of these two. The text then begins with its name.
+pub fn read(file: &[u8], column: &str, encoding: &str) -> Result<WordFile, Fault> {
+    if file.len() > limits::words::FILE_BYTES {
+        let detail = format!("file: at most {} bytes", limits::words::FILE_BYTES);
+        return Err(Fault::new(Code::TooLarge, detail));
+    }
+    let text = decode(file, encoding)?
+        .replace("\r\n", "\n")
+        .replace('\r', "\n");
+    let mut rows = rows(text.trim_end_matches('\u{1a}'))?;
+    let is_comment = |row: &mut Row| row.first().is_some_and(|cell| cell.starts_with("# "));
+    let mut skipped: Vec<Row> = rows.extract_if(.., is_comment).collect();
+    let column = column.trim().to_lowercase();
+    let title = find_title(&rows, &column);
+    if let Some((row, _)) = title {
+        skipped.extend(rows.drain(..=row));
+    }
+    let chosen = match (column.as_str(), column.parse::<usize>(), title) {
+        ("all", ..) => None,
+        (_, Ok(number @ 1..), _) => Some(number - 1),
+        (_, _, Some((_, place))) => Some(place),
+        ("", ..) => check_is_plain(&rows).map(|()| None)?,
+        _ => {
+            return Err(invalid(format!(
+                "column: none has the title `{column:.40}`"
+            )));
+        }
+    };
+    let cells = rows.iter().flat_map(filled);
+    let cells = cells.filter(|(place, _)| chosen.is_none_or(|chosen| chosen == *place));
+    let words: Vec<String> = cells
+        .flat_map(|(_, cell)| cell.lines())
+        .map(str::to_owned)
+        .collect();
+    if words.is_empty() {
+        return Err(invalid("file: has no words"));
+    }
+    let skipped = skipped
+        .iter()
+        .map(shown)
+        .filter(|row| !row.is_empty())
+        .collect();
+    Ok(WordFile { words, skipped })
+}
+
+fn decode(file: &[u8], label: &str) -> Result<String, Fault> {
+    if [&b"PK\x03\x04"[..], b"\xd0\xcf\x11\xe0", b"{\\rtf", b"%PDF"]
+        .iter()
+        .any(|start| file.starts_with(start))
+    {
+        return Err(invalid("file: is not plain text. Save it as CSV"));
+    }
+    let zeros = |first| {
+        file.iter()
+            .skip(first)
+            .step_by(2)
+            .filter(|byte| **byte == 0)
+            .count()
+    };
+    let encoding = match label {
+        "" if zeros(1) > zeros(0) => UTF_16LE,
+        "" if zeros(0) > 0 => UTF_16BE,
+        "" => UTF_8,
+        _ => Encoding::for_label(label.as_bytes())
+            .ok_or_else(|| invalid(format!("encoding: `{label:.40}` is unknown")))?,
+    };
+    // A byte order mark overrules the encoding.
+    let (text, used, _) = encoding.decode(file);
+    if let Some(at) = text.find([char::REPLACEMENT_CHARACTER, '\0']) {
+        let (line, name) = (text[..at].matches('\n').count() + 1, used.name());
+        return Err(invalid(format!(
+            "encoding: line {line} is not {name}. Save the file as UTF-8, or name its encoding, such as windows-1252 or gbk"
+        )));
+    }
+    Ok(text.replace('\u{feff}', ""))
+}
+
+/// Splits the text at the separator that its first line names, or else at that of most lines.
+fn rows(text: &str) -> Result<Vec<Row>, Fault> {
+    let named = text
+        .strip_prefix("sep=")
+        .and_then(|rest| rest.split_once('\n'));
+    if let Some((line, rest)) = named
+        && let Ok(separator) = line.parse()
+    {
+        return split(rest, separator);
+    }
+    let unquoted: String = text.split('"').step_by(2).collect();
+    let lines_with = |separator: &char| {
+        unquoted
+            .lines()
+            .filter(|line| line.trim_end().contains(*separator))
+            .count()
+    };
+    let separator = ['、', '，', '|', ',', ';', '\t']
+        .into_iter()
+        .max_by_key(lines_with);
+    split(text, separator.unwrap_or('\t'))
+}
+
+fn split(text: &str, separator: char) -> Result<Vec<Row>, Fault> {
+    let (mut rows, mut row, mut cell) = (Vec::new(), Row::new(), String::new());
+    let (mut letters, mut is_quoted) = (text.chars().chain(['\n']).peekable(), false);
+    while let Some(letter) = letters.next() {
+        match letter {
+            '"' if is_quoted && letters.next_if_eq(&'"').is_some() => cell.push('"'),
+            '"' if is_quoted || cell.is_empty() => is_quoted = !is_quoted,
+            _ if !is_quoted && (letter == separator || letter == '\n') => {
+                row.push(cell.trim_end().to_owned());
+                cell.clear();
+                if letter == '\n' {
+                    rows.push(std::mem::take(&mut row));
+                }
+            }
+            _ if cell.is_empty() && letter.is_whitespace() => {}
+            _ => cell.push(letter),
+        }
+    }
+    match is_quoted {
+        true => Err(invalid(format!(
+            "file: the quote in row {} has no end",
+            rows.len() + 1
+        ))),
+        false => Ok(rows),
+    }
+}
+
+/// The row and the column of the title above the words.
+fn find_title(rows: &[Row], column: &str) -> Option<(usize, usize)> {
+    let is_named = !["", "all"].contains(&column) && column.parse::<usize>().is_err();
+    let is_title = |cell: &String| match is_named {
+        true => cell.to_lowercase() == column,
+        false => TITLES.contains(&cell.to_lowercase().as_str()),
+    };
+    rows.iter()
+        .take(TITLE_ROWS)
+        .enumerate()
+        .find_map(|(at, row)| {
+            // In the middle of a list, "term" is a word like any other.
+            let begins_table = at == 0 || filled(&rows[at - 1]).count() < filled(row).count();
+            let place = row.iter().position(is_title)?;
+            (is_named || begins_table).then_some((at, place))
+        })
+}
+
+/// Requires a single row or a single column.
+fn check_is_plain(rows: &[Row]) -> Result<(), Fault> {
+    let columns: BTreeSet<usize> = rows
+        .iter()
+        .flat_map(filled)
+        .map(|(place, _)| place)
+        .collect();
+    if columns.len() <= 1 || rows.iter().filter_map(|row| filled(row).next()).count() == 1 {
+        return Ok(());
+    }
+    let widest = rows.iter().rev().max_by_key(|row| filled(row).count());
+    let example = widest.map(shown).unwrap_or_default();
+    Err(invalid(format!(
+        "column: the file has several, as in `{example:.80}`. Choose one by its title or number, or `all`"
+    )))
+}
+
+/// The cells that have a text, with their places.
+fn filled<R: AsRef<[String]>>(row: &R) -> impl Iterator<Item = (usize, &String)> {
+    row.as_ref()
+        .iter()
+        .enumerate()
+        .filter(|(_, cell)| !cell.is_empty())
+}
+
+fn shown(row: &impl AsRef<[String]>) -> String {
+    let cells: Vec<&str> = filled(row).map(|(_, cell)| cell.as_str()).collect();
+    cells.join(" | ")
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,135 @@
+//! The word lists, ready to judge texts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use aho_corasick::BuildError;
+use folkmoot_wire::{Code, Fault, GroupId};
+
+use crate::matcher::{Matcher, Pattern, accented_form, compared_form};
+use crate::settings::WordList;
+
+/// A list that has found something.
+#[derive(Debug)]
+pub struct Match<'a> {
+    pub list: &'a WordList,
+    /// As the list has it.
+    pub word: &'a str,
+}
+
+struct CompiledList {
+    list: WordList,
+    groups: BTreeSet<GroupId>,
+    exceptions: Matcher<()>,
+}
+
+/// All lists.
+pub struct Words {
+    lists: Vec<CompiledList>,
+    /// A tag has the place of a list, and that of an entry among its words and parts.
+    matcher: Matcher<(usize, usize)>,
+}
+
+impl Words {
+    /// Prepares the lists.
+    ///
+    /// # Errors
+    /// `too_large` for lists far beyond the limits.
+    pub fn new(lists: Vec<WordList>) -> Result<Self, Fault> {
+        let too_large = |error: BuildError| Fault::new(Code::TooLarge, error.to_string());
+        let patterns = lists.iter().enumerate().flat_map(|(place, list)| {
+            let entries = list.words.iter().chain(&list.parts).enumerate();
+            entries.map(move |(at, entry)| {
+                Pattern::new(&compared_form(entry), at < list.words.len(), (place, at))
+            })
+        });
+        let matcher = Matcher::new(patterns).map_err(too_large)?;
+        let lists: Result<_, _> = lists.into_iter().map(CompiledList::new).collect();
+        Ok(Self {
+            lists: lists.map_err(too_large)?,
+            matcher,
+        })
+    }
+
+    /// Whether any list holds in this group.
+    pub(crate) fn cover(&self, group: GroupId) -> bool {
+        self.lists.iter().any(|list| list.covers(Some(group)))
+    }
+
+    /// One match of each list that finds something in the text. Without a group, only the lists
+    /// for all groups count.
+    #[must_use]
+    pub fn find(&self, group: Option<GroupId>, text: &str) -> Vec<Match<'_>> {
+        let mut matches = Vec::new();
+        for (place, entry) in self.first_entries(text) {
+            let compiled = &self.lists[place];
+            let list = &compiled.list;
+            let entry = if !compiled.covers(group) {
+                None
+            } else if list.exceptions.is_empty() {
+                Some(entry)
+            } else {
+                self.first_entries(&compiled.without_exceptions(text))
+                    .remove(&place)
+            };
+            let word = entry.and_then(|entry| list.words.iter().chain(&list.parts).nth(entry));
+            matches.extend(word.map(|word| Match { list, word }));
+        }
+        matches
+    }
+
+    /// For each list, the first of its entries that the text has.
+    fn first_entries(&self, text: &str) -> BTreeMap<usize, usize> {
+        let mut first = BTreeMap::new();
+        let mut note = |(list, entry), _| {
+            first.entry(list).or_insert(entry);
+        };
+        let mut form = compared_form(text);
+        self.matcher.find(&form, &mut note);
+        // Apps show `s**pa**m` as one word.
+        if form.bytes().fold(false, |any, byte| any | is_markup(byte)) {
+            form.retain(|letter| !u8::try_from(letter).is_ok_and(is_markup));
+            self.matcher.find(&form, &mut note);
+        }
+        first
+    }
+}
+
+fn is_markup(byte: u8) -> bool {
+    matches!(byte, b'*' | b'_' | b'~' | b'`' | b'\\')
+}
+
+impl CompiledList {
+    fn new(list: WordList) -> Result<Self, BuildError> {
+        let exceptions = list.exceptions.iter();
+        Ok(Self {
+            exceptions: Matcher::new(
+                exceptions.map(|entry| Pattern::new(&accented_form(entry), true, ())),
+            )?,
+            groups: list
+                .groups
+                .iter()
+                .filter_map(|id| id.parse().ok())
+                .collect(),
+            list,
+        })
+    }
+
+    fn covers(&self, group: Option<GroupId>) -> bool {
+        self.list.groups.is_empty() || group.is_some_and(|group| self.groups.contains(&group))
+    }
+
+    fn without_exceptions(&self, text: &str) -> String {
+        let form = accented_form(text);
+        let mut is_excepted = vec![false; form.len()];
+        self.exceptions
+            .find(&form, |(), place| is_excepted[place].fill(true));
+        let keep = |(at, letter): (usize, char)| match is_excepted[at] {
+            true => char::REPLACEMENT_CHARACTER,
+            false => letter,
+        };
+        form.char_indices().map(keep).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests;
