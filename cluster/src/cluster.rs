@@ -36,12 +36,14 @@ use crate::health::text_purge::TextPurge;
 use crate::join::Joining;
 use crate::join::address_announcer::AddressAnnouncer;
 use crate::leader::auto_rehome::AutoRehome;
+use crate::leader::held_copies;
 use crate::leader::placement_driver::PlacementDriver;
 use crate::leader::rehome_request::RehomeRequests;
 use crate::leader::split::SplitRequests;
 use crate::peers::name_resolver::NameResolver;
 use crate::peers::rpc_client::RpcClient;
 use crate::peers::tunnel_server::TunnelServer;
+use crate::purges::Purges;
 use crate::questions::Questions;
 use crate::read::local_reads::LocalReads;
 use crate::reconciler::Reconciler;
@@ -64,6 +66,7 @@ pub struct Cluster {
     pub consumers: Arc<Consumers>,
     /// Answers what the commands and the console of other nodes ask.
     pub questions: Arc<Questions>,
+    pub purges: Arc<Purges>,
     pub absent: Arc<AbsentUsers>,
     pub store: Arc<dyn Store>,
     pub journal: Arc<dyn Store>,
@@ -110,6 +113,9 @@ impl Cluster {
         joining: Joining,
     ) -> Result<Arc<RpcServer>, StartError> {
         let _ = self.status.edge_port.set(Weak::clone(&edge_port));
+        let sweeper = &self.reconciler.sweeper;
+        let _ = sweeper.edge_port.set(Weak::clone(&edge_port));
+        let _ = self.cluster_port.edge_port.set(Weak::clone(&edge_port));
         let publish = self
             .reconciler
             .resubscriber
@@ -210,6 +216,9 @@ impl Cluster {
             .spawn(presences.run(Weak::clone(edge_port), self.stop.clone()));
         let meetings = Arc::clone(&self.cluster_port.meetings);
         self.tasks.spawn(meetings.run(self.stop.clone()));
+        let copies = held_copies::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
+        self.tasks
+            .spawn(self.stop.clone().run_until_cancelled_owned(copies));
         let renewal = LeaseRenewal {
             shared: Arc::clone(&self.shared),
             edge_port: Weak::clone(edge_port),

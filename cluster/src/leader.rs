@@ -3,6 +3,7 @@
 pub mod auto_rehome;
 pub mod cuts;
 pub mod event_stream;
+pub(crate) mod held_copies;
 pub(crate) mod ledger_tasks;
 pub(crate) mod outbox;
 pub mod placement_driver;
@@ -11,6 +12,7 @@ pub mod rehome_request;
 mod scheduled_messages;
 pub mod split;
 pub(crate) mod succession;
+pub(crate) mod sweep;
 pub(crate) mod tombstone_gc;
 pub(crate) mod version_raiser;
 pub(crate) mod voter_change;

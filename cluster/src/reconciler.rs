@@ -31,6 +31,7 @@ use crate::health::peer_progress::PeerProgress;
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::leader::cuts::CutProgress;
 use crate::leader::event_stream::EventProgress;
+use crate::leader::sweep::Sweeper;
 use crate::leader::voter_change::timing;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::replica::change_feed::Applied;
@@ -52,6 +53,7 @@ pub struct Reconciler {
     pub(crate) vote_eligibility: Arc<VoteEligibility>,
     pub(crate) resubscriber: Arc<Resubscriber>,
     pub(crate) ledger: Arc<dyn Ledger>,
+    pub(crate) sweeper: Arc<Sweeper>,
     pub(crate) consumers: Arc<Consumers>,
     pub(crate) events: Arc<EventProgress>,
     pub(crate) sums: Arc<RowSums>,

@@ -11,6 +11,9 @@ use crate::state::group::Group;
 
 /// Disables or enables the user of this self group, or ends the user's sessions.
 pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
+    if set.disabled != Some(false) && group.is_erased()? {
+        return done();
+    }
     group.require_self_group()?;
     let before: PersonValue = group.row_or_default(RowKey::Person)?;
     // Enabling counts too, because an earlier release may have disabled the user.

@@ -15,7 +15,8 @@ pub(crate) fn change_account(group: &mut Group, change: ChangeAccount) -> Answer
     let Ok(id) = payment.id[..].try_into() else {
         return refuse(Code::Invalid, "the payment has no valid id");
     };
-    group.require_self_group()?;
+    // The red packets of an erased user still end.
+    group.require_any_self_group()?;
     if group.raw_row(RowKey::Payment(id))?.is_some() {
         return done();
     }

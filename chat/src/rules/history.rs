@@ -35,6 +35,9 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     }
     let entries = history.entries.into_iter().map(|entry| check(group, entry));
     let entries = entries.collect::<Checked<Vec<Past>>>()?;
+    for past in &entries {
+        group.refuse_forgotten(past.request.sender)?;
+    }
     if let [first] = &entries[..]
         && !is_message(first.request.kind)
     {
@@ -202,7 +205,10 @@ fn admit(group: &mut Group, value: &mut GroupValue, member: PastMember) -> Check
     if before.is_member() {
         return Ok(skip_history(group, user)?);
     }
-    if before.status() != MemberStatus::None || group.id().class() == Class::Direct {
+    if before.status() != MemberStatus::None
+        || group.id().class() == Class::Direct
+        || group.has_forgotten(user)?
+    {
         return Ok(());
     }
     let wanted = member.authority.unwrap_or_default();

@@ -90,7 +90,7 @@ pub(crate) fn unban(group: &mut Group, request: &Request) -> Answer {
 }
 
 /// Gives a user a status outside the group, and ends everything that the user had begun in it.
-fn depart(
+pub(super) fn depart(
     group: &mut Group,
     user: UserId,
     before: &MemberState,

@@ -91,6 +91,18 @@ pub(crate) fn reschedule(group: &mut Group, change: MoveScheduled) -> Answer {
     done()
 }
 
+/// Cancels all messages of a user.
+pub(super) fn cancel_all(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
+    let mut value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
+    if value.messages.is_empty() {
+        return Ok(());
+    }
+    for message in value.messages.drain(..) {
+        group.remove_due(message.at_ms, &scheduled_task(group.id(), user, &message));
+    }
+    put(group, user, value)
+}
+
 /// Posts a message whose time has come. A repeated or outdated task changes nothing.
 pub(crate) fn send(group: &mut Group, send: SendScheduled) -> Answer {
     let user = UserId::from_slice(&send.user).map_err(invalid)?;

@@ -57,13 +57,22 @@ pub(super) fn recall_due(
 
 /// Appends a recall without a sender. The message may be below the floor: its edits are younger.
 pub(super) fn recall(group: &mut Group, seq: u64) -> Result<(), ApplyError> {
+    recall_with(group, seq, EntryHeader::default())
+}
+
+/// The same with further fields of the header.
+pub(super) fn recall_with(
+    group: &mut Group,
+    seq: u64,
+    fields: EntryHeader,
+) -> Result<(), ApplyError> {
     let header = EntryHeader {
         kind: Kind::Recall as i32,
         target: seq,
-        ..EntryHeader::default()
+        ..fields
     };
     let header = group.commit_system(header, Bytes::new())?;
-    if group.header(seq)?.is_some() {
+    if !header.only_forgets && group.header(seq)?.is_some() {
         settings::unpin_recalled(group, &header.id, seq)?;
         let responses = reactions::of_message(group, seq)?;
         reactions::close(group, seq, responses)?;

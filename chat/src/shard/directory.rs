@@ -8,7 +8,7 @@ use bytes::Bytes;
 use folkmoot_storage::{Table, keys, value};
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    ClaimPushToken, CreateSelf, ResolveUser, Resolved, StoredUser, outcome,
+    ClaimPushToken, CreateSelf, ForgetSubjects, ResolveUser, Resolved, StoredUser, Swept, outcome,
 };
 use folkmoot_wire::{Code, UserId, limits};
 
@@ -79,6 +79,29 @@ pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answ
         .view
         .put(Table::Users, key, value::encode_value(&record));
     resolved(record.user, false)
+}
+
+/// Deletes the entries of an erased user in one page of the directory. Nothing else lists them: the
+/// user's rows lack the realm, and former tokens and providers.
+pub(crate) fn forget_subjects(state: &mut State, forget: ForgetSubjects) -> Answer {
+    if forget.meta_version < state.applied.cut_fence {
+        return refuse(Code::Busy, "the holds have changed");
+    }
+    let (first, to) = keys::users::range(forget.first_slot as u16, forget.last_slot as u16);
+    let (from, most) = (first.max(forget.from), limits::erasure::SUBJECTS);
+    let mut page = state
+        .view
+        .directory_page((&from, &to), most + 1)?
+        .into_iter();
+    for (key, stored) in page.by_ref().take(most) {
+        if value::decode_value::<StoredUser>(stored)?.user == forget.user {
+            state.view.delete(Table::Users, key);
+        }
+    }
+    answer(outcome::Result::Swept(Swept {
+        next: page.next().map(|(key, _)| key).unwrap_or_default(),
+        ..Swept::default()
+    }))
 }
 
 fn resolved(user: Bytes, minted: bool) -> Answer {

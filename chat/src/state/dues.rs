@@ -10,6 +10,10 @@ use folkmoot_wire::{GroupId, ShardId, UserId};
 
 use super::State;
 
+/// The time under which the tasks of sweeps are stored. It never comes: they take long, so the leader
+/// does them apart from the others. Erasures that only wait for their certificate have the next time.
+pub const SWEEPS_MS: u64 = 1 << 62;
+
 /// A task with its time.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Due {
@@ -26,6 +30,9 @@ pub fn task_id(task: &StoredDue) -> Vec<u8> {
         (Some(payment), _) => payment.id.to_vec(),
         (None, Some(send)) => {
             [&task.group[..], &send.user[..], &send.id.to_be_bytes()[..]].concat()
+        }
+        (None, None) if task.sweep_run > 0 => {
+            [&task.group[..], &task.sweep_run.to_be_bytes()[..]].concat()
         }
         (None, None) => Vec::new(),
     }

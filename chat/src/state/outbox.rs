@@ -55,7 +55,11 @@ pub fn pending(
                 group: target.to_bytes(),
                 op: Some(match delivery.effect {
                     Some(
-                        Effect::Contact(_) | Effect::Block(_) | Effect::Invite(_) | Effect::Told(_),
+                        Effect::Contact(_)
+                        | Effect::Block(_)
+                        | Effect::Invite(_)
+                        | Effect::Told(_)
+                        | Effect::Trace(_),
                     ) => command::Op::NewDelivery(delivery),
                     _ => command::Op::Delivery(delivery),
                 }),

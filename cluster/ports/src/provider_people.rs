@@ -1,6 +1,6 @@
 //! Finds the account of a person whom an OpenID Connect provider names.
 //!
-//! An entry of the directory never changes, because nodes cache it. So an account can give an
+//! Only an erasure changes an entry of the directory, because nodes cache it. So an account can give an
 //! identity up, and the next account gets a further entry. The account decides: an entry counts only
 //! while its account has the identity.
 
@@ -27,29 +27,37 @@ pub struct Holder {
 /// When the directory or the home of an account is unreachable, or too many accounts had it.
 pub async fn holder(port: &dyn ClusterPort, realm: &str, sub: &str) -> Result<Holder, Fault> {
     let directory = providers::directory_realm(realm);
-    let mut former = Vec::new();
+    let (mut former, mut free) = (Vec::new(), None);
     for index in 0..limits::ACCOUNTS_PER_IDENTITY {
         // No `sub` has this character.
         let subject = match index {
             0 => sub.to_owned(),
             _ => format!("{sub}\0{index}"),
         };
-        let user = port.find_user(&directory, &subject).await?;
+        let Some(user) = port.find_user(&directory, &subject).await? else {
+            // An erased account leaves a gap before the entries of later ones.
+            free.get_or_insert(subject);
+            continue;
+        };
         let has_it = |held: CredentialsValue| {
             providers::identity(&held, realm).is_some_and(|identity| identity.sub == sub)
         };
-        let held = match user {
-            Some(user) => credentials(port, user).await?,
-            None => None,
-        };
-        if held.is_none_or(has_it) {
+        if credentials(port, user).await?.is_none_or(has_it) {
             return Ok(Holder {
-                user,
+                user: Some(user),
                 subject,
                 former,
             });
         }
-        former.extend(user);
+        former.push(user);
+    }
+    if let Some(subject) = free {
+        let user = None;
+        return Ok(Holder {
+            user,
+            subject,
+            former,
+        });
     }
     let most = limits::ACCOUNTS_PER_IDENTITY;
     let detail = format!(

@@ -27,6 +27,7 @@ use crate::leader::cuts::CutProgress;
 use crate::leader::placement_driver::{NodeHistory, PlacementDriver};
 use crate::leader::rehome_request::RehomeRequests;
 use crate::leader::split::SplitRequests;
+use crate::leader::sweep::Sweeper;
 use crate::peers::gossip_link::{GossipLink, PACKETS, PortRng};
 use crate::peers::name_resolver::NameResolver;
 use crate::presence::PresenceTracker;
@@ -63,7 +64,9 @@ impl Cluster {
         };
         let (gossip, packets) = start_gossip(&mut parts, &shared).await?;
         let (fatal, failures) = mpsc::channel(8);
-        let reconciler = open_reconciler(&parts, &shared, Arc::clone(&ledger), fatal, &stop)?;
+        let sweeper = Sweeper::new(Arc::clone(&shared), Arc::clone(&cluster_port));
+        let reconciler =
+            open_reconciler(&parts, &shared, Arc::clone(&ledger), sweeper, fatal, &stop)?;
         let status = Arc::new(StatusReporter {
             shared: Arc::clone(&shared),
             started_ms: shared.stamps.wall_ms(),
@@ -95,6 +98,7 @@ impl Cluster {
             ledger,
             consumers: Arc::clone(&reconciler.consumers),
             questions: Arc::default(),
+            purges: Arc::clone(&shared.purges),
             absent,
             gossip,
             placement_driver,
@@ -175,6 +179,7 @@ fn open_reconciler(
     parts: &Parts,
     shared: &Arc<Shared>,
     ledger: Arc<dyn Ledger>,
+    sweeper: Arc<Sweeper>,
     fatal: mpsc::Sender<String>,
     stop: &CancellationToken,
 ) -> Result<Arc<Reconciler>, StartError> {
@@ -209,6 +214,7 @@ fn open_reconciler(
         vote_eligibility: Arc::new(vote_eligibility),
         resubscriber: Arc::new(resubscriber),
         ledger,
+        sweeper,
         consumers: Arc::default(),
         events: Arc::default(),
         sums: Arc::clone(&parts.sums),

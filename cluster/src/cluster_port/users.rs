@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_chat::directory_place;
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, erasure};
 use folkmoot_wire::proto::{
     Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,
 };
@@ -44,7 +44,11 @@ impl NodePort {
         subject: &str,
     ) -> Result<Option<UserId>, Fault> {
         if let Some(user) = self.known_user(realm, subject) {
-            return Ok(Some(user));
+            if !erasure::is_outdated(self, user).await {
+                return Ok(Some(user));
+            }
+            self.users
+                .invalidate(&(realm.to_owned(), subject.to_owned()));
         }
         let placement = self.view.placement();
         let shard = placement.directory_shard(realm, subject).cloned();

@@ -248,6 +248,8 @@ impl Reconciler {
             stamps: Arc::clone(&self.shared.stamps),
             ledger: Arc::clone(&self.ledger),
         };
+        let sweeper = Arc::clone(&self.sweeper);
+        let sweeps = sweeper.run(voter.clone(), work.dues.subscribe(), stop.clone());
         let events = EventStream {
             voter: voter.clone(),
             region: shard.region,
@@ -307,6 +309,7 @@ impl Reconciler {
         self.tasks.spawn(rehomer.run(stop.clone()));
         self.tasks.spawn(outbox.run(stop.clone()));
         self.tasks.spawn(ledger_tasks.run(stop.clone()));
+        self.tasks.spawn(sweeps);
         self.tasks.spawn(events.run(stop.clone()));
         match is_upgraded {
             true => self.tasks.spawn(mover.run_after_upgrade(stop)),

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::output::{json_lines, out};
 use super::table::{self, Column};
 use super::views::{self, text};
-use super::{export, retention};
+use super::{erase, export, retention};
 
 const PEOPLE: &[Column] = &[
     ("id", "id"),
@@ -78,6 +78,8 @@ pub(super) fn command() -> Command {
                         .help("The access ends after this time, such as 30d [default: never]"),
                 ),
             export::user_command(),
+            erase::sweep_command(),
+            erase::erase_command(),
         ])
 }
 
@@ -90,6 +92,8 @@ pub(super) async fn run(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<
         Some(("email", args)) => set_email(api, args).await,
         Some(("kind", args)) => set_kind(api, args).await,
         Some(("export", args)) => export::user(api, args).await,
+        Some(("sweep", args)) => erase::sweep(api, args).await,
+        Some(("erase", args)) => erase::erase(api, args).await,
         _ => bail!("unknown command"),
     }
 }

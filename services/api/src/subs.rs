@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::UserId;
+use folkmoot_wire::limits::erasure::SUB_CACHED;
 use futures_util::stream::{self, StreamExt};
 use parking_lot::Mutex;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::Api;
 
@@ -17,9 +18,11 @@ const USERS_MAX: usize = 50_000;
 const AT_ONCE: usize = 64;
 /// How long an answer waits for the homes of its users.
 const WAIT: Duration = Duration::from_secs(3);
+/// The same for a `sub` that the node remembers.
+const WAIT_AGAIN: Duration = Duration::from_millis(500);
 
-/// The `sub` of a user never changes, so the node remembers it.
-pub(crate) type SubCache = Mutex<BTreeMap<UserId, String>>;
+/// Only an erasure changes the `sub` of a user, so the node remembers it, with the time of the read.
+pub(crate) type SubCache = Mutex<BTreeMap<UserId, (String, Instant)>>;
 
 /// The `sub` of the users in one answer.
 pub(crate) struct Subs(BTreeMap<UserId, String>);
@@ -49,18 +52,24 @@ impl Api {
     }
 
     async fn sub(&self, user: UserId) -> Option<(UserId, String)> {
-        if let Some(sub) = self.sub_cache.lock().get(&user) {
-            return Some((user, sub.clone()));
-        }
-        let sub = self.person(user).await.ok()?.sub;
+        let known = self.sub_cache.lock().get(&user).cloned();
+        let sub = match known {
+            Some((sub, read)) if read.elapsed() < SUB_CACHED => return Some((user, sub)),
+            Some((sub, _)) => match timeout(WAIT_AGAIN, self.person(user)).await {
+                Ok(Ok(person)) => person.sub,
+                _ => sub,
+            },
+            None => self.person(user).await.ok()?.sub,
+        };
+        let mut cache = self.sub_cache.lock();
         if sub.is_empty() {
+            cache.remove(&user);
             return None;
         }
-        let mut cache = self.sub_cache.lock();
         if cache.len() >= USERS_MAX {
             cache.clear();
         }
-        cache.insert(user, sub.clone());
+        cache.insert(user, (sub.clone(), Instant::now()));
         Some((user, sub))
     }
 }

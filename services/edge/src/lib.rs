@@ -175,8 +175,7 @@ impl Edge {
     /// # Errors
     /// When the token is invalid, or the directory cannot be reached.
     pub async fn authenticate(&self, token: &str) -> Result<(UserId, Option<SessionClaim>), Fault> {
-        let (identity, user) = connection::authenticate(&self.core, token).await?;
-        self.core.check_identity(user, &identity).await?;
+        let (identity, user, _) = connection::authenticate(&self.core, token).await?;
         Ok((user, identity.session))
     }
 

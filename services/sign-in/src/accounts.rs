@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use bytes::Bytes;
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
 use folkmoot_ports::access::{Credential, judge};
+use folkmoot_ports::erasure;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     AccountSession, CredentialsValue, PersonValue, ProviderGrant, SetPerson, command,
@@ -99,8 +100,11 @@ impl SignIn {
             return Ok(None);
         };
         let known = self.known_names.lock().get(&name).copied();
-        if known.is_some() {
-            return Ok(known);
+        if let Some(user) = known {
+            if !erasure::is_outdated(&*self.cluster_port, user).await {
+                return Ok(known);
+            }
+            self.known_names.lock().remove(&name);
         }
         let found = self.cluster_port.find_user(ACCOUNT_REALM, &name).await?;
         Ok(found.inspect(|user| self.remember_name(&name, *user)))

@@ -5,6 +5,7 @@
 //! tokens with it. This crate knows no HTTP: the node has the routes.
 
 mod accounts;
+mod deletion;
 mod device;
 mod guesses;
 mod imports;

@@ -18,7 +18,7 @@ use crate::state::SignIn;
 const FOR_SIGN_IN: &str = "passkey";
 /// How long after a sign-in a person can add a passkey, in milliseconds. A thief of a session
 /// must not get a lasting key, which also opens the console.
-const RECENT_MS: u64 = 10 * 60_000;
+pub(crate) const RECENT_MS: u64 = 10 * 60_000;
 
 /// The purpose of a challenge for a new passkey.
 fn for_new_passkey(signed: &Signed) -> String {

@@ -25,8 +25,10 @@ pub enum Refusal {
     BadName(String),
     #[error("{0}")]
     BadPassword(String),
-    #[error("sign in again before you add a passkey or a provider")]
+    #[error("sign in again before you add a passkey or a provider, or delete your account")]
     SignInAgain,
+    #[error("you are the last owner: make somebody else an owner first")]
+    LastOwner,
     #[error(
         "only owners have passwords here: sign in at the provider. If you had an account with a \
          password, first ask an owner to attach the provider to it"
@@ -56,6 +58,7 @@ impl Refusal {
             Self::BadName(_) => "bad_name",
             Self::BadPassword(_) => "bad_password",
             Self::SignInAgain => "sign_in_again",
+            Self::LastOwner => "last_owner",
             Self::PasswordsClosed => "passwords_closed",
             Self::OtherWay(_) => "other_way",
             Self::Passkey(_) => "passkey_refused",
@@ -77,9 +80,10 @@ impl Refusal {
                 Code::NotFound
             }
             Self::NameTaken => Code::AlreadyExists,
-            Self::BadName(_) | Self::BadPassword(_) | Self::Provider(OidcError::Stale) => {
-                Code::Invalid
-            }
+            Self::BadName(_)
+            | Self::BadPassword(_)
+            | Self::LastOwner
+            | Self::Provider(OidcError::Stale) => Code::Invalid,
             Self::SignInAgain
             | Self::PasswordsClosed
             | Self::OtherWay(_)

@@ -46,7 +46,7 @@ pub struct SignIn {
     pub tally: Tally,
     /// Ends of access that wait for a shard.
     pub retries: Retries,
-    /// Lets people sign in while the directory is unreachable. A name never changes its user.
+    /// Lets people sign in while the directory is unreachable. Only an erasure frees a name.
     pub(crate) known_names: Mutex<HashMap<String, UserId>>,
 }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::events::Event;
+use folkmoot_wire::limits::erasure::SUB_CACHED;
 use folkmoot_wire::proto::row;
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId};
@@ -30,8 +31,8 @@ const UNREACHABLE_FOR: Duration = Duration::from_secs(30);
 
 #[derive(Clone)]
 enum Known {
-    /// The `sub` of a user never changes.
-    Sub(String),
+    /// Only an erasure changes the `sub` of a user. The node asks again from this time on.
+    Sub(String, Instant),
     MissingUntil(Instant),
 }
 
@@ -83,14 +84,19 @@ impl Subs {
 
     async fn sub_of(&self, user: UserId, event_ms: u64) -> Option<String> {
         let known = self.known.lock().get(&user).cloned();
-        match known {
-            Some(Known::Sub(sub)) => return Some(sub),
+        let former = match known {
+            Some(Known::Sub(sub, until)) if Instant::now() < until => return Some(sub),
+            Some(Known::Sub(sub, _)) => Some(sub),
             Some(Known::MissingUntil(until)) if Instant::now() < until => return None,
-            _ => {}
-        }
+            _ => None,
+        };
         let missing = |time| Known::MissingUntil(Instant::now() + time);
-        let (sub, learned) = match self.store.read(user, event_ms).await {
-            Ok(Some(sub)) => (Some(sub.clone()), Known::Sub(sub)),
+        let read = self.store.read(user, event_ms).await;
+        let (sub, learned) = match read.or_else(|fault| former.map(Some).ok_or(fault)) {
+            Ok(Some(sub)) => (
+                Some(sub.clone()),
+                Known::Sub(sub, Instant::now() + SUB_CACHED),
+            ),
             Ok(None) => (None, missing(NOT_STORED_FOR)),
             Err(_) => (None, missing(UNREACHABLE_FOR)),
         };

@@ -10,7 +10,7 @@ use super::api::App;
 use super::node::{Cluster, Node};
 use super::people::{builder, runtime, until};
 
-const SECRET: &str = "a secret of the application, long enough";
+pub const SECRET: &str = "a secret of the application, long enough";
 
 /// Signs a token as the server of an application does.
 fn token(sub: &str, claim: &Value) -> String {
@@ -24,7 +24,7 @@ fn token(sub: &str, claim: &Value) -> String {
     format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
 }
 
-async fn sign_in(node: &Node, sub: &str, claim: &Value) -> Client {
+pub async fn sign_in(node: &Node, sub: &str, claim: &Value) -> Client {
     let client = builder(node, "nobody", Carrier::Quic).token(token(sub, claim));
     client.connect().await.expect("a session")
 }

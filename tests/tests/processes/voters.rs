@@ -13,7 +13,7 @@ use super::people::{connect, make_group, runtime};
 
 /// The node that leads the group's shard according to itself, because others may have
 /// old information.
-fn leader(nodes: &[&Node], group: &str) -> usize {
+pub fn leader(nodes: &[&Node], group: &str) -> usize {
     until("a leader", || {
         let shown = nodes[0].at.get(&format!("/v1/groups/{group}"))?;
         nodes.iter().find_map(|node| {

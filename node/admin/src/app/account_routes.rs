@@ -12,7 +12,9 @@ use axum::{Json, Router};
 use folkmoot_node_core::audit::Entry;
 use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, has_owner};
-use folkmoot_ports::{ClusterPort, GroupsWanted};
+use folkmoot_ports::access::By;
+use folkmoot_ports::moderation::ModerationService;
+use folkmoot_ports::{ClusterPort, GroupsWanted, erasure};
 use folkmoot_sign_in::{NewAccount, Refusal, SignIn};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{AccountSession, Team, TeamGroup};
@@ -40,6 +42,7 @@ pub(super) fn routes(running: &Arc<Running>) -> Router {
         .route("/v1/sign-in/sessions", get(sessions))
         .route("/v1/sign-in/sessions/end", post(end_sessions))
         .route("/v1/sign-in/password", post(change_password))
+        .route("/v1/sign-in/delete-account", post(delete_account))
         .route("/v1/sign-in/owner/check", post(check_owner_link))
         .route("/v1/sign-in/owner", post(use_owner_link))
         .route("/v1/sign-in/invitation/check", post(check_invitation))
@@ -63,7 +66,7 @@ fn answer(body: Value) -> Response {
 /// Records what has happened already, so a failure must not keep the person out.
 async fn record(running: &Running, entry: Entry) {
     if let Err(fault) = running.audit.record(entry).await {
-        tracing::warn!(%fault, "the audit log lacks the use of a link");
+        tracing::warn!(%fault, "the audit log lacks a change of an account");
     }
 }
 
@@ -168,6 +171,38 @@ async fn change_password(
 }
 
 #[derive(Deserialize)]
+struct Deletion {
+    password: Option<String>,
+}
+
+async fn delete_account(
+    State(running): Node,
+    ConnectInfo(peer): Peer,
+    headers: HeaderMap,
+    Body(form): Body<Deletion>,
+) -> Answer {
+    let own = signed(&running, &headers).await?;
+    let client = client_address(&running, peer, &headers);
+    let password = form.password.unwrap_or_default();
+    running
+        .sign_in
+        .check_may_delete(&own, &password, client)
+        .await?;
+    let cookie = [(header::SET_COOKIE, running.sign_in.set_cookie(None))];
+    // The page may close as soon as the person is disabled.
+    let erased = tokio::spawn(async move {
+        let port = &*running.node.cluster.cluster_port;
+        erasure::erase(port, own.user, By::Admin(None), false).await?;
+        // Without the address, which the audit log would keep for ever.
+        let entry = Entry::by_person(own.user, "account.delete");
+        record(&running, entry.target(own.user.to_string())).await;
+        Ok::<(), Fault>(())
+    });
+    erased.await.map_err(|_| Code::Internal)??;
+    Ok((cookie, answer(json!({}))).into_response())
+}
+
+#[derive(Deserialize)]
 struct OnlyLink {
     link: String,
 }
@@ -183,7 +218,13 @@ struct AccountForm {
 }
 
 impl AccountForm {
-    fn account(&self) -> Result<NewAccount, Refusal> {
+    fn account(&self, running: &Running) -> Result<NewAccount, Refusal> {
+        let admitted = running
+            .node
+            .moderation
+            .admit_texts(None, None, &[&self.name]);
+        admitted
+            .map_err(|refusal| Fault::new(Code::Invalid, format!("name: {}", refusal.detail)))?;
         let email = self.email.as_deref().unwrap_or_default();
         NewAccount::new(&self.name, &self.password, email)
     }
@@ -213,7 +254,10 @@ async fn claim_ownership(
     form: AccountForm,
 ) -> Answer {
     let sign_in = &running.sign_in;
-    let (account, client) = (form.account()?, client_address(&running, peer, &headers));
+    let (account, client) = (
+        form.account(&running)?,
+        client_address(&running, peer, &headers),
+    );
     let team = SignIn::team_name(form.team.as_deref().unwrap_or_default())?;
     sign_in.check_owner_link(&form.link).await?;
     // The role needs this too, and the link must not be used up if it fails.
@@ -304,7 +348,10 @@ async fn use_invitation(
     headers: HeaderMap,
     Body(form): Body<AccountForm>,
 ) -> Answer {
-    let (account, client) = (form.account()?, client_address(&running, peer, &headers));
+    let (account, client) = (
+        form.account(&running)?,
+        client_address(&running, peer, &headers),
+    );
     let entered = running.sign_in.use_invitation(&form.link, &account, client);
     let entered = entered.await?;
     let group = entered.group.to_string();

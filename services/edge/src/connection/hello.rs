@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_ports::team;
+use folkmoot_ports::{erasure, team};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Welcome, server_frame};
 use folkmoot_wire::version::{self, Range};
@@ -13,6 +13,7 @@ use tokio::time::Instant;
 
 use crate::auth::{Identity, accounts};
 use crate::frames::{encode, push};
+use crate::reauthorization::Access;
 use crate::requests::edges::best_edges;
 use crate::requests::{activation, directory, groups, people};
 use crate::session::{Greeting, Session};
@@ -48,9 +49,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
         let detail = format!("at most {} active groups", limits::ACTIVE_GROUPS_MAX);
         return Err(fault(Fault::new(Code::Invalid, detail)));
     }
-    let (identity, user) = authenticate(core, &hello.token).await.map_err(fault)?;
-    let access = core.check_identity(user, &identity).await;
-    let access = access.map_err(fault)?;
+    let (identity, user, access) = authenticate(core, &hello.token).await.map_err(fault)?;
     let Some(quota) = core.quotas.open_session(user, Instant::now()) else {
         let fault = core.retry_within(limits::GREETING_WAIT, Code::Busy);
         let max = core.options.user_limits.sessions;
@@ -85,8 +84,26 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     })
 }
 
+/// Checks a token, and whether the user whom it names has access.
+pub(crate) async fn authenticate(
+    core: &Core,
+    token: &str,
+) -> Result<(Identity, UserId, Access), Fault> {
+    let (identity, mut user) = identify(core, token).await?;
+    let mut access = core.check_identity(user, &identity).await;
+    // The cache or the claim may name an erased user. Their `sub` belongs to a new one.
+    if matches!(&access, Err(fault) if fault.code == Code::UserDisabled)
+        && accounts::signer(token).is_none()
+        && erasure::is_outdated(&*core.cluster_port, user).await
+    {
+        user = ask_directory(core, &identity).await?;
+        access = core.check_identity(user, &identity).await;
+    }
+    Ok((identity, user, access?))
+}
+
 /// Checks a token, and finds the user whom it names.
-pub(crate) async fn authenticate(core: &Core, token: &str) -> Result<(Identity, UserId), Fault> {
+async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault> {
     let now = core.cluster_port.wall_ms();
     if let Some(node) = accounts::signer(token) {
         let key = accounts::token_key(&core.cluster_port.placement(), node);
@@ -115,6 +132,11 @@ async fn resolve_user(core: &Core, identity: &Identity) -> Result<UserId, Fault>
     {
         return Ok(user);
     }
+    ask_directory(core, identity).await
+}
+
+async fn ask_directory(core: &Core, identity: &Identity) -> Result<UserId, Fault> {
+    let (realm, subject) = (&identity.realm, &identity.subject);
     let Some(_admitted) = core.user_lookups.enter().await else {
         return Err(core.retry_within(limits::GREETING_WAIT, Code::Busy));
     };

@@ -54,6 +54,8 @@ pub(super) async fn names(session: &Session, users: Vec<UserId>) -> BTreeMap<Use
             return Some((user, name));
         }
         let name = person(&*core.cluster_port, user).await.ok()?;
+        // A hold keeps the name of an erased user, but not for other users.
+        let name = name.filter(|person| person.erased_ms == 0);
         let name = name.map_or_else(String::new, |person| person.name);
         core.names.put(user, name.clone());
         Some((user, name))
@@ -84,6 +86,14 @@ pub(super) async fn get_details(
     let read = |user: UserId| async move {
         let value = person(&*session.core.cluster_port, user).await.ok()?;
         let value = value.unwrap_or_default();
+        if value.erased_ms > 0 {
+            return Some(Person {
+                user: user.to_bytes(),
+                disabled: true,
+                erased: true,
+                ..Person::default()
+            });
+        }
         let (kind, is_own) = (kinds::kind_of(state, &value), user == session.user);
         let is_reached = is_own || own.is_ok_and(|own| kinds::reaches(state, own, Some(kind)));
         let kind = kinds::are_in_use(state).then(|| kind.to_owned());

@@ -83,6 +83,7 @@ fn person_json(
         "identities": credentials.map(|account| identities_json(lookup, account)).unwrap_or_default(),
         "role": role.map(access::Role::name),
         "disabled": person.disabled,
+        "erased": person.erased_ms > 0,
         "kind": kinds::are_in_use(state).then(|| kinds::kind_of(state, person)),
         "until_ms": (person.until_ms > 0).then_some(person.until_ms),
         "region": lookup.region_name(user.region()),

@@ -19,7 +19,7 @@ use crate::access::{Caller, is_cut_off, role_of};
 use crate::admin::state::{Admin, Refusal};
 
 /// The person whom `text` names, if the caller may act on them.
-async fn target(admin: &Admin, caller: &Caller, text: &str) -> Result<UserId, Fault> {
+pub(super) async fn target(admin: &Admin, caller: &Caller, text: &str) -> Result<UserId, Fault> {
     let lookup = Lookup::new(admin);
     let user = lookup.person(text).await?;
     check_only(&*lookup.cluster.cluster_port, text, user).await?;

@@ -1,0 +1,288 @@
+//! What a sweep does in one group: it recalls the entries of a user, and takes an erased user out of
+//! the rows. The leader finds the entries, and apply checks the author of each.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::limits::erasure::RECALLS;
+use folkmoot_wire::proto::{
+    ContactValue, EntryHeader, ForgetUser, ForgottenValue, GroupKind, GroupValue, Kind, MemberSelf,
+    MemberStatus, MemberValue, OwnValue, RecallAll, Role, RoleBody, Swept, outcome,
+};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, GroupId, UserId};
+use prost::Message;
+
+use super::{
+    applicants, contacts, cut, holds, members, packets, reactions, roles, scheduled, timers,
+};
+use crate::answer::{Answer, ApplyError, Checked, answer, invalid, refuse};
+use crate::state::group::Group;
+use crate::state::order::Age;
+use crate::state::request::Request;
+
+/// Whether a sweep of `user` recalls this entry. With `forgets`, that is each one that can have their
+/// name. It ignores what a recall changes, because the stores of the replicas do that at different times.
+#[must_use]
+pub fn is_swept(header: &EntryHeader, user: &[u8], forgets: bool) -> bool {
+    let (is_sender, is_subject) = (header.sender == user, header.subject == user);
+    match header.kind() {
+        Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => is_sender,
+        Kind::Join | Kind::Rename => forgets && (is_sender || is_subject),
+        // An application gives the first owner a nick.
+        Kind::Create => forgets && (is_sender || (is_subject && header.sender.is_empty())),
+        _ => forgets && is_sender,
+    }
+}
+
+/// Recalls entries of a user, also in a dissolved group.
+pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
+    if recall.seqs.len() > RECALLS {
+        return refuse(Code::TooLarge, format!("at most {RECALLS} entries at once"));
+    }
+    group.shared_value()?.ok_or(Code::NotFound)?;
+    let forgets = recall.forgets;
+    if forgets {
+        UserId::from_slice(&recall.user).map_err(invalid)?;
+        holds::require_known_holds(group, recall.meta_version)?;
+    }
+    let (mut messages, mut names, mut waiting) = (Vec::new(), Vec::new(), Vec::new());
+    for (seq, is_message) in targets(group, &recall)? {
+        let responses = reactions::of_message(group, seq)?;
+        // Until its end, even an empty packet has a task with the `sub` of its sender.
+        if packets::has_money(&responses) || (forgets && cut::has_open_packet(&responses)) {
+            waiting.push(seq);
+        } else if is_message && !responses.closed {
+            messages.push(seq);
+        } else if forgets {
+            names.push(seq);
+        }
+    }
+    let now = recall.seqs.iter().filter(|seq| !waiting.contains(*seq));
+    let now: Vec<u64> = now.copied().collect();
+    holds::require_copies(group, recall.hold_check.as_ref(), &now)?;
+    for (seqs, only_forgets) in [(&messages, false), (&names, true)] {
+        for seq in seqs {
+            let fields = EntryHeader {
+                forgets,
+                only_forgets,
+                ..EntryHeader::default()
+            };
+            timers::recall_with(group, *seq, fields)?;
+        }
+    }
+    swept(Swept {
+        recalled: messages.len() as u32,
+        waiting,
+        ..Swept::default()
+    })
+}
+
+/// The seqs to recall, and whether each is a message.
+fn targets(group: &Group, recall: &RecallAll) -> Result<BTreeSet<(u64, bool)>, ApplyError> {
+    let mut targets = BTreeSet::new();
+    for seq in &recall.seqs {
+        let header = group.header(*seq)?;
+        let own = header.filter(|header| is_swept(header, &recall.user, recall.forgets));
+        targets.extend(own.map(|header| match header.kind() {
+            Kind::Edit => (header.target, true),
+            kind => (
+                *seq,
+                matches!(kind, Kind::Message | Kind::Action | Kind::Notice),
+            ),
+        }));
+    }
+    Ok(targets)
+}
+
+/// Refuses an entry of an erased user, or one that would bring them back. Messages need no further
+/// read for this: the user is no member, or may only read.
+pub(crate) fn check_append(group: &mut Group, request: &Request) -> Checked<()> {
+    match (request.kind, request.subject) {
+        (Kind::Message | Kind::Action, _) => return Ok(()),
+        // Outsiders learn nothing about the group.
+        (Kind::Join | Kind::Role, Some(subject)) if group.sender(request)?.is_member() => {
+            group.refuse_forgotten(subject)?;
+        }
+        _ => {}
+    }
+    group.refuse_forgotten(request.sender)
+}
+
+/// Takes an erased user out of the rows. The group accepts nothing of theirs afterwards, so one pass
+/// through its log finds everything.
+pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
+    let user = UserId::from_slice(&forget.user).map_err(invalid)?;
+    holds::require_known_holds(group, forget.meta_version)?;
+    let Some(value) = group.value()? else {
+        return swept(Swept::default());
+    };
+    if forget.if_present && !is_present(group, user)? {
+        return swept(Swept::default());
+    }
+    if group.id().self_user().is_some_and(|other| other != user) {
+        forget_contact(group, user, &forget.notices_in)?;
+    } else if value.kind() != GroupKind::Group {
+        end_conversation(group, user, value)?;
+    } else if !leave(group, user, value, forget.heir.as_deref())? {
+        return swept(Swept {
+            needs_heir: true,
+            ..Swept::default()
+        });
+    }
+    let member = group.member(user)?;
+    if !member.own.nick.is_empty() {
+        let hlc = Hlc::from_u64(member.own.hlc).next().as_u64();
+        // The stored authority stays, also that of a ban which has ended.
+        let blank = MemberValue {
+            self_: Some(MemberSelf {
+                hlc,
+                ..MemberSelf::default()
+            }),
+            ..group.row_or_default(RowKey::Member(user))?
+        };
+        group.put(RowKey::Member(user), blank)?;
+    }
+    scheduled::cancel_all(group, user)?;
+    group.put(RowKey::Forgotten(user), ForgottenValue {})?;
+    swept(Swept::default())
+}
+
+fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
+    Ok(group.raw_row(RowKey::Member(user))?.is_some()
+        || group.raw_row(RowKey::Scheduled(user))?.is_some()
+        || applicants::has_asked(group, user)?)
+}
+
+/// Empties what this self group has of another user, with the name that its user has given them.
+fn forget_contact(group: &mut Group, user: UserId, notices_in: &[Bytes]) -> Result<(), ApplyError> {
+    if let Some(ContactValue { changed, .. }) = group.row(RowKey::Contact(user))? {
+        contacts::put(
+            group,
+            user,
+            ContactValue {
+                changed,
+                ..ContactValue::default()
+            },
+        )?;
+    }
+    for about in notices_in
+        .iter()
+        .filter_map(|id| GroupId::from_slice(id).ok())
+    {
+        if let Some(mut own) = group.row::<OwnValue>(RowKey::Own(about))? {
+            own.notices
+                .retain(|notice| notice.sender != user.to_bytes());
+            own.changed = group.timestamp_after(own.changed);
+            group.put(RowKey::Own(about), own)?;
+        }
+    }
+    Ok(())
+}
+
+/// Nobody can leave a direct group or a self group. The other member keeps their own messages, and
+/// cannot write to somebody who will never read it.
+fn end_conversation(group: &mut Group, user: UserId, value: GroupValue) -> Result<(), ApplyError> {
+    if !group.member(user)?.is_member() || group.has_forgotten(user)? {
+        return Ok(());
+    }
+    let age = group.next_age(&value)?;
+    for key in group.row_keys(&[RowKind::Member as u8], 2)? {
+        if let RowKey::Member(id) = key {
+            let member = group.member(id)?;
+            roles::put_role(group, id, member, Role::ReadOnly, age)?;
+        }
+    }
+    group.put_value(age, value)
+}
+
+/// Ends the membership of a user, or their request for one. False: the command lacks a valid heir, and
+/// nothing has changed.
+fn leave(
+    group: &mut Group,
+    user: UserId,
+    mut value: GroupValue,
+    heir: Option<&[u8]>,
+) -> Result<bool, ApplyError> {
+    let member = group.member(user)?;
+    if !member.is_member() {
+        if applicants::has_asked(group, user)? {
+            let age = group.next_age(&value)?;
+            applicants::end_request(group, user, age, &mut value)?;
+            group.put_value(age, value)?;
+        }
+        return Ok(true);
+    }
+    if member.rank() == Role::Owner as i32
+        && !value.dissolved
+        && !pass_on(group, user, value, heir)?
+    {
+        return Ok(false);
+    }
+    let value = group.value()?.unwrap_or_default();
+    let age = if value.dissolved {
+        group.next_age(&value)?
+    } else {
+        let header = EntryHeader {
+            sender: user.to_bytes(),
+            ..about(Kind::Leave, user)
+        };
+        Age::of(&group.commit_system(header, Bytes::new())?)
+    };
+    members::depart(group, user, &member, age, MemberStatus::Left)?;
+    Ok(true)
+}
+
+/// Gives the group of `owner` to the heir, or dissolves it if nobody else is there. False: as for [`leave`].
+fn pass_on(
+    group: &mut Group,
+    owner: UserId,
+    mut value: GroupValue,
+    heir: Option<&[u8]>,
+) -> Result<bool, ApplyError> {
+    value.owner = Bytes::new();
+    let age = match heir.map(UserId::from_slice) {
+        _ if value.member_count <= 1 => {
+            value.dissolved = true;
+            let header = EntryHeader {
+                kind: Kind::Dissolve as i32,
+                ..EntryHeader::default()
+            };
+            Age::of(&group.commit_system(header, Bytes::new())?)
+        }
+        None => return Ok(false),
+        Some(Err(_)) => group.next_age(&value)?,
+        Some(Ok(heir)) => {
+            let member = group.member(heir)?;
+            if heir == owner || member.rank() < Role::Member as i32 {
+                return Ok(false);
+            }
+            let body = RoleBody {
+                role: Role::Owner as u32,
+            }
+            .encode_to_vec();
+            let age = Age::of(&group.commit_system(about(Kind::Role, heir), body.into())?);
+            roles::put_role(group, heir, member, Role::Owner, age)?;
+            value.owner = heir.to_bytes();
+            age
+        }
+    };
+    group.put_value(age, value)?;
+    Ok(true)
+}
+
+fn about(kind: Kind, subject: UserId) -> EntryHeader {
+    EntryHeader {
+        kind: kind as i32,
+        subject: subject.to_bytes(),
+        ..EntryHeader::default()
+    }
+}
+
+pub(super) fn swept(swept: Swept) -> Answer {
+    answer(outcome::Result::Swept(swept))
+}
+
+#[cfg(test)]
+mod tests;

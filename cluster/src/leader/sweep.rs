@@ -1,0 +1,122 @@
+//! Runs the sweeps of the people whose self groups are in a shard, while this node leads it.
+//!
+//! Each step can be repeated, so a new leader simply begins again, and finds less to do.
+
+mod group;
+mod places;
+mod run;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use folkmoot_chat::{SWEEPS_MS, dues, task_id};
+use folkmoot_consensus::Sequencer;
+use folkmoot_ports::EdgePort;
+use folkmoot_wire::ObjectId;
+use folkmoot_wire::limits::erasure::SWEEPS;
+use futures_util::future::{AbortHandle, abortable};
+use futures_util::stream::{FuturesUnordered, StreamExt};
+use tokio::sync::{Semaphore, watch};
+use tokio::time::{Instant, sleep_until};
+use tokio_util::sync::CancellationToken;
+
+use crate::cluster_port::NodePort;
+use crate::replica::local_replica::LocalReplica;
+use crate::shared::Shared;
+
+/// Steps of all sweeps that a node does at the same time.
+const STEPS_AT_ONCE: usize = 64;
+/// The pause after a sign of new tasks, so that a busy shard reads them less often.
+const GATHER: Duration = Duration::from_millis(100);
+/// Time between two reads of the tasks while there are some, and otherwise.
+const READ_AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(10));
+
+/// What the sweeps of one node share.
+pub(crate) struct Sweeper {
+    shared: Arc<Shared>,
+    port: Arc<NodePort>,
+    pub(crate) edge_port: OnceLock<Weak<dyn EdgePort>>,
+    steps: Semaphore,
+    /// A step in the directory keeps its shard busy for a moment, so a node does one at a time.
+    directory_step: Semaphore,
+}
+
+impl Sweeper {
+    pub(crate) fn new(shared: Arc<Shared>, port: Arc<NodePort>) -> Arc<Self> {
+        Arc::new(Self {
+            shared,
+            port,
+            edge_port: OnceLock::new(),
+            steps: Semaphore::new(STEPS_AT_ONCE),
+            directory_step: Semaphore::new(1),
+        })
+    }
+
+    /// Runs until the replica ends. `added` changes when the shard may have new tasks.
+    pub(crate) async fn run(
+        self: Arc<Self>,
+        voter: LocalReplica,
+        mut added: watch::Receiver<u64>,
+        stop: CancellationToken,
+    ) {
+        let work = async {
+            loop {
+                voter.raft.wait_until_leading().await;
+                self.lead(&voter, &mut added).await;
+            }
+        };
+        let _: Option<()> = stop.run_until_cancelled(work).await;
+    }
+
+    /// Keeps one run going for each task, for as long as this node leads.
+    async fn lead(&self, voter: &LocalReplica, added: &mut watch::Receiver<u64>) {
+        let mut runs = FuturesUnordered::new();
+        let mut handles: BTreeMap<(u64, Vec<u8>), AbortHandle> = BTreeMap::new();
+        while voter.raft.status().is_leader {
+            // A store that fails stops the node.
+            let tasks = dues(
+                &*self.shared.store,
+                voter.id,
+                (SWEEPS_MS, SWEEPS_MS + 1),
+                SWEEPS,
+            );
+            let mut former = std::mem::take(&mut handles);
+            for due in tasks.unwrap_or_default() {
+                let key = (due.ms, task_id(&due.task));
+                let handle = former.remove(&key).unwrap_or_else(|| {
+                    let (run, handle) = abortable(run::complete(self, voter.id, due));
+                    runs.push(run);
+                    handle
+                });
+                handles.insert(key, handle);
+            }
+            former.values().for_each(AbortHandle::abort);
+            let pause = if handles.is_empty() {
+                READ_AGAIN.1
+            } else {
+                READ_AGAIN.0
+            };
+            let mut next = self.shared.view.next_beat(pause);
+            loop {
+                tokio::select! {
+                    biased;
+                    () = sleep_until(next) => break,
+                    Ok(()) = added.changed() => next = next.min(Instant::now() + GATHER),
+                    Some(_) = runs.next() => {}
+                }
+            }
+        }
+    }
+
+    /// Tells the owners of files that these entries no longer name them. Their own search makes up for
+    /// lost news.
+    fn release_files(&self, seqs: Vec<u64>, files: Vec<ObjectId>) {
+        let edge_port = self.edge_port.get().and_then(Weak::upgrade);
+        if let Some(media) = edge_port.and_then(|edge_port| edge_port.media())
+            && !files.is_empty()
+        {
+            media.recalled(seqs, files);
+        }
+    }
+}

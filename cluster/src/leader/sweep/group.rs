@@ -1,0 +1,248 @@
+//! Sweeps one group, from its newest entry back.
+
+use std::ops::RangeInclusive;
+
+use bytes::Bytes;
+use folkmoot_chat::is_swept;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::access::person_of;
+use folkmoot_ports::media::files_of;
+use folkmoot_ports::{ClusterPort, LogRange, MembersWanted, Sorted, member_of};
+use folkmoot_wire::limits::erasure::RECALLS;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{
+    EntryHeader, ForgetUser, Head, Kind, Outcome, RecallAll, Role, SealedEntry, SweepProgress,
+    Swept, outcome,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use parking_lot::Mutex;
+
+use super::Sweeper;
+use super::places::Place;
+
+/// Of each role, this many of the oldest members can become the owner.
+const HEIRS: usize = 32;
+
+/// What a sweep removes.
+pub(super) struct Scope<'a> {
+    pub(super) node: &'a Sweeper,
+    pub(super) user: UserId,
+    pub(super) erases: bool,
+    /// Of the messages, in milliseconds since 1970.
+    pub(super) times: RangeInclusive<u64>,
+    pub(super) progress: Mutex<SweepProgress>,
+}
+
+/// The version of the meta shard's state, unless a hold in it names the user.
+pub(super) fn version_without_hold(node: &Sweeper, user: UserId) -> Result<u64, Fault> {
+    let placement = node.shared.view.placement();
+    let state = placement.state();
+    match state
+        .retention
+        .as_ref()
+        .is_some_and(|all| all.holds_user(&user))
+    {
+        true => Err(Fault::new(Code::Busy, "a hold names this person")),
+        false => Ok(state.version),
+    }
+}
+
+pub(super) fn swept(outcome: Outcome) -> Result<Swept, Fault> {
+    match outcome.result {
+        Some(outcome::Result::Swept(swept)) => Ok(swept),
+        _ => Err(Code::Internal.into()),
+    }
+}
+
+impl Scope<'_> {
+    /// For the next command. It fails once a hold stops the erasure.
+    pub(super) fn meta_version(&self) -> Result<u64, Fault> {
+        match self.erases {
+            true => version_without_hold(self.node, self.user),
+            false => Ok(0),
+        }
+    }
+
+    /// Does all that is possible now. After an error, `place` says where to continue.
+    pub(super) async fn sweep(&self, group: GroupId, place: &mut Place) -> Result<(), Fault> {
+        let mut open = Vec::new();
+        for seqs in place.packets.chunks(RECALLS) {
+            open.extend(self.recall(group, seqs.to_vec()).await?);
+        }
+        place.packets = open;
+        while place.unread != Some(0) {
+            // The semaphore is never closed.
+            let _turn = self.node.steps.acquire().await;
+            place.unread = Some(match place.unread {
+                None => self.enter(group, place).await?,
+                Some(last) => self.sweep_page(group, last, &mut place.packets).await?,
+            });
+            // A local read waits for nothing, and must let the messages of the node pass.
+            tokio::task::yield_now().await;
+        }
+        Ok(())
+    }
+
+    /// Returns the last entry that can be the person's.
+    async fn enter(&self, group: GroupId, place: &Place) -> Result<u64, Fault> {
+        if self.erases && self.forget(group, place, None).await?.needs_heir {
+            let heir = self.heir(group).await?.map(|heir| heir.to_bytes());
+            let heir = Some(heir.unwrap_or_default());
+            if self.forget(group, place, heir).await?.needs_heir {
+                return Err(Fault::new(Code::Busy, "the next owner has just left"));
+            }
+        }
+        if group.self_user().is_some_and(|other| other != self.user) {
+            return Ok(0);
+        }
+        let head = self.node.port.confirmed_head(group).await?;
+        Ok(head.map_or(0, |head| head.seq))
+    }
+
+    async fn forget(
+        &self,
+        group: GroupId,
+        place: &Place,
+        heir: Option<Bytes>,
+    ) -> Result<Swept, Fault> {
+        let forget = Op::ForgetUser(ForgetUser {
+            user: self.user.to_bytes(),
+            meta_version: self.meta_version()?,
+            if_present: !place.is_certain,
+            heir,
+            notices_in: place.notices_in.clone(),
+        });
+        swept(self.node.port.propose(group, forget).await?)
+    }
+
+    /// The oldest admin, or else the oldest member, whose access has no end.
+    async fn heir(&self, group: GroupId) -> Result<Option<UserId>, Fault> {
+        for role in [Role::Admin, Role::Member] {
+            for user in self.oldest(group, role).await? {
+                let row = match self.node.port.row(user.self_group(), RowKey::Person).await {
+                    // An admin can add an id that nobody has.
+                    Err(fault) if fault.code == Code::NotFound => continue,
+                    row => row?,
+                };
+                let person = person_of(row);
+                if !person.disabled && person.until_ms == 0 {
+                    return Ok(Some(user));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Those who have had a role for the longest time. Muted members come last.
+    async fn oldest(&self, group: GroupId, role: Role) -> Result<Vec<UserId>, Fault> {
+        let mut wanted = MembersWanted {
+            sorted: Sorted::Role(role as u8),
+            after: Bytes::new(),
+            limit: limits::PAGE_ROWS,
+        };
+        let (mut oldest, now_ms) = (Vec::new(), self.node.port.wall_ms());
+        loop {
+            let page = self.node.port.members(group, &wanted).await?;
+            for row in page.rows {
+                if let Ok(RowKey::Member(user)) = RowKey::from_slice(&row.key)
+                    && let Some(held) = member_of(Some(row))
+                        .ok()
+                        .and_then(|member| member.authority)
+                {
+                    let since = if held.changed_seq > 0 {
+                        held.changed_seq
+                    } else {
+                        held.seq
+                    };
+                    oldest.push((held.muted_until_ms > now_ms, since, held.quiet, user));
+                }
+            }
+            oldest.sort_unstable();
+            oldest.truncate(HEIRS);
+            if page.next.is_empty() {
+                return Ok(oldest.into_iter().map(|(.., user)| user).collect());
+            }
+            wanted.after = page.next;
+            tokio::task::yield_now().await;
+        }
+    }
+
+    /// Sweeps the page that ends with the entry `last`. Returns the end of the next one, or 0.
+    async fn sweep_page(
+        &self,
+        group: GroupId,
+        last: u64,
+        packets: &mut Vec<u64>,
+    ) -> Result<u64, Fault> {
+        let range = LogRange {
+            after: 0,
+            before: last + 1,
+            limit: limits::PAGE_ENTRIES,
+            max_bytes: limits::PAGE_BYTES,
+            backward: true,
+            reader: None,
+        };
+        let page = self.node.port.stored_log(group, range).await?;
+        let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
+        let entries: Vec<&SealedEntry> = page.entries().collect();
+        let behind = || Fault::new(Code::Busy, "this copy of the log is behind its home");
+        let (mut unread, mut found) = (last, Vec::new());
+        for entry in entries.into_iter().rev() {
+            let header = entry.decode_header().ok();
+            let header = header
+                .filter(|header| header.seq == unread)
+                .ok_or_else(behind)?;
+            if Hlc::from_u64(header.hlc).millis() < *self.times.start() {
+                unread = 0;
+                break;
+            }
+            unread = unread.saturating_sub(1);
+            if self.covers(group, &header, entry) {
+                found.push((header, entry));
+            }
+        }
+        if unread == last && last > floor {
+            return Err(behind());
+        }
+        let mut open = Vec::new();
+        for part in found.chunks(RECALLS) {
+            let (mut seqs, mut files) = (Vec::new(), Vec::new());
+            for (header, entry) in part {
+                seqs.push(header.seq);
+                seqs.extend((header.kind() == Kind::Edit).then_some(header.target));
+                files.extend(files_of(entry));
+            }
+            let named = part.iter().map(|(header, _)| header.seq).collect();
+            open.extend(self.recall(group, named).await?);
+            seqs.retain(|seq| !open.contains(seq));
+            self.node.release_files(seqs, files);
+        }
+        packets.extend(open);
+        Ok(if unread <= floor { 0 } else { unread })
+    }
+
+    /// Whether an entry is the person's, and still has something to lose.
+    fn covers(&self, group: GroupId, header: &EntryHeader, entry: &SealedEntry) -> bool {
+        let has_content = !entry.body.is_empty() || (self.erases && !header.nick.is_empty());
+        let creates_self = header.kind() == Kind::Create && group.self_user().is_some();
+        has_content
+            && !creates_self
+            && self.times.contains(&header.time_ms())
+            && is_swept(header, self.user.as_bytes(), self.erases)
+    }
+
+    /// Returns the red packets that have to wait.
+    async fn recall(&self, group: GroupId, seqs: Vec<u64>) -> Result<Vec<u64>, Fault> {
+        let recall = Op::RecallAll(RecallAll {
+            user: self.user.to_bytes(),
+            seqs,
+            forgets: self.erases,
+            meta_version: self.meta_version()?,
+            hold_check: None,
+        });
+        let swept = swept(self.node.port.propose(group, recall).await?)?;
+        self.progress.lock().recalled += u64::from(swept.recalled);
+        Ok(swept.waiting)
+    }
+}

@@ -1,0 +1,79 @@
+//! Finds the groups that may have data of a person.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::row::Value;
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Fault, GroupId, UserId, limits, safeguard};
+
+/// What remains to do in one group.
+#[derive(Default)]
+pub(super) struct Place {
+    /// Otherwise the person may never have been there.
+    pub(super) is_certain: bool,
+    /// In the self group of another user: the groups in which the person has sent them notices.
+    pub(super) notices_in: Vec<Bytes>,
+    /// The entries up to this seq are still to be read. `None`: the work has not begun.
+    pub(super) unread: Option<u64>,
+    /// The seqs of red packets that have not ended.
+    pub(super) packets: Vec<u64>,
+    pub(super) failures: u32,
+}
+
+impl Place {
+    pub(super) fn is_done(&self) -> bool {
+        self.unread == Some(0) && self.packets.is_empty()
+    }
+}
+
+/// The places that the person's self group names.
+pub(super) async fn known(
+    port: &dyn ClusterPort,
+    user: UserId,
+    erases: bool,
+) -> Result<BTreeMap<GroupId, Place>, Fault> {
+    let (own, placement) = (user.self_group(), port.placement());
+    let mut places: BTreeMap<GroupId, Place> = BTreeMap::new();
+    let mut kinds = vec![RowKind::Listed, RowKind::Departure];
+    if erases {
+        kinds.extend([RowKind::Own, RowKind::Contact, RowKind::Trace]);
+        places.entry(own).or_default().is_certain = true;
+    }
+    // Users choose the ids in some rows, and the sweep would wait for ever for a home.
+    let can_exist = |group: GroupId| !group.is_record() && placement.birth_shard(&group).is_some();
+    for kind in kinds {
+        let mut after = Bytes::new();
+        loop {
+            let (rows, next) = port.rows(own, Some(kind), after, limits::PAGE_ROWS).await?;
+            for row in rows {
+                let is_listed = matches!(&row.value, Some(Value::Listed(value)) if value.listed);
+                let (group, notice_in) = match RowKey::from_slice(&row.key) {
+                    Ok(RowKey::Listed(group) | RowKey::Departure(group))
+                        if is_listed || safeguard!(SweepsDeparted, true) =>
+                    {
+                        (group, None)
+                    }
+                    Ok(RowKey::Own(group)) if can_exist(group) => (group, None),
+                    Ok(RowKey::Contact(other)) if can_exist(other.self_group()) => {
+                        (other.self_group(), None)
+                    }
+                    Ok(RowKey::Trace(group, holder)) if holder == user => (group, None),
+                    Ok(RowKey::Trace(group, holder)) if can_exist(holder.self_group()) => {
+                        (holder.self_group(), Some(group.to_bytes()))
+                    }
+                    _ => continue,
+                };
+                let place = places.entry(group).or_default();
+                place.is_certain |= kind != RowKind::Own;
+                place.notices_in.extend(notice_in);
+            }
+            if next.is_empty() {
+                break;
+            }
+            after = next;
+        }
+    }
+    Ok(places)
+}

@@ -1,0 +1,402 @@
+//! One run of a sweep. It makes passes over what is left, so that a region that does not answer, or a
+//! red packet, delays nothing else.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_chat::{Due, SWEEPS_MS, task_id};
+use folkmoot_ports::access::{self, By, Change, person_of};
+use folkmoot_ports::media::files_of_row;
+use folkmoot_ports::{ClusterPort, GroupsWanted, erasure};
+use folkmoot_replication::meta::role_record;
+use folkmoot_wire::proto::advance_sweep::Step;
+use folkmoot_wire::proto::command::Op;
+use folkmoot_wire::proto::{
+    AdvanceSweep, Command, DueDone, ForgetSubjects, Outcome, SetRole, SweepProgress, SweepValue,
+    SweepWait, Swept, meta_command,
+};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry};
+use futures_util::stream::{FuturesUnordered, StreamExt};
+use parking_lot::Mutex;
+use tokio::time::sleep;
+
+use super::Sweeper;
+use super::group::{Scope, swept, version_without_hold};
+use super::places::{self, Place};
+use crate::write::outcome::judged;
+
+/// Groups in which one sweep works at the same time.
+const GROUPS_AT_ONCE: usize = 16;
+/// With this many unfinished groups, the search through all groups waits.
+const UNFINISHED_MAX: usize = 10_000;
+/// The first and the longest pause between two passes.
+const PAUSES: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(8));
+/// Time between two notes of the progress.
+const NOTE_EVERY: Duration = Duration::from_secs(1);
+
+/// Does a task of `shard`, however long that takes.
+pub(super) async fn complete(node: &Sweeper, shard: ShardId, due: Due) {
+    let group = GroupId::from_slice(&due.task.group).ok();
+    let Some(user) = group.and_then(|group| group.self_user()) else {
+        return;
+    };
+    let run = Run {
+        node,
+        shard,
+        user,
+        due,
+    };
+    let (mut work, mut backoff, mut is_noted) = (None, PAUSES.0, false);
+    loop {
+        match Box::pin(run.attempt(&mut work, &mut is_noted)).await {
+            Ok(true) => return,
+            Ok(false) => {}
+            Err(fault) => tracing::warn!(%user, %fault, "a sweep cannot go on now: trying again"),
+        }
+        sleep(match run.due.ms {
+            SWEEPS_MS => retry::pause(backoff, Duration::ZERO, node.shared.random.number()),
+            _ => node.shared.purges.ask_every(),
+        })
+        .await;
+        backoff = PAUSES.1.min(backoff * 2);
+    }
+}
+
+struct Run<'a> {
+    node: &'a Sweeper,
+    shard: ShardId,
+    user: UserId,
+    due: Due,
+}
+
+/// What is left of a run.
+struct Left {
+    places: BTreeMap<GroupId, Place>,
+    /// The groups that the self group names.
+    known: BTreeSet<GroupId>,
+    /// Where the search through all groups continues.
+    search: Option<Bytes>,
+    has_subjects: bool,
+    has_role: bool,
+}
+
+impl<'a> Run<'a> {
+    /// Returns whether it has removed the task. Usually the last step does so, which drops the run.
+    async fn attempt(
+        &self,
+        work: &mut Option<(Scope<'a>, Left)>,
+        is_noted: &mut bool,
+    ) -> Result<bool, Fault> {
+        let (port, user) = (&*self.node.port, self.user);
+        let sweep = erasure::progress(port, user).await?.unwrap_or_default();
+        let is_here = port
+            .home_of(&user.self_group())
+            .is_some_and(|home| home.id == self.shard);
+        if !is_here || sweep.run != self.due.task.sweep_run {
+            return self.hand_over().await.map(|()| true);
+        }
+        let proof = self.node.shared.purges.proof().filter(|_| sweep.erases);
+        if let Some(proof) = proof.as_ref().filter(|_| !*is_noted) {
+            // The erasure does not wait for a backup that is unreachable.
+            let noted = tokio::time::timeout(limits::RPC_DEADLINE, proof.note(user)).await;
+            *is_noted = matches!(noted, Ok(Ok(())));
+        }
+        if sweep.ended_ms == 0 {
+            return self.work_on(&sweep, work).await.map(|()| false);
+        }
+        if self.due.ms == SWEEPS_MS || sweep.certificate > 0 {
+            return self.remove_task().await.map(|()| true);
+        }
+        if let Some(proof) = proof
+            && let Some(seq) = proof.certify(user).await?
+        {
+            self.advance(Step::Certificate(seq), 0).await?;
+        }
+        Ok(false)
+    }
+
+    /// After a split or a move, the new home takes the task: other copies of the self group may lack rows.
+    async fn hand_over(&self) -> Result<(), Fault> {
+        match self.advance(Step::Adopt(true), 0).await {
+            Err(fault) if fault.code != Code::Conflict => Err(fault),
+            _ => self.remove_task().await,
+        }
+    }
+
+    async fn remove_task(&self) -> Result<(), Fault> {
+        let done = Op::DueDone(DueDone {
+            due_ms: self.due.ms,
+            id: task_id(&self.due.task).into(),
+            again_ms: 0,
+        });
+        self.propose_to(self.shard, done).await.map(drop)
+    }
+
+    /// Makes a pass, and ends the sweep or notes what it waits for.
+    async fn work_on(
+        &self,
+        sweep: &SweepValue,
+        work: &mut Option<(Scope<'a>, Left)>,
+    ) -> Result<(), Fault> {
+        let is_held = sweep.erases && version_without_hold(self.node, self.user).is_err();
+        let erases = sweep.erases && !is_held;
+        let (scope, left) = match work.take().filter(|(scope, _)| scope.erases == erases) {
+            Some(begun) => work.insert(begun),
+            None => work.insert(self.begin(sweep, erases).await?),
+        };
+        let passed = tokio::select! {
+            biased;
+            fault = self.keep_noting(scope) => return Err(fault),
+            passed = self.pass(scope, left) => passed,
+        };
+        let waits_for = match &passed {
+            _ if is_held => SweepWait::Hold,
+            Err(_) => SweepWait::Region,
+            Ok(()) if left.places.is_empty() => SweepWait::Nothing,
+            Ok(()) => SweepWait::Packets,
+        };
+        let progress = {
+            let mut progress = scope.progress.lock();
+            progress.set_waits_for(waits_for);
+            progress.detail = passed
+                .err()
+                .map(|fault| fault.to_string())
+                .unwrap_or_default();
+            progress.clone()
+        };
+        if waits_for == SweepWait::Nothing {
+            let end = Step::End(progress);
+            while !self
+                .advance(end.clone(), scope.meta_version()?)
+                .await?
+                .next
+                .is_empty()
+            {}
+        } else if sweep.progress.as_ref() != Some(&progress) {
+            self.advance(Step::Note(progress), 0).await?;
+        }
+        Ok(())
+    }
+
+    async fn begin(&self, sweep: &SweepValue, erases: bool) -> Result<(Scope<'a>, Left), Fault> {
+        let (node, user) = (self.node, self.user);
+        let person = node.port.row(user.self_group(), RowKey::Person).await?;
+        if erases {
+            self.advance(Step::Blank(true), version_without_hold(node, user)?)
+                .await?;
+            node.release_files(
+                Vec::new(),
+                person.clone().map(files_of_row).unwrap_or_default(),
+            );
+        }
+        let since_ms = if erases { 0 } else { sweep.since_ms };
+        // A disabled person can still post in a region that is cut off.
+        let until_ms = match person_of(person).disabled {
+            true => u64::MAX,
+            false => sweep.begun_ms + limits::HLC_DRIFT_MS,
+        };
+        let places = match since_ms {
+            u64::MAX => BTreeMap::new(),
+            _ => places::known(&*node.port, user, erases).await?,
+        };
+        let progress = Mutex::new(SweepProgress {
+            groups: places.keys().map(counted).sum(),
+            recalled: sweep.progress.as_ref().map_or(0, |before| before.recalled),
+            ..SweepProgress::default()
+        });
+        let left = Left {
+            known: places.keys().copied().collect(),
+            places,
+            search: (erases && sweep.all_groups).then(Bytes::new),
+            has_subjects: erases,
+            has_role: sweep.erases,
+        };
+        let times = since_ms..=until_ms;
+        Ok((
+            Scope {
+                node,
+                user,
+                erases,
+                times,
+                progress,
+            },
+            left,
+        ))
+    }
+
+    /// Returns only when the run is outdated.
+    async fn keep_noting(&self, scope: &Scope<'_>) -> Fault {
+        let mut noted = None;
+        loop {
+            sleep(NOTE_EVERY).await;
+            let progress = scope.progress.lock().clone();
+            if noted.as_ref() != Some(&progress) {
+                match self.advance(Step::Note(progress.clone()), 0).await {
+                    Ok(_) => noted = Some(progress),
+                    Err(fault) if fault.code == Code::Conflict => return fault,
+                    Err(_) => {}
+                }
+            }
+        }
+    }
+
+    /// Tries everything that is left. Returns one of the errors.
+    async fn pass(&self, scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
+        let role = async {
+            if left.has_role {
+                self.remove_role().await?;
+                left.has_role = false;
+            }
+            Ok::<(), Fault>(())
+        };
+        let subjects = async {
+            if left.has_subjects {
+                self.forget_subjects(scope).await?;
+                left.has_subjects = false;
+            }
+            Ok(())
+        };
+        let groups = sweep_all(scope, &mut left.places);
+        let (role, subjects, groups) = tokio::join!(biased; role, subjects, groups);
+        groups
+            .and(role)
+            .and(subjects)
+            .and(search(scope, left).await)
+    }
+
+    /// Also revokes the keys and links that the person has made.
+    async fn remove_role(&self) -> Result<(), Fault> {
+        let (port, user) = (&*self.node.port, self.user.to_bytes());
+        access::change(port, self.user, Change::Disable, By::Machine).await?;
+        if role_record(port.placement().state(), &user).is_some() {
+            let none = SetRole {
+                user,
+                ..SetRole::default()
+            };
+            port.change_cluster(meta_command::Op::SetRole(none)).await?;
+        }
+        Ok(())
+    }
+
+    async fn forget_subjects(&self, scope: &Scope<'_>) -> Result<(), Fault> {
+        let placement = self.node.shared.view.placement();
+        for range in &placement.state().directory {
+            let mut from = Bytes::new();
+            loop {
+                // The semaphore is never closed.
+                let _turn = self.node.directory_step.acquire().await;
+                let forget = Op::ForgetSubjects(ForgetSubjects {
+                    user: self.user.to_bytes(),
+                    meta_version: scope.meta_version()?,
+                    first_slot: range.from,
+                    last_slot: range.to,
+                    from,
+                });
+                from = swept(self.propose_to(ShardId(range.shard), forget).await?)?.next;
+                if from.is_empty() {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn advance(&self, step: Step, meta_version: u64) -> Result<Swept, Fault> {
+        let advance = Op::AdvanceSweep(AdvanceSweep {
+            run: self.due.task.sweep_run,
+            meta_version,
+            step: Some(step),
+        });
+        swept(
+            self.node
+                .port
+                .propose(self.user.self_group(), advance)
+                .await?,
+        )
+    }
+
+    async fn propose_to(&self, shard: ShardId, op: Op) -> Result<Outcome, Fault> {
+        let placement = self.node.shared.view.placement();
+        let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
+        let command = Command {
+            group: Bytes::new(),
+            op: Some(op),
+        };
+        let mut outcomes = self
+            .node
+            .shared
+            .router
+            .propose(shard, vec![command])
+            .await?;
+        judged(outcomes.pop().ok_or(Code::Internal)?)
+    }
+}
+
+/// The progress leaves self groups out.
+fn counted(group: &GroupId) -> u64 {
+    u64::from(group.self_user().is_none())
+}
+
+/// Sweeps these places, and removes those that are done. A shard is not asked again after a failure,
+/// which may take seconds.
+async fn sweep_all(scope: &Scope<'_>, places: &mut BTreeMap<GroupId, Place>) -> Result<(), Fault> {
+    let home = |group: GroupId| scope.node.port.home_of(&group).map(|home| home.id);
+    let (mut failed, mut result) = (BTreeSet::new(), Ok(()));
+    let mut queue: Vec<(&GroupId, &mut Place)> = places.iter_mut().collect();
+    // A group that always fails must not keep the others of its shard waiting.
+    queue.sort_by_key(|(_, place)| std::cmp::Reverse(place.failures));
+    let mut running = FuturesUnordered::new();
+    loop {
+        while running.len() < GROUPS_AT_ONCE
+            && let Some((&group, place)) = queue.pop()
+        {
+            if !failed.contains(&home(group)) {
+                running.push(async move { (scope.sweep(group, place).await, group, place) });
+            }
+        }
+        match running.next().await {
+            Some((Ok(()), group, place)) if place.is_done() => {
+                scope.progress.lock().groups_done += counted(&group);
+            }
+            Some((Ok(()), ..)) => {}
+            Some((Err(fault), group, place)) => {
+                place.failures = place.failures.saturating_add(1);
+                failed.insert(home(group));
+                let detail = format!("group {group}: {}", fault.detail);
+                result = Err(Fault { detail, ..fault });
+            }
+            None => break,
+        }
+    }
+    drop(running);
+    places.retain(|_, place| !place.is_done());
+    result
+}
+
+/// Sweeps the groups of the cluster that the self group does not name.
+async fn search(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
+    let mut result = Ok(());
+    while let Some(from) = left.search.clone()
+        && left.places.len() < UNFINISHED_MAX
+    {
+        let wanted = GroupsWanted {
+            users: false,
+            search: String::new(),
+            from,
+            limit: limits::PAGE_ROWS,
+        };
+        let page = scope.node.port.scan_groups(&wanted).await?;
+        let mut found: BTreeMap<GroupId, Place> = (page.groups.iter())
+            .filter_map(|one| GroupId::from_slice(&one.group).ok())
+            .filter(|group| !left.known.contains(group))
+            .map(|group| (group, Place::default()))
+            .collect();
+        scope.progress.lock().groups += found.len() as u64;
+        result = result.and(sweep_all(scope, &mut found).await);
+        left.places.append(&mut found);
+        left.search = Some(page.next).filter(|next| !next.is_empty());
+    }
+    result
+}

@@ -1,0 +1,97 @@
+//! Recalls the messages of a person, erases a person, and shows how far that is.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, Path, State};
+use folkmoot_ports::erasure;
+use folkmoot_wire::proto::{SweepValue, SweepWait};
+use folkmoot_wire::{Code, Fault, UserId};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::lookup::Lookup;
+use super::person_access::target;
+use crate::access::Caller;
+use crate::admin::state::{Admin, Refusal};
+
+fn answer(user: UserId, sweep: Option<SweepValue>) -> Json<Value> {
+    let sweep = sweep.map(|sweep| {
+        let state = erasure::state_name(&sweep);
+        let progress = sweep.progress.unwrap_or_default();
+        let waits_for = match progress.waits_for() {
+            SweepWait::Nothing => None,
+            SweepWait::Hold => Some("hold"),
+            SweepWait::Packets => Some("red_packets"),
+            SweepWait::Region => Some("region"),
+        };
+        json!({
+            "erases": sweep.erases,
+            "state": state,
+            "waits_for": waits_for,
+            "detail": progress.detail,
+            "since_ms": if sweep.erases { 0 } else { sweep.since_ms },
+            "begun_ms": sweep.begun_ms,
+            "ended_ms": (sweep.ended_ms > 0).then_some(sweep.ended_ms),
+            "groups": progress.groups,
+            "groups_done": progress.groups_done,
+            "recalled": progress.recalled,
+        })
+    });
+    Json(json!({ "id": user.to_string(), "sweep": sweep }))
+}
+
+pub(in crate::admin) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Path(id): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let user = Lookup::new(&admin).person(&id).await?;
+    let port = &*admin.running.node.cluster.cluster_port;
+    Ok(answer(user, erasure::progress(port, user).await?))
+}
+
+#[derive(Deserialize)]
+pub(in crate::admin) struct Begin {
+    /// How far back; `null`: all. It must not be missing, so that no misspelling removes everything.
+    #[serde(deserialize_with = "Option::deserialize")]
+    seconds: Option<u64>,
+}
+
+pub(in crate::admin) async fn begin(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+    Json(Begin { seconds }): Json<Begin>,
+) -> Result<Json<Value>, Refusal> {
+    let user = target(&admin, &caller, &id).await?;
+    let cluster = &admin.running.node.cluster;
+    let back_ms = seconds.unwrap_or(u64::MAX).saturating_mul(1_000);
+    let (port, since_ms) = (
+        &*cluster.cluster_port,
+        cluster.wall_ms().saturating_sub(back_ms),
+    );
+    erasure::begin_sweep(port, user, since_ms).await?;
+    Ok(answer(user, erasure::progress(port, user).await?))
+}
+
+#[derive(Deserialize)]
+pub(in crate::admin) struct Erase {
+    #[serde(default)]
+    all_groups: bool,
+}
+
+pub(in crate::admin) async fn erase(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+    Json(Erase { all_groups }): Json<Erase>,
+) -> Result<Json<Value>, Refusal> {
+    let user = target(&admin, &caller, &id).await?;
+    if caller.user == Some(user) {
+        let detail = "you cannot erase yourself here: use \"Delete my account\" in the app";
+        return Err(Fault::new(Code::Invalid, detail).into());
+    }
+    let port = &*admin.running.node.cluster.cluster_port;
+    erasure::erase(port, user, caller.by(), all_groups).await?;
+    Ok(answer(user, Some(erasure::just_begun(port, user).await)))
+}

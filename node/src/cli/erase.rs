@@ -1,0 +1,144 @@
+//! `user sweep` and `user erase`.
+
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command};
+use folkmoot_ops::AdminClient;
+use serde_json::{Value, json};
+use tokio::time::sleep;
+
+use super::output::{json_lines, out};
+use super::views::{self, text};
+use super::{erasure_status, table};
+
+/// Time between two questions of `--wait`.
+const ASK_EVERY: Duration = Duration::from_millis(500);
+/// Failed questions in a row after which `--wait` gives up.
+const FAILURES: u32 = 10;
+
+fn flag(name: &'static str, help: &'static str) -> Arg {
+    Arg::new(name)
+        .long(name)
+        .action(ArgAction::SetTrue)
+        .help(help)
+}
+
+fn command(name: &'static str, about: &'static str) -> Command {
+    Command::new(name).about(about).args([
+        views::person(),
+        Arg::new("reason")
+            .long("reason")
+            .help("Why, for the audit log, which keeps it for ever"),
+        flag("wait", "Return only when the messages are gone"),
+        flag("status", "Only show how far it is").conflicts_with_all(["wait", "reason"]),
+    ])
+}
+
+pub(super) fn sweep_command() -> Command {
+    let last = Arg::new("last")
+        .long("last")
+        .value_name("TIME")
+        .value_parser(views::seconds)
+        .help("The messages of this time, such as 1h or 7d");
+    command(
+        "sweep",
+        "Recall the messages of a person in all groups. The account stays",
+    )
+    .args([last, flag("all", "All their messages")])
+    .group(
+        ArgGroup::new("what")
+            .args(["last", "all", "status"])
+            .required(true),
+    )
+}
+
+pub(super) fn erase_command() -> Command {
+    let all_groups = "Also read every other group, for those that they left long ago";
+    command(
+        "erase",
+        "Delete a person with their messages and their name, for ever",
+    )
+    .args([
+        flag(
+            "yes",
+            "Do it. Without this, the command only shows who it is",
+        )
+        .conflicts_with("status"),
+        flag("all-groups", all_groups).conflicts_with("status"),
+    ])
+}
+
+pub(super) async fn sweep(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let path = format!("{}/sweep", views::person_path(args));
+    let body = json!({ "seconds": args.get_one::<u64>("last"), "reason": text(args, "reason") });
+    let answer = match args.get_flag("status") {
+        true => api.get(&path).await?,
+        false => api.post(&path, &body).await?,
+    };
+    report(api, args, answer).await
+}
+
+pub(super) async fn erase(api: &AdminClient, args: &ArgMatches) -> anyhow::Result<()> {
+    let path = views::person_path(args);
+    if args.get_flag("status") {
+        return erasure_status::run(api, path.trim_start_matches("/v1/people/")).await;
+    }
+    if !args.get_flag("yes") {
+        let person = api.get(&path).await?;
+        let (name, id) = (table::text(&person["name"]), table::text(&person["id"]));
+        bail!(
+            "this would erase {name} ({id}) with all their messages, and nobody can undo it: repeat it with --yes"
+        );
+    }
+    let body = json!({ "all_groups": args.get_flag("all-groups"), "reason": text(args, "reason") });
+    let answer = api.post(&format!("{path}/erase"), &body).await?;
+    if !api.json {
+        let id = table::text(&answer["id"]);
+        out!("the erasure has begun. For its certificate: folkmoot user erase {id} --status")?;
+    }
+    report(api, args, answer).await
+}
+
+/// Prints the progress, and with `--wait` each change of it.
+async fn report(api: &AdminClient, args: &ArgMatches, mut answer: Value) -> anyhow::Result<()> {
+    let path = format!("/v1/people/{}/sweep", table::text(&answer["id"]));
+    let (mut shown, mut failures) = (String::new(), 0);
+    loop {
+        let line = describe(&answer["sweep"]);
+        if !api.json && line != shown {
+            out!("{line}")?;
+            shown = line;
+        }
+        if !args.get_flag("wait") || answer["sweep"]["state"] == "done" {
+            return if api.json {
+                json_lines(&answer)
+            } else {
+                Ok(())
+            };
+        }
+        sleep(ASK_EVERY).await;
+        match api.get(&path).await {
+            Err(_) if failures < FAILURES => failures += 1,
+            newer => {
+                (answer, failures) = (newer.context("it goes on, but its progress is unknown")?, 0)
+            }
+        }
+    }
+}
+
+fn describe(sweep: &Value) -> String {
+    let state = match (sweep["state"].as_str(), sweep["waits_for"].as_str()) {
+        (None, _) => return "this person has had no sweep".to_owned(),
+        (Some("running"), _) if sweep["groups"] == 0 => return "running".to_owned(),
+        (_, Some("hold")) => return "waiting for the end of a hold".to_owned(),
+        (_, Some("red_packets")) => "waiting for the end of red packets".to_owned(),
+        (_, Some(_)) => format!("waiting ({})", table::text(&sweep["detail"])),
+        (Some(state), None) => state.to_owned(),
+    };
+    let (done, all) = (&sweep["groups_done"], &sweep["groups"]);
+    format!(
+        "{state}: {done} of {all} groups, {} messages recalled",
+        sweep["recalled"]
+    )
+}

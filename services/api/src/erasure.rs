@@ -1,0 +1,81 @@
+//! Erases users.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, State};
+use folkmoot_ports::access::By;
+use folkmoot_ports::erasure;
+use folkmoot_wire::proto::SweepValue;
+use folkmoot_wire::{Code, Fault, UserId};
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::arguments::Place;
+use crate::{Api, Application, Failure, in_new_cluster};
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new()
+        .routes(routes!(erase_user))
+        .routes(routes!(get_erasure))
+}
+
+/// How far the erasure of a user is.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Erasure {
+    /// The id of the user. Ask with it from now on: the `sub` soon names nobody, or a new user.
+    user: String,
+    /// `running`, `waiting` or `done`.
+    state: String,
+    /// All nodes have also removed the data from their files.
+    certified: bool,
+}
+
+impl Erasure {
+    fn new(user: UserId, sweep: &SweepValue) -> Json<Self> {
+        Json(Self {
+            user: user.to_string(),
+            state: erasure::state_name(sweep).to_owned(),
+            certified: sweep.certificate > 0,
+        })
+    }
+}
+
+/// Erase a user
+///
+/// Ends all access at once, and then deletes the user's messages, name and `sub`. Nobody can undo it.
+/// Stop issuing tokens first: a valid token with the same `sub` creates a new user.
+#[utoipa::path(
+    delete, path = "/v1/users/{user}",
+    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    responses((status = 200, body = Erasure, description = "The erasure has begun")),
+)]
+async fn erase_user(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(user): Place<String>,
+) -> Result<Json<Erasure>, Failure> {
+    let (user, port) = (api.user(&application, &user).await?, &*api.cluster_port);
+    in_new_cluster(|| erasure::erase(port, user, By::Application, false)).await?;
+    Ok(Erasure::new(user, &erasure::just_begun(port, user).await))
+}
+
+/// Show how far the erasure of a user is
+#[utoipa::path(
+    get, path = "/v1/users/{user}/erasure",
+    params(("user" = String, Path, description = "The id of the user")),
+    responses((status = 200, body = Erasure, description = "The erasure")),
+)]
+async fn get_erasure(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(user): Place<String>,
+) -> Result<Json<Erasure>, Failure> {
+    let user = api.user(&application, &user).await?;
+    match erasure::progress(&*api.cluster_port, user).await? {
+        Some(sweep) if sweep.erases => Ok(Erasure::new(user, &sweep)),
+        _ => Err(Fault::new(Code::NotFound, "this user is not erased").into()),
+    }
+}

@@ -1,0 +1,33 @@
+//! Decides whether a person may delete their account. A cookie is not enough: it may have been left in
+//! a browser.
+
+use std::net::IpAddr;
+
+use folkmoot_ports::erasure::check_not_last_owner;
+
+use crate::passkey_sign_in::RECENT_MS;
+use crate::refusal::Refusal;
+use crate::sessions::Signed;
+use crate::state::SignIn;
+
+impl SignIn {
+    /// Demands the password, or a recent sign-in of a person who has none or may no longer use it.
+    ///
+    /// # Errors
+    /// [`Refusal::LastOwner`], [`Refusal::SignInAgain`], or as [`SignIn::prove_by_password`].
+    pub async fn check_may_delete(
+        &self,
+        signed: &Signed,
+        password: &str,
+        client: Option<IpAddr>,
+    ) -> Result<(), Refusal> {
+        let user = signed.user;
+        check_not_last_owner(&*self.cluster_port, user).map_err(|_| Refusal::LastOwner)?;
+        if signed.has_password && self.check_admits_password(user).is_ok() {
+            self.hash_of_right_password(user, password, client).await?;
+        } else if signed.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
+            return Err(Refusal::SignInAgain);
+        }
+        Ok(())
+    }
+}

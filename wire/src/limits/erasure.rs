@@ -1,0 +1,15 @@
+//! Limits of sweeps and erasures.
+
+/// Maximum number of entries in one `RecallAll`. Beyond it: `too_large`.
+pub const RECALLS: usize = 64;
+/// Number of rows of a self group that one command deletes. The leader repeats it.
+pub const DELETED_ROWS: usize = 500;
+/// Number of entries of the directory that one command reads. The leader repeats it.
+pub const SUBJECTS: usize = 4_000;
+/// A self group with this many rows no longer notes where its user has asked to join, or has sent a
+/// private notice.
+pub const TRACE_ROWS: u64 = super::CONTACT_ROWS / 2;
+/// Number of sweeps that the leader of a shard runs. Further ones wait.
+pub const SWEEPS: usize = 1_000;
+/// How long the HTTP API and the hooks may still name the `sub` of an erased user.
+pub const SUB_CACHED: std::time::Duration = std::time::Duration::from_mins(5);
