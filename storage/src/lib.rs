@@ -33,8 +33,8 @@ pub use commit::{Commit, CommitOptions, Done, TaskCommit, ThreadCommit};
 pub use error::StoreError;
 pub use index::{
     DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, check_index, deleted_ranges,
-    find_readers, find_tombstones, inbox, is_withdrawn, member_counts, members, mentions, messages,
-    readers, recalled_entries, recalls, threads,
+    find_readers, find_tombstones, inbox, member_counts, members, mentions, messages, readers,
+    recalled_entries, recalls, threads, without_recalled,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

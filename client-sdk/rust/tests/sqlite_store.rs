@@ -349,6 +349,23 @@ async fn a_refused_client_leaves_the_lock_of_the_first_one() {
 }
 
 #[tokio::test]
+async fn an_erasure_deletes_the_nick_of_a_message_and_its_edits() {
+    let folder = Folder::new();
+    let mut store = folder.store();
+    let archive = open(&mut store).await;
+    let edit = entry(group(1), 3, Kind::Edit, 1, "my secret is 42");
+    let mut recall = entry(group(1), 4, Kind::Recall, 1, "");
+    recall.header.forgets = true;
+    archive.keep(vec![said(1, "my secret"), said(2, "stays"), edit, recall]);
+    assert_eq!(archive.search("secret", None, 9).await, []);
+    let page = archive.page(group(1), Some(4), 9).await;
+    assert_eq!(
+        Vec::from_iter(page.iter().map(Entry::nick)),
+        ["", "ann", ""]
+    );
+}
+
+#[tokio::test]
 async fn a_recall_deletes_all_versions_of_a_text() {
     let folder = Folder::new();
     let mut store = folder.store();

@@ -2,7 +2,7 @@
  * Sealed entries, as in the wire crate's `entry`. With BLAKE3 as `H`:
  * `chain = H(previous chain ‖ u32 length ‖ header ‖ H(salt length ‖ salt ‖ body))`.
  */
-import { create, fromBinary } from "@bufbuild/protobuf";
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { blake3 } from "@noble/hashes/blake3.js";
 import {
   BanBodySchema, Cipher, ContentSchema, EntryHeaderSchema, JoinBodySchema, Kind, MuteBodySchema, ProfileBodySchema, RenameBodySchema, SealedEntrySchema,
@@ -48,12 +48,27 @@ export function seal(previous: Uint8Array, header: Uint8Array, salt: Uint8Array,
   return create(SealedEntrySchema, { header, salt, body, chain });
 }
 
-/** Returns whether the entry follows the chain value `previous`. */
+/** Stands in a blank entry for the hash of its body. It shows damage, but proves nothing. */
+const checksum = (header: Uint8Array, chain: Uint8Array): Uint8Array => link(chain, header, new Uint8Array(CHAIN_LEN));
+
+/** The same entry without nick and body, as after the erasure of a person. */
+export function blanked({ header: whole, chain }: SealedEntry): SealedEntry {
+  const header = toBinary(EntryHeaderSchema, { ...fromBinary(EntryHeaderSchema, whole), nick: "", blank: true });
+  return create(SealedEntrySchema, { header, bodyHash: checksum(header, chain), chain });
+}
+
+function isBlank({ header, chain, bodyHash: hash }: SealedEntry): boolean {
+  if (chain.length !== CHAIN_LEN || !sameBytes(hash, checksum(header, chain))) return false;
+  const { blank, nick } = fromBinary(EntryHeaderSchema, header);
+  return blank && nick === "";
+}
+
+/** Returns whether the entry follows the chain value `previous`. A blank entry follows any. */
 export function follows(sealed: SealedEntry, previous: Uint8Array): boolean {
   const erased = sealed.bodyHash.length > 0;
   if (erased && sealed.bodyHash.length !== CHAIN_LEN) return false;
   const hash = erased ? sealed.bodyHash : bodyHash(sealed.salt, sealed.body);
-  return sameBytes(link(previous, sealed.header, hash), sealed.chain);
+  return sameBytes(link(previous, sealed.header, hash), sealed.chain) || isBlank(sealed);
 }
 
 /** The kind of an entry, named as in `folkmoot log --json`. */

@@ -115,6 +115,10 @@ export function messageOf(entry: Entry): Message {
  * own, an edit keeps those of the message.
  */
 function changed(message: Message, by: Entry): Message {
+  if (by.header.forgets && !message.entry.header.blank) {
+    const { entry } = message;
+    return withdrawn({ ...message, nick: "", entry: { ...entry, nick: "", header: { ...entry.header, nick: "", blank: true } } });
+  }
   if (message.recalled) return message;
   if (by.kind === "recall") return withdrawn(message);
   if (by.erased) return message; // the user may no longer read the message, so its new text is unknown

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { copyFileSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import test, { describe, type TestContext } from "node:test";
-import { create } from "@bufbuild/protobuf";
+import { create, toBinary } from "@bufbuild/protobuf";
 import { IDBFactory, IDBKeyRange } from "fake-indexeddb";
 import { NO_EXTRAS } from "../src/attachments.ts";
-import { readEntry } from "../src/entry.ts";
-import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
+import { blanked, follows, readEntry, seal } from "../src/entry.ts";
+import { EntryHeaderSchema, Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { SearchResultsSchema } from "../src/gen/folkmoot/v1/search_pb.ts";
 import { STORE_CHECK_EVERY, STORE_SCAN } from "../src/limits.ts";
 import type { KeptMessage } from "../src/outbox.ts";
@@ -15,6 +15,7 @@ import { search } from "../src/search_pages.ts";
 import { BrowserStore } from "../src/store/browser.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
 import type { Store, StoreLimits } from "../src/store/store.ts";
+import { View } from "../src/view.ts";
 import { FakeLog } from "./support/fake_cluster.ts";
 import { ANN, BOB, GROUP, eventually, groupOf, range } from "./support/harness.ts";
 import { Phone } from "./support/phone.ts";
@@ -113,6 +114,29 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
       await store.forget(GROUP);
       for (const [from, to] of batches) await store.keep(GROUP, log.entries.slice(from, to));
       assert.deepEqual(await texts(store), ["", "stays", "", ""], JSON.stringify(batches));
+    }
+  });
+
+  test("removes the nicks of an erased person, also from what was recalled before", async (t) => {
+    const store = prepare(t)();
+    const log = logOf(["secret", "stays"]);
+    change(log, Kind.EDIT, 1, "still secret");
+    const none = new Uint8Array();
+    for (const target of [1, change(log, Kind.RECALL, 1)]) {
+      const last = log.entries.length;
+      const header = create(EntryHeaderSchema, { seq: BigInt(last + 1), kind: Kind.RECALL, target: BigInt(target), forgets: true });
+      log.entries.push(seal(log.chain(last), toBinary(EntryHeaderSchema, header), none, none));
+    }
+    for (const batches of [[[0, 6]], [[0, 4], [4, 6]], [[4, 6], [0, 4]], [[0, 6], [1, 2]]]) {
+      await store.forget(GROUP);
+      for (const [from, to] of batches) await store.keep(GROUP, log.entries.slice(from, to));
+      assert.deepEqual((await page(store)).map(({ nick }) => nick), ["", "bob", "", "", "", ""], JSON.stringify(batches));
+    }
+    const view = new View();
+    view.append(log.entries.map(readEntry), 0);
+    assert.deepEqual(view.messages.map(({ nick, entry }) => nick + entry.header.nick), ["", "bobbob"]);
+    for (const blank of log.entries.map(blanked)) {
+      assert.ok(follows(blank, log.genesis) && !follows({ ...blank, chain: log.genesis }, log.genesis));
     }
   });
 

@@ -10,7 +10,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{
-    Batch, Place, Read, Store, StoreError, Table, is_withdrawn, keys, log, value,
+    Batch, Place, Read, Store, StoreError, Table, keys, log, value, without_recalled,
 };
 use folkmoot_wire::entry::Chain;
 use folkmoot_wire::proto::{FetchLog, Head, SealedEntry, node_reply, node_request};
@@ -147,11 +147,8 @@ impl LogScrubber {
             let mut batch = Batch::new();
             let key = keys::log::key(group, seq);
             // The other node may not have seen the recall of this message yet.
-            let stored = match is_withdrawn(&*self.store, place, seq, sealed)? {
-                true => value::encode_value(&sealed.erased()),
-                false => value::encode_value(sealed),
-            };
-            batch.put(Table::Log, key, stored);
+            let kept = without_recalled(&*self.store, place, seq, sealed)?;
+            batch.put(Table::Log, key, value::encode_value(&kept));
             self.store.write(keyspace.batch(batch))?;
             self.damaged.mended.fetch_add(1, Ordering::Relaxed);
         }

@@ -17,7 +17,7 @@ use folkmoot_wire::{limits, without};
 
 pub(super) use check::check;
 pub use messages::messages;
-pub use recalled::{Recalled, is_withdrawn, recalled_entries};
+pub use recalled::{Recalled, recalled_entries, without_recalled};
 
 use super::cut::Cut;
 use super::outline::{Outline, entry_of, seq_at};
@@ -166,6 +166,8 @@ pub(super) struct RelatedEntries<'a> {
     cleared: Vec<(Bytes, Bytes)>,
     /// The keys of the entries that lose their text.
     withdrawn: BTreeSet<Bytes>,
+    /// Those of them that lose their nick too.
+    forgotten: BTreeSet<Bytes>,
     /// For each place, the edits whose message the batch deletes: their seq, and that of the message.
     orphans: BTreeMap<Bytes, BTreeMap<u64, u64>>,
 }
@@ -178,6 +180,7 @@ impl<'a> RelatedEntries<'a> {
             roots: HashMap::new(),
             cleared: Vec::new(),
             withdrawn: BTreeSet::new(),
+            forgotten: BTreeSet::new(),
             orphans: BTreeMap::new(),
         }
     }
@@ -226,7 +229,7 @@ impl<'a> RelatedEntries<'a> {
                 };
                 self.changed.insert(change.key(place), Some(Bytes::new()));
                 if recalls {
-                    self.withdraw_text(place, target)?;
+                    self.withdraw_text(place, target, outline.header.forgets)?;
                 } else if self.is_recalled(place, target)? {
                     self.withdrawn.insert(key.clone());
                 }
@@ -439,8 +442,13 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
-    /// The text of a message and of all its edits has to go.
-    fn withdraw_text(&mut self, place: &[u8], target: u64) -> Result<(), StoreError> {
+    /// The text of a message and of all its edits has to go. With `forgets`, also their nicks.
+    fn withdraw_text(
+        &mut self,
+        place: &[u8],
+        target: u64,
+        forgets: bool,
+    ) -> Result<(), StoreError> {
         let (from, to) = related::edits(place, target);
         let written = self.changed.range(from.clone()..to.clone());
         let written = written.filter(|(_, value)| value.is_some());
@@ -456,9 +464,13 @@ impl<'a> RelatedEntries<'a> {
                 Related::Change { seq, .. } => Some(seq),
                 _ => None,
             });
-        let entries = edits.chain([target]);
-        self.withdrawn
-            .extend(entries.map(|seq| Bytes::from([place, &seq.to_be_bytes()].concat())));
+        for seq in edits.chain([target]) {
+            let key = Bytes::from([place, &seq.to_be_bytes()].concat());
+            if forgets {
+                self.forgotten.insert(key.clone());
+            }
+            self.withdrawn.insert(key);
+        }
         Ok(())
     }
 
@@ -468,6 +480,9 @@ impl<'a> RelatedEntries<'a> {
         for key in &self.withdrawn {
             without!(RecallErases => { break; });
             recalled::erase(self.read, key, out)?;
+            if self.forgotten.contains(key) {
+                recalled::blank(self.read, key, out)?;
+            }
         }
         for (key, value) in self.changed {
             match value {

@@ -127,7 +127,10 @@ impl Message {
 
     /// Applies an edit or a recall. Returns what users notice.
     pub(crate) fn change(&mut self, by: &Entry) -> Option<Change> {
-        if self.recalled {
+        if by.header.forgets && !self.entry.header.blank {
+            self.entry.blank();
+            self.forwarded_from = None;
+        } else if self.recalled {
             return None; // an edit does not bring the text back
         }
         if by.kind() == Kind::Recall {

@@ -4,7 +4,7 @@
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { NO_EXTRAS } from "../attachments.ts";
-import { bodyHash, follows, readEntry, type Entry } from "../entry.ts";
+import { blanked, bodyHash, follows, readEntry, type Entry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { hex, randomBytes, sameBytes } from "../ids.ts";
@@ -199,8 +199,10 @@ export abstract class Store {
     const bySeq = new Map(rows.map((row) => [row.seq, row]));
     const recalls = [...rows, ...(await db.changes(group, from, to))].filter((row) => row.recalls);
     for (const target of new Set(recalls.map((row) => row.target ?? 0))) {
-      const versions = [...(await this.#versions(db, group, target)), ...rows.filter((row) => (row.target ?? row.seq) === target)];
-      for (const row of versions) if (!row.recalls) bySeq.set(row.seq, await this.#withoutText(row));
+      const versions = [...(await this.#versions(db, group, target)), ...rows.filter((row) => row.seq === target || row.target === target)];
+      let reduced = erased;
+      for (const row of versions) if (row.recalls && readEntry(await this.#sealedEntry(row)).header.forgets) reduced = blanked;
+      for (const row of versions) if (!row.recalls || row.seq === target) bySeq.set(row.seq, await this.#withoutText(row, reduced));
     }
     await db.putEntries([...bySeq.values()].sort((a, b) => a.seq - b.seq));
     this.#kept += rows.length;
@@ -449,8 +451,8 @@ export abstract class Store {
     return false;
   }
 
-  async #withoutText(row: EntryRow): Promise<EntryRow> {
-    return { ...row, bytes: await this.#seal(toBinary(SealedEntrySchema, erased(await this.#sealedEntry(row)))) };
+  async #withoutText(row: EntryRow, reduced = erased): Promise<EntryRow> {
+    return { ...row, bytes: await this.#seal(toBinary(SealedEntrySchema, reduced(await this.#sealedEntry(row)))) };
   }
 
   /** Deletes what is too old, and the oldest tenth if there is too much. A wrong clock of the device deletes nothing. */

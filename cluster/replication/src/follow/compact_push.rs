@@ -54,6 +54,10 @@ pub(super) fn shrink(push: &GroupPush, before: Option<&Head>) -> Option<GroupPus
     if !moved && push.rows.is_empty() {
         return None;
     }
+    // Nobody can derive the chain of a blank entry.
+    if push.entries.iter().any(SealedEntry::is_blank) {
+        return None;
+    }
     let tombstones = before.map_or(0, |before| before.tombstones);
     if !push.gone.is_empty() || head.tombstones != tombstones {
         return None;

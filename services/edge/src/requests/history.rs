@@ -1,5 +1,7 @@
 //! Returns pages of a group's log.
 
+mod without_blanks;
+
 use std::sync::Arc;
 
 use folkmoot_ports::LogRange;
@@ -22,7 +24,10 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
     }
     match session.core.history_budget.reserve(&session.pages).await {
         Some(reservation) => {
-            let result = history(&session, &request).await;
+            let mut result = history(&session, &request).await;
+            if !session.reads_blanks {
+                result = result.map(|page| without_blanks::cut(page, is_backward(&request)));
+            }
             pending.reply_page(result, reservation).await;
         }
         None => {
@@ -86,9 +91,13 @@ async fn past_the_end(session: &Session, group: GroupId, range: &LogRange) -> Op
     (head.seq < range.after).then(|| empty(head.for_others()))
 }
 
+fn is_backward(request: &History) -> bool {
+    request.backward || (request.after == 0 && request.before > 0)
+}
+
 /// The part of the requested range that the member may see, or `None` if there is none.
 fn range(request: &History, visible_from: u64) -> Option<LogRange> {
-    let backward = request.backward || (request.after == 0 && request.before > 0);
+    let backward = is_backward(request);
     let after = request.after.max(visible_from - 1);
     if request.before > 0 && request.before <= after.saturating_add(1) {
         return None;

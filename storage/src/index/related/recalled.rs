@@ -7,8 +7,9 @@
 use bytes::Bytes;
 use folkmoot_wire::proto::{Kind, SealedEntry, StoredDedup};
 
-use super::RelatedEntries;
-use crate::index::outline::entry_of;
+use super::{RelatedEntries, latest_change};
+use crate::index::deleted;
+use crate::index::outline::{Outline, entry_of};
 use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
 
 /// Length of the hash in a deduplication record.
@@ -47,6 +48,22 @@ pub(super) fn erase(read: &dyn Read, key: &Bytes, out: &mut Batch) -> Result<(),
     Ok(())
 }
 
+/// Takes the nick out of an erased entry.
+pub(super) fn blank(read: &dyn Read, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
+    let stored = last_value(read, Table::Log, key, out)?;
+    let sealed = stored.and_then(|stored| value::decode_value::<SealedEntry>(stored).ok());
+    let Some(sealed) = sealed.filter(|sealed| !sealed.is_blank()) else {
+        return Ok(());
+    };
+    let (table, key) = (Table::Log, key.clone());
+    out.put(table, key.clone(), value::encode_value(&sealed.blanked()));
+    // A running purge may be about to delete the note of an earlier recall, so this needs its own.
+    match read.get(Table::Node, &keys::node::erased(&key))? {
+        Some(_) => deleted::note(read, &Op::Delete { table, key }, out),
+        None => Ok(()),
+    }
+}
+
 /// The key of the deduplication record of the entry with this key.
 pub(super) fn dedup_key(key: &[u8], sealed: &SealedEntry) -> Option<Bytes> {
     let (place, _) = entry_of(key)?;
@@ -81,22 +98,30 @@ pub(super) fn last_value(
     read.get(of, wanted)
 }
 
-/// Whether an entry is recalled, or an edit of a recalled message.
+/// An entry from another node, without what the recalls in this copy have removed.
 ///
 /// # Errors
 /// If the store fails.
-pub fn is_withdrawn(
+pub fn without_recalled(
     read: &dyn Read,
     place: &Place,
     seq: u64,
     sealed: &SealedEntry,
-) -> Result<bool, StoreError> {
+) -> Result<SealedEntry, StoreError> {
     let target = match sealed.decode_header() {
         Ok(header) if header.kind() == Kind::Edit => header.target,
         _ => seq,
     };
-    let changes = RelatedEntries::over(read);
-    changes.is_recalled(&place.key(), target)
+    let at = place.key();
+    if !RelatedEntries::over(read).is_recalled(&at, target)? {
+        return Ok(sealed.clone());
+    }
+    let recall = latest_change(read, place, target)?.unwrap_or_default();
+    let recall = read.get(Table::Log, &[&at[..], &recall.to_be_bytes()].concat())?;
+    Ok(match recall.as_ref().and_then(Outline::of) {
+        Some(recall) if recall.header.forgets => sealed.blanked(),
+        _ => sealed.erased(),
+    })
 }
 
 /// The keys, in the tables Log and Dedup, of entries whose former text may still be in the files

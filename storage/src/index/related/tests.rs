@@ -4,7 +4,7 @@ use folkmoot_wire::proto::{EntryHeader, Floor, Head, Kind, SealedEntry, Thread};
 use folkmoot_wire::{GroupId, RegionId, Slot};
 use prost::Message as _;
 
-use super::{latest_change, recalled_entries, replies, threads};
+use super::{latest_change, recalled_entries, replies, threads, without_recalled};
 use crate::{Batch, Indexed, MemStore, Place, Store, Table, check_index, keys, value};
 
 fn place() -> Place {
@@ -28,16 +28,26 @@ impl Log {
     }
 
     fn add(&mut self, kind: Kind, thread: u64, target: u64) -> u64 {
-        self.seq += 1;
-        let header = EntryHeader {
-            seq: self.seq,
+        self.append(EntryHeader {
             kind: kind as i32,
+            nick: "Ann".to_owned(),
             thread,
             target,
             ..EntryHeader::default()
-        };
+        })
+    }
+
+    fn entry(&self, seq: u64) -> SealedEntry {
+        let entry = crate::log::read_entry(&*self.store, &place().group, seq);
+        entry.unwrap().unwrap()
+    }
+
+    fn append(&mut self, mut header: EntryHeader) -> u64 {
+        self.seq += 1;
+        header.seq = self.seq;
         let sealed = SealedEntry {
             header: header.encode_to_vec().into(),
+            chain: vec![1; 32].into(),
             ..SealedEntry::default()
         };
         let mut batch = Batch::new();
@@ -164,4 +174,32 @@ fn a_cut_erases_the_edits_of_the_messages_that_it_deletes_and_a_snapshot_does_no
     assert_eq!(edits.map(erased), [true, false]);
     assert_eq!(recalled_entries(&*log.store, 10).unwrap().len(), 1);
     assert_eq!(check_index(&*log.store).unwrap(), Ok(0));
+}
+
+#[test]
+fn a_recall_that_forgets_blanks_entries_of_any_kind_and_a_repair_keeps_them_so() {
+    let mut log = Log::new();
+    let [join, message, other] =
+        [Kind::Join, Kind::Message, Kind::Message].map(|kind| log.add(kind, 0, 0));
+    let edit = log.add(Kind::Edit, 0, message);
+    let whole = log.entry(edit);
+    let repaired = |log: &Log| without_recalled(&*log.store, &place(), edit, &whole).unwrap();
+    assert_eq!(repaired(&log), whole);
+    let recall = log.add(Kind::Recall, 0, message);
+    assert_eq!(repaired(&log), whole.erased());
+    for target in [join, message, recall] {
+        log.append(EntryHeader {
+            kind: Kind::Recall as i32,
+            target,
+            forgets: true,
+            ..EntryHeader::default()
+        });
+    }
+    let nick = |seq| log.entry(seq).decode_header().unwrap().nick;
+    assert_eq!([join, message, edit, recall].map(nick), [""; 4]);
+    assert_eq!(nick(other), "Ann");
+    assert_eq!(repaired(&log), log.entry(edit));
+    assert_eq!(recalled_entries(&*log.store, 9).unwrap().len(), 4);
+    let second_notes = crate::deleted_ranges(&*log.store, &[], 9).unwrap();
+    assert_eq!(second_notes.len(), 2);
 }

@@ -65,6 +65,11 @@ impl Database {
     fn keep_one(&self, entry: &Entry) -> rusqlite::Result<()> {
         let (group, seq) = (entry.group, entry.seq());
         match self.entry(&group, seq)? {
+            // This device may never get the recall.
+            Some(known) if known.chain == entry.chain && entry.header.blank => {
+                self.unindex(&group, seq)?;
+                return self.replace(entry);
+            }
             Some(known) if known.chain == entry.chain => return Ok(()),
             // The edge has another history than before.
             Some(_) => self.forget(&group)?,
@@ -144,6 +149,15 @@ impl Database {
     fn refresh(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
         let changes = self.changes(group, seq)?;
         let recalled = changes.iter().any(|entry| entry.kind() == Kind::Recall);
+        if changes.iter().any(|entry| entry.header.forgets) {
+            self.unindex(group, seq)?;
+            let edits = changes.into_iter().filter(|by| by.kind() == Kind::Edit);
+            for mut entry in edits.chain(self.entry(group, seq)?) {
+                entry.blank();
+                self.replace(&entry)?;
+            }
+            return Ok(());
+        }
         let Some(entry) = self.entry(group, seq)? else {
             if recalled {
                 changes.into_iter().try_for_each(|edit| self.erase(edit))?;
@@ -209,9 +223,13 @@ impl Database {
         }
         entry.body = Bytes::new();
         entry.erased = true;
+        self.replace(&entry)
+    }
+
+    fn replace(&self, entry: &Entry) -> rusqlite::Result<()> {
         let update = "UPDATE entries SET entry = ?3 WHERE group_id = ?1 AND seq = ?2";
         let (group, seq) = (&entry.group.as_bytes()[..], entry.seq().cast_signed());
-        let values = params![group, seq, self.sealed(&entry)?];
+        let values = params![group, seq, self.sealed(entry)?];
         self.db.prepare_cached(update)?.execute(values).map(drop)
     }
 

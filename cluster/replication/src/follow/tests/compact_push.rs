@@ -165,3 +165,14 @@ fn the_head_of_a_removed_group_is_still_sent() {
     assert_eq!(known, Some(net.home.head(group(1))));
     assert_eq!(net.tails[0].follower.open_message(true).shard, SHARD.0);
 }
+
+#[test]
+fn a_push_with_a_blank_entry_keeps_its_chains() {
+    let mut net = settled();
+    net.home.say(group(1), user(2));
+    let mut push = net.home.pushes.last().expect("a push").clone();
+    let shrink = crate::follow::compact_push::shrink;
+    assert!(shrink(&push, None).is_some());
+    push.entries[0] = push.entries[0].blanked();
+    assert_eq!(shrink(&push, None), None);
+}
