@@ -4,6 +4,8 @@
 //!
 //! A copy that no client has open receives neither, so this also brings such copies up to date.
 
+mod catch_up;
+mod full;
 #[cfg(test)]
 mod tests;
 
@@ -27,6 +29,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::deps::node_number;
 use crate::environment::Blocking;
+use crate::follow::followers::FollowHandle;
 use crate::health::log_walk::LogWalk;
 use crate::replica::local_replica::LocalReplica;
 use crate::shared::Shared;
@@ -93,7 +96,8 @@ impl TextPurge {
         }
     }
 
-    /// Waits for `pause`, or until the disk is short of space that deleted entries still take.
+    /// Waits for `pause`, or until the disk is short of space that deleted entries still take. Full
+    /// purges run meanwhile, so that two purges never overlap.
     async fn wait(&self, pause: Duration) {
         let (view, me) = (
             &self.shared.read_router.view,
@@ -109,7 +113,16 @@ impl TextPurge {
                 }
             }
         };
-        let _ = timeout(pause, is_short).await;
+        let mut waited = std::pin::pin!(timeout(pause, is_short));
+        loop {
+            tokio::select! {
+                biased;
+                Some(request) = self.shared.purges.next_request() => {
+                    let _ = request.send(self.purge_fully().await);
+                }
+                _ = &mut waited => return,
+            }
+        }
     }
 
     /// Returns the number of recalled entries and deleted ranges whose former texts are gone.
@@ -174,22 +187,22 @@ impl TextPurge {
     ) -> Result<(), StoreError> {
         let key = keys::node::purge(voter.id);
         let upto = node_number(&*self.shared.store, &key)?;
-        let purged = async {
-            while !matches!(voter.raft.purge(upto).await, Ok(true)) {
-                sleep(PURGE_AGAIN).await;
-            }
-        };
-        let is_purged = upto > 0 && timeout(PURGE, purged).await.is_ok();
+        let is_purged = upto > 0 && purge_raft_log(voter, upto).await;
         if has_entries {
             // Before the files are rewritten: afterwards, nothing else tells of these texts.
-            let applied = voter.raft.status().last_applied;
-            let mut batch = Batch::new();
-            batch.put(Table::Node, key, applied.to_be_bytes().to_vec());
-            self.shared.store.write(batch)?;
+            self.note_commands(voter)?;
         } else if is_purged {
             done.delete(Table::Node, key);
         }
         Ok(())
+    }
+
+    /// Lets the next purge remove the commands that a replica has applied by now.
+    fn note_commands(&self, voter: &LocalReplica) -> Result<(), StoreError> {
+        let applied = voter.raft.status().last_applied.to_be_bytes();
+        let mut batch = Batch::new();
+        batch.put(Table::Node, keys::node::purge(voter.id), applied.to_vec());
+        self.shared.store.write(batch)
     }
 
     /// Rewrites the files of the journal without the purged commands.
@@ -231,18 +244,33 @@ impl TextPurge {
         }
         follower.want(group).await;
         let updated = self.shared.read_router.wait_for_home(shard, group).await;
-        if self.shared.followers.wanted_of(&group).is_none() {
-            follower.unwant(group);
-            // A client may have opened the group in between.
-            if self.shared.followers.wanted_of(&group) == Some(shard.id) {
-                follower.want(group).await;
-            }
-        }
+        stop_following(&self.shared, &follower, shard, group).await;
         match updated {
             Err(fault) if fault.code == Code::Unavailable => Err(fault),
             _ => Ok(()),
         }
     }
+}
+
+/// No longer follows a group in full, unless a client has it open.
+async fn stop_following(shared: &Shared, follower: &FollowHandle, shard: &Shard, group: GroupId) {
+    if shared.followers.wanted_of(&group).is_none() {
+        follower.unwant(group);
+        // A client may have opened the group in between.
+        if shared.followers.wanted_of(&group) == Some(shard.id) {
+            follower.want(group).await;
+        }
+    }
+}
+
+/// Returns whether the commands up to this index have left the Raft log in time.
+async fn purge_raft_log(voter: &LocalReplica, upto: u64) -> bool {
+    let purged = async {
+        while !matches!(voter.raft.purge(upto).await, Ok(true)) {
+            sleep(PURGE_AGAIN).await;
+        }
+    };
+    timeout(PURGE, purged).await.is_ok()
 }
 
 /// Visits the logs that are left of a walk, several at once. Returns false if it stopped before the

@@ -17,9 +17,10 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ops::audit_export;
 use folkmoot_ports::ClusterPort;
+use folkmoot_ports::restored::setting;
 use folkmoot_wire::entry::SALT_LEN;
-use folkmoot_wire::proto::{Append, Kind, command};
-use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
+use folkmoot_wire::proto::{self, Append, Kind, command, outcome};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, RegionId, limits};
 use parking_lot::Mutex;
 use serde_json::{Map, Value};
 use tokio::sync::Notify;
@@ -84,6 +85,39 @@ impl AuditLog {
     /// `unavailable` when neither the record nor the disk takes it.
     pub async fn record(&self, entry: Entry) -> Result<(), Fault> {
         self.write(self.identified(entry)).await
+    }
+
+    /// Writes an entry into the record of a region, whole and never to the disk. Returns its seq.
+    pub(crate) async fn certify(&self, region: RegionId, entry: Entry) -> Result<u64, Fault> {
+        let placement = self.cluster_port.placement();
+        let mut regions = placement.state().regions.iter();
+        let named = regions.find(|known| known.id == u32::from(region.0));
+        let entry = Entry {
+            region: named.ok_or(Code::UnknownRegion)?.name.clone(),
+            ..self.identified(entry)
+        };
+        match self
+            .append(GroupId::audit_log(region), &entry)
+            .await?
+            .result
+        {
+            Some(outcome::Result::Committed(committed)) => Ok(committed.seq),
+            _ => Err(Code::Internal.into()),
+        }
+    }
+
+    /// Stands for a name without an id, such as `sub:ann`: the log keeps everything for ever. The hash
+    /// has a secret key, so that the readers of an export cannot try names.
+    #[must_use]
+    pub fn pseudonym(&self, name: &str) -> String {
+        let placement = self.cluster_port.placement();
+        let secret = setting(placement.state(), "jwt_secret");
+        if secret.is_empty() {
+            return HIDDEN.to_owned();
+        }
+        let key = blake3::derive_key("folkmoot v1 audit names", secret.as_bytes());
+        let hash = blake3::keyed_hash(&key, name.as_bytes());
+        format!("hash:{}", hex::encode(&hash.as_bytes()[..12]))
     }
 
     /// Writes the entry before an action. Pass the returned entry, with the result, to
@@ -246,6 +280,10 @@ impl AuditLog {
     }
 
     async fn commit(&self, entry: &Entry) -> Result<(), Fault> {
+        self.append(self.own_record()?, entry).await.map(drop)
+    }
+
+    async fn append(&self, record: GroupId, entry: &Entry) -> Result<proto::Outcome, Fault> {
         let json = serde_json::to_string(entry);
         let json = json.map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
         let (hlc, node) = (self.cluster_port.stamp()?, self.cluster_port.node());
@@ -267,8 +305,8 @@ impl AuditLog {
             body: audit_export::body(json),
             ..Append::default()
         };
-        let (record, op) = (self.own_record()?, command::Op::AppendRecord(append));
-        self.cluster_port.propose(record, op).await.map(drop)
+        let op = command::Op::AppendRecord(append);
+        self.cluster_port.propose(record, op).await
     }
 
     fn own_record(&self) -> Result<GroupId, Fault> {

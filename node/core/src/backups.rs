@@ -22,7 +22,7 @@ use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
 use folkmoot_ports::restored::{is_paused, setting};
 use folkmoot_replication::placement::FOUNDER;
-use folkmoot_wire::{Code, Fault, NodeId, ShardId};
+use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -177,6 +177,31 @@ impl Backups {
         let since_ms = settings::live_since_ms(self.node.cluster.view.placement().state());
         live::claim(&repository, since_ms).await?;
         Ok(repository)
+    }
+
+    /// Notes an erasure, so that a restore repeats it. Returns whether a backup has the note. One that
+    /// is turned off gets it if possible: it can still be restored, but its place may be gone.
+    pub(crate) async fn note_erasure(
+        &self,
+        user: UserId,
+        all_groups: bool,
+        wait: Duration,
+    ) -> anyhow::Result<bool> {
+        let placement = self.node.cluster.view.placement();
+        let Some(settings) = Settings::of(placement.state()) else {
+            return Ok(false);
+        };
+        // A trial must not erase people from the real cluster.
+        folkmoot_ports::restored::check_live(placement.state())?;
+        let note = async {
+            let repository = self.open(&settings).await?;
+            folkmoot_backup::erased::note(&repository, user, all_groups).await
+        };
+        let late = |_| Err(anyhow::anyhow!("the backup does not answer"));
+        match timeout(wait, note).await.unwrap_or_else(late) {
+            Err(error) if settings.series.is_some() => Err(error),
+            noted => Ok(noted.is_ok()),
+        }
     }
 
     /// Writes backups whenever the cluster has a place for them. Runs until it is dropped.

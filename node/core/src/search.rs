@@ -93,6 +93,17 @@ impl NodeSearch {
         })
     }
 
+    /// Removes the words of deleted messages from the files of the index now.
+    pub(crate) async fn purge(&self) -> Result<(), Fault> {
+        if let Some(indexer) = &self.indexer
+            && !indexer.purge().await
+        {
+            let detail = "the search index is behind or busy, or its disk is too full";
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
+        Ok(())
+    }
+
     /// Stops indexing. Call it before the store closes.
     pub fn stop(&self) {
         if let Some(indexer) = &self.indexer {

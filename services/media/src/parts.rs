@@ -54,6 +54,23 @@ impl Parts {
         })
     }
 
+    /// Deletes all parts now. The cache would take its time.
+    pub(crate) async fn clear(&self) -> io::Result<()> {
+        self.kept.invalidate_all();
+        let end = self.next.load(Ordering::Relaxed);
+        let mut files = tokio::fs::read_dir(&self.folder).await?;
+        while let Some(file) = files.next_entry().await? {
+            let number = file.file_name().to_string_lossy().parse::<u64>();
+            if number.is_ok_and(|number| number < end)
+                && let Err(error) = tokio::fs::remove_file(file.path()).await
+                && error.kind() != io::ErrorKind::NotFound
+            {
+                return Err(error);
+            }
+        }
+        Ok(())
+    }
+
     /// A part of a file, from the cache or from `fetch`. Several readers cause one fetch.
     pub(crate) async fn get<F>(&self, part: Part, fetch: impl Fn() -> F) -> Result<Bytes, Fault>
     where

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_ports::restored;
-use folkmoot_wire::proto::{GetMessages, Kind, NodeRecord, SealedEntry, StoredObject};
+use folkmoot_wire::proto::{GetMessages, Kind, MetaState, NodeRecord, SealedEntry, StoredObject};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
 use futures_util::stream::StreamExt;
 
@@ -47,21 +47,26 @@ impl Media {
         if let Err(error) = self.uploads.delete_untouched(before_ms) {
             tracing::warn!(%error, "cannot delete abandoned uploads");
         }
-        let me = self.cluster_port.node();
         let placement = self.cluster_port.placement();
         let state = placement.state();
         // A cluster that was restored for a trial may share its bucket with the real one.
         if restored::is_paused(state) {
             return;
         }
+        for owner in self.searched_owners(state, now_ms) {
+            self.search_owner(owner, before_ms).await;
+        }
+    }
+
+    /// The nodes whose files this node searches now.
+    pub(crate) fn searched_owners(&self, state: &MetaState, now_ms: u64) -> BTreeSet<NodeId> {
+        let me = self.cluster_port.node();
         let mut owners = BTreeSet::from([me]);
         owners.extend(restored::inherited_files(state, me));
         if self.records.objects.is_shared() {
             owners.extend(adopted_nodes(&state.nodes, state.next_node, me, now_ms));
         }
-        for owner in owners {
-            self.search_owner(owner, before_ms).await;
-        }
+        owners
     }
 
     async fn search_owner(&self, owner: NodeId, before_ms: u64) {
@@ -113,7 +118,7 @@ impl Media {
         }
     }
 
-    async fn search_group(
+    pub(crate) async fn search_group(
         &self,
         group: GroupId,
         mut files: Files,

@@ -129,6 +129,11 @@ impl Feed {
         !self.behind.is_empty() || !self.sweeps.is_empty()
     }
 
+    /// Whether the index has all changes up to the last pass.
+    pub(crate) fn is_current(&self) -> bool {
+        !self.has_work() && self.stalled.is_empty()
+    }
+
     /// What the last pass has reached.
     pub(crate) fn coverage(&self) -> Coverage {
         Coverage {

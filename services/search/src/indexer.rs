@@ -109,6 +109,20 @@ impl Indexer {
         self.changes.request(|work| work.rebuilds = true);
     }
 
+    /// Removes the words of all messages that the store has lost by now from the files. Returns false
+    /// if some may be left: the index is behind or busy, or its disk is too full.
+    pub async fn purge(&self) -> bool {
+        // A merge that was running during the first purge may have copied such words.
+        for _ in 0..2 {
+            let (request, purged) = tokio::sync::oneshot::channel();
+            (self.changes).request(|work| work.purge_request = Some(request));
+            if purged.await.is_err() {
+                return false;
+            }
+        }
+        true
+    }
+
     /// Ends the thread after its current pass. Call it before the store closes.
     pub fn stop(&self) {
         self.changes.request(|work| work.stops = true);

@@ -18,6 +18,8 @@ const LEASE: &[u8] = b"lease/";
 const ERASED: &[u8] = b"erased/";
 const PURGE: &[u8] = b"purge/";
 const CUT: &[u8] = b"cut/";
+const WAITING_ERASURE: &[u8] = b"erasure/waiting/";
+const PURGED_ERASURE: &[u8] = b"erasure/purged/";
 
 /// The number of this node's last start: u64.
 pub const INCARNATION: &[u8] = b"incarnation";
@@ -218,4 +220,23 @@ pub fn all_cut() -> (Bytes, Bytes) {
 #[must_use]
 pub fn purge(shard: ShardId) -> Bytes {
     Bytes::from([PURGE, &shard.0.to_be_bytes()].concat())
+}
+
+/// Exists until this node has purged its files after an erasure. `erasure` is also the value: the
+/// user (16), and the end of the sweep as u64.
+#[must_use]
+pub fn waiting_erasure(erasure: &[u8]) -> Bytes {
+    Bytes::from([WAITING_ERASURE, erasure].concat())
+}
+
+/// The keys of all records of [`waiting_erasure`].
+#[must_use]
+pub fn waiting_erasures() -> (Bytes, Bytes) {
+    super::prefix_range(WAITING_ERASURE)
+}
+
+/// When that purge ended, in milliseconds since 1970: u64.
+#[must_use]
+pub fn purged_erasure(erasure: &[u8]) -> Bytes {
+    Bytes::from([PURGED_ERASURE, erasure].concat())
 }

@@ -23,6 +23,11 @@ const MEMTABLE_BLOOM: f64 = 0.02;
 /// option, but accepts it by name.
 const NEIGHBOURS: &str = "memtable_batch_lookup_optimization=true";
 
+/// The manifest has the first and the last key of each file, also of deleted files, and some keys
+/// contain nicks. With these options, each change of the files begins a new manifest.
+const SHORT_MANIFEST: &str =
+    "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=0";
+
 /// Keys with the same prefix are often written in ascending order. With this option, a memtable
 /// remembers for each prefix where it has inserted the last key, and begins there.
 fn in_order(prefix: usize) -> String {
@@ -162,7 +167,7 @@ impl Spec {
 
 /// Options of the database as a whole.
 pub(super) fn database(options: &RocksOptions, cache: &Cache) -> Options {
-    let mut db = Options::default();
+    let mut db = with(Options::default(), SHORT_MANIFEST);
     db.create_if_missing(true);
     db.create_missing_column_families(true);
     db.set_paranoid_checks(true);
@@ -252,7 +257,7 @@ pub(super) fn reads() -> ReadOptions {
 #[cfg(test)]
 #[test]
 fn rocksdb_knows_the_named_options() {
-    for name in [NEIGHBOURS, &in_order(16)] {
+    for name in [NEIGHBOURS, SHORT_MANIFEST, &in_order(16)] {
         let known = Options::default().get_options_from_string(name);
         assert!(known.is_ok(), "{name}");
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::{Mutex, RwLock};
@@ -20,6 +21,10 @@ self_cell!(
         dependent: Snapshot,
     }
 );
+
+/// How often a rewrite looks whether the snapshots have ended, and the pause in between.
+const LOOKS: u32 = 200;
+const LOOK_AGAIN: Duration = Duration::from_millis(10);
 
 type Slot = Arc<RwLock<Option<OwnedSnapshot>>>;
 
@@ -53,6 +58,18 @@ impl Snapshots {
             health: Arc::clone(health),
             all: Arc::clone(self),
         })
+    }
+
+    /// Waits a moment for the end of the snapshots that exist now. Returns whether they have ended.
+    pub(super) fn outlast(&self) -> bool {
+        let next = self.0.lock().next;
+        for _ in 0..LOOKS {
+            if self.0.lock().slots.range(..next).next().is_none() {
+                return true;
+            }
+            std::thread::sleep(LOOK_AGAIN);
+        }
+        false
     }
 
     /// Ends all snapshots, after waiting for current reads. When this returns, no

@@ -232,3 +232,34 @@ fn a_rewrite_that_breaks_off_is_an_error() {
     let error = rewrite(Table::Log, 2, 3).unwrap_err().to_string();
     assert!(error.contains("could not rewrite the files"), "{error}");
 }
+
+#[test]
+fn a_deleted_key_leaves_the_manifest_too_but_not_while_a_snapshot_shows_it() {
+    const NICK: &str = "q7zt0vxkb3mwc9rf";
+    fn has_nick(path: &std::path::Path) -> bool {
+        match std::fs::read_dir(path) {
+            Ok(items) => items.flatten().any(|item| has_nick(&item.path())),
+            Err(_) => {
+                String::from_utf8_lossy(&std::fs::read(path).unwrap_or_default()).contains(NICK)
+            }
+        }
+    }
+    let folder = tempfile::tempdir().unwrap();
+    let store = RocksStore::open(folder.path(), &RocksOptions::default()).unwrap();
+    let rewrite = |table| store.rewrite(table, &[(vec![0].into(), vec![255].into())]);
+    let mut batch = Batch::new();
+    batch.put(Table::Index, NICK, "");
+    batch.put(Table::Node, "other", "");
+    store.write(batch).unwrap();
+    rewrite(Table::Index).unwrap();
+    let snapshot = store.snapshot();
+    let mut batch = Batch::new();
+    batch.delete(Table::Index, NICK);
+    store.write(batch).unwrap();
+    assert!(rewrite(Table::Index).is_err() && has_nick(folder.path()));
+    drop(snapshot);
+    rewrite(Table::Index).unwrap();
+    rewrite(Table::Node).unwrap();
+    store.close().unwrap();
+    assert!(!has_nick(folder.path()));
+}

@@ -206,10 +206,11 @@ pub(super) async fn client_token(
         .cluster
         .cluster_port
         .find_user(&running.issuer, sub);
-    notes.target(match tokio::time::timeout(FIND_WAIT, found).await {
+    let person = match tokio::time::timeout(FIND_WAIT, found).await {
         Ok(Ok(Some(user))) => user.to_string(),
-        _ => format!("sub:{sub}"),
-    });
-    tracing::info!(sub, seconds, "an operator created a client token");
+        _ => running.audit.pseudonym(&format!("sub:{sub}")),
+    };
+    tracing::info!(person, seconds, "an operator created a client token");
+    notes.target(person);
     Ok(Json(json!({ "token": token })))
 }

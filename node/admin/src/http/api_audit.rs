@@ -28,6 +28,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("GET users/{user}/export", "person.export"),
     ("HEAD users/{user}/export", "person.export"),
     ("PATCH users/{user}", "person.change"),
+    ("DELETE users/{user}", "person.erase"),
     ("DELETE users/{user}/sessions", "person.sign_out"),
     ("PUT users/{user}/picture", "person.set_picture"),
     ("DELETE users/{user}/picture", "person.remove_picture"),
@@ -111,11 +112,10 @@ pub(super) async fn watch(
         peer.and_then(|peer| behind_proxies(&watcher.proxies, peer.0.ip(), &parts.headers));
     let mut target = Vec::new();
     for (name, value) in variables {
-        let user = match name == "user" && value.parse::<UserId>().is_err() {
+        target.push(match name == "user" && value.parse::<UserId>().is_err() {
             true => watcher.user(&application, &value).await,
-            false => None,
-        };
-        target.push(user.unwrap_or(value));
+            false => value,
+        });
     }
     let entry = Entry {
         key: Some(application.name),
@@ -130,10 +130,11 @@ pub(super) async fn watch(
 }
 
 impl Watcher {
-    async fn user(&self, application: &Application, name: &str) -> Option<String> {
+    /// The id of the person with this name, or else a pseudonym.
+    async fn user(&self, application: &Application, name: &str) -> String {
         let asker = Asker::Application(&application.realm);
         let found = find_person(&*self.node.cluster.cluster_port, asker, name).await;
-        Some(found.ok()?.to_string())
+        found.map_or_else(|_| self.audit.pseudonym(name), |user| user.to_string())
     }
 
     async fn act(

@@ -23,7 +23,7 @@ const BACKLOG: u16 = 0;
 const LIMIT: usize = 50;
 
 /// Selects actions. Empty fields select all.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default)]
 pub struct Filter {
     pub person: String,
@@ -31,6 +31,9 @@ pub struct Filter {
     /// The beginning of the action's name.
     action: String,
     target: String,
+    /// What stands in the log if the target is a name.
+    #[serde(skip)]
+    pseudonym: Option<String>,
     since_ms: u64,
     until_ms: u64,
     limit: usize,
@@ -41,8 +44,9 @@ pub struct Filter {
 impl Filter {
     fn selects(&self, entry: &Entry) -> bool {
         let is = |wanted: &str, value: Option<&str>| wanted.is_empty() || value == Some(wanted);
+        let is_part = |part: &str| part == self.target || Some(part) == self.pseudonym.as_deref();
         let is_target = self.target.is_empty()
-            || entry.target.split(' ').any(|part| part == self.target)
+            || entry.target.split(' ').any(is_part)
             || entry.target == self.target
             || entry.new.get(&self.target).is_some();
         is(&self.person, entry.person.as_deref())
@@ -86,6 +90,10 @@ struct Source {
 impl AuditLog {
     /// Reads a page. It is short if few of the entries that it has looked at match.
     pub async fn search(&self, filter: &Filter) -> Result<Page, Fault> {
+        let filter = &Filter {
+            pseudonym: Some(self.pseudonym(&filter.target)),
+            ..filter.clone()
+        };
         let placement = self.cluster_port.placement();
         let regions = placement.state().regions.iter();
         let regions = regions.filter(|region| region.made);

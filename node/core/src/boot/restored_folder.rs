@@ -27,7 +27,7 @@ use folkmoot_wire::proto::MetaState;
 use prost::Message;
 use serde_json::json;
 
-use super::media;
+use super::{media, repeated_erasures};
 use crate::audit::{AuditLog, Entry, Way};
 use crate::config::Config;
 
@@ -162,6 +162,7 @@ impl Restore<'_> {
         let restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;
         let (owners, named) = (FOUNDER.0..plan.meta.next_node, &restored.named_files);
         let files = self.place.fill(reader, owners, named, plan.at_ms).await?;
+        repeated_erasures::leave(&reader.repository, folder).await?;
         let identity = self.founder(former, &restored.meta)?;
         AuditLog::leave(folder.path(), self.audit_entry(&identity, now_ms))?;
         let ca = ClusterCa::from_pem(&self.kit.ca_certificate, &self.kit.ca_key)?;

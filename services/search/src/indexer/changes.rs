@@ -7,6 +7,7 @@ use std::time::Instant;
 use folkmoot_storage::{Change, Place, Store, Table, WriteHook, keys};
 use folkmoot_wire::GroupId;
 use parking_lot::{Condvar, Mutex};
+use tokio::sync::oneshot;
 
 use crate::feed::{Area, is_conversation};
 
@@ -24,6 +25,8 @@ pub(super) struct Work {
     pub(super) frees_files: bool,
     /// The purge can take its next segment.
     pub(super) continues_purge: bool,
+    /// Asks for a purge now, and hears if it has left nothing.
+    pub(super) purge_request: Option<oneshot::Sender<()>>,
     pub(super) stops: bool,
     /// This and the next field stay when the thread takes the work.
     pub(super) areas: Option<Vec<Area>>,

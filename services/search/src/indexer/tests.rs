@@ -336,3 +336,28 @@ fn a_shortage_of_the_system_is_no_damage() {
         assert!(!is_damage(&error(number)), "{number}");
     }
 }
+
+#[tokio::test]
+async fn a_requested_purge_says_whether_words_are_left() {
+    static FREE: AtomicU64 = AtomicU64::new(0);
+    let node = Node::new();
+    for text in ["secret", "public"] {
+        node.append(group(1), Kind::Message, 0, text);
+    }
+    let indexer = node.start_on_disk(NEVER, |_| FREE.load(Ordering::Relaxed));
+    until("the index", || {
+        let status = indexer.status();
+        (status.state, status.messages) == (IndexState::Ready, 2)
+    });
+    let has_word = || {
+        let index = Arc::clone(&indexer.coverage().unwrap().index);
+        let term = Term::from_field_text(index.fields.words, "secret");
+        index.reader.searcher().doc_freq(&term).unwrap() > 0
+    };
+    node.append(group(1), Kind::Recall, 1, "");
+    assert!(!indexer.purge().await && has_word(), "the disk is full");
+    FREE.store(u64::MAX, Ordering::Relaxed);
+    let purged = async { while !indexer.purge().await {} };
+    tokio::time::timeout(PATIENCE, purged).await.unwrap();
+    assert!(!has_word());
+}

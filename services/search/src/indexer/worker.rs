@@ -13,6 +13,7 @@ use folkmoot_storage::Store;
 use parking_lot::Mutex;
 use tantivy::TantivyError;
 use tantivy::index::SegmentId;
+use tokio::sync::oneshot;
 
 use super::changes::Work;
 use super::{IndexOptions, IndexState, Published};
@@ -45,6 +46,8 @@ pub(super) struct Worker {
     to_rewrite: Option<Vec<SegmentId>>,
     /// Waits for a rewrite of the purge, or verifies the checksums.
     purging: Option<JoinHandle<()>>,
+    /// Who has asked for the running purge, and the segments that must go.
+    requested: Option<(oneshot::Sender<()>, Vec<SegmentId>)>,
 }
 
 impl Worker {
@@ -64,6 +67,7 @@ impl Worker {
             failures: 0,
             to_rewrite: None,
             purging: None,
+            requested: None,
         }
     }
 
@@ -74,7 +78,8 @@ impl Worker {
                 true => Instant::now(),
                 false => self.purge_at,
             };
-            let work = self.options.changes.take(until);
+            let mut work = self.options.changes.take(until);
+            let request = work.purge_request.take();
             if work.stops {
                 return;
             }
@@ -85,11 +90,19 @@ impl Worker {
                 thread::sleep(Duration::from_millis(100));
                 continue;
             };
-            match without_panic(|| self.pass(&work, areas, end)) {
+            let passed = without_panic(|| {
+                self.pass(&work, areas, end)?;
+                match request.filter(|_| !work.is_paused) {
+                    Some(request) => self.begin_requested_purge(request),
+                    None => Ok(()),
+                }
+            });
+            match passed {
                 Ok(()) => self.failures = 0,
                 Err(error) => {
                     tracing::error!(%error, "cannot update the search index: checking its files, and trying again");
                     (self.current, self.next, self.to_rewrite) = (None, None, None);
+                    self.requested = None;
                     self.failures += 1;
                 }
             }
@@ -154,6 +167,19 @@ impl Worker {
         Ok(())
     }
 
+    /// Drops the request unless the index has all changes and does nothing else.
+    fn begin_requested_purge(&mut self, request: oneshot::Sender<()>) -> tantivy::Result<()> {
+        let is_free = self.next.is_none() && self.to_rewrite.is_none();
+        let Some(feed) = (self.current.as_mut()).filter(|feed| is_free && feed.is_current()) else {
+            return Ok(());
+        };
+        feed.delete_other_groups()?;
+        let segments = feed.writer.segments_to_rewrite()?;
+        self.requested = Some((request, segments.clone()));
+        self.to_rewrite = Some(segments);
+        self.continue_purge()
+    }
+
     /// Opens the oldest index, or replaces it with an empty one if it is damaged. Deletes newer ones:
     /// their rebuild did not end.
     fn open(&mut self, is_suspected: bool) -> tantivy::Result<Index> {
@@ -210,6 +236,13 @@ impl Worker {
                 segments = left.len(),
                 "the disk is too full to remove the words of deleted messages from the search index: they stay until a later purge"
             );
+        }
+        if let Some((request, segments)) = self.requested.take_if(|_| rewrite.is_none()) {
+            feed.writer.free_files()?;
+            if segments.iter().all(|old| index.segment_bytes(*old) == 0) {
+                let _ = request.send(());
+            }
+            return Ok(());
         }
         let changes = Arc::clone(&self.options.changes);
         let finish = move || {

@@ -1,0 +1,21 @@
+//! What an erasure needs of the program around the cluster: its backup, its files and its audit log.
+
+use async_trait::async_trait;
+use folkmoot_wire::{Fault, UserId};
+
+/// Makes an erasure last, and certifies it.
+#[async_trait]
+pub trait ErasureProof: Send + Sync {
+    /// Notes the erasure in the backup, so that a restore repeats it. Repeating the call costs little.
+    ///
+    /// # Errors
+    /// When the backup fails, and under a hold. The sweep can go on: the certificate waits for the note.
+    async fn note(&self, user: UserId) -> Result<(), Fault>;
+
+    /// Makes all nodes purge their files, once the sweep has ended. When all have, it writes the
+    /// certificate, and returns its seq in the audit log of the user's region.
+    ///
+    /// # Errors
+    /// When the user's home or the audit log does not answer.
+    async fn certify(&self, user: UserId) -> Result<Option<u64>, Fault>;
+}

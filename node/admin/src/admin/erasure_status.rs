@@ -1,0 +1,85 @@
+//! Shows how far an erasure is, and its certificate.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, State};
+use folkmoot_node_core::boot::Running;
+use folkmoot_node_core::erasures::Status;
+use folkmoot_ops::audit_export::Line;
+use folkmoot_ports::LogRange;
+use folkmoot_ports::erasure::progress;
+use folkmoot_wire::proto::SweepWait;
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use serde_json::{Value, json};
+
+use super::roles::find_person;
+use super::state::{Admin, Refusal};
+
+pub(super) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Path(person): Path<String>,
+) -> Result<Json<Value>, Refusal> {
+    let running = &admin.running;
+    let user = match person.parse() {
+        Ok(user) => user,
+        Err(_) => find_person(running, &person).await?,
+    };
+    let sweep = progress(&*running.node.cluster.cluster_port, user).await?;
+    let Some(sweep) = sweep.filter(|sweep| sweep.erases) else {
+        let detail = "nobody has erased this person. After an erasure, give the id: the name may belong to a new user";
+        return Err(Fault::new(Code::TargetNotFound, detail).into());
+    };
+    let reached = sweep.progress.clone().unwrap_or_default();
+    let (mut status, mut certified) = (Status::default(), Value::Null);
+    let state = if sweep.ended_ms == 0 {
+        match reached.waits_for() {
+            SweepWait::Nothing => "sweeping",
+            SweepWait::Hold => "held",
+            SweepWait::Packets | SweepWait::Region => "waiting",
+        }
+    } else if sweep.certificate == 0 {
+        status = running.erasures.status(user, &sweep).await;
+        "purging"
+    } else {
+        certified = certificate(running, user, sweep.certificate).await?;
+        "certified"
+    };
+    Ok(Json(json!({
+        "id": user.to_string(),
+        "state": state,
+        "detail": reached.detail,
+        "groups": reached.groups,
+        "groups_done": reached.groups_done,
+        "nodes": status.nodes,
+        "backup_error": status.backup_error,
+        "certificate": certified,
+    })))
+}
+
+/// The values of a certificate, with its place in the audit log.
+async fn certificate(running: &Running, user: UserId, seq: u64) -> Result<Value, Fault> {
+    let record = GroupId::audit_log(user.region());
+    let range = LogRange {
+        after: seq - 1,
+        before: seq + 1,
+        limit: 1,
+        max_bytes: limits::PAGE_BYTES,
+        backward: false,
+        reader: None,
+    };
+    let slice = running.audit.read(record, range).await?;
+    let found = slice.entries.first().and_then(|sealed| {
+        let line = Line::of(&running.identity.cluster, record, sealed)?;
+        let entry: Value = serde_json::from_str(&line.entry).ok()?;
+        let mut values = entry["new"].as_object()?.clone();
+        for name in ["region", "time_ms"] {
+            values.insert(name.to_owned(), entry[name].clone());
+        }
+        values.insert("seq".to_owned(), seq.into());
+        values.insert("hash".to_owned(), line.hash.into());
+        (entry["target"] == user.to_string()).then_some(Value::Object(values))
+    });
+    let detail = "this node's copy of the audit log lacks the certificate: try again";
+    found.ok_or_else(|| Fault::new(Code::Unavailable, detail))
+}

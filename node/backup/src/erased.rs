@@ -1,0 +1,78 @@
+//! The people whom a restore must erase again. Each has an empty object, which stays for ever:
+//! somebody may bring back weeks that the backup has deleted.
+
+use folkmoot_wire::UserId;
+use serde::{Deserialize, Serialize};
+
+use crate::repository::Repository;
+
+const ERASED: &str = "erased";
+/// Follows the id if the erasure has searched all groups.
+const ALL_GROUPS: &str = "-all";
+
+/// An erasure, as a restore repeats it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Erased {
+    /// The id of the person.
+    pub user: String,
+    pub all_groups: bool,
+}
+
+/// Notes an erasure. A repetition writes the same object.
+///
+/// # Errors
+/// When the repository fails.
+pub async fn note(repository: &Repository, user: UserId, all_groups: bool) -> anyhow::Result<()> {
+    let end = if all_groups { ALL_GROUPS } else { "" };
+    let label = format!("{ERASED}/{user}{end}");
+    repository.put(&label, Vec::new()).await.map(drop)
+}
+
+/// All noted erasures. A name without the right hash is none: whoever can only write to the bucket
+/// must not erase people.
+///
+/// # Errors
+/// When the repository fails.
+pub async fn list(repository: &Repository) -> anyhow::Result<Vec<Erased>> {
+    let objects = repository.storage.list(ERASED).await?;
+    let noted = objects.iter().filter_map(|object| {
+        let (label, hash) = object.name.rsplit_once('.')?;
+        let (_, name) = label.split_once('/')?;
+        let of_all = name.strip_suffix(ALL_GROUPS);
+        (repository.key.hash(label, &[]) == hash).then(|| Erased {
+            user: of_all.unwrap_or(name).to_owned(),
+            all_groups: of_all.is_some(),
+        })
+    });
+    Ok(noted.collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+    use crate::tests::backup_in;
+
+    #[tokio::test]
+    async fn only_the_notes_of_the_cluster_count() {
+        let folder = tempfile::tempdir().unwrap();
+        let repository = backup_in(folder.path()).await.repository;
+        let [ann, bob] = [1, 2].map(|n| UserId::new(RegionId(1), Slot(1), [n; 11]));
+        assert_eq!(list(&repository).await.unwrap(), []);
+        for _ in 0..2 {
+            note(&repository, ann, true).await.unwrap();
+        }
+        let storage = &repository.storage;
+        let name = storage.list(ERASED).await.unwrap().remove(0).name;
+        let renamed = name.replace(&ann.to_string(), &bob.to_string());
+        for other in [&renamed, "erased/Thumbs.db"] {
+            storage.put(other, Vec::new()).await.unwrap();
+        }
+        let expected = Erased {
+            user: ann.to_string(),
+            all_groups: true,
+        };
+        assert_eq!(list(&repository).await.unwrap(), [expected]);
+    }
+}

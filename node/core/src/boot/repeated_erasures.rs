@@ -1,0 +1,168 @@
+//! A restore can bring back people who were erased after its time. It leaves their ids in a file,
+//! and the node erases them again before it serves anybody.
+
+use std::io::ErrorKind;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use anyhow::Context;
+use async_trait::async_trait;
+use folkmoot_backup::erased::{self, Erased};
+use folkmoot_backup::repository::Repository;
+use folkmoot_ops::Folder;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::access::{self, By, Change};
+use folkmoot_ports::erasure::progress;
+use folkmoot_replication::meta::role_record;
+use folkmoot_transport::{Connection, Listener, PeerKind};
+use folkmoot_wire::proto::{EraseUser, SweepWait, command};
+use folkmoot_wire::{Code, Fault, UserId};
+use tokio::time::{Instant, sleep};
+
+use crate::node::Node;
+
+/// The file in the data folder.
+const FILE: &str = "erased.json";
+/// The time between two looks at the sweeps, and between two lines in the log.
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+const LOG_EVERY: Duration = Duration::from_secs(10);
+
+/// Leaves the erasures of a backup in a restored folder.
+pub(super) async fn leave(repository: &Repository, folder: &Folder) -> anyhow::Result<()> {
+    let people = erased::list(repository).await?;
+    match people.is_empty() {
+        true => Ok(()),
+        false => folder.write(FILE, &serde_json::to_vec(&people)?),
+    }
+}
+
+/// The erasures that a node must repeat. As a listener, it turns clients away until then.
+pub(super) struct RepeatedErasures {
+    file: PathBuf,
+    /// Each with whether to search all groups.
+    people: Vec<(UserId, bool)>,
+    is_done: AtomicBool,
+    listener: Arc<dyn Listener>,
+}
+
+impl RepeatedErasures {
+    pub(super) fn read(folder: &Folder, listener: Arc<dyn Listener>) -> anyhow::Result<Arc<Self>> {
+        let file = folder.path().join(FILE);
+        let unreadable = || format!("cannot read {}: repeat the restore", file.display());
+        let noted: Vec<Erased> = match std::fs::read(&file) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+            json => {
+                serde_json::from_slice(&json.with_context(unreadable)?).with_context(unreadable)?
+            }
+        };
+        let mut people = Vec::new();
+        for Erased { user, all_groups } in noted {
+            people.push((user.parse::<UserId>().with_context(unreadable)?, all_groups));
+        }
+        Ok(Arc::new(Self {
+            is_done: people.is_empty().into(),
+            file,
+            people,
+            listener,
+        }))
+    }
+
+    /// Returns when the node may serve. After an interruption, the next start continues.
+    pub(super) async fn run(&self, node: &Node) -> anyhow::Result<()> {
+        if self.people.is_empty() {
+            return Ok(());
+        }
+        tracing::info!("repeating the erasures that the backup has noted");
+        tokio::select! {
+            () = self.erase_all(&*node.cluster.cluster_port) => {}
+            why = node.failed() => anyhow::bail!("the node stopped: {why}"),
+        }
+        let removed = std::fs::remove_file(&self.file);
+        removed.with_context(|| format!("cannot delete {}", self.file.display()))?;
+        self.is_done.store(true, Ordering::Release);
+        Ok(())
+    }
+
+    async fn erase_all(&self, port: &dyn ClusterPort) {
+        let (mut left, mut logged) = (self.people.clone(), Instant::now());
+        while !left.is_empty() {
+            sleep(LOOK_EVERY).await;
+            let mut why = String::new();
+            for (user, all_groups) in std::mem::take(&mut left) {
+                if let Err(fault) = check_erased(port, user, all_groups).await {
+                    why = format!("{user}: {fault}");
+                    left.push((user, all_groups));
+                }
+            }
+            if !left.is_empty() && logged.elapsed() >= LOG_EVERY {
+                logged = Instant::now();
+                tracing::warn!(
+                    people = left.len(),
+                    why,
+                    "the node serves nobody until it has erased the people in {} again",
+                    self.file.display()
+                );
+            }
+        }
+    }
+}
+
+/// Begins the erasure if necessary. Fails until the sweep has done what it can do now.
+async fn check_erased(port: &dyn ClusterPort, user: UserId, all_groups: bool) -> Result<(), Fault> {
+    // The person, or even their region, may be younger than the restored time.
+    let home = user.self_group();
+    let has_home = (port.placement().shard_of_slot(home.region(), home.slot())).is_some();
+    if !has_home {
+        return Ok(());
+    }
+    let sweep = progress(port, user).await?;
+    let sweep = sweep.filter(|sweep| sweep.erases && (sweep.all_groups || !all_groups));
+    let Some(sweep) = sweep else {
+        return match erase(port, user, all_groups).await {
+            Err(fault) if fault.code == Code::NotFound => Ok(()),
+            begun => begun.and(Err(Code::Busy.into())),
+        };
+    };
+    let reached = sweep.progress.unwrap_or_default();
+    // Neither ends while the node waits.
+    let must_wait = matches!(reached.waits_for(), SweepWait::Hold | SweepWait::Packets);
+    match sweep.ended_ms > 0 || must_wait {
+        true => Ok(()),
+        false => Err(Fault::new(Code::Busy, reached.detail)),
+    }
+}
+
+/// Also erases somebody who was the last owner at the restored time: the machine can make a new one.
+async fn erase(port: &dyn ClusterPort, user: UserId, all_groups: bool) -> Result<(), Fault> {
+    if role_record(port.placement().state(), &user.to_bytes()).is_some() {
+        access::change(port, user, Change::Disable, By::Machine).await?;
+    }
+    let erase = command::Op::EraseUser(EraseUser { all_groups });
+    port.propose(user.self_group(), erase).await.map(drop)
+}
+
+#[async_trait]
+impl Listener for RepeatedErasures {
+    async fn accept(&self) -> Option<Arc<dyn Connection>> {
+        loop {
+            let connection = self.listener.accept().await?;
+            // A node that joined now would serve clients too.
+            let is_new = matches!(connection.peer(), PeerKind::Client | PeerKind::Joiner);
+            if !is_new || self.is_done.load(Ordering::Acquire) {
+                return Some(connection);
+            }
+            connection.close(Code::Unavailable as u32, "the node is starting");
+        }
+    }
+
+    fn local(&self) -> SocketAddr {
+        self.listener.local()
+    }
+
+    async fn close(&self) {
+        self.listener.close().await;
+    }
+}

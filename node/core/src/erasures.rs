@@ -1,0 +1,168 @@
+//! The end of an erasure: its note in the backup, the purge on every node, and the certificate.
+
+mod local;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use folkmoot_ports::erasure::progress;
+use folkmoot_ports::erasure_proof::ErasureProof;
+use folkmoot_wire::proto::SweepValue;
+use folkmoot_wire::{Code, Fault, UserId};
+use parking_lot::Mutex;
+use serde::Serialize;
+use serde_json::json;
+
+use crate::audit::{AuditLog, Entry, Way};
+use crate::backups::Backups;
+use crate::node::Node;
+use crate::questions;
+pub use local::Purged;
+use local::{LocalPurges, Question};
+
+/// The topic that asks a node whether it has purged its files since a sweep.
+const PURGED: &str = "erasure_purged";
+/// The action of a certificate in the audit log.
+const CERTIFICATE: &str = "person.erased";
+/// How long a sweep waits for the backup.
+const BACKUP_WAIT: Duration = Duration::from_secs(5);
+/// Most notes that a node remembers. Beyond it, it writes them again.
+const NOTED_MAX: usize = 10_000;
+
+/// What a certificate does not cover.
+const STAYS: [&str; 7] = [
+    "the random id, with the times of its entries, its reactions and its votes",
+    "what others wrote, quoted or forwarded",
+    "what belongs to groups: names, settings, stickers and shared notes",
+    "the evidence of reports, and the copies for holds",
+    "the audit log, with the id and the addresses of its actions",
+    "backups, until they expire",
+    "what has left the cluster: devices, hooks, exports, logs, and the disks of removed nodes",
+];
+
+/// What an erasure whose sweep has ended still waits for.
+#[derive(Debug, Default, Serialize)]
+pub struct Status {
+    /// By the number of the node.
+    pub nodes: BTreeMap<u32, Purged>,
+    /// Why the backup lacks the note of the erasure.
+    pub backup_error: Option<String>,
+}
+
+/// Completes erasures.
+pub struct Erasures {
+    node: Arc<Node>,
+    audit: Arc<AuditLog>,
+    backups: Arc<Backups>,
+    local: LocalPurges,
+    /// The people whom this node has noted in the backup.
+    noted: Mutex<BTreeSet<UserId>>,
+}
+
+impl Erasures {
+    /// Answers sweeps and other nodes from now on. The node must also [`run`](Self::run) it.
+    pub fn new(node: &Arc<Node>, audit: &Arc<AuditLog>, backups: &Arc<Backups>) -> Arc<Self> {
+        let erasures = Arc::new(Self {
+            node: Arc::clone(node),
+            audit: Arc::clone(audit),
+            backups: Arc::clone(backups),
+            local: LocalPurges::new(Arc::clone(node)),
+            noted: Mutex::default(),
+        });
+        let weak = Arc::downgrade(&erasures);
+        node.cluster.purges.serve(weak.clone());
+        questions::serve(&node.cluster, PURGED, move |question: Question| {
+            let erasures = weak.upgrade();
+            async move { erasures.ok_or(Code::Unavailable)?.local.answer(&question) }
+        });
+        erasures
+    }
+
+    /// Purges the files of this node when an erasure needs it. Runs until it is dropped.
+    pub async fn run(self: Arc<Self>) {
+        self.local.run().await;
+    }
+
+    /// Asks all nodes about an erasure whose sweep has ended. Those that have not purged will.
+    pub async fn status(&self, user: UserId, sweep: &SweepValue) -> Status {
+        let question = Question {
+            user: user.to_string(),
+            ended_ms: sweep.ended_ms,
+        };
+        let mut status = Status::default();
+        for (node, answer) in questions::ask_all(&self.node.cluster, PURGED, &question).await {
+            let unknown = |fault: Fault| Purged {
+                purged_ms: None,
+                detail: fault.to_string(),
+            };
+            status.nodes.insert(node.0, answer.unwrap_or_else(unknown));
+        }
+        status.backup_error = self.note(user).await.err().map(|fault| fault.detail);
+        status
+    }
+
+    async fn sweep_of(&self, user: UserId) -> Result<SweepValue, Fault> {
+        let sweep = progress(&*self.node.cluster.cluster_port, user).await?;
+        Ok(sweep.filter(|sweep| sweep.erases).ok_or(Code::NotFound)?)
+    }
+
+    /// Returns whether a backup has the note.
+    async fn write_note(&self, user: UserId, sweep: &SweepValue) -> Result<bool, Fault> {
+        let written = self
+            .backups
+            .note_erasure(user, sweep.all_groups, BACKUP_WAIT);
+        let written = written.await;
+        let mut noted = self.noted.lock();
+        if noted.len() >= NOTED_MAX {
+            noted.clear();
+        }
+        match written.is_ok() {
+            true => noted.insert(user),
+            false => noted.remove(&user),
+        };
+        written.map_err(|error| Fault::new(Code::Unavailable, format!("{error:#}")))
+    }
+}
+
+#[async_trait]
+impl ErasureProof for Erasures {
+    async fn note(&self, user: UserId) -> Result<(), Fault> {
+        if self.noted.lock().contains(&user) {
+            return Ok(());
+        }
+        let sweep = self.sweep_of(user).await?;
+        let placement = self.node.cluster.view.placement();
+        let holds = placement.state().retention.as_ref();
+        // A restore to a time before the hold would erase what it must keep.
+        if sweep.ended_ms == 0 && holds.is_some_and(|holds| holds.holds_user(&user)) {
+            return Err(Fault::new(Code::Busy, "a hold names this person"));
+        }
+        self.write_note(user, &sweep).await.map(drop)
+    }
+
+    async fn certify(&self, user: UserId) -> Result<Option<u64>, Fault> {
+        let sweep = self.sweep_of(user).await?;
+        if sweep.ended_ms == 0 {
+            return Ok(None);
+        }
+        let nodes = self.status(user, &sweep).await.nodes.into_iter();
+        let times = nodes.map(|(node, purged)| Some((node, purged.purged_ms?)));
+        let Some(purged_ms) = times.collect::<Option<BTreeMap<u32, u64>>>() else {
+            return Ok(None);
+        };
+        // Again, because the backup may have begun or moved since.
+        let is_noted = self.write_note(user, &sweep).await?;
+        let mut entry = Entry::new(Way::Machine, CERTIFICATE).target(user.to_string());
+        entry.new = json!({
+            "begun_ms": sweep.begun_ms,
+            "swept_ms": sweep.ended_ms,
+            "all_groups": sweep.all_groups,
+            "purged_ms": purged_ms,
+            "noted_in_backup": is_noted,
+            "stays": STAYS,
+        });
+        self.audit.certify(user.region(), entry).await.map(Some)
+    }
+}

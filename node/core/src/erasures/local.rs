@@ -1,0 +1,156 @@
+//! Purges the files of this node after erasures. The node notes each erasure that it is asked about,
+//! and confirms it after a purge that began later. So no clocks are compared, and a node that was
+//! away needs no list of what it has missed.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_storage::{Batch, Direction, StoreError, Table, keys};
+use folkmoot_wire::{Code, Fault, UserId};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep, sleep_until};
+
+use crate::node::Node;
+
+/// Most erasures that one purge confirms. Further ones wait for the next.
+const ERASURES_MAX: usize = 100_000;
+/// The pause after a failed step. It doubles up to this part of `purge_every`.
+const RETRY: Duration = Duration::from_millis(500);
+const RETRIES: u32 = 24;
+
+/// Names a sweep that has ended. A repeated sweep needs another purge.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Question {
+    pub(super) user: String,
+    pub(super) ended_ms: u64,
+}
+
+/// How far a node is with an erasure.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Purged {
+    /// When its files were clean, in milliseconds since 1970. `None`: not yet.
+    pub purged_ms: Option<u64>,
+    /// Why not.
+    pub detail: String,
+}
+
+pub(super) struct LocalPurges {
+    node: Arc<Node>,
+    has_work: Notify,
+    /// What the node does now, or what has failed.
+    detail: Mutex<String>,
+}
+
+fn store_fault(error: &StoreError) -> Fault {
+    Fault::new(Code::Internal, error.to_string())
+}
+
+impl LocalPurges {
+    pub(super) fn new(node: Arc<Node>) -> Self {
+        Self {
+            node,
+            has_work: Notify::new(),
+            detail: Mutex::default(),
+        }
+    }
+
+    pub(super) fn answer(&self, question: &Question) -> Result<Purged, Fault> {
+        let user: UserId = question.user.parse().map_err(|_| Code::Invalid)?;
+        let erasure = [&user.as_bytes()[..], &question.ended_ms.to_be_bytes()].concat();
+        self.look_up(erasure).map_err(|error| store_fault(&error))
+    }
+
+    fn look_up(&self, erasure: Vec<u8>) -> Result<Purged, StoreError> {
+        let store = &self.node.cluster.store;
+        // In this order, a purge that ends between the two reads causes no second one.
+        let waiting = keys::node::waiting_erasure(&erasure);
+        let is_noted = store.get(Table::Node, &waiting)?.is_some();
+        let purged = store.get(Table::Node, &keys::node::purged_erasure(&erasure))?;
+        if let Some(time) = purged.as_deref().and_then(<[u8]>::first_chunk) {
+            return Ok(Purged {
+                purged_ms: Some(u64::from_be_bytes(*time)),
+                detail: String::new(),
+            });
+        }
+        if !is_noted {
+            let mut batch = Batch::new();
+            batch.put(Table::Node, waiting, erasure);
+            store.write(batch)?;
+            self.has_work.notify_one();
+        }
+        Ok(Purged {
+            purged_ms: None,
+            detail: self.detail.lock().clone(),
+        })
+    }
+
+    /// Purges at most once in `purge_every`, however many people are erased. Runs until it is dropped.
+    pub(super) async fn run(&self) {
+        loop {
+            let next = Instant::now() + self.node.cluster.purges.every;
+            "it is purging".clone_into(&mut self.detail.lock());
+            match self.purge().await {
+                Ok(0) => {
+                    self.has_work.notified().await;
+                    continue;
+                }
+                Ok(erasures) => tracing::info!(erasures, "removed erased people from all files"),
+                Err(error) => tracing::warn!(%error, "cannot keep the list of erasures"),
+            }
+            "it purges again within `purge_every`".clone_into(&mut self.detail.lock());
+            sleep_until(next).await;
+        }
+    }
+
+    /// Returns the number of erasures that it has confirmed.
+    async fn purge(&self) -> Result<usize, StoreError> {
+        let cluster = &self.node.cluster;
+        let (store, (from, to)) = (&cluster.store, keys::node::waiting_erasures());
+        let waiting = store.scan(Table::Node, &from, &to, ERASURES_MAX, Direction::Forward)?;
+        if waiting.is_empty() {
+            return Ok(0);
+        }
+        let users: BTreeSet<UserId> = waiting.iter().filter_map(user_of).collect();
+        self.insist(|| cluster.purges.purge_store()).await;
+        if let Some(search) = &self.node.search {
+            self.insist(|| search.purge()).await;
+        }
+        if let Some((media, _)) = &self.node.media {
+            self.insist(|| media.delete_uploads_of(&users)).await;
+        }
+        let (mut batch, now) = (Batch::new(), cluster.wall_ms().to_be_bytes());
+        for (key, erasure) in &waiting {
+            batch.delete(Table::Node, key.clone());
+            batch.put(
+                Table::Node,
+                keys::node::purged_erasure(erasure),
+                now.to_vec(),
+            );
+        }
+        store.write(batch)?;
+        Ok(waiting.len())
+    }
+
+    /// Repeats a step until it succeeds.
+    async fn insist<F: Future<Output = Result<(), Fault>>>(&self, step: impl Fn() -> F) {
+        let longest = RETRY.max(self.node.cluster.purges.every / RETRIES);
+        let mut pause = RETRY;
+        while let Err(fault) = step().await {
+            let why = fault.to_string();
+            if std::mem::replace(&mut *self.detail.lock(), why.clone()) != why {
+                tracing::warn!(why, "an erasure waits for this node: trying again");
+            }
+            sleep(pause).await;
+            pause = longest.min(pause * 2);
+        }
+    }
+}
+
+fn user_of((_, erasure): &(Bytes, Bytes)) -> Option<UserId> {
+    UserId::from_slice(erasure.get(..UserId::LEN)?).ok()
+}

@@ -1,0 +1,46 @@
+//! Deletes the files of erased people now. The hourly search would find them too, but it tells
+//! nobody when it fails, and it waits a day for a file that no message has named.
+
+use std::collections::BTreeSet;
+
+use folkmoot_ports::restored;
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use futures_util::stream::StreamExt;
+
+use crate::Media;
+use crate::objects::Records;
+
+impl Media {
+    /// Deletes what these users have uploaded to this node, unless an entry or a row still names it.
+    /// Also empties the cache, which has parts of the files of other nodes.
+    ///
+    /// # Errors
+    /// When such a file may be left.
+    pub async fn delete_uploads_of(&self, users: &BTreeSet<UserId>) -> Result<(), Fault> {
+        let placement = self.cluster_port.placement();
+        restored::check_live(placement.state())?;
+        let failed = |why: String| Fault::new(Code::Unavailable, format!("uploaded files: {why}"));
+        for owner in self.searched_owners(placement.state(), self.cluster_port.wall_ms()) {
+            let mut objects = self.records.objects.list(&owner.to_string());
+            while let Some(listed) = objects.next().await {
+                let listed = listed.map_err(|error| failed(error.to_string()))?;
+                let Some(file) = Records::file_of(&listed.name) else {
+                    continue;
+                };
+                let record = match self.records.read(&file).await {
+                    Err(fault) if fault.code == Code::NotFound => continue,
+                    record => record?,
+                };
+                if UserId::from_slice(&record.user).is_ok_and(|user| users.contains(&user))
+                    && let Ok(group) = GroupId::from_slice(&record.group)
+                    && !group.is_record()
+                {
+                    let files = vec![(file, record)];
+                    self.search_group(group, files, u64::MAX).await?;
+                }
+            }
+        }
+        let cleared = self.parts.clear().await;
+        cleared.map_err(|error| failed(error.to_string()))
+    }
+}
